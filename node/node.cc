@@ -40,6 +40,7 @@ struct Node::Core {
   void begin_epoch(Turn& turn);
   void on_message(Turn& turn, const PeerMessage& input);
   bool fits(Turn& turn, NodeIndex from, const Message& message);
+  bool doubts_disk(Turn& turn, NodeIndex asker, const Body& question);
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
   void on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
   bool on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
@@ -240,14 +241,26 @@ void Node::Core::on_message(Turn& turn, const PeerMessage& input) {
   if (is_request(message.body)) replica.meter.count_peer();
   turn.cause = {cause_of(message), message.from};
   if (const auto* hello = std::get_if<Hello>(&message.body)) return on_hello(turn, from, message.epoch, *hello);
-  if (relies_on_disk(message.body) && !membership.introductions.met(turn, from)) return;
+  const bool greets = !membership.introductions.may_never_greet(message.epoch);
+  if (greets && relies_on_disk(message.body) && doubts_disk(turn, from, message.body)) return;
   on_body(turn, from, message.id, message.body);
+  if (!greets && std::holds_alternative<ReadReply>(message.body)) coordinator.on_witness(turn, from);
+}
+
+// Somebody who has not spoken yet may know that it is an old image.
+bool Node::Core::doubts_disk(Turn& turn, NodeIndex asker, const Body& question) {
+  if (!membership.introductions.met(turn, asker)) return true;
+  const auto* read = std::get_if<ReadRequest>(&question);
+  const Options& options = replica.options();
+  return read != nullptr && replica.lacks_witnesses(slot_of(read->key), static_cast<size_t>(options.read_quorum),
+                                                    static_cast<size_t>(options.write_quorum));
 }
 
 void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   const bool was_whole = replica.whole;
   membership.introductions.on_hello(turn, from, epoch, hello);
   if (was_whole && !replica.whole) coordinator.begin_epoch(turn);  // reads have counted on what the disk had
+  coordinator.on_witness(turn, from);
 }
 
 // Is the message to be heard, though its sender's routing table is another than ours? Whoever is behind is told.

@@ -42,6 +42,8 @@ class Coordinator {
   void on_disk_failure(Turn& turn, const std::string& reason);
   // The routing table has changed: what is under way goes on under the new one.
   void begin_epoch(Turn& turn);
+  // A member has said what it remembers of our disk: reads may have waited for that.
+  void on_witness(Turn& turn, NodeIndex member);
   // A record is dropped here, because others own it: what this incarnation did to it must not be forgotten.
   void remember(const std::string& key, const Record& record);
 

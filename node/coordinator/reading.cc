@@ -38,7 +38,18 @@ void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes
   replica_.send(turn, nodes, request.id, ReadRequest{request.command.key, sloppy, left(turn, request)});
   // Last, for it may end the request.
   if (!ourselves || !replica_.shows(sloppy)) return;
+  if (!sloppy && replica_.lacks_witnesses(request.key.slot(), request.quorum.r, request.quorum.w)) return;
   take_answer(turn, request, replica_.self(), replica_.shown(request.key, sloppy));
+}
+
+void Coordinator::on_witness(Turn& turn, NodeIndex member) {
+  if (std::erase(replica_.silent_witnesses, member) == 0) return;
+  const NodeIndex self = replica_.self();
+  for (const uint64_t n : requests_.numbers()) {
+    Request* request = find(n);
+    if (request == nullptr || request->state != State::kReading) continue;
+    if (request->asked_node(self) && !request->answered_by(self)) ask(turn, *request, {self});
+  }
 }
 
 void Coordinator::on_read_reply(Turn& turn, NodeIndex from, const RequestId& id, std::string record) {

@@ -55,6 +55,7 @@ bool Introductions::load(const std::string& key, const std::string& value) {
 void Introductions::begin(Turn& turn) {
   age_ = age_on_disk_ = found_age_;
   found_disk_ = voters_.disk();
+  if (found_age_ > 0) replica_.silent_witnesses = replica_.others();
   grow(turn);  // so that a vote of this life is not forgotten either
 }
 
@@ -82,8 +83,12 @@ void Introductions::meet(Turn& turn, NodeIndex node) {
   tell(turn, node);
 }
 
+bool Introductions::may_never_greet(uint64_t epoch) const {
+  return replica_.table().cluster.is_null() && epoch <= replica_.table().epoch;
+}
+
 bool Introductions::met(Turn& turn, NodeIndex node) {
-  if (replica_.table().cluster.is_null() || node == replica_.self() || other(node).introduced) return true;
+  if (node == replica_.self() || other(node).introduced) return true;
   if (turn.now - other(node).told >= replica_.options().heartbeat_interval) tell(turn, node);
   return false;
 }
@@ -108,7 +113,7 @@ void Introductions::tell(Turn& turn, NodeIndex to) {
   one.told = turn.now;
   Hello hello;
   hello.mine = {voters_.disk(), replica_.incarnation(), age_on_disk_};
-  hello.found_age = found_age_;
+  hello.found_age = found_age();
   hello.yours = one.disk;
   hello.forgotten_ms = replica_.forgotten_ms;
   hello.digest = digest_;
@@ -165,8 +170,7 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   const bool another_life = hello.yours.disk == ours.disk && hello.yours.life != ours.life;
   // Lost since, and replaced: this is an image of the one before. Or the other has not heard of this one yet; to fill
   // it again does no harm.
-  const bool another_disk =
-      !hello.yours.disk.is_null() && hello.yours.disk != ours.disk && ours.disk == found_disk_ && found_age_ > 0;
+  const bool another_disk = !hello.yours.disk.is_null() && hello.yours.disk != ours.disk && found_age() > 0;
   const bool old = another_disk || (another_life && hello.yours.age > found_age_);
   if (old && !replica_.hooks.planted(Bug::kTrustOldDisk)) {
     turn.effects.push_back(LogLine{
@@ -180,7 +184,8 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   }
 
   const bool same_disk = hello.mine.disk == one.disk.disk;
-  const bool outdated = same_disk && hello.mine.life != one.disk.life && hello.found_age < one.disk.age;
+  const bool outdated = same_disk ? hello.mine.life != one.disk.life && hello.found_age < one.disk.age
+                                  : !one.disk.disk.is_null() && hello.found_age > 0;
   if (outdated) return meet(turn, from);  // it hears what is remembered
   if (hello.mine == one.disk || (same_disk && hello.mine.age < one.disk.age)) return;
   remember(turn, from, hello.mine);

@@ -47,6 +47,9 @@ class Introductions {
   // Has it said Hello since this process started? Only then it may count on our disk: it might have remembered more of
   // it than is there. If not, it is greeted.
   bool met(Turn& turn, NodeIndex other);
+  // May a node with the table of this epoch run a program that says no Hello? Not once the cluster has a name; and ours
+  // may be an image from before that.
+  bool may_never_greet(uint64_t epoch) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
 
   void on_refusal(const std::string& why, Instant now);
@@ -70,6 +73,7 @@ class Introductions {
   };
   Other& other(NodeIndex node);
   void tell(Turn& turn, NodeIndex to);
+  uint64_t found_age() const { return voters_.disk() == found_disk_ ? found_age_ : 0; }  // a renamed disk is a new one
   void grow(Turn& turn);
   void remember(Turn& turn, NodeIndex node, const DiskAge& disk);
   void compare(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);

@@ -205,4 +205,12 @@ NodeIndex Replica::home_of_hint(const std::string& hint_key) const {
   return Ring::kNobody;
 }
 
+bool Replica::lacks_witnesses(Slot slot, size_t r, size_t w) const {
+  if (silent_witnesses.empty() || r + w <= replicas()) return false;
+  const Placement& placement = layout().at(slot);
+  size_t silent = 0;
+  for (const NodeIndex node : silent_witnesses) silent += placement.is_home(node);
+  return silent > 0 && placement.homes - silent < w;
+}
+
 }  // namespace node

@@ -153,6 +153,12 @@ class Replica {
   // Until then it answers no strict read.
   bool whole = true;
   bool shows(bool sloppy) const { return sloppy || whole; }
+  // Members who may know that this disk is an old image, and have not spoken since the start
+  // (reconfiguration/introductions.h).
+  std::vector<NodeIndex> silent_witnesses;
+  // Where R+W > N, our copy counts for a strict read only once W-1 other homes have spoken: that many disks may be lost
+  // or old, ours among them, so one of these homes still has its memory.
+  bool lacks_witnesses(Slot slot, size_t r, size_t w) const;
   // Of a node whose disk was empty at the start: from then on no write can still count on an acknowledgement that a
   // former incarnation gave, and what it acknowledged can be had from others.
   Instant former_life_over{0};

@@ -307,7 +307,7 @@ struct DiskAge {
 struct Hello {
   static constexpr std::string_view kKind = "HELLO";
   DiskAge mine;
-  uint64_t found_age = 0;     // of the sender's disk when its process started
+  uint64_t found_age = 0;     // of the sender's disk when its process started; 0: empty, or renamed since
   DiskAge yours;              // as the sender remembers it
   uint64_t forgotten_ms = 0;  // deletions up to this time, by the wall clock, may have been forgotten
   uint64_t digest = 0;        // of the sender's routing table

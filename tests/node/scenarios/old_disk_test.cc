@@ -29,6 +29,22 @@ TEST_F(OldDisk, IsFilledAgainBeforeItsNodeAnswersStrictReads) {
   EXPECT_EQ(t.held(0, key), t.held(1, key));
 }
 
+TEST_F(OldDisk, DoesNotCountForAQuorumWhileNobodyCanTellItsAge) {
+  ASSERT_EQ(t.set(0, key, "old"), "OK");
+  t.run_for(2s);
+  t.copy_disk(0);
+  ASSERT_EQ(t.set(0, key, "new", {"W", "3"}), "OK");
+  t.run_for(2s);
+  t.isolate(0);
+  put_back(0);
+  const std::vector<std::string> meets_every_write = {"MODE", "strict", "R", "1", "W", "3"};
+  EXPECT_TRUE(t.get(0, key, meets_every_write).is("TIMEOUT"));
+  EXPECT_EQ(t.get(0, key, {"MODE", "strict", "R", "1"}), "old") << "R+W = N promises nothing";
+  t.heal();
+  t.become_whole();
+  EXPECT_EQ(t.get(0, key, meets_every_write), "new");
+}
+
 TEST_F(OldDisk, ThatIsTheLatestOneIsNoneAsLongAsNothingWasWritten) {
   ASSERT_EQ(t.set(0, key, "v"), "OK");
   t.run_for(2s);
