@@ -68,6 +68,7 @@ add_library(checkers STATIC
   siblings.cc
   stats.cc
   subject.cc
+  sweep.cc
   transactions/account.cc
   transactions/check.cc
   transactions/clocks.cc

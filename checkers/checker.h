@@ -23,6 +23,7 @@ struct Checker {
   std::string_view mode = {};                    // the only one that it fits; empty: every mode
   bool only_by_name = false;                     // fits nothing unless it is asked for
   bool (*has_material)(const Trial&) = nullptr;  // else it is left out, where nobody asked for it
+  bool sweeps = false;  // of registers it looks at Trial::sweep alone: their history may stay packed
 };
 
 // In the order in which they are run and listed.

@@ -102,18 +102,25 @@ void Findings::move_into(Result& result) {
   }
 }
 
+static size_t rank_of(size_t of_a_thousand, size_t samples) {
+  return std::max<size_t>(1, (samples * of_a_thousand + 999) / 1000) - 1;
+}
+
 int64_t quantile(const std::vector<int64_t>& sorted, size_t of_a_thousand) {
-  return sorted[std::max<size_t>(1, (sorted.size() * of_a_thousand + 999) / 1000) - 1];
+  return sorted[rank_of(of_a_thousand, sorted.size())];
 }
 
 Value quantiles(std::vector<int64_t>& samples) {
+  constexpr std::pair<const char*, size_t> kQuantiles[] = {{"p50", 500}, {"p95", 950}, {"p99", 990}, {"max", 1000}};
   if (samples.empty()) return Value();
-  std::sort(samples.begin(), samples.end());
   Value out;
-  out.set("p50", quantile(samples, 500));
-  out.set("p95", quantile(samples, 950));
-  out.set("p99", quantile(samples, 990));
-  out.set("max", samples.back());
+  auto from = samples.begin();
+  for (const auto& [name, of_a_thousand] : kQuantiles) {
+    const auto at = samples.begin() + static_cast<ptrdiff_t>(rank_of(of_a_thousand, samples.size()));
+    std::nth_element(from, at, samples.end());
+    out.set(name, *at);
+    from = at;
+  }
   return out;
 }
 

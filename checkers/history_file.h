@@ -44,6 +44,9 @@ const std::vector<HistoryFormat>& history_formats();
 // Never guesses: what no run can have recorded, or cannot be understood, is an error; what is merely odd is said in
 // History::notes. Reads to the end of the stream, as it comes, and keeps none of its text.
 tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how = {});
+// The same, before it is unpacked (packed_history.h).
+struct PackedHistory;
+tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how = {});
 
 // Lines of history.jsonl, each ending in '\n'; the harness writes them as things happen, so that a run that is
 // killed leaves a readable file.

@@ -43,6 +43,44 @@ Verdict overall(const std::vector<Result>& results) {
   return Verdict::kValid;
 }
 
+Judgement run_checkers(const Trial& trial) {
+  Judgement judgement;
+  judgement.subject = trial.subject;
+  for (const Checker& checker : table_of_checkers()) {
+    if (!wanted(checker, trial)) continue;
+    if (trial.judging.stopped()) {
+      judgement.results.push_back(interrupted(checker));
+      continue;
+    }
+    judgement.results.push_back(checker.check(trial));
+    if (trial.judging.stopped()) cut_short(judgement.results.back());
+  }
+  judgement.verdict = overall(judgement.results);
+  return judgement;
+}
+
+// Of each kind of operation the first invocation, and the first answer that is not null, by index.
+std::vector<int64_t> specimens_of(const PackedOperations& operations) {
+  std::vector<int64_t> indices, answered(operations.names(), kNever);
+  std::vector<bool> invoked(operations.names());
+  size_t unanswered = operations.names();
+  int64_t latest = std::numeric_limits<int64_t>::min();  // what is invoked after this answer cannot be answered before
+  EventPair pair;
+  for (size_t position = 0; position < operations.size(); ++position) {
+    const uint32_t name = operations.get(position, pair).name;
+    if (unanswered == 0 && pair.invocation.index > latest) break;
+    if (!invoked[name]) indices.push_back(pair.invocation.index);
+    invoked[name] = true;
+    const Event& answer = pair.completion;
+    if (!pair.completed() || answer.type != EventType::kOk || answer.value.is_null()) continue;
+    if (answer.index > answered[name]) continue;
+    unanswered -= answered[name] == kNever;
+    indices.push_back(answered[name] = answer.index);
+    latest = std::max(latest, answer.index);
+  }
+  return indices;
+}
+
 }  // namespace
 
 const std::vector<CheckerInfo>& all_checkers() {
@@ -54,21 +92,18 @@ const std::vector<CheckerInfo>& all_checkers() {
   return infos;
 }
 
-Judgement judge(const History& history, const Judging& how) {
-  const Trial trial(history, how);
-  Judgement judgement;
-  judgement.subject = trial.subject;
+Judgement judge(const History& history, const Judging& how) { return run_checkers(Trial(history, how)); }
+
+std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
+  // Registers are known by these few operations. Locks and transactions are not (subject.cc).
+  const History specimens = extract(packed, specimens_of(packed.operations));
+  const Trial trial(specimens, how, &packed.operations);
+  const std::string& subject = trial.subject.name;
+  if (subject != "register" && subject != "cas-register" && subject != "kv") return std::nullopt;
   for (const Checker& checker : table_of_checkers()) {
-    if (!wanted(checker, trial)) continue;
-    if (how.stopped()) {
-      judgement.results.push_back(interrupted(checker));
-      continue;
-    }
-    judgement.results.push_back(checker.check(trial));
-    if (how.stopped()) cut_short(judgement.results.back());
+    if (!checker.sweeps && wanted(checker, trial)) return std::nullopt;
   }
-  judgement.verdict = overall(judgement.results);
-  return judgement;
+  return run_checkers(trial);
 }
 
 }  // namespace checkers

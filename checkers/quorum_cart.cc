@@ -19,8 +19,10 @@ class CartReads {
         cart_(cart),
         tally_(tally),
         promised_(trial.history.test.merge != "last-write-wins"),
-        removals_promised_(trial.terms.returned_items.status == Promise::Status::kPromised) {
+        removals_promised_(trial.terms.returned_items.status == Promise::Status::kPromised),
+        last_shown_to_(cart.additions().size()) {
     for (const Addition& addition : cart.additions()) {
+      tags_.push_back(place_of(cart.find(addition.tag)));
       if (!addition.operation->ok()) continue;
       by_return_.push_back(&addition);
       if (promised_) overlapping_.add(*addition.operation);
@@ -33,6 +35,8 @@ class CartReads {
 
  private:
   void judge(const Operation& observer);
+  size_t place_of(const Addition* addition) const { return static_cast<size_t>(addition - cart_.additions().data()); }
+  const Addition* note_shown(const Operation& observer, std::string_view tag);
   void judge_shown(const Operation& read, std::string_view tag, Missed& missed);
   void judge_shown_item(const Operation& read, std::string_view item);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
@@ -42,6 +46,8 @@ class CartReads {
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
+  std::vector<size_t> tags_;                     // by addition: the place of the one that stands for its tag
+  std::vector<const Operation*> last_shown_to_;  // by that place
   OverlappingWrites overlapping_;
   std::vector<const Addition*> by_return_;
   std::vector<const Addition*> live_;  // acknowledged by now, and by now surely not hidden
@@ -65,27 +71,24 @@ void CartReads::judge() {
 
 void CartReads::judge(const Operation& observer) {
   const bool is_read = observer.f() == "read";
-  std::unordered_set<std::string_view> shown, items;
+  std::unordered_set<std::string_view> items;
   Missed missed;
   tally_.judged += overlapping_.before(observer, trial_.terms.replicas);
   if (is_read) {
     tally_.note_answered(observer);
     for (const Value& entry : observer.result().list()) {
       const std::string& item = item_of(entry).string();
-      for_each_tag(entry, [&](std::string_view tag, int64_t /*quantity*/) {
-        shown.insert(tag);
-        judge_shown(observer, tag, missed);
-      });
+      for_each_tag(entry, [&](std::string_view tag, int64_t /*quantity*/) { judge_shown(observer, tag, missed); });
       if (cart_.collection() == Collection::kSet || entry["tags"].is_null()) items.insert(item);
       judge_shown_item(observer, item);
     }
   } else {
-    for (const Value& tag : observer.result()["removed"].list()) shown.insert(tag.string());
+    for (const Value& tag : observer.result()["removed"].list()) note_shown(observer, tag.string());
   }
   const std::string_view item = item_of(observer.argument()).string();
   const Addition* must_show = nullptr;
   for (const Addition* addition : live_) {
-    if (addition->hidden_from <= observer.returned || shown.count(addition->tag) > 0) continue;
+    if (addition->hidden_from <= observer.returned || last_shown_to_[tags_[place_of(addition)]] == &observer) continue;
     if (items.count(addition->item) > 0) continue;
     if (!is_read && addition->item != item) continue;
     const Operation& add = *addition->operation;
@@ -118,9 +121,15 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
   });
 }
 
+const Addition* CartReads::note_shown(const Operation& observer, std::string_view tag) {
+  const Addition* addition = cart_.find(tag);
+  if (addition != nullptr) last_shown_to_[place_of(addition)] = &observer;
+  return addition;
+}
+
 // A tag that should have been gone.
 void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed& missed) {
-  const Addition* addition = cart_.find(tag);
+  const Addition* addition = note_shown(read, tag);
   if (addition == nullptr || addition->removed_by == nullptr) return;
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || trial_.lost_disks.excuse(removal, read.end())) return;

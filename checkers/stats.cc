@@ -15,7 +15,7 @@ namespace {
 struct OutcomeCounts {
   int64_t ok = 0, fail = 0, info = 0;
   std::vector<int64_t> latencies;  // ns, of ok operations
-  const Operation* first = nullptr;
+  uint32_t first = 0;              // position
 
   int64_t all() const { return ok + fail + info; }
 };
@@ -35,12 +35,10 @@ Value to_value(OutcomeCounts& counts) {
 Result check_stats(const Trial& trial) {
   std::map<std::string, OutcomeCounts> by_f;
   int64_t ok = 0;
-  Headway headway(trial.judging, "stats", trial.operations.all().size());
-  bool all_seen = true;
-  for (const Operation& operation : trial.operations.all()) {
-    if (all_seen = headway.advance(); !all_seen) break;
-    OutcomeCounts& counts = by_f[operation.f()];
-    if (counts.first == nullptr) counts.first = &operation;
+  std::vector<OutcomeCounts*> by_number;
+  const bool all_seen = trial.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
+    if (operation.name_number == by_number.size()) by_number.emplace_back(&by_f[operation.f()])->first = position;
+    OutcomeCounts& counts = *by_number[operation.name_number];
     // Counted as recorded: a read without an answer is what its client saw, not what it means to the checkers.
     const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
     if (type == EventType::kOk) {
@@ -50,9 +48,10 @@ Result check_stats(const Trial& trial) {
     } else {
       ++(type == EventType::kFail ? counts.fail : counts.info);
     }
-  }
+    return true;
+  });
   Result result = result_of("stats", "counts and latencies are reported; nothing is promised of them");
-  const auto all = static_cast<int64_t>(trial.operations.all().size());
+  const auto all = static_cast<int64_t>(trial.sweep.size());
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};
   result.summary =
@@ -66,18 +65,18 @@ Result check_stats(const Trial& trial) {
     if (counts.ok == 0) {
       never += fmt::format("; no {} succeeded", f);
       if (asked && ok > 0 && all_seen)
-        findings.add([&name = f, &seen = counts] {
-          return make_witness("never succeeded", {seen.first},
+        findings.add([&trial, &name = f, &seen = counts] {
+          const Operation& first = trial.sweep.at(seen.first);
+          return make_witness("never succeeded", {&first},
                               fmt::format("None of {} succeeded. The first of them: {}.",
-                                          count(seen.all(), name + " operation"), describe_with_end(*seen.first)));
+                                          count(seen.all(), name + " operation"), describe_with_end(first)));
         });
     }
+    const Value& latency = result.details.set(f, to_value(counts))["latency_ns"];
     if (counts.ok > 0) {
-      const Value latency = quantiles(counts.latencies);
       result.summary += fmt::format("; {}: p50 {}, p99 {}", f, duration(Nanos(latency["p50"].integer())),
                                     duration(Nanos(latency["p99"].integer())));
     }
-    result.details.set(f, to_value(counts));
   }
   if (ok > 0) result.summary += never;
   findings.move_into(result);

@@ -10,6 +10,7 @@
 #include "checkers/operations.h"
 #include "checkers/promises.h"
 #include "checkers/subject.h"
+#include "checkers/sweep.h"
 #include "checkers/verdict.h"
 
 namespace checkers {
@@ -37,11 +38,13 @@ class LostDisks {
 };
 
 struct Trial {
-  explicit Trial(const History& h, Judging how = {})
+  // With `packed`, `h` holds only a few of its operations, and `sweep` alone has all (Checker::sweeps).
+  explicit Trial(const History& h, Judging how = {}, const PackedOperations* packed = nullptr)
       : history(h),
         judging(std::move(how)),
         terms(settings_of(h, judging)),
         operations(h, judging),
+        sweep(operations, packed, Defaults(settings_of(h, judging)), judging),
         subject(subject_of(h, operations.names(), judging.model)),
         lost_disks(h, operations.faults(), terms.replicas, terms.kill_loses_disk) {}
 
@@ -49,6 +52,7 @@ struct Trial {
   const Judging judging;
   const Terms terms;
   const Operations operations;
+  const OperationSweep sweep;
   const Subject subject;  // what the keys are: the model that the caller named, else what the operations tell
   const LostDisks lost_disks;
 

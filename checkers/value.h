@@ -174,6 +174,12 @@ class Value {
   Value& operator=(const Value& other) { return *this = Value(other); }
   Value& operator=(Value&& other) noexcept {
     if (this == &other) return *this;
+    if (plain_.kind < ValueKind::kText && other.plain_.kind < ValueKind::kText) {
+      // One by one, as they were just written: to load both at once would wait for that.
+      plain_.kind = other.plain_.kind;
+      plain_.held = other.plain_.held;
+      return *this;
+    }
     Value old(std::move(*this));  // which may hold the other
     new (this) Value(std::move(other));
     return *this;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,6 +63,10 @@ std::vector<Promise> derive_promises(const TestInfo& test);
 // Runs the checkers that fit the history's workload (without one: its subject), or those named. Unknown names are
 // refused by the command line first.
 Judgement judge(const History& history, const Judging& how = {});
+// The same judgement in much less memory, of registers and by checkers that look at each operation once. Empty: it is
+// another history or there are other checkers, and it must be unpacked for them.
+struct PackedHistory;
+std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how = {});
 
 // Are the dumps of one stage in agreement? The runner asks this while it waits for quiet; the convergence checker
 // judges with the same rule. Returns the keys whose holders differ.

@@ -71,7 +71,7 @@ class EdnHistory {
   explicit EdnHistory(const Reading& how)
       : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how), plain_(how.for_each && how.format != "kv") {}
 
-  tl::expected<History, ReadError> read(TextInput& in);
+  tl::expected<PackedHistory, ReadError> read(TextInput& in);
 
  private:
   // What stands around operations.
@@ -238,11 +238,10 @@ tl::expected<bool, ReadError> EdnHistory::read_pieces(std::string_view text, siz
 }
 
 // Block by block, so that no more of the text is in memory than one block, or one operation where that is longer.
-tl::expected<History, ReadError> EdnHistory::read(TextInput& in) {
-  const size_t size = in.size();
+tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
   std::string text, block;
-  Headway headway(how_, "bytes read", size);
-  size_t given = 0, wanted = 1;
+  Headway headway(how_, "bytes read", in.size());
+  size_t wanted = 1;
   EdnReader reader(text);
   for (bool last = false; !last;) {
     const int64_t line = reader.line();
@@ -253,14 +252,13 @@ tl::expected<History, ReadError> EdnHistory::read(TextInput& in) {
       last = !in.next(block);
       if (!last) text += block;
     }
-    given += text.size() - held;
     if (const size_t bad = find_no_utf8(std::string_view(text).substr(held)); bad != std::string::npos) {
       const auto byte = static_cast<unsigned char>(text[held + bad]);
       return tl::unexpected(place(text, line, held + bad, fmt::format("byte 0x{:02x} is no UTF-8", byte)));
     }
     reader = EdnReader(text, line, offset, &repeats_);
     if (!headway.advance(text.size() - held)) return tl::unexpected(reader.error("interrupted while it was read"));
-    const size_t known = builder_.history.events.size();
+    const size_t known = builder_.events();
     if (plain_ && enter(reader)) {
       size_t at = reader.offset();
       int64_t line_there = reader.line();
@@ -272,9 +270,8 @@ tl::expected<History, ReadError> EdnHistory::read(TextInput& in) {
       reader = EdnReader(text, line_there, at - start, &repeats_);
     }
     if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return tl::unexpected(done.error());
-    const size_t read = builder_.history.events.size();
+    const size_t read = builder_.events();
     wanted = read == known ? text.size() : 1;  // one that is longer than a block
-    if (known == 0) builder_.expect_more(given, size);
   }
   if (around_ == Around::kVector || around_ == Around::kList) {
     return tl::unexpected(
@@ -286,6 +283,6 @@ tl::expected<History, ReadError> EdnHistory::read(TextInput& in) {
 
 }  // namespace
 
-tl::expected<History, ReadError> read_edn(TextInput& in, const Reading& how) { return EdnHistory(how).read(in); }
+tl::expected<PackedHistory, ReadError> read_edn(TextInput& in, const Reading& how) { return EdnHistory(how).read(in); }
 
 }  // namespace checkers

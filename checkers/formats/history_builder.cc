@@ -10,8 +10,6 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kNone = std::numeric_limits<size_t>::max();
-
 // The key in a value [key value], and in that of a cas [key old new]; null if it has neither form.
 const Value* key_in(const Event& event) {
   const List& list = event.value.list();
@@ -63,36 +61,37 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
       return "the operation has no f, and its value is no transaction";
     event.f = open != nullptr ? open->f : "txn";
   }
-  const Event* last = history.events.empty() ? nullptr : &history.events.back();
-  if (event.index == kMissing && last != nullptr && last->index == std::numeric_limits<int64_t>::max())
-    return fmt::format("no index follows index {}", last->index);
-  if (event.index == kMissing) event.index = last != nullptr ? last->index + 1 : 0;
-  if (event.time.count() == kMissing) event.time = last != nullptr ? last->time : Nanos{0};
-  if (last != nullptr && event.index <= last->index) {
-    return fmt::format("index {} does not follow index {}", event.index, last->index);
+  if (event.index == kMissing && last_index_ == std::numeric_limits<int64_t>::max())
+    return fmt::format("no index follows index {}", last_index_);
+  if (event.index == kMissing) event.index = last_index_ + 1;
+  if (event.time.count() == kMissing) event.time = last_time_;
+  if (events_ > 0 && event.index <= last_index_) {
+    return fmt::format("index {} does not follow index {}", event.index, last_index_);
   }
-  if (last != nullptr && event.time < last->time) {
+  if (events_ > 0 && event.time < last_time_) {
     if (clock_ == Clock::kOne) {
-      return fmt::format("time runs backwards: {} ns after {} ns", event.time.count(), last->time.count());
+      return fmt::format("time runs backwards: {} ns after {} ns", event.time.count(), last_time_.count());
     }
     if (backwards_++ == 0) first_backwards_ = line;
     int64_t by = 0;
-    if (__builtin_sub_overflow(last->time.count(), event.time.count(), &by)) by = std::numeric_limits<int64_t>::max();
+    if (__builtin_sub_overflow(last_time_.count(), event.time.count(), &by)) by = std::numeric_limits<int64_t>::max();
     most_backwards_ = std::max(most_backwards_, Nanos(by));
   }
-  if (event.process != kNemesisProcess) {
-    if (keyed_) {
-      if (auto reason = split(event)) return reason;
-    }
-    if (auto reason = pair_up(event)) return reason;
+  last_index_ = event.index;
+  last_time_ = event.time;
+  if (event.process == kNemesisProcess) {
+    history.events.push_back(std::move(event));
+  } else {
+    if (auto reason = keyed_ ? split(event) : std::nullopt) return reason;
+    if (auto reason = event.type == EventType::kInvoke ? invoke(event) : complete(event)) return reason;
   }
-  history.events.push_back(std::move(event));
+  ++events_;
   return std::nullopt;
 }
 
 const Event* HistoryBuilder::open_of(int64_t process) const {
   const uint32_t number = processes_.find(process);
-  return number != kNoNumber && open_[number] != kNone ? &history.events[open_[number]] : nullptr;
+  return number != kNoNumber && slots_[number] != kNoNumber ? &open_[slots_[number]].pair.invocation : nullptr;
 }
 
 std::optional<std::string> HistoryBuilder::split(Event& event) {
@@ -109,20 +108,31 @@ std::optional<std::string> HistoryBuilder::split(Event& event) {
   return fmt::format("expected a value [key value], found {}", to_json(event.value));
 }
 
-std::optional<std::string> HistoryBuilder::pair_up(Event& event) {
-  const uint32_t number = processes_.number(event.process, static_cast<uint32_t>(open_.size()));
-  if (number == open_.size()) open_.push_back(kNone);
-  size_t& open = open_[number];
-  const Event* invocation = open != kNone ? &history.events[open] : nullptr;
-  if (event.type == EventType::kInvoke) {
-    if (all_pairs_) note_pair(event, nullptr);
-    if (invocation != nullptr) {
-      return fmt::format("process {} invokes {} while its {} of index {} is still open", shown_process(event.process),
-                         event.f, invocation->f, invocation->index);
-    }
-    open = history.events.size();
-    return std::nullopt;
+std::optional<std::string> HistoryBuilder::invoke(Event& event) {
+  if (const Event* open = open_of(event.process)) {
+    return fmt::format("process {} invokes {} while its {} of index {} is still open", shown_process(event.process),
+                       event.f, open->f, open->index);
   }
+  if (all_pairs_) note_pair(event, nullptr);
+  highest_process_ = std::max(highest_process_, event.process);
+  const uint32_t number = processes_.number(event.process, static_cast<uint32_t>(slots_.size()));
+  if (number == slots_.size()) slots_.emplace_back();
+  if (free_slots_.empty()) {
+    free_slots_.push_back(static_cast<uint32_t>(open_.size()));
+    open_.emplace_back();
+  }
+  slots_[number] = free_slots_.back();
+  free_slots_.pop_back();
+  Open& open = open_[slots_[number]];
+  open.position = operations_.make_room();
+  open.pair.invocation = std::move(event);
+  open.pair.invoked_at = events_;
+  open.pair.completed_at = 0;
+  return std::nullopt;
+}
+
+std::optional<std::string> HistoryBuilder::complete(Event& event) {
+  const Event* invocation = open_of(event.process);
   if (invocation == nullptr) {
     return fmt::format("process {} completes {} without an invocation", shown_process(event.process), event.f);
   }
@@ -136,27 +146,45 @@ std::optional<std::string> HistoryBuilder::pair_up(Event& event) {
                        shown_process(event.process), event.f, event.key, invocation->index, invocation->key);
   }
   if (all_pairs_) note_pair(event, invocation);
-  open = kNone;
+  free_slots_.push_back(std::exchange(slots_[processes_.find(event.process)], kNoNumber));
+  Open& open = open_[free_slots_.back()];
+  open.pair.completion = std::move(event);
+  open.pair.completed_at = events_;
+  operations_.put(open.position, open.pair);
   return std::nullopt;
 }
 
-void HistoryBuilder::expect_more(size_t done, size_t all) {
-  constexpr double kSpare = 1.05;
-  if (done == 0 || all <= done) return;
-  const double whole = static_cast<double>(all) / static_cast<double>(done) * kSpare;
-  history.events.reserve(static_cast<size_t>(static_cast<double>(history.events.size()) * whole));
-}
-
-tl::expected<History, ReadError> HistoryBuilder::finish() {
+tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   if (backwards_ > 0) {
     history.notes.push_back(fmt::format(
         "time runs backwards at {} line{}, first at line {}, by {} ns at most: the order of the file counts",
         backwards_, backwards_ == 1 ? "" : "s", first_backwards_, most_backwards_.count()));
   }
-  if (!names_.empty()) {
-    if (auto error = number_named_processes()) return tl::unexpected(std::move(*error));
+  for (Open& open : open_) {
+    if (!open.pair.completed()) operations_.put(open.position, open.pair);
   }
-  return std::move(history);
+  if (!names_.empty()) {
+    if (highest_process_ > std::numeric_limits<int64_t>::max() - static_cast<int64_t>(names_.size()) - 1)
+      return tl::unexpected(
+          ReadError{1, 1, fmt::format("process {} leaves no number for those with names", highest_process_)});
+    note_names();
+  }
+  if (!names_.empty() || split_at_finish_) revise();
+  return PackedHistory{std::move(history), std::move(operations_), events_};
+}
+
+// What only the whole history tells: which numbers are free for processes with names, and whether values hold keys.
+void HistoryBuilder::revise() {
+  PackedOperations revised;
+  EventPair pair;
+  for (size_t position = 0; position < operations_.size(); ++position) {
+    operations_.take(position, pair);
+    int64_t& process = pair.invocation.process;
+    if (process <= kNamedProcess) process = highest_process_ + 1 + (kNamedProcess - process);
+    if (split_at_finish_) split_key(pair);
+    revised.put(revised.make_room(), pair);
+  }
+  operations_ = std::move(revised);
 }
 
 void HistoryBuilder::note_broken_off(int64_t line) {
@@ -180,25 +208,14 @@ std::string HistoryBuilder::shown_process(int64_t process) const {
   return std::to_string(process);
 }
 
-// Names get the numbers that follow all others.
-std::optional<ReadError> HistoryBuilder::number_named_processes() {
+void HistoryBuilder::note_names() {
   constexpr size_t kMostTold = 8;
-  int64_t first = 0;
-  for (const Event& event : history.events) {
-    if (event.process > std::numeric_limits<int64_t>::max() - static_cast<int64_t>(names_.size()) - 1)
-      return ReadError{1, 1, fmt::format("process {} leaves no number for those with names", event.process)};
-    first = std::max(first, event.process + 1);
-  }
-  for (Event& event : history.events) {
-    if (event.process <= kNamedProcess) event.process = first + (kNamedProcess - event.process);
-  }
   std::vector<std::string> told;
   for (const auto& [name, number] : names_) {
-    if (told.size() < kMostTold) told.push_back(fmt::format("{} is {}", name, first + number));
+    if (told.size() < kMostTold) told.push_back(fmt::format("{} is {}", name, highest_process_ + 1 + number));
   }
   history.notes.push_back(fmt::format("processes with names are told by numbers: {}{}", fmt::join(told, ", "),
                                       names_.size() > kMostTold ? ", …" : ""));
-  return std::nullopt;
 }
 
 void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
@@ -212,17 +229,14 @@ void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
   }
 }
 
-void HistoryBuilder::split_keys() {
-  if (!all_pairs_) return;
-  std::vector<uint32_t> keys(open_.size());  // by number of the process: of its last operation
-  for (Event& event : history.events) {
-    if (event.process == kNemesisProcess) continue;
-    uint32_t& key = keys[processes_.find(event.process)];
-    if (event.type == EventType::kInvoke) key = keys_.number(event.value.list()[0]);
-    event.key = keys_.text(key);
-    const Value* written = key_in(event);
-    if (written != nullptr && keys_.find(*written) == key) event.value = without_key(event.value.list());
-  }
+void HistoryBuilder::split_key(EventPair& pair) {
+  const uint32_t key = keys_.number(pair.invocation.value.list()[0]);
+  pair.invocation.key = keys_.text(key);
+  pair.invocation.value = without_key(pair.invocation.value.list());
+  pair.completion.f = pair.invocation.f;
+  const Value* written = pair.completed() ? key_in(pair.completion) : nullptr;
+  if (written != nullptr && keys_.find(*written) == key)
+    pair.completion.value = without_key(pair.completion.value.list());
 }
 
 }  // namespace checkers

@@ -1,5 +1,5 @@
-// The part of reading that all formats share: events in the order of the file become a History, and what no run can
-// have recorded is refused. Used by the readers only.
+// The part of reading that all formats share: events in the order of the file become a PackedHistory, and what no run
+// can have recorded is refused. Used by the readers only.
 #pragma once
 
 #include <map>
@@ -12,6 +12,7 @@
 #include "checkers/history.h"
 #include "checkers/history_file.h"
 #include "checkers/numbering.h"
+#include "checkers/packed_history.h"
 #include "checkers/value_ids.h"
 
 namespace checkers {
@@ -53,8 +54,7 @@ class HistoryBuilder {
   void expect_one_clock() { clock_ = Clock::kOne; }
   // Would this event be the first of which it is told that time runs backwards there?
   bool steps_back(const Event& event) const {
-    return backwards_ == 0 && !history.events.empty() && event.time.count() != kMissing &&
-           event.time < history.events.back().time;
+    return backwards_ == 0 && events_ > 0 && event.time.count() != kMissing && event.time < last_time_;
   }
 
   // The text that stands for a key.
@@ -65,23 +65,30 @@ class HistoryBuilder {
 
   // Where every client operation has a value [key value], splits all of them. (A read that is not keyed is invoked with
   // nil; a cas carries two values, and keyed [key [old new]] or [key old new]; a transaction is a list of lists.)
-  void split_keys();
+  void split_keys() { split_at_finish_ = all_pairs_; }
 
-  // What was added so far came from `done` bytes of `all`: makes room for as many as the rest will have, if it is like
-  // them.
-  void expect_more(size_t done, size_t all);
+  size_t events() const { return events_; }
 
   // After the last event: the history, or why it is none.
-  tl::expected<History, ReadError> finish();
+  tl::expected<PackedHistory, ReadError> finish();
 
-  History history;
+  History history;  // of the events it has those of the nemesis alone
 
  private:
-  std::optional<std::string> pair_up(Event& event);
+  // An operation waits here for its completion, and is packed then.
+  struct Open {
+    EventPair pair;
+    size_t position = 0;
+  };
+
+  std::optional<std::string> invoke(Event& event);
+  std::optional<std::string> complete(Event& event);
   std::optional<std::string> split(Event& event);
   const Event* open_of(int64_t process) const;
   void number_name(Event& event);
-  std::optional<ReadError> number_named_processes();
+  void note_names();
+  void split_key(EventPair& pair);
+  void revise();
   std::string shown_process(int64_t process) const;
   void note_pair(const Event& event, const Event* invocation);
 
@@ -90,18 +97,26 @@ class HistoryBuilder {
   KeyTexts keys_;
   IntegerTable processes_;
   std::map<std::string, int64_t> names_;  // of processes; until all numbers are known that of n is kNamedProcess - n
-  std::vector<size_t> open_;              // by number of the process: position of its open invocation, or kNone
+  int64_t highest_process_ = -1;
+  PackedOperations operations_;
+  std::vector<uint32_t> slots_;  // by number of the process: where its operation is in open_, or kNoNumber
+  std::vector<Open> open_;
+  std::vector<uint32_t> free_slots_;
+  size_t events_ = 0;
+  int64_t last_index_ = -1;
+  Nanos last_time_{0};
   int64_t backwards_ = 0, first_backwards_ = 0;
   Nanos most_backwards_{0};
   bool all_pairs_ = true;  // so far every client operation has a value [key value]
+  bool split_at_finish_ = false;
 };
 
 // The name of an event's type in all formats, e.g. "invoke".
 std::optional<EventType> event_type(std::string_view name);
 
-tl::expected<History, ReadError> read_json_lines(TextInput& in, const Reading& how);
-tl::expected<History, ReadError> read_edn(TextInput& in, const Reading& how);
-tl::expected<History, ReadError> read_log(TextInput& in, const Reading& how);
+tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how);
+tl::expected<PackedHistory, ReadError> read_edn(TextInput& in, const Reading& how);
+tl::expected<PackedHistory, ReadError> read_log(TextInput& in, const Reading& how);
 bool looks_like_log(std::string_view head);
 
 }  // namespace checkers

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -15,14 +14,8 @@ namespace checkers {
 namespace {
 
 constexpr size_t kFewElements = 3;  // as a step of a transaction has
+constexpr size_t kFewEntries = 4;   // most maps have not more
 constexpr int kMaxDepth = 64;       // deeper than any record; keeps a hostile file from exhausting the stack
-
-// Bytes that stand for themselves in a string: ASCII but quote, backslash and controls.
-constexpr std::array<bool, 256> kPlain = [] {
-  std::array<bool, 256> plain{};
-  for (size_t c = 0x20; c < 0x80; ++c) plain[c] = c != '"' && c != '\\';
-  return plain;
-}();
 
 }  // namespace
 
@@ -62,7 +55,7 @@ std::string JsonReader::found() const {
 
 bool JsonReader::expected(std::string_view what) { return fail(fmt::format("expected {}, found {}", what, found())); }
 
-bool JsonReader::expect(char c) { return skip(c) || expected(fmt::format("'{}'", c)); }
+bool JsonReader::expected(char c) { return expected(fmt::format("'{}'", c)); }
 
 bool JsonReader::end() {
   peek();
@@ -143,7 +136,7 @@ bool JsonReader::map(Value& out, int depth) {
     do {
       std::string_view name;
       if (!string(name)) return false;
-      if (entries.empty()) entries.reserve(4);  // most have not more
+      if (entries.empty()) entries.reserve(kFewEntries);
       entries.emplace_back(std::string(name), Value());
       if (!expect(':') || !read(entries.back().second, depth + 1)) return false;
     } while (skip(','));
@@ -153,24 +146,29 @@ bool JsonReader::map(Value& out, int depth) {
     next_ = start;
     return fail(fmt::format("field \"{}\" appears twice", twice));
   }
+  if (entries.size() > kFewEntries) entries.shrink_to_fit();
   out = Value(std::move(entries));
   return true;
 }
 
-bool JsonReader::integer(int64_t& out) {
-  peek();
+// Of up to 18 digits, as most are. False: something else is next, and nothing was consumed.
+inline bool JsonReader::short_integer(int64_t& out) {
   const char* p = next_;
   const bool negative = p < end_ && *p == '-';
   if (negative) ++p;
   const char* const digits = p;
   uint64_t value = 0;
-  while (p < end_ && is_digit(*p) && p - digits < 18) value = value * 10 + static_cast<uint64_t>(*p++ - '0');
-  const bool over = p == end_ || !(is_digit(*p) || *p == '.' || *p == 'e' || *p == 'E');
-  if (p != digits && over && (*digits != '0' || p == digits + 1)) {  // up to 18 digits: most
-    out = negative ? -static_cast<int64_t>(value) : static_cast<int64_t>(value);
-    next_ = p;
-    return true;
-  }
+  while (p < end_ && is_digit(*p)) value = value * 10 + static_cast<uint64_t>(*p++ - '0');
+  if (p < end_ && (*p == '.' || *p == 'e' || *p == 'E')) return false;
+  if (p == digits || p - digits > 18 || (*digits == '0' && p != digits + 1)) return false;
+  out = negative ? -static_cast<int64_t>(value) : static_cast<int64_t>(value);
+  next_ = p;
+  return true;
+}
+
+bool JsonReader::integer(int64_t& out) {
+  peek();
+  if (short_integer(out)) return true;
   const char* const start = next_;
   Value number;
   if (!this->number(number)) return false;
@@ -183,6 +181,11 @@ bool JsonReader::integer(int64_t& out) {
 }
 
 bool JsonReader::number(Value& out) {
+  int64_t integer = 0;
+  if (short_integer(integer)) {
+    out = integer;
+    return true;
+  }
   const char* p = next_;
   const auto digits = [&] {
     const char* const start = p;
@@ -213,7 +216,6 @@ bool JsonReader::number(Value& out) {
     if (!digits()) return next_ = p, expected("a digit");
   }
   const std::string_view text(next_, static_cast<size_t>(p - next_));
-  int64_t integer = 0;
   if (whole && std::from_chars(next_, p, integer).ec == std::errc()) {
     out = Value(integer);
     next_ = p;
@@ -226,14 +228,10 @@ bool JsonReader::number(Value& out) {
   return true;
 }
 
-bool JsonReader::string(std::string_view& out) {
+bool JsonReader::any_string(std::string_view& out) {
   if (peek() != '"' || next_ == end_) return expected("'\"'");
   const char* start = ++next_;
-  while (next_ < end_ && kPlain[static_cast<unsigned char>(*next_)]) ++next_;
-  if (next_ < end_ && *next_ == '"') {  // most strings have nothing special
-    out = std::string_view(start, static_cast<size_t>(next_++ - start));
-    return true;
-  }
+  next_ = end_of_plain(next_);
   decoded_.clear();
   for (;;) {
     decoded_.append(start, next_);
@@ -252,7 +250,7 @@ bool JsonReader::string(std::string_view& out) {
       next_ += length;
     }
     start = next_;
-    while (next_ < end_ && kPlain[static_cast<unsigned char>(*next_)]) ++next_;
+    next_ = end_of_plain(next_);
   }
   ++next_;
   out = decoded_;

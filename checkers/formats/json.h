@@ -4,6 +4,8 @@
 // integers beyond 64 bits keep their digits (Notation::kNumber); a name that appears twice in an object is an error.
 #pragma once
 
+#include <bit>
+#include <cstring>
 #include <string>
 #include <string_view>
 
@@ -36,6 +38,7 @@ class JsonReader {
 
   // The next character after space, '\0' at the end.
   char peek() {
+    if (next_<end_&& * next_> ' ') return *next_;
     while (next_ < end_ && (*next_ == ' ' || *next_ == '\t' || *next_ == '\r' || *next_ == '\n')) ++next_;
     return next_ < end_ ? *next_ : '\0';
   }
@@ -63,6 +66,10 @@ class JsonReader {
   bool list(Value& out, int depth);
   bool map(Value& out, int depth);
   bool number(Value& out);
+  bool short_integer(int64_t& out);
+  bool any_string(std::string_view& out);
+  const char* end_of_plain(const char* from) const;
+  bool expected(char c);
   bool word(std::string_view word, Value value, Value& out);
   bool escape(std::string& out);
   bool hex4(uint32_t& out);
@@ -77,5 +84,29 @@ class JsonReader {
   std::string decoded_;  // a string that had escapes
   std::string reason_;
 };
+
+inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
+
+// Of bytes that stand for themselves in a string: ASCII but quote, backslash and controls. Eight at a time: a
+// subtraction sets the high bit of the first byte that is another.
+inline const char* JsonReader::end_of_plain(const char* from) const {
+  constexpr uint64_t kEach = 0x0101010101010101;
+  for (uint64_t word = 0; std::endian::native == std::endian::little && end_ - from >= 8; from += 8) {
+    std::memcpy(&word, from, 8);
+    const uint64_t others =
+        word | (word - kEach * ' ') | ((word ^ kEach * '"') - kEach) | ((word ^ kEach * '\\') - kEach);
+    if (const uint64_t high = others & kEach * 0x80; high != 0) return from + std::countr_zero(high) / 8;
+  }
+  while (from < end_ && static_cast<signed char>(*from) >= ' ' && *from != '"' && *from != '\\') ++from;
+  return from;
+}
+
+inline bool JsonReader::string(std::string_view& out) {
+  const char* const end = peek() == '"' ? end_of_plain(next_ + 1) : end_;
+  if (end == end_ || *end != '"') return any_string(out);
+  out = std::string_view(next_ + 1, end);  // most strings have nothing special
+  next_ = end + 1;
+  return true;
+}
 
 }  // namespace checkers

@@ -47,6 +47,7 @@ struct Piece {
   std::vector<Other> others;
   std::optional<JsonFailure> failure;  // reading ended there
   bool has_keys = false;               // an operation had the field "key"
+  int64_t lines = 0;                   // that read_lines has seen
 
   void read_lines();
   // Reads the object that is next; false: it is broken.
@@ -83,7 +84,7 @@ bool Piece::read_object(JsonReader& json) {
 void Piece::read_lines() {
   events.reserve(text.size() / kShortLine + 1);
   places.reserve(text.size() / kShortLine + 1);
-  for (size_t start = 0; start < text.size() && !failure;) {
+  for (size_t start = 0; start < text.size() && !failure; ++lines) {
     const size_t end = std::min(text.find('\n', start), text.size());
     JsonReader line(text.substr(0, end), repeats);
     line.back_to(start);
@@ -98,10 +99,9 @@ class JsonHistory {
  public:
   explicit JsonHistory(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
 
-  tl::expected<History, ReadError> read(TextInput& in) {
-    const size_t size = in.size();
-    Headway headway(how_, "bytes read", size);
-    if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, size, headway) : read_objects(in, headway))
+  tl::expected<PackedHistory, ReadError> read(TextInput& in) {
+    Headway headway(how_, "bytes read", in.size());
+    if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, headway) : read_objects(in, headway))
       return tl::unexpected(std::move(*error));
     // As in EDN, a key may be a part of the value. Our own histories have keys apart.
     if (!ours_ && !has_keys_ && !how_.keyed) builder_.split_keys();
@@ -109,7 +109,7 @@ class JsonHistory {
   }
 
  private:
-  std::optional<ReadError> read_lines(TextInput& in, size_t size, Headway& headway);
+  std::optional<ReadError> read_lines(TextInput& in, Headway& headway);
   std::optional<ReadError> read_objects(TextInput& in, Headway& headway);
   // Reads objects up to the end, or the first that is broken; returns how far it came.
   size_t read_objects(Piece& piece);
@@ -119,6 +119,7 @@ class JsonHistory {
     return &repeats_[piece];
   }
   std::optional<ReadError> add(Piece& piece);
+  std::optional<ReadError> add_lines(std::vector<Piece>& pieces);
   // Where the byte at `offset` of a text is that begins at line_ and column_.
   ReadError error_at(std::string_view text, size_t offset, std::string reason) const;
   void go_on_behind(std::string_view text);
@@ -147,29 +148,41 @@ void JsonHistory::go_on_behind(std::string_view text) {
   column_ = end.column;
 }
 
-std::optional<ReadError> JsonHistory::read_lines(TextInput& in, size_t size, Headway& headway) {
-  std::string block;
-  for (size_t done = 0; in.next(block);) {
+// While the pieces of one block are read, one thread adds those of the block before, and fetches the next.
+std::optional<ReadError> JsonHistory::read_lines(TextInput& in, Headway& headway) {
+  std::string blocks[2];
+  std::vector<Piece> before;
+  std::optional<ReadError> error;
+  for (size_t turn = 0; !error; ++turn) {
+    std::string& block = blocks[turn % 2];
+    if (!in.next(block)) return add_lines(before);
     if (!headway.advance(block.size())) return ReadError{line_, 1, "interrupted while it was read"};
     std::vector<Piece> pieces = cut(block);
-    const auto work = [&pieces](size_t i) { pieces[i].read_lines(); };
+    const auto work = [&](size_t i) {
+      if (i > 0) return pieces[i - 1].read_lines();
+      error = add_lines(before);
+      in.fetch_ahead();
+    };
     if (how_.for_each) {
-      how_.for_each(pieces.size(), work);
+      how_.for_each(1 + pieces.size(), work);
     } else {
-      for (size_t i = 0; i < pieces.size(); ++i) work(i);
+      for (size_t i = 0; i <= pieces.size(); ++i) work(i);
     }
-    for (Piece& piece : pieces) {
-      // A run that was killed leaves half a last line. That is no damage: what is missing was never recorded.
-      const bool broke_off = piece.failure && piece.failure->at_end &&
-                             piece.text.find('\n', piece.failure->offset) == std::string_view::npos;
-      const std::optional<JsonFailure> failure = broke_off ? std::exchange(piece.failure, std::nullopt) : std::nullopt;
-      if (auto error = add(piece)) return error;
-      if (failure) builder_.note_broken_off(error_at(piece.text, failure->offset, "").line);
-      go_on_behind(piece.text);
-      piece = Piece();  // the next ones need the memory
-    }
-    done += block.size();
-    if (done == block.size()) builder_.expect_more(done, size);  // it was the first
+    before = std::move(pieces);
+  }
+  return error;
+}
+
+std::optional<ReadError> JsonHistory::add_lines(std::vector<Piece>& pieces) {
+  for (Piece& piece : pieces) {
+    // A run that was killed leaves half a last line. That is no damage: what is missing was never recorded.
+    const bool broke_off = piece.failure && piece.failure->at_end &&
+                           piece.text.find('\n', piece.failure->offset) == std::string_view::npos;
+    const std::optional<JsonFailure> failure = broke_off ? std::exchange(piece.failure, std::nullopt) : std::nullopt;
+    if (auto error = add(piece)) return error;
+    if (failure) builder_.note_broken_off(error_at(piece.text, failure->offset, "").line);
+    line_ += piece.lines;
+    piece = Piece();  // the next ones need the memory
   }
   return std::nullopt;
 }
@@ -264,7 +277,7 @@ std::optional<ReadError> JsonHistory::add(Piece& piece) {
 
 }  // namespace
 
-tl::expected<History, ReadError> read_json_lines(TextInput& in, const Reading& how) {
+tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how) {
   return JsonHistory(how).read(in);
 }
 

@@ -61,12 +61,10 @@ class LogReader {
  public:
   explicit LogReader(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
 
-  tl::expected<History, ReadError> read(TextInput& in) {
-    const size_t size = in.size();
-    Headway headway(how_, "bytes read", size);
+  tl::expected<PackedHistory, ReadError> read(TextInput& in) {
+    Headway headway(how_, "bytes read", in.size());
     std::string block;
     while (in.next(block)) {
-      const bool first = builder_.history.events.empty();
       if (!headway.advance(block.size())) return tl::unexpected(error(0, "interrupted while it was read"));
       std::string_view text = block;
       while (!text.empty()) {
@@ -78,7 +76,6 @@ class LogReader {
           return tl::unexpected(std::move(*failure));
         ++line_;
       }
-      if (first) builder_.expect_more(block.size(), size);
     }
     if (!how_.keyed) builder_.split_keys();
     return builder_.finish();
@@ -177,6 +174,6 @@ bool looks_like_log(std::string_view head) {
   return false;
 }
 
-tl::expected<History, ReadError> read_log(TextInput& in, const Reading& how) { return LogReader(how).read(in); }
+tl::expected<PackedHistory, ReadError> read_log(TextInput& in, const Reading& how) { return LogReader(how).read(in); }
 
 }  // namespace checkers

@@ -15,7 +15,7 @@ constexpr Packed kPacked[] = {{"\x1F\x8B", "gzip", "zcat"},          {"\x28\xB5\
                               {"\x04\x22\x4D\x18", "LZ4", "lz4cat"}, {"PK\x03\x04", "zip", "unzip -p"}};
 constexpr std::string_view kJepsenStore = "JEPSEN";
 
-using Reader = tl::expected<History, ReadError> (*)(TextInput&, const Reading&);
+using Reader = tl::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
 
 // JSON opens an object with a quoted name, EDN with a keyword. An array may stand around them.
 bool looks_like_json(std::string_view head) {
@@ -73,7 +73,7 @@ const std::vector<HistoryFormat>& history_formats() {
   return formats;
 }
 
-tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how) {
+tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how) {
   TextInput text(in);
   const std::string_view head = text.head();
   if (head.find_first_not_of(kWhitespace) == std::string_view::npos)
@@ -92,7 +92,7 @@ tl::expected<History, ReadError> read_history(std::istream& in, const Reading& h
     if (!wanted) continue;
     auto history = known.read(text, how);
     if (history) {
-      for (std::string& note : history->notes) note = clipped(std::move(note));
+      for (std::string& note : history->rest.notes) note = clipped(std::move(note));
     } else {
       history.error().reason = clipped(std::move(history.error().reason));
     }
@@ -100,6 +100,12 @@ tl::expected<History, ReadError> read_history(std::istream& in, const Reading& h
   }
   return tl::unexpected(ReadError{
       1, 1, how.format.empty() ? "expected JSON lines, EDN or Jepsen's log" : "unknown format " + how.format});
+}
+
+tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how) {
+  auto packed = read_packed_history(in, how);
+  if (!packed) return tl::unexpected(std::move(packed.error()));
+  return unpack(std::move(*packed));
 }
 
 }  // namespace checkers

@@ -111,9 +111,14 @@ bool TextInput::next(std::string& block) {
     if (newline != std::string::npos || !in_) break;
   }
   const size_t length = in_ ? newline + 1 : held_.size();
-  block.assign(held_, 0, length);
-  held_.erase(0, length);
+  block.swap(held_);
+  held_.assign(block, length);
+  block.resize(length);
   return !block.empty();
+}
+
+void TextInput::fetch_ahead() {
+  if (size() > 0) fill(kBlock);
 }
 
 }  // namespace checkers

@@ -17,6 +17,8 @@ class TextInput {
   std::string_view head();
   // The next block: whole lines, the last one perhaps without its end. False at the end of the stream.
   bool next(std::string& block);
+  // Does the work of `next` beforehand, on any thread. Not for a pipe, where it might have to wait.
+  void fetch_ahead();
   // About how many bytes there are from the beginning to the end, where the stream knows; else 0.
   size_t size();
 

@@ -26,41 +26,38 @@ class Translator {
       out_.refused = fmt::format(
           "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex and kv",
           model_.empty() ? "it does not show what its keys are (" + trial_.subject.why + ")"
-                         : "a " + model_ + " has no order to be looked for");
+                         : "a " + trial_.subject.name + " has no order to be looked for");
       return std::move(out_);
     }
     if (model_ == "list-append" && !note_lists()) return std::move(out_);
-    out_.history.operations.reserve(trial_.operations.all().size());
-    out_.sources.reserve(trial_.operations.all().size());
-    if (!transactions_) {
-      for (const KeyOperations& key : trial_.operations.by_key()) out_.keys.emplace_back(key.key);
-    }
-    Headway headway(trial_.judging, "linearizable: operations", trial_.operations.all().size());
-    for (const Source& source : trial_.operations.all()) {
-      if (!headway.advance()) {
-        out_.refused = "interrupted before";
-        return std::move(out_);
-      }
-      if (end && source.start() > *end) continue;
-      Operation operation;
-      operation.called = source.invoked;
-      operation.returned = source.ok() && (!end || source.end() <= *end) ? source.returned : kOpen;
-      operation.failed = source.failed();
-      // Jepsen's long-fork has transactions called read and write, and lets them see what is old.
-      if (transactions_ && source.f() != "txn") forget_times(operation);
-      if (!fill(source, operation)) {
-        if (out_.refused.empty()) continue;
-        return std::move(out_);
-      }
-      out_.observations += operation.returned != kOpen && operation.kind != Kind::kWrite &&
-                           operation.kind != Kind::kAppend && operation.value != kUntold;
-      out_.history.operations.push_back(operation);
-      out_.sources.push_back(&source);
-    }
+    out_.history.operations.reserve(trial_.sweep.size());
+    out_.sources.reserve(trial_.sweep.size());
+    const bool all_seen = trial_.sweep.each("linearizable: operations", [&](uint32_t position, const Source& source) {
+      position_ = position;
+      add(source, end);
+      return out_.refused.empty();
+    });
+    if (!all_seen && out_.refused.empty()) out_.refused = "interrupted before";
     return std::move(out_);
   }
 
  private:
+  void add(const Source& source, std::optional<Nanos> end) {
+    if (!transactions_ && source.key_number == out_.keys.size()) out_.keys.push_back(source.key());
+    if (end && source.start() > *end) return;
+    Operation operation;
+    operation.called = source.invoked;
+    operation.returned = source.ok() && (!end || source.end() <= *end) ? source.returned : kOpen;
+    operation.failed = source.failed();
+    // Jepsen's long-fork has transactions called read and write, and lets them see what is old.
+    if (transactions_ && source.f() != "txn") forget_times(operation);
+    if (!fill(source, operation)) return;
+    out_.observations += operation.returned != kOpen && operation.kind != Kind::kWrite &&
+                         operation.kind != Kind::kAppend && operation.value != kUntold;
+    out_.history.operations.push_back(operation);
+    out_.sources.push_back(position_);
+  }
+
   void forget_times(Operation& operation) {
     out_.any_time = true;
     operation.called = first_event();
@@ -97,7 +94,7 @@ class Translator {
       first_values_.resize(out_.keys.size());
       first_values_[static_cast<size_t>(of)] = number(value);
       out_.history.operations.push_back({before - 2, before - 1, number(value), 0, of, Kind::kWrite, false});
-      out_.sources.push_back(nullptr);
+      out_.sources.push_back(kNoNumber);
     }
   }
 
@@ -105,7 +102,7 @@ class Translator {
   Value number(const checkers::Value& value) {
     if (value.is_null()) return out_.history.initial;
     const uint32_t id = values_.id(value);
-    if (id == out_.values.size()) out_.values.push_back(&value);
+    if (id == out_.values.size()) out_.values.push_back(value);
     return 1 + Value{id};
   }
   Value number(const checkers::Value& value, int32_t key) {
@@ -131,7 +128,7 @@ class Translator {
   bool fill(const Source& source, Operation& operation) {
     if (transactions_) return fill_transaction(source, operation);
     operation.key = static_cast<int32_t>(source.key_number);
-    const std::string& f = source.f();
+    const std::string_view f = source.f();
     if (is_lock()) {
       operation.kind = Kind::kCas;
       const bool acquires = f == "acquire" || f == "lock";
@@ -145,7 +142,7 @@ class Translator {
       operation.kind = f == "get" ? Kind::kRead : f == "put" ? Kind::kWrite : Kind::kAppend;
       if (f == "get" && operation.returned == kOpen) return false;
       const checkers::Value& value = f == "get" ? source.result() : source.argument();
-      if (!value.is_null() && !value.is_string()) return refuse(f + " of what is no text: " + to_json(value));
+      if (!value.is_null() && !value.is_string()) return refuse(source.f() + " of what is no text: " + to_json(value));
       operation.value = value.is_null() ? out_.history.initial : text(value.string());
     } else if (f == "read" || f == "get") {
       operation.kind = Kind::kRead;
@@ -156,7 +153,7 @@ class Translator {
     } else if (f == "cas") {
       operation.kind = Kind::kCas;
       const List& pair = source.argument().list();
-      if (pair.size() != 2) return refuse(f + " of " + to_json(source.argument()));
+      if (pair.size() != 2) return refuse(source.f() + " of " + to_json(source.argument()));
       operation.expected = number(pair[0]);
       operation.value = number(pair[1]);
     } else {
@@ -181,7 +178,7 @@ class Translator {
       static const checkers::Value kNothing;
       const List& siblings = result->list();
       if (siblings.size() > 1) {
-        out_.siblings.push_back(&source);
+        out_.siblings.push_back(position_);
         return false;
       }
       result = siblings.empty() ? &kNothing : &siblings.front();
@@ -263,15 +260,16 @@ class Translator {
     return operation.expected > 0;
   }
 
-  bool refuse(const std::string& what) {
+  bool refuse(std::string_view what) {
     out_.refused = fmt::format("the model {} has no operation {}", model_, what);
     return false;
   }
 
   const Trial& trial_;
-  const std::string& model_;
+  const std::string_view model_;
   const bool transactions_;
   Translation out_;
+  uint32_t position_ = 0;  // of the operation at hand
   ValueIds values_;
   ListAppends lists_;
   std::unordered_map<std::string, int32_t> key_numbers_;

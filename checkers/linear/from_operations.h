@@ -1,6 +1,7 @@
 // From the operations of a history file to those that linearizability is judged of: names and values become numbers.
 #pragma once
 
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,12 +13,13 @@ namespace checkers::linear {
 
 struct Translation {
   History history;
-  std::vector<const checkers::Operation*> sources;  // of history.operations, by position
-  std::vector<std::string> keys;                    // by number
-  std::vector<const checkers::Value*> values;       // of registers, by number - 1: 0 is nothing
-  int64_t observations = 0;                         // operations whose answer could have contradicted others
+  // Of history.operations, by position: where they are in the trial's sweep. kNoNumber: a write of an initial value.
+  std::vector<uint32_t> sources;
+  std::vector<std::string> keys;       // by number
+  std::deque<checkers::Value> values;  // of registers, by number - 1: 0 is nothing
+  int64_t observations = 0;            // operations whose answer could have contradicted others
   // Answered reads that returned several values at once, which no register holds. They are not in `history`.
-  std::vector<const checkers::Operation*> siblings;
+  std::vector<uint32_t> siblings;
   // Transactions may take effect in any order, whenever they ran: serializable is all that is asked of them.
   bool any_time = false;
   std::string refused;  // not empty: why these operations cannot be judged

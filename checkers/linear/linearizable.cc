@@ -16,12 +16,13 @@ namespace {
 using linear::Answer;
 using linear::Translation;
 
-Witness witness_of(const linear::Violation& violation, const Translation& translation) {
+Witness witness_of(const linear::Violation& violation, const Translation& translation, const OperationSweep& sweep) {
   std::vector<const Operation*> operations;
   std::string cast;
   char letter = 'A';
   for (const size_t position : violation.operations) {
-    const Operation* source = translation.sources[position];
+    const uint32_t place = translation.sources[position];
+    const Operation* source = place != kNoNumber ? &sweep.at(place) : nullptr;
     cast += fmt::format("{}{} = {}", cast.empty() ? "Let " : ", ", letter++,
                         source != nullptr ? describe_with_end(*source) : "the initial value");
     if (source != nullptr) operations.push_back(source);
@@ -72,7 +73,7 @@ std::string hint_at_initial(const Answer& answer, const Translation& translation
     if (!first) continue;
     std::string value;
     if (translation.history.texts.empty()) {
-      append_edn(value, *translation.values[static_cast<size_t>(*first - 1)]);
+      append_edn(value, translation.values[static_cast<size_t>(*first - 1)]);
     } else {
       append_json_string(value, translation.history.texts[static_cast<size_t>(*first)]);
     }
@@ -98,10 +99,10 @@ Result check_linearizable(const Trial& trial) {
   const Answer answer = linear::check(translation.history, trial.judging);
   Findings findings;
   for (const linear::Violation& violation : answer.violations) {
-    findings.add([&] { return witness_of(violation, translation); });
+    findings.add([&] { return witness_of(violation, translation, trial.sweep); });
   }
-  for (const Operation* read : translation.siblings) {
-    findings.add([&] { return siblings_witness(*read); });
+  for (const uint32_t read : translation.siblings) {
+    findings.add([&] { return siblings_witness(trial.sweep.at(read)); });
   }
 
   const auto operations = static_cast<int64_t>(translation.history.operations.size());

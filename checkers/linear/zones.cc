@@ -79,8 +79,10 @@ class Register {
 bool Register::gather_writes() {
   Value least = initial_, greatest = initial_;
   size_t count = 1;
-  for (const uint32_t position : positions_) {
-    const Operation& operation = at(position);
+  for (size_t i = 0; i < positions_.size(); ++i) {
+    constexpr size_t kAhead = 16;  // the operations of one key among many lie far apart
+    if (i + kAhead < positions_.size()) __builtin_prefetch(&at(positions_[i + kAhead]).value);
+    const Operation& operation = at(positions_[i]);
     if (operation.kind == Kind::kAppend || operation.kind == Kind::kTransaction) return false;
     if (!may_write(operation)) continue;
     ++count;

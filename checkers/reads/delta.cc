@@ -9,11 +9,12 @@ namespace {
 // The operations of one key, and when something happened to them.
 class DelayedReads {
  public:
-  DelayedReads(const linear::Translation& translation, const std::vector<size_t>& positions) {
+  DelayedReads(const linear::Translation& translation, const Operations& sources,
+               const std::vector<size_t>& positions) {
     history_.initial = translation.history.initial;
     for (const size_t i : positions) {
       const linear::Operation& operation = translation.history.operations[i];
-      const Operation& source = *translation.sources[i];
+      const Operation& source = sources.all()[translation.sources[i]];
       const auto position = static_cast<uint32_t>(history_.operations.size());
       moments_.push_back({operation.called, source.start(), position, false});
       if (operation.returned != linear::kOpen) moments_.push_back({operation.returned, source.end(), position, true});
@@ -78,8 +79,9 @@ class DelayedReads {
 }  // namespace
 
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
-                                const Judging& judging) {
+                                const Trial& trial) {
   constexpr int kMostSteps = 64;
+  const Judging& judging = trial.judging;
   const auto& operations = translation.history.operations;
   std::vector<std::vector<size_t>> positions(keys.size());
   for (size_t i = 0; i < operations.size(); ++i) {
@@ -95,7 +97,7 @@ std::vector<Delta> least_deltas(const linear::Translation& translation, const st
   const Headway headway(judging, "least delays", keys.size());
   std::atomic<size_t> done = 0;
   judging.run(keys.size(), [&](size_t i) {
-    deltas[i] = DelayedReads(translation, positions[i]).find(of_a_step);
+    deltas[i] = DelayedReads(translation, trial.operations, positions[i]).find(of_a_step);
     deltas[i].key = keys[i];
     headway.tell(++done);
   });

@@ -23,8 +23,8 @@ struct Delta {
 };
 
 // Of the keys named, in ascending order. O(n) a step where values are unique, up to 64 steps a key; keys apart, through
-// `judging.run`.
+// `trial.judging.run`.
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
-                                const Judging& judging);
+                                const Trial& trial);
 
 }  // namespace checkers

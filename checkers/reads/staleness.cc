@@ -66,7 +66,7 @@ std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& rea
   const std::vector<Event>& events = trial.history.events;
   disorder.timed = !events.empty() && events.front().time < events.back().time;
   if (!disorder.timed) return disorder;
-  for (const Delta& delta : least_deltas(translation, keys, trial.judging)) {
+  for (const Delta& delta : least_deltas(translation, keys, trial)) {
     disorder.undecided += !delta.decided;
     disorder.unexplained += delta.decided && !delta.least;
     if (delta.least) disorder.deltas.push_back(delta.least->count());

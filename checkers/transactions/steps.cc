@@ -136,7 +136,7 @@ class StepReader {
   bool add(const Value& words, uint32_t transaction, bool answered) {
     static const Value kNothing;
     const List& parts = words.list();
-    const std::string& f = parts.empty() ? kNothing.string() : parts[0].string();
+    const std::string_view f = parts.empty() ? kNothing.string() : parts[0].string();
     const bool reads = f == "r" || f == "read";
     const bool writes = out_.on_lists ? f == "append" : f == "w" || f == "write";
     if (!(reads && parts.size() == 2) && !((reads || writes) && parts.size() == 3))

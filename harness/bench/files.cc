@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "checkers/history_file.h"
+#include "checkers/packed_history.h"
 #include "checkers/verdict.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/high_water.h"
@@ -115,7 +116,7 @@ struct LargeFile {
   std::string what;
   int64_t operations;
   void (*write)(EventFile& file, int64_t operations);
-  std::string checker;
+  std::vector<std::string> checkers;  // all that `harness check` finds something to do for
   double goal_seconds;
   double goal_megabytes;  // 0: none
 };
@@ -126,9 +127,14 @@ int bench_files(const BenchFlags& flags) {
   const int64_t most = flags.operations;
   const double part = static_cast<double>(most) / 1e6;  // of a million, for which the goals are
   const LargeFile files[] = {
-      {"carts, 1,000 operations each", most, write_cart_file, "cart", 25 * part, 2500 * part},
-      {"registers", 10 * most, write_register_file, "linearizable", 10 * part, 1500 * part},
-      {"list-append", most, write_transaction_file, "list-append", 5 * part, 0},
+      {"carts, 1,000 operations each",
+       most,
+       write_cart_file,
+       {"cart", "quorum-reads", "availability", "stats"},
+       25 * part,
+       2500 * part},
+      {"registers", 10 * most, write_register_file, {"linearizable", "stats"}, 10 * part, 1500 * part},
+      {"list-append", most, write_transaction_file, {"list-append", "stats"}, 5 * part, 0},
   };
   Terminal terminal(stdout);
   Workers workers(2);
@@ -151,9 +157,15 @@ int bench_files(const BenchFlags& flags) {
     const HighWater memory;
     const Spent spent = spent_on([&] {
       std::ifstream in(path, std::ios::binary);
-      const auto history = checkers::read_history(in, {.for_each = for_each});
-      if (history)
-        verdict = to_string(checkers::judge(*history, {.only = {one.checker}, .for_each = for_each}).verdict);
+      auto packed = checkers::read_packed_history(in, {.for_each = for_each});
+      if (!packed) return;
+      const checkers::Judging how{.only = one.checkers, .for_each = for_each};
+      auto judgement = checkers::judge_packed(*packed, how);
+      if (!judgement) {
+        const checkers::History history = unpack(std::move(*packed));
+        judgement = checkers::judge(history, how);
+      }
+      verdict = to_string(judgement->verdict);
     });
     const double megabytes = static_cast<double>(memory.bytes().value_or(0)) / 1e6;
     all_valid = all_valid && verdict == "valid";

@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <fstream>
 #include <string_view>
-#include <unordered_set>
 
 #include "checkers/verdict.h"
 #include "harness/cli/check_flags.h"
@@ -49,18 +48,38 @@ What a file may be: docs/jepsen-formats.md. A line that is not understood ends i
 exit code 254. Ctrl-C ends a long check with what is known by then.
 )";
 
-// What is judged, as what, and who says so.
-void print_subject(Terminal& terminal, const Source& source, const checkers::Judgement& judgement,
-                   const CheckFlags& flags, std::chrono::nanoseconds reading, std::chrono::nanoseconds judging) {
-  const checkers::History& history = source.history;
-  std::unordered_set<std::string_view> keys;
-  for (const checkers::Event& event : history.events) {
-    if (event.process != checkers::kNemesisProcess) keys.insert(event.key);
+std::string extent_of(const Source& source) {
+  const auto keys = static_cast<int64_t>(source.packed.operations.keys());
+  return fmt::format("{}, {} lines of operations, {} key{}", source.name,
+                     with_commas(static_cast<int64_t>(source.packed.events)), with_commas(keys), keys == 1 ? "" : "s");
+}
+
+struct JudgedHistory {
+  checkers::Judgement judgement;
+  checkers::History history;  // at least what the flags want to be shown
+};
+
+JudgedHistory judge_for(const CheckFlags& flags, checkers::PackedHistory packed, const checkers::Judging& how) {
+  auto judgement = flags.report ? std::nullopt : checkers::judge_packed(packed, how);
+  if (!judgement) {
+    checkers::History history = unpack(std::move(packed));
+    judgement = checkers::judge(history, how);
+    return {std::move(*judgement), std::move(history)};
   }
-  std::vector<Fact> facts = {
-      {"history", fmt::format("{}, {} lines of operations, {} key{}", source.name,
-                              with_commas(static_cast<int64_t>(history.events.size())),
-                              with_commas(static_cast<int64_t>(keys.size())), keys.size() == 1 ? "" : "s")}};
+  std::vector<int64_t> shown;
+  for (const checkers::Result& result : judgement->results) {
+    for (const checkers::Witness& witness : result.witnesses) {
+      if (flags.explain) shown.insert(shown.end(), witness.events.begin(), witness.events.end());
+    }
+  }
+  return {std::move(*judgement), extract(packed, std::move(shown))};
+}
+
+// What is judged, as what, and who says so.
+void print_subject(Terminal& terminal, const std::string& extent, const checkers::History& history,
+                   const checkers::Judgement& judgement, const CheckFlags& flags, std::chrono::nanoseconds reading,
+                   std::chrono::nanoseconds judging) {
+  std::vector<Fact> facts = {{"history", extent}};
   facts.push_back({"took", fmt::format("{} to read it, {} to judge it", to_text(reading), to_text(judging))});
   std::vector<std::string_view> ran;
   for (const checkers::Result& result : judgement.results) ran.push_back(result.checker);
@@ -94,7 +113,7 @@ int check_command(const CheckFlags& flags) {
   CheckProgress progress(progress_terminal);
   how->progress = [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); };
   const auto began = SteadyClock::now();
-  const auto source = read_source(flags.history, flags.format.value_or(""), flags.per_key, workers, how->progress);
+  auto source = read_source(flags.history, flags.format.value_or(""), flags.per_key, workers, how->progress);
   if (!source) {
     progress.clear();
     const auto& [why, reason] = source.error();
@@ -110,7 +129,8 @@ int check_command(const CheckFlags& flags) {
   }
 
   const auto read = SteadyClock::now();
-  checkers::Judgement judgement = checkers::judge(source->history, *how);
+  const std::string extent = extent_of(*source);
+  auto [judgement, history] = judge_for(flags, std::move(source->packed), *how);
   const auto judged = SteadyClock::now();
   progress.clear();
 
@@ -120,27 +140,27 @@ int check_command(const CheckFlags& flags) {
                     fmt::format("--model {} is about transactions, and this history has none that are known here: {}",
                                 how->isolation, judgement.subject.why));
 
-  std::vector<std::string> notes = source->history.notes;
+  std::vector<std::string> notes = history.notes;
   int exit_code = checkers::exit_code(judgement.verdict);
   if (Signals::interrupted()) {
     notes.push_back(fmt::format("interrupted by {}: this is what was known by then", Signals::name()));
     if (judgement.verdict != checkers::Verdict::kInvalid) exit_code = kUnknown;
   }
   Terminal terminal(flags.json ? stderr : stdout);
-  print_subject(terminal, *source, judgement, flags, read - began, judged - read);
-  if (!source->history.test.promises.empty()) print_promises(terminal, source->history.test.promises);
+  print_subject(terminal, extent, history, judgement, flags, read - began, judged - read);
+  if (!history.test.promises.empty()) print_promises(terminal, history.test.promises);
   if (flags.report) {
     const std::string name = std::filesystem::path(source->name).filename().string();
     const auto zero = clock_zero(recorded_results(flags.history));
-    const auto stories = tell_witnesses(source->history, judgement, flags.history, zero);
-    const auto written = write_file(
-        *flags.report, html_report(source->history, judgement, {.title = name, .notes = notes, .stories = stories}));
+    const auto stories = tell_witnesses(history, judgement, flags.history, zero);
+    const auto written =
+        write_file(*flags.report, html_report(history, judgement, {.title = name, .notes = notes, .stories = stories}));
     if (!written) notes.push_back("There is no report: " + written.error());
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }
   if (flags.json) print_json(checkers::to_value(judgement));
   if (flags.explain) {
-    print_proofs(terminal, judgement, source->history);
+    print_proofs(terminal, judgement, history);
     for (checkers::Result& result : judgement.results) result.witnesses.clear();  // they are told
   }
   print_judgement(terminal, judgement, notes);

@@ -187,7 +187,7 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   how.for_each = [&workers](size_t count, const Judging::Work& work) { workers.for_each(count, work); };
   how.stop = [] { return Signals::interrupted(); };
   how.progress = std::move(progress);
-  auto history = checkers::read_history(standard_input ? std::cin : stream, how);
+  auto history = checkers::read_packed_history(standard_input ? std::cin : stream, how);
   if (!history) {
     if (Signals::interrupted())
       return tl::unexpected(std::pair(
@@ -195,7 +195,7 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
           fmt::format("interrupted by {} while {} was read: nothing was judged", Signals::name(), source.name)));
     return bad(checkers::to_string(history.error(), source.name));
   }
-  source.history = std::move(*history);
+  source.packed = std::move(*history);
   return source;
 }
 

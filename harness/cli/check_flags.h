@@ -10,6 +10,7 @@
 
 #include "checkers/history_file.h"
 #include "checkers/judging.h"
+#include "checkers/packed_history.h"
 #include "harness/cli/workers.h"
 
 namespace harness {
@@ -48,7 +49,7 @@ tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags,
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
 struct Source {
   std::string name;  // for messages
-  checkers::History history;
+  checkers::PackedHistory packed;
 };
 enum class Unreadable { kBadInput, kInterrupted };
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,

@@ -73,7 +73,7 @@ int convert_command(const ConvertFlags& flags) {
   Workers workers(0);
   Terminal terminal(stderr);
   CheckProgress progress(terminal);
-  const auto source =
+  auto source =
       read_source(flags.history, flags.format.value_or(""), flags.per_key, workers,
                   [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); });
   progress.clear();
@@ -89,9 +89,10 @@ int convert_command(const ConvertFlags& flags) {
                       fmt::format("cannot write {}: {}", *flags.output, std::generic_category().message(errno)));
   }
   std::ostream& out = flags.output ? file : std::cout;
-  flags.to == "edn" ? write_edn(out, source->history) : write_json_lines(out, source->history);
+  const checkers::History history = unpack(std::move(source->packed));
+  flags.to == "edn" ? write_edn(out, history) : write_json_lines(out, history);
   out.flush();
-  for (const std::string& note : left_behind(source->history, flags.to)) fmt::print(stderr, "note: {}\n", note);
+  for (const std::string& note : left_behind(history, flags.to)) fmt::print(stderr, "note: {}\n", note);
   return out ? 0 : complain(kHarnessFailed, fmt::format("could not write all of {}", flags.output.value_or("it")));
 }
 

@@ -112,9 +112,9 @@ void print_story(Terminal& terminal, const Story& story) {
 int story_command(const StoryFlags& flags) {
   const Signals signals;
   Workers workers(0);
-  const auto source = read_source(flags.run, "", false, workers, {});
+  auto source = read_source(flags.run, "", false, workers, {});
   if (!source) return complain(kBadArguments, source.error().second);
-  const checkers::History& history = source->history;
+  const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
   const Background background(history);

@@ -23,6 +23,7 @@ add_executable(checkers_test
   live_test.cc
   operations_test.cc
   oracle_cases.cc
+  packed_test.cc
   promises_test.cc
   reads_test.cc
   random_siblings.cc
@@ -58,7 +59,7 @@ set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_C
 # The same comparisons with brute force on more cases: for `bin/test --long`.
 add_test(NAME checkers_against_brute_force
   COMMAND checkers_test
-          --gtest_filter=GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Stats.*:Availability.*)
+          --gtest_filter=GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
 set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600)
 add_test(NAME checkers_against_definitions
   COMMAND checkers_test --gtest_filter=Cart*:Sets.*:Register*:CounterReads.*:CounterFinals.*:Isolation.*)

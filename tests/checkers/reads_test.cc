@@ -171,21 +171,21 @@ TEST(Staleness, TellsInversionsFromStaleReads) {
 
 // The least delta by its definition: of all delays that move some read before some event, the first after which there
 // is an order. Nothing if none helps.
-std::optional<Nanos> least_delta_by_definition(const linear::Translation& translation) {
+std::optional<Nanos> least_delta_by_definition(const linear::Translation& translation, const OperationSweep& sweep) {
   std::vector<Nanos> times, delays = {Nanos(0)};
-  for (const Operation* source : translation.sources) {
-    times.push_back(source->start());
-    if (source->returned != kNever) times.push_back(source->end());
+  for (const uint32_t source : translation.sources) {
+    times.push_back(sweep.at(source).start());
+    if (sweep.at(source).returned != kNever) times.push_back(sweep.at(source).end());
   }
-  for (const Operation* source : translation.sources) {
-    for (const Nanos time : times) delays.push_back(std::max(source->start() - time, Nanos(0)));
+  for (const uint32_t source : translation.sources) {
+    for (const Nanos time : times) delays.push_back(std::max(sweep.at(source).start() - time, Nanos(0)));
   }
   std::sort(delays.begin(), delays.end());
   for (const Nanos delay : delays) {
     linear::History delayed = translation.history;
     for (size_t i = 0; i < delayed.operations.size(); ++i) {
       linear::Operation& operation = delayed.operations[i];
-      const Operation& source = *translation.sources[i];
+      const Operation& source = sweep.at(translation.sources[i]);
       const bool read = operation.kind == linear::Kind::kRead;
       operation.called = read ? 2 * (source.start() - delay).count() - 1 : 2 * source.start().count();
       if (operation.returned != linear::kOpen) operation.returned = 2 * source.end().count();
@@ -206,10 +206,10 @@ TEST(Staleness, DeltaIsTheLeastDelayOfReadsThatExplainsThem) {
       ++ordered;
       continue;
     }
-    const std::vector<Delta> deltas = least_deltas(translation, {0}, trial.judging);
+    const std::vector<Delta> deltas = least_deltas(translation, {0}, trial);
     ASSERT_EQ(deltas.size(), 1U);
     ASSERT_TRUE(deltas[0].decided);
-    ASSERT_EQ(deltas[0].least, least_delta_by_definition(translation)) << "seed " << seed;
+    ASSERT_EQ(deltas[0].least, least_delta_by_definition(translation, trial.sweep)) << "seed " << seed;
     explained += deltas[0].least.has_value();
     unexplained += !deltas[0].least.has_value();
   }

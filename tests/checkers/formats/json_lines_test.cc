@@ -153,6 +153,8 @@ TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
 
   text += "{\"type\":oops}\n";
   EXPECT_EQ(error_of(text), "h:120002:9: expected a value, found 'o'");
+  ASSERT_GT(text.size(), TextInput::kBlock);  // the next block is read before this one is added: the first error counts
+  EXPECT_EQ(error_of(text.insert(text.find('\n') + 1, "\n7\n")), "h:3:1: expected a JSON object");
 }
 
 TEST(HistoryFile, ReadingEndsWhereTheCallerWantsIt) {

@@ -27,6 +27,17 @@ TEST(Json, EveryKindOfValueIsRead) {
   EXPECT_EQ(reread(" { \"a\" : [ 1 , 2 ] } "), R"({"a":[1,2]})");
 }
 
+// Strings are looked at eight bytes at a time.
+TEST(Json, EveryByteCountsAtEveryPlaceOfAString) {
+  for (int byte = 0; byte < 256; ++byte) {
+    for (size_t place = 1; place <= 20; ++place) {
+      std::string text = R"("n!#[]~ n!#[]~ n!#[]~")";
+      text[place] = static_cast<char>(byte);
+      ASSERT_EQ(reread(text).starts_with('"'), nlohmann::json::accept(text)) << byte << " at " << place;
+    }
+  }
+}
+
 // A value that changes a little from one text to the next, as a store's do.
 TEST(Json, WhatWasReadBeforeChangesNothing) {
   Random random(1);
