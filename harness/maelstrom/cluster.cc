@@ -110,11 +110,13 @@ class PacedLoop : public sim::SimLoop {
 }  // namespace
 
 Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
-  services_.emplace("lin-kv", KeyValueStore(false));
-  services_.emplace("seq-kv", KeyValueStore(true));
+  services_.emplace("lin-kv", Service::Kind::kLinearizable);
+  services_.emplace("seq-kv", Service::Kind::kSequential);
+  services_.emplace("lww-kv", Service::Kind::kLastWriteWins);
+  services_.emplace("lin-tso", Service::Kind::kTimestamps);
 }
 
-KeyValueStore* Cluster::service(const std::string& name) {
+Service* Cluster::service(const std::string& name) {
   const auto known = services_.find(name);
   return known == services_.end() ? nullptr : &known->second;
 }
@@ -292,8 +294,8 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   } else if (dest.starts_with("c")) {
     answer(message["body"], effects);
   } else {
-    give_up(effects,
-            fmt::format("it wrote to {}: there are {}, lin-kv, seq-kv and clock", dest, fmt::join(names, ", ")));
+    give_up(effects, fmt::format("it wrote to {}: there are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock", dest,
+                                 fmt::join(names, ", ")));
   }
 }
 

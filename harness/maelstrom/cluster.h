@@ -38,8 +38,8 @@ class Cluster {
   sim::Inhabitants inhabitants();
 
   const Setup& setup() const { return setup_; }
-  // lin-kv or seq-kv; null: there is no such service.
-  KeyValueStore* service(const std::string& name);
+  // Null: there is no such service.
+  Service* service(const std::string& name);
   void came(int number, Node* node) { running_[number] = node; }
   void went(int number) { running_.erase(number); }
   // By their numbers.
@@ -62,7 +62,7 @@ class Cluster {
 
  private:
   const Setup setup_;
-  std::map<std::string, KeyValueStore> services_;
+  std::map<std::string, Service> services_;
   std::map<int, Node*> running_;
   uint64_t messages_ = 0;
   std::vector<Said> said_;

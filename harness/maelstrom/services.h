@@ -1,5 +1,4 @@
-// The key-value stores that Maelstrom lends to nodes: lin-kv, which is linearizable, and seq-kv, which is sequentially
-// consistent and shows old states to whoever has not written lately.
+// The services that Maelstrom lends to nodes: three key-value stores, and one that hands out timestamps.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +12,15 @@
 
 namespace harness::maelstrom {
 
-class KeyValueStore {
+class Service {
  public:
-  explicit KeyValueStore(bool may_be_stale) : may_be_stale_(may_be_stale) {}
+  enum class Kind {
+    kLinearizable,
+    kSequential,     // shows old states to whoever has not written lately
+    kLastWriteWins,  // shows old states to anybody, and compares a cas with them
+    kTimestamps,
+  };
+  explicit Service(Kind kind) : kind_(kind) {}
 
   // The body of the answer to a request of `client`, but for the number that it answers. `draw`: any number, by which
   // an old state is chosen.
@@ -26,8 +31,8 @@ class KeyValueStore {
   const checkers::Value* value_at(const std::string& key, size_t writes) const;
   void write(const std::string& client, const std::string& key, checkers::Value value);
 
-  const bool may_be_stale_;
-  size_t writes_ = 0;
+  const Kind kind_;
+  size_t writes_ = 0;  // where the last write wins, every request counts: so what is old passes
   std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;  // each since which write
   std::map<std::string, size_t> seen_;                                             // by client: so many writes
 };

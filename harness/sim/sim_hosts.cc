@@ -13,8 +13,8 @@ constexpr uint16_t kPort = 7000;
 
 }  // namespace
 
-SimHosts::SimHosts(World& world, MakeProgram program, std::function<void(const ProcessEnd&)> on_exit)
-    : world_(world), program_(std::move(program)), on_exit_(std::move(on_exit)) {
+SimHosts::SimHosts(World& world, MakeProgram program, bool real_time, std::function<void(const ProcessEnd&)> on_exit)
+    : world_(world), program_(std::move(program)), real_time_(real_time), on_exit_(std::move(on_exit)) {
   for (int node = 0; node < world.size(); ++node) {
     Host host;
     host.name = World::name(node);

@@ -18,9 +18,11 @@ class SimHosts : public Hosts {
   using MakeProgram = std::function<std::unique_ptr<Program>(int node, const std::vector<std::string>& command)>;
 
   // `on_exit`: told of every node that ends, by itself or killed.
-  SimHosts(World& world, MakeProgram program, std::function<void(const ProcessEnd&)> on_exit);
+  SimHosts(World& world, MakeProgram program, bool real_time, std::function<void(const ProcessEnd&)> on_exit);
 
-  std::string describe() const override { return "simulated, on virtual time"; }
+  std::string describe() const override {
+    return real_time_ ? "simulated, in real time" : "simulated, on virtual time";
+  }
   const std::vector<Host>& hosts() const override { return hosts_; }
   Status start(const std::string& host, const std::vector<std::string>& argv) override;
   Status cut_power() override;
@@ -56,6 +58,7 @@ class SimHosts : public Hosts {
  private:
   World& world_;
   const MakeProgram program_;
+  const bool real_time_;
   const std::function<void(const ProcessEnd&)> on_exit_;
   std::vector<Host> hosts_;
   std::set<int> forgetful_;  // storage memory: a kill loses what they hold

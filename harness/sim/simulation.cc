@@ -16,7 +16,7 @@ std::vector<node::Options> named_only(int nodes) {
 Simulation::Simulation(const WorldSetup& setup, int nodes, const Inhabitants& inhabitants)
     : world_(setup, named_only(nodes)),
       loop_(inhabitants.loop ? inhabitants.loop(world_) : std::make_unique<SimLoop>(world_)),
-      hosts_(world_, inhabitants.program,
+      hosts_(world_, inhabitants.program, inhabitants.loop != nullptr,
              [this](const ProcessEnd& end) {
                loop_->post([this, end] {
                  if (on_exit_) on_exit_(end);
