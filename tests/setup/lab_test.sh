@@ -7,7 +7,7 @@ set -euo pipefail
 tree=$(readlink -f "$1")
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
-ln -s "$tree/bin" "$directory/bin"
+ln -s "$tree/bin" "$tree/lab" "$directory"
 cd "$directory"
 
 mapfile -t lines < <(awk '/^```console/ {inside = 1; next} /^```/ {inside = 0} inside' "$tree/lab/tour.md" |
