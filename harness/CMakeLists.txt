@@ -121,6 +121,7 @@ add_library(harness_cli STATIC
   bench/sim.cc
   bench/sla.cc
   bench/transactions.cc
+  bench/versions.cc
   cli/allocator.cc
   cli/check.cc
   cli/child.cc

@@ -26,7 +26,7 @@ struct BenchFlags {
   int64_t operations = 1'000'000;    // formats, files; transactions: how many of these
   int threads = 0;                   // formats; 0: one for each core
   std::string browser;               // report: a program that opens a page and prints how fast it was
-  std::string program;               // maelstrom: the node; empty: the example in C++, built beside the harness
+  std::string program;               // maelstrom: the node, or empty: the example in C++; node: another version
   std::string porcupine;             // checkers: a program that judges the same histories (beside.h)
 };
 int bench_run(const BenchFlags& flags);

@@ -85,7 +85,8 @@ Result<Servers> redis(const Scratch& scratch, bool synced) {
   return servers;
 }
 
-Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const std::string& data, bool sheds) {
+Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const std::string& data, bool sheds,
+                      const std::string& program) {
   Servers servers;
   Servers stores;
   std::vector<std::string> peers;
@@ -98,7 +99,7 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
   const int n = std::min(count, 3);
   for (int i = 0; i < count; ++i) {
     std::string name = fmt::format("n{}", i + 1);
-    std::vector<std::string> argv = {node_program().string(),
+    std::vector<std::string> argv = {program.empty() ? node_program().string() : program,
                                      "--name",
                                      name,
                                      "--listen",
@@ -139,6 +140,36 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
     }
   }
   return servers;
+}
+
+Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, int pipeline, int requests, int keys) {
+  const size_t parts = servers.ports.size();
+  const int clients = (kConnections + static_cast<int>(parts) - 1) / static_cast<int>(parts);
+  std::vector<Result<Finished>> finished(parts, tl::unexpected(std::string()));
+  std::vector<std::thread> threads;
+  for (size_t i = 0; i < parts; ++i) {
+    threads.emplace_back([&, i] {
+      finished[i] = run_program({"redis-benchmark", "-p", std::to_string(servers.ports[i]), "-t", "set,get", "-n",
+                                 std::to_string(requests / static_cast<int>(parts)), "-c", std::to_string(clients),
+                                 "-P", std::to_string(pipeline), "-r", std::to_string(keys), "-d", "100", "--csv"},
+                                scratch.path() / "log");
+    });
+  }
+  for (std::thread& thread : threads) thread.join();
+  Rates rates;
+  for (const auto& one : finished) {
+    if (!one) return tl::unexpected(one.error());
+    std::istringstream lines(one->output);
+    for (std::string line; std::getline(lines, line);) {
+      if (line.rfind("\"SET\",\"", 0) == 0) rates.set += std::stod(line.substr(7));
+      if (line.rfind("\"GET\",\"", 0) == 0) rates.get += std::stod(line.substr(7));
+    }
+  }
+  if (rates.set <= 0 || rates.get <= 0) {
+    return tl::unexpected<std::string>(
+        "redis-benchmark gave no rates for SET and GET; is Debian's redis-tools installed?");
+  }
+  return rates;
 }
 
 std::map<std::string, double> stats_of(int port) {

@@ -38,8 +38,17 @@ Result<Servers> redis(const Scratch& scratch, bool synced);
 enum class Storage { kMemory, kLmdb, kRedis };
 // N=3 R=2 W=2, ready once all are up for each other. `data`: where, else in the scratch directory. redis-benchmark ends
 // at the first -BUSY, and asks for no more than is answered anyway: `sheds` is for open loops.
+// `program`: another than this project's node.
 Result<Servers> nodes(const Scratch& scratch, Storage storage, int count = kNodes, const std::string& data = "",
-                      bool sheds = false);
+                      bool sheds = false, const std::string& program = "");
+
+struct Rates {
+  double set = 0;
+  double get = 0;
+};
+// Rates by redis-benchmark, of all ports together: a process for each, which share the clients.
+Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, int pipeline, int requests,
+                              int keys = 100'000);
 
 // Counters of a node by name: DEBUG STATS.
 std::map<std::string, double> stats_of(int port);
@@ -84,6 +93,8 @@ class Table {
 
 // What an operation costs as nodes are added: operations a second of processor time, and the load that a node needs.
 Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress, int rounds);
+// This node beside another version of it.
+Result<void> versions(const Scratch& scratch, Table& table, Terminal& progress, const std::string& other, int rounds);
 // Three times what the nodes can do, asked for by clients who do not wait.
 Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, std::chrono::milliseconds length);
 

@@ -77,6 +77,10 @@ CarryOut add_bench(CLI::App& app) {
   node->add_flag("--efficiency", f.efficiency, "operations a second of processor time as nodes are added")
       ->excludes(overload)
       ->excludes("--start");
+  node->add_option("--beside", f.program, "compare with another version of dynamo-node")
+      ->type_name("PROGRAM")
+      ->check(CLI::ExistingFile.description(""))
+      ->excludes(overload, "--start", "--efficiency");
 
   CLI::App* sim = add(
       "sim", "how fast the simulated world is, and how soon and how small fuzzing finds each planted bug", bench_sim);

@@ -2,7 +2,6 @@
 // machines and their neighbours differ; docs/performance.md keeps what this prints.
 #include <fmt/format.h>
 
-#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -20,43 +19,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr int kRounds = 3;
-
-struct Rates {
-  double set = 0;
-  double get = 0;
-};
-
-// Rates by redis-benchmark, of all ports together: a process for each, which share the clients.
-Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, int pipeline, int requests,
-                              int keys = 100'000) {
-  const size_t parts = servers.ports.size();
-  const int clients = (kConnections + static_cast<int>(parts) - 1) / static_cast<int>(parts);
-  std::vector<Result<Finished>> finished(parts, tl::unexpected(std::string()));
-  std::vector<std::thread> threads;
-  for (size_t i = 0; i < parts; ++i) {
-    threads.emplace_back([&, i] {
-      finished[i] = run_program({"redis-benchmark", "-p", std::to_string(servers.ports[i]), "-t", "set,get", "-n",
-                                 std::to_string(requests / static_cast<int>(parts)), "-c", std::to_string(clients),
-                                 "-P", std::to_string(pipeline), "-r", std::to_string(keys), "-d", "100", "--csv"},
-                                scratch.path() / "log");
-    });
-  }
-  for (std::thread& thread : threads) thread.join();
-  Rates rates;
-  for (const auto& one : finished) {
-    if (!one) return tl::unexpected(one.error());
-    std::istringstream lines(one->output);
-    for (std::string line; std::getline(lines, line);) {
-      if (line.rfind("\"SET\",\"", 0) == 0) rates.set += std::stod(line.substr(7));
-      if (line.rfind("\"GET\",\"", 0) == 0) rates.get += std::stod(line.substr(7));
-    }
-  }
-  if (rates.set <= 0 || rates.get <= 0) {
-    return tl::unexpected<std::string>(
-        "redis-benchmark gave no rates for SET and GET; is Debian's redis-tools installed?");
-  }
-  return rates;
-}
 
 struct Series {
   std::string name;
@@ -250,6 +212,8 @@ int bench_node(const BenchFlags& flags) {
     done = bench::overload(scratch, table, progress, *length);
   } else if (flags.efficiency) {
     done = bench::efficiency(scratch, table, progress, flags.rounds.value_or(bench::kRounds));
+  } else if (!flags.program.empty()) {
+    done = bench::versions(scratch, table, progress, flags.program, flags.rounds.value_or(bench::kRounds));
   } else if (flags.start_keys > 0) {
     done = bench::start_with_keys(scratch, table, flags.start_keys);
   } else {

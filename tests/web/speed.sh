@@ -1,7 +1,11 @@
 #!/usr/bin/env bash
-# speed.sh PAGE prints how fast the report PAGE opens and moves in Chromium; or why nobody knows.
+# Prints how fast pages are in Chromium; or why nobody knows.
+#
+#   speed.sh PAGE          how fast the report PAGE opens and moves
+#   speed.sh --dashboard   how soon the dashboard of the program $HARNESS shows a change
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 [[ $(type -P chromium) ]] || { echo "Chromium is missing"; exit; }
 place=$("$here/../setup/npm.sh" web) || { echo "Node.js with npm is missing"; exit; }
+[[ $1 != --dashboard ]] || exec node "$place/dashboard_speed.js"
 exec timeout 100 node "$place/speed.js" "$1"

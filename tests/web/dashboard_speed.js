@@ -1,0 +1,60 @@
+// How fast the dashboard is: from the press of a button to the frame that shows what became of the node, on a real cluster.
+import { close, open } from "./browser.js";
+import { start } from "./program.js";
+
+const rounds = 11;
+const goal = 500; // ms
+
+/** Each button, and what the row of its node says afterwards. */
+const steps = [
+  ["Cut off n2", "≠ cut off"],
+  ["Reconnect n2", "✓ up"],
+  ["Pause n2", "✗ paused"],
+  ["Undo all faults", "✓ up"],
+  ["Kill n2", "✗ killed"],
+  ["Restart n2", "✓ up"],
+];
+
+/**
+ * Runs in the page, by its clock.
+ * @param {HTMLElement} button
+ * @param {string} state
+ * @returns {Promise<number>} milliseconds
+ */
+async function pressAndSee(button, state) {
+  const seen = () =>
+    [...document.querySelectorAll("tr")].some((row) => row.cells[0].innerText.trim() === "n2" && row.innerText.includes(state));
+  if (seen()) throw new Error(`n2 is "${state}" before the button is pressed`);
+  const began = performance.now();
+  button.click();
+  while (!seen()) {
+    if (performance.now() - began > 10_000) throw new Error(`n2 is not "${state}" after 10 s`);
+    await new Promise(requestAnimationFrame);
+  }
+  return performance.now() - began;
+}
+
+const times = steps.map(() => /** @type {number[]} */ ([]));
+const cluster = await start(["up", "--listen", "127.0.0.1:0"]);
+try {
+  await open(cluster.url, async (page) => {
+    for (let round = 0; round < rounds; ++round) {
+      for (const [i, [name, state]] of steps.entries()) {
+        await page.waitForTimeout((round * goal) / rounds); // to press at every point between two updates
+        times[i].push(await page.getByRole("button", { name, exact: true }).evaluate(pressAndSee, state));
+      }
+    }
+  });
+} finally {
+  await close();
+  await cluster.stop();
+}
+
+const cell = (/** @type {number} */ ms) => `${Math.round(ms)} ms`.padStart(10);
+console.log(`  ${"button".padEnd(18)}${"shows".padEnd(12)}${"median".padStart(10)}${"at most".padStart(10)}  goal`);
+for (const [i, [name, state]] of steps.entries()) {
+  const sorted = times[i].toSorted((a, b) => a - b);
+  const most = sorted[rounds - 1];
+  const verdict = `≤ ${goal} ms ${most <= goal ? "reached" : "missed"}`;
+  console.log(`  ${name.padEnd(18)}${state.padEnd(12)}${cell(sorted[rounds >> 1])}${cell(most)}  ${verdict}`);
+}
