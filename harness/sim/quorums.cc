@@ -14,7 +14,12 @@ using node::Record;
 
 namespace {
 
-constexpr size_t kCopiesRemembered = 64;  // of a key
+constexpr size_t kCopiesRemembered = 4096;  // of a key
+
+// Nearly every write is answered before so many others of its key are sent.
+auto recent(const std::deque<std::string>& copies) {
+  return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies));
+}
 
 // A field of what META adds to a reply, which is an array of names and values.
 std::string_view field(std::string_view reply, std::string_view name) {
@@ -81,7 +86,7 @@ bool Quorums::is_whole(int node) const {
 
 void Quorums::on_copy(const node::WriteRequest& write) {
   std::deque<std::string>& copies = copies_[node::StoredKey::of(write.key).bytes];
-  if (std::find(copies.begin(), copies.end(), write.delta) != copies.end()) return;
+  if (std::find(recent(copies), copies.cend(), write.delta) != copies.end()) return;
   if (copies.size() == kCopiesRemembered) copies.pop_front();
   copies.push_back(write.delta);
 }
@@ -208,14 +213,17 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (mode == "lin") write.needed = owners / 2 + 1;
   const auto copies = copies_.find(write.key.bytes);
   if (copies == copies_.end()) return;
-  for (const std::string& delta : copies->second) {
+  const auto add_copy = [&](const std::string& delta) {
     Record record;
-    if (!Record::decode(delta, record) || !is_of(record, *command)) continue;
+    if (!Record::decode(delta, record) || !is_of(record, *command)) return;
     if (reads) record.linear.claims.clear();
     write.deltas.push_back(reads ? record.encode() : delta);
-  }
+  };
+  const std::deque<std::string>& sent = copies->second;
+  std::for_each(recent(sent), sent.end(), add_copy);
   if (write.deltas.empty()) return;
   if (!stands(write)) add_held(write, *command);
+  if (!stands(write)) std::for_each(sent.begin(), recent(sent), add_copy);  // the recent ones may only have seen it
   if (!stands(write)) {
     return broke_(node, reads ? "showed what is not on a majority in MODE lin"
                               : "acknowledged a write that more than N-W owners lack");
