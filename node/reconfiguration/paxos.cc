@@ -1,6 +1,7 @@
 #include "node/reconfiguration/paxos.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "node/base/hash.h"
 
@@ -83,7 +84,8 @@ void Paxos::tell_voters(Turn& turn, const Body& body) {
 void Paxos::propose(Turn& turn, RoutingTable table) {
   if (goal_) return;
   goal_ = std::move(table);
-  outbid_ = 0;
+  setbacks_ = 0;
+  too_short_ = false;
   begin_round(turn);
 }
 
@@ -94,8 +96,9 @@ void Paxos::begin_round(Turn& turn) {
   promised_.clear();
   accepted_.clear();
   // Two proposers that stand in each other's way must not do so for ever: each waits a time of its own, and longer each
-  // time that it was outbid.
-  const uint64_t longest = static_cast<uint64_t>(kRound.count()) << std::min(outbid_, 3u);
+  // time that it was outbid. So does one that stands in its own way, since disks or links are slower than its rounds.
+  setbacks_ += std::exchange(too_short_, false);
+  const uint64_t longest = static_cast<uint64_t>(kRound.count()) << std::min(setbacks_, 3u);
   const uint64_t drawn = hash64(replica_.incarnation().to_string(), ballot_.round) % longest;
   retry_at_ = turn.now + kRound + Duration(static_cast<int64_t>(drawn));
   tell_voters(turn, Prepare{ballot_});
@@ -105,8 +108,13 @@ void Paxos::tick(Turn& turn) {
   if (goal_ && turn.now >= retry_at_) begin_round(turn);
 }
 
+bool Paxos::is_open(const Ballot& answered) {
+  too_short_ = too_short_ || answered != ballot_;
+  return goal_ && answered == ballot_;
+}
+
 void Paxos::on_promise(Turn& turn, NodeIndex from, const Promise& message) {
-  if (!goal_ || message.ballot != ballot_ || majority(promised_)) return;
+  if (!is_open(message.ballot) || majority(promised_)) return;
   if (message.promised != ballot_) return lost(message.promised);
   const std::vector<NodeIndex> all = voters();
   if (std::find(all.begin(), all.end(), from) == all.end()) return;
@@ -119,7 +127,7 @@ void Paxos::on_promise(Turn& turn, NodeIndex from, const Promise& message) {
 }
 
 void Paxos::on_accepted(Turn& turn, NodeIndex from, const Accepted& message) {
-  if (!goal_ || message.ballot != ballot_) return;
+  if (!is_open(message.ballot)) return;
   if (message.promised != ballot_) return lost(message.promised);
   const std::vector<NodeIndex> all = voters();
   if (std::find(all.begin(), all.end(), from) == all.end()) return;

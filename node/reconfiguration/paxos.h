@@ -55,9 +55,10 @@ class Paxos {
   void remember(Turn& turn, NodeIndex then_tell, Body body);
   void begin_round(Turn& turn);
   void lost(const Ballot& to) {
-    outbid_ += to.round >= ballot_.round && to.round > highest_round_;
+    setbacks_ += to.round >= ballot_.round && to.round > highest_round_;
     highest_round_ = std::max(highest_round_, to.round);
   }
+  bool is_open(const Ballot& answered);
   void tell_voters(Turn& turn, const Body& body);
   std::vector<NodeIndex> voters() const;
   bool majority(const std::map<NodeIndex, bool>& of) const;
@@ -72,7 +73,8 @@ class Paxos {
   RoutingTable value_;  // what is proposed in this ballot
   std::map<NodeIndex, bool> promised_, accepted_;
   uint64_t highest_round_ = 0;
-  unsigned outbid_ = 0;  // so often, on the way to this goal
+  unsigned setbacks_ = 0;   // rounds on the way to this goal that were outbid, or too short
+  bool too_short_ = false;  // an answer came for a round that was given up
   Instant retry_at_{0};
 };
 

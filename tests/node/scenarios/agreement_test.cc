@@ -47,6 +47,16 @@ TEST(Agreement, TwoWishesOnTwoSidesOfATwoOneOneSplitNeverMakeTwoTables) {
   }
 }
 
+// A vote is synced twice, which takes longer than a first round lasts.
+TEST(Agreement, IsReachedOnSlowDisks) {
+  auto setup = with_spares(4, 0);
+  setup.shortest_sync = setup.longest_sync = 1ms;
+  Changing t(setup);
+  for (int node = 0; node < t.size(); ++node) t.slow_down_disk(node, 400);
+  t.submit(0, {"ADMIN", "LEAVE", "n4"});
+  EXPECT_TRUE(t.await([&] { return t.status(0)["members"].find("n4=left") != std::string::npos; }, 30s));
+}
+
 TEST(Agreement, TheTableSurvivesARestartOfAllNodes) {
   Changing t(with_spares(4, 1));
   t.join_through(4, 0);
