@@ -42,8 +42,7 @@ void Transfer::begin_epoch(Turn& turn) {
       std::none_of(placements.begin(), placements.end(), [](const Placement& p) { return p.changes_hands(); }))
     return;
   std::map<NodeIndex, Source> sources;
-  for (Slot slot = 0; slot < kSlots; ++slot) {
-    const Placement& placement = replica_.layout().at(slot);
+  for (const Placement& placement : placements) {
     if (!placement.changes_hands() && !all_fetch) continue;
     const std::vector<NodeIndex>& before = placement.owners.front();
     const std::vector<NodeIndex>& after = placement.owners.back();
@@ -55,12 +54,14 @@ void Transfer::begin_epoch(Turn& turn) {
     size_t asked = 0;
     for (NodeIndex owner : before) {
       if (replica_.lost(owner) || owner == replica_.self()) continue;
-      sources[owner].slots.push_back(slot);
+      auto& slots = sources[owner].slots;
+      for (unsigned slot = placement.begin; slot < placement.end; ++slot) slots.push_back(static_cast<Slot>(slot));
       ++asked;
     }
     // Of those that are lost nothing can be had: a human said so.
-    needed_[slot] = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
-    needy_ += needed_[slot] > 0;
+    const auto needed = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
+    std::fill(needed_.begin() + placement.begin, needed_.begin() + placement.end, needed);
+    if (needed > 0) needy_ += placement.end - placement.begin;
   }
   for (auto& [node, source] : sources) {
     source.node = node;

@@ -17,22 +17,22 @@ Slot slot_of(std::string_view key) {
 
 Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : walk_of_slot_(kSlots, 0) {
   const size_t numbers = members.empty() ? 0 : *std::max_element(members.begin(), members.end()) + size_t{1};
-  std::vector<bool> met;
+  std::vector<size_t> met(numbers, points.size());  // by member: on the walk from which point
   walks_.reserve(points.size());
   ends_.reserve(points.size());
   size_t next = 0;  // first slot whose walk is not known yet
   for (size_t start = 0; start < points.size(); ++start) {
     std::vector<NodeIndex> walk;
     walk.reserve(members.size());
-    met.assign(numbers, false);
     const auto meet = [&](NodeIndex member) {
-      if (met[member]) return;
-      met[member] = true;
+      if (met[member] == start) return;
+      met[member] = start;
       walk.push_back(member);
     };
     // A member met before is skipped: N homes are N machines, however its points cluster (Dynamo §4.3).
     for (size_t step = 0; step < points.size() && walk.size() < members.size(); ++step) {
-      meet(points[(start + step) % points.size()].member);
+      const size_t point = start + step;
+      meet(points[point < points.size() ? point : point - points.size()].member);
     }
     for (NodeIndex member : members) meet(member);
     for (; next <= points[start].slot; ++next) walk_of_slot_[next] = static_cast<uint16_t>(walks_.size());
