@@ -1,6 +1,6 @@
 // The dashboard of a real cluster: what is done there happens, and what happens is seen there.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -112,10 +112,12 @@ test("another site can neither see nor change it", async () => {
 
 test("a run is shown while it happens, and keeps its buttons to itself", async () => {
   const store = mkdtempSync(join(tmpdir(), "web-test-"));
-  const run = await start(["run", "--nemesis", "kill", "--time-limit", "5s", "--store", store, "--dashboard", "127.0.0.1:0"]);
+  const schedule = join(store, "schedule.txt"); // a fault that lasts, however late the page opens
+  writeFileSync(schedule, "# workload=counter time-limit=10s\n@0.000s kill n2\n@0.100s p0 counter.read counter:1 via n1\n");
+  const run = await start(["run", "--schedule", schedule, "--store", store, "--dashboard", "127.0.0.1:0"]);
   try {
     await open(run.url, async (page) => {
-      await page.getByText(/main, \d+ s left, [\d,]+ operations/).waitFor();
+      await page.getByText(/main, \d+ s left, [\d,]+ operation/).waitFor();
       await page.getByText(/✗ n\d.* down/).waitFor();
       assert.equal(await page.getByRole("button").count(), 0);
       await page.getByText(/over: (valid|invalid|unknown)/).waitFor({ timeout: 40_000 });

@@ -136,9 +136,9 @@ TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTim
   std::map<std::string, std::unique_ptr<Process>> nodes;
   for (size_t i = 0; i < ports.size(); ++i) {
     const std::string name = "n" + std::to_string(i + 1);
-    nodes[name] = std::make_unique<Process>(
-        std::vector<std::string>{"--name", name, "--peers", peers, "--listen", "127.0.0.1:" + std::to_string(ports[i]),
-                                 "--mode", "strict", "--suspect-after", "60000", "--request-timeout", "60000"});
+    nodes[name] = std::make_unique<Process>(std::vector<std::string>{"--name", name, "--peers", peers, "--listen",
+                                                                     "127.0.0.1:" + std::to_string(ports[i]), "--mode",
+                                                                     "strict", "--suspect-after", "60000"});
     nodes[name]->port();
   }
   Client any(ports[0]);
@@ -158,7 +158,7 @@ TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTim
   nodes[first]->end(SIGKILL);
   int unknown = 0;
   for (answer.clear(); answer != "OK";) {
-    answer = client.ask({"SET", "key", "after"});
+    answer = client.ask({"SET", "key", "after", "TIMEOUT", "60000"});
     // Only one can have been on its way.
     ASSERT_TRUE(answer == "OK" || (answer.starts_with("-TIMEOUT") && ++unknown == 1)) << answer;
   }
