@@ -64,6 +64,7 @@ add_library(harness_lib STATIC
   run/signals.cc
   run/store.cc
   run/tables.cc
+  story/counts.cc
   story/origin.cc
   story/replica_life.cc
   story/story.cc

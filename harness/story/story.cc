@@ -9,6 +9,7 @@
 
 #include "checkers/effects.h"
 #include "checkers/explain.h"
+#include "harness/story/counts.h"
 #include "harness/story/origin.h"
 #include "harness/story/trace.h"
 #include "harness/systems/segregated_cart.h"
@@ -86,15 +87,6 @@ std::string text_of_fault(const Event& event, size_t all) {
 std::string capital(std::string text) {
   if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text;
-}
-
-std::string times(int64_t count) { return count == 1 ? "once" : count == 2 ? "twice" : fmt::format("{} times", count); }
-
-// The sum that a replica's copy of a counter comes to.
-int64_t total(const checkers::Versions& versions) {
-  int64_t sum = 0;
-  for (const Value& version : versions) sum += version["plus"].integer() - version["minus"].integer();
-  return sum;
 }
 
 std::string stored_key(const checkers::History& history, const Operation& write) {
@@ -447,42 +439,22 @@ class Teller {
     return "another version";
   }
 
-  // Without an identity an increment is part of its coordinator's own total: one that is sent again counts again.
   void count() {
-    struct Counted {
-      int64_t asked = 0;
-      std::vector<std::string> by = {};
-    };
-    std::map<int64_t, Counted> amounts;
-    for (const Operation* write : uncounted_) ++amounts[write->argument().integer()].asked;
-    std::map<Place, int64_t> totals;
-    for (const Change& change : amounts.empty() ? std::vector<Change>() : life_->changes) {
-      int64_t& sum = totals[{change.node, change.home}];
-      const int64_t earlier = std::exchange(sum, total(change.versions));
-      const std::string& from = change.cause.peer.empty() ? change.node : change.cause.peer;
-      const bool is_one = std::any_of(uncounted_.begin(), uncounted_.end(), [&](const Operation* write) {
-        return write->argument().integer() == sum - earlier && change.time >= write->start() &&
-               change.time <= write->end() && asked(*write, from);
-      });
-      if (change.cause.kind != node::Cause::Kind::kWrite || !is_one) continue;
-      amounts[sum - earlier].by.push_back(fmt::format("{} at {}", change.node, checkers::seconds(change.time)));
-      add(change.time, Moment::Kind::kTaken, change.node, change.cause.peer,
-          fmt::format("{} counts {:+}: {} becomes {}", change.node, sum - earlier, earlier, sum));
+    if (uncounted_.empty()) return;
+    std::map<const Operation*, std::vector<std::string>> counted_by;
+    for (const Operation* write : uncounted_) counted_by[write];
+    for (const auto& [change, amount, sum, write] : counts_of(*life_, writes_)) {
+      if (counted_by.count(write) == 0) continue;
+      counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
+      add(change->time, Moment::Kind::kTaken, change->node, change->cause.peer,
+          fmt::format("{} counts {:+}: {} becomes {}", change->node, amount, sum - amount, sum));
     }
-    for (const auto& [amount, counted] : amounts) {
-      if (static_cast<int64_t>(counted.by.size()) <= counted.asked) continue;
-      story_.conclusions.push_back(fmt::format("{:+} was asked for {}, and counted {}: by {}.", amount,
-                                               times(counted.asked), times(static_cast<int64_t>(counted.by.size())),
-                                               all_of(counted.by)));
+    for (const auto& [write, by] : counted_by) {
+      if (by.size() < 2) continue;
+      story_.conclusions.push_back(
+          fmt::format("{:+} was asked for once, and counted {}: by {}.", write->argument().integer(),
+                      by.size() == 2 ? "twice" : fmt::format("{} times", by.size()), all_of(by)));
     }
-  }
-
-  // Did its client try it there?
-  static bool asked(const Operation& write, const std::string& node) {
-    const checkers::List& attempts = write.field("attempts").list();
-    return write.invocation->fields["node"].string() == node || write.node() == node ||
-           std::any_of(attempts.begin(), attempts.end(),
-                       [&](const Value& attempt) { return attempt["node"].string() == node; });
   }
 
   void conclude(const Trace& trace, const std::map<Place, bool>& has, const std::string& last_loss) {

@@ -76,11 +76,14 @@ TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
 }
 
 TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
-  const std::string story = told({"--sim", "--seed", "2", "--bug", "double-increment", "--workload", "counter",
-                                  "--nemesis", "pause", "--time-limit", "8s", "--nemesis-interval", "2s"},
-                                 1);
-  EXPECT_TRUE(has(story, " times: by n"));
-  EXPECT_TRUE(has(story, "becomes"));
+  // 1: a paused node counts it after the answer. 3: just as another of that amount comes. 5: hints are made of it, too.
+  for (const char* seed : {"1", "3", "5"}) {
+    const std::string story = told({"--sim", "--seed", seed, "--bug", "double-increment", "--workload", "counter",
+                                    "--nemesis", "pause", "--time-limit", "8s", "--nemesis-interval", "2s"},
+                                   1);
+    EXPECT_TRUE(has(story, "was asked for once, and counted twice: by n")) << seed;
+    EXPECT_TRUE(has(story, "becomes"));
+  }
 }
 
 TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
