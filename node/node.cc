@@ -40,7 +40,7 @@ struct Node::Core {
   void begin_epoch(Turn& turn);
   void on_message(Turn& turn, const PeerMessage& input);
   bool fits(Turn& turn, NodeIndex from, const Message& message);
-  bool doubts_disk(Turn& turn, NodeIndex asker, const Body& question);
+  bool doubts_disk(Turn& turn, NodeIndex asker, const Message& question);
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
   void on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
   bool on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
@@ -217,7 +217,7 @@ bool Node::Core::load(StoredItem& item) {
 
 void Node::Core::begin_epoch(Turn& turn) {
   merkle_sync.begin_epoch();
-  recovery.begin_epoch(turn);
+  transfer.was_cut_short() ? recovery.begin_anew(turn) : recovery.begin_epoch(turn);
   transfer.begin_epoch(turn);
   misplaced.begin_epoch();
   handoff.begin_epoch();
@@ -242,18 +242,22 @@ void Node::Core::on_message(Turn& turn, const PeerMessage& input) {
   turn.cause = {cause_of(message), message.from};
   if (const auto* hello = std::get_if<Hello>(&message.body)) return on_hello(turn, from, message.epoch, *hello);
   const bool greets = !membership.introductions.may_never_greet(message.epoch);
-  if (greets && relies_on_disk(message.body) && doubts_disk(turn, from, message.body)) return;
+  if (greets && relies_on_disk(message.body) && doubts_disk(turn, from, message)) return;
   on_body(turn, from, message.id, message.body);
   if (!greets && std::holds_alternative<ReadReply>(message.body)) coordinator.on_witness(turn, from);
 }
 
-// Somebody who has not spoken yet may know that it is an old image.
-bool Node::Core::doubts_disk(Turn& turn, NodeIndex asker, const Body& question) {
+// Somebody who has not spoken yet may know that it is an old image. Or the asker has a table by which we own what we
+// have not fetched.
+bool Node::Core::doubts_disk(Turn& turn, NodeIndex asker, const Message& question) {
   if (!membership.introductions.met(turn, asker)) return true;
-  const auto* read = std::get_if<ReadRequest>(&question);
+  const auto* read = std::get_if<ReadRequest>(&question.body);
+  if (read == nullptr) return false;
+  const Slot slot = slot_of(read->key);
+  if (question.epoch > replica.table().epoch && transfer.lacks(slot)) return true;
   const Options& options = replica.options();
-  return read != nullptr && replica.lacks_witnesses(slot_of(read->key), static_cast<size_t>(options.read_quorum),
-                                                    static_cast<size_t>(options.write_quorum));
+  return replica.lacks_witnesses(slot, static_cast<size_t>(options.read_quorum),
+                                 static_cast<size_t>(options.write_quorum));
 }
 
 void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {

@@ -68,6 +68,10 @@ void Quorums::on_start(const node::Options& options) {
 void Quorums::use(const node::RoutingTable& table) {
   if (table.epoch <= epoch_) return;
   epoch_ = table.epoch;
+  in_transition_ = table.in_transition();
+  for (auto& [node, until] : refetching_) {
+    if (!in_transition_) until = std::min(until, epoch_);
+  }
   layout_ = node::Layout(table, directory_);
   node_of_member_.clear();
   for (const std::string& name : directory_.names()) {
@@ -78,7 +82,15 @@ void Quorums::use(const node::RoutingTable& table) {
   }
 }
 
+uint64_t Quorums::stored_epoch(int node) const {
+  const std::string* bytes = disk_of_(node).find(node::Table::kState, node::Replica::kTableKey);
+  if (bytes == nullptr) return 1;
+  node::Reader r(*bytes);
+  return node::RoutingTable::decode(r).epoch;
+}
+
 bool Quorums::is_whole(int node) const {
+  if (const auto late = refetching_.find(node); late != refetching_.end() && late->second <= epoch_) return false;
   return outdated_.count(node) == 0 && disk_of_(node).find(node::Table::kState, node::Recovery::kWhole) != nullptr;
 }
 
@@ -158,9 +170,13 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
   if (persist.key == node::Replica::kTableKey) {
     node::Reader r(*persist.value);
     use(node::RoutingTable::decode(r));
+    if (refetching_.count(node) > 0 && stored_epoch(node) >= refetching_[node]) refetching_.erase(node);
     pending = {persist.number, "has a new routing table"};
   } else if (persist.key == node::Recovery::kWhole) {
     outdated_.erase(node);
+    const bool again = !ever_whole_.insert(node).second;
+    if (again && (in_transition_ || stored_epoch(node) < epoch_))
+      refetching_[node] = in_transition_ ? UINT64_MAX : epoch_;
     pending = {persist.number, "has filled its disk"};
   }
 }

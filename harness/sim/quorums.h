@@ -59,11 +59,18 @@ class Quorums {
   bool stands(const Write& write);
   bool lost(const Write& write);
   bool is_whole(int node) const;
+  uint64_t stored_epoch(int node) const;
 
   const Audit::DiskOf disk_of_;
   const Audit::Broke broke_;
   const std::vector<std::string> nodes_;
   std::set<int> outdated_;  // nodes whose disks do not know yet that they lack something
+  std::set<int> ever_whole_;
+  bool in_transition_ = false;
+  // Nodes that began with another disk during a change, with the epoch that ends it. If that comes before they have
+  // fetched all again, they answer no read of it (node/reconfiguration/transfer.h): they count from their next table
+  // on.
+  std::map<int, uint64_t> refetching_;
   uint64_t epoch_ = 0;
   node::Directory directory_;
   node::Layout layout_;

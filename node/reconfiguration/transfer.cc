@@ -35,6 +35,7 @@ void Transfer::begin_epoch(Turn& turn) {
   asked_.reset();
   last_ = 0;
   needed_.assign(kSlots, 0);
+  gained_.assign(kSlots, false);
   needy_ = 0;
   const std::vector<Placement>& placements = replica_.layout().placements();
   const bool all_fetch = table.changes_quorums();
@@ -61,6 +62,7 @@ void Transfer::begin_epoch(Turn& turn) {
     // Of those that are lost nothing can be had: a human said so.
     const auto needed = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
     std::fill(needed_.begin() + placement.begin, needed_.begin() + placement.end, needed);
+    std::fill(gained_.begin() + placement.begin, gained_.begin() + placement.end, !owned);
     if (needed > 0) needy_ += placement.end - placement.begin;
   }
   for (auto& [node, source] : sources) {
@@ -68,6 +70,13 @@ void Transfer::begin_epoch(Turn& turn) {
     sources_.push_back(std::move(source));
   }
   if (!sources_.empty() && !std::exchange(due_set_, true)) replica_.timers.add(turn.now, {Timer::Kind::kTransfer});
+}
+
+bool Transfer::was_cut_short() const {
+  for (Slot slot = 0; slot < kSlots && needy_ > 0; ++slot) {
+    if (lacks(slot) && owned_by(replica_.layout().at(slot).owners.front(), replica_.self())) return true;
+  }
+  return false;
 }
 
 bool Transfer::done(Instant now) const {

@@ -18,6 +18,8 @@
 //
 // An owner that fills a lost disk again does not answer before it is whole. A new owner whose disk was empty at its
 // start waits until nothing that a former incarnation of its own acknowledged can count any more (replica/replica.h).
+// That incarnation may also have said that it was done, and the change may end on its word. Who so comes to own what it
+// has not fetched fills its disk like a lost one.
 #pragma once
 
 #include <cstdint>
@@ -42,6 +44,10 @@ class Transfer {
 
   // This node has what its new slots need.
   bool done(Instant now) const;
+  // Is it a slot that this node gains, and has not fetched yet?
+  bool lacks(Slot slot) const { return needy_ > 0 && needed_[slot] > 0 && gained_[slot]; }
+  // With a new table, before `begin_epoch`: does that make this node an owner of such a slot?
+  bool was_cut_short() const;
   size_t slots_left() const { return needy_; }
   // Who becomes an owner of something by the change that is under way.
   const std::set<NodeIndex>& gaining() const { return gaining_; }
@@ -65,6 +71,7 @@ class Transfer {
   Replica& replica_;
   std::set<NodeIndex> gaining_;
   std::vector<Source> sources_;
+  std::vector<bool> gained_;      // by slot
   std::vector<uint16_t> needed_;  // by slot: so many owners more must be asked to the end
   size_t needy_ = 0;              // slots where that is not 0
   std::optional<Question> asked_;

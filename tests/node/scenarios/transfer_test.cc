@@ -201,5 +201,28 @@ TEST(Transfer, NoRecordIsHashedAgainWhenANodeJoinsAndWhenOneLeaves) {
   expect_only_news_hashed(joined, look());
 }
 
+TEST(NewOwner, ThatLosesItsDiskAfterItWasDoneFillsItAgain) {
+  auto setup = with_spares(4, 1);
+  setup.hints = setup.anti_entropy = false;
+  Changing t(setup);
+  const auto keys = t.write_keys(50, 4);
+  const auto is = [&t](const char* state) { return t.status(4)["members"].find(state) != std::string::npos; };
+  t.join_through(4, 0);
+  ASSERT_TRUE(t.await([&] { return is("n5=joining"); }, 5s));
+  t.run_for(50ms);
+  for (int node = 0; node < 4; ++node) t.hold_disk(node);  // the vote that ends the change
+  t.run_for(3s);
+  t.crash(4);
+  t.lose_disk(4);
+  t.start(4);
+  ASSERT_TRUE(t.await([&] { return is("n5=joining"); }, 1s));
+  for (int node = 0; node < 4; ++node) t.release_disk(node);
+  ASSERT_TRUE(t.await([&] { return is("n5=member"); }, 5s));
+  EXPECT_FALSE(t.whole(4));
+  t.become_whole();
+  ASSERT_TRUE(t.calm());
+  t.expect_placed(keys);
+}
+
 }  // namespace
 }  // namespace node::sim
