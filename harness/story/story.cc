@@ -151,6 +151,7 @@ class Teller {
     };
     for (const Operation* operation : of_key.operations) {
       if (!is_read(*operation)) writes_.push_back(operation);
+      if (is_read(*operation) && operation->final() && operation->ok()) final_read_ = operation;
       const bool about =
           is_read(*operation) ? operation->final() : subject_.item.empty() || item_of(*operation) == subject_.item;
       if (subject_.events.empty() ? about : named(*operation)) chosen_.push_back(operation);
@@ -492,12 +493,40 @@ class Teller {
     } else if (!without.empty()) {
       text = fmt::format("{} is on {}, and not on {}, {} of {}{}", it, all_of(holders), all_of(without),
                          without.size() == 1 ? "also a home" : "also homes", subject_.key, keepers);
+    } else if (const Operation* winner = winner_over(trace)) {
+      rivals_.insert(winner);
+      text = fmt::format(
+          "{} is in one version of {}, and {} in another. Neither knew of the other, and reads show only the later one",
+          it, subject_.key, whose(Trace(*winner)));
     } else if (!subject_.found.empty()) {
       reassuring_ = fmt::format("{} is on {}: {}.", it,
                                 homes.size() == 1 ? "the home of " + subject_.key : "all homes of " + subject_.key,
                                 all_of(homes));
     }
     if (!text.empty()) story_.conclusions.push_back(text + ".");
+  }
+
+  // Last-write-wins keeps the loser on disk until the next write. What reads show in its place; null: nothing.
+  const Operation* winner_over(const Trace& loser) const {
+    if (history_.test.merge != "last-write-wins" || final_read_ == nullptr || loser.in(*final_read_)) return nullptr;
+    const auto last = std::find_if(life_->changes.rbegin(), life_->changes.rend(), [&](const Change& change) {
+      return change.home.empty() && loser.in(change.record, change.versions);
+    });
+    if (last == life_->changes.rend()) return nullptr;
+    if (last->versions.size() < 2) return nullptr;
+    checkers::List with_it;
+    for (const Value& version : last->versions) {
+      if (loser.in(last->record, checkers::List(1, version))) with_it.push_back(version);
+    }
+    const checkers::Versions losing(std::move(with_it));
+    const auto winner = std::find_if(writes_.rbegin(), writes_.rend(), [&](const Operation* write) {
+      const Trace trace(*write);
+      if (!trace.readable() || write->failed() || life_of(*write) != life_) return false;
+      return trace.removal()
+                 ? !trace.in(*final_read_) && !trace.in(last->record, losing) && write->end() > loser.write().start()
+                 : trace.in(*final_read_) && !trace.in(last->record, losing);
+    });
+    return winner != writes_.rend() ? *winner : nullptr;
   }
 
   std::vector<std::string> homes_at_the_end() const {
@@ -561,6 +590,7 @@ class Teller {
   std::set<const Operation*> wrong_;         // of these: found what should not be there
   std::set<const Operation*> rivals_;        // what took the place of what the story is about
   std::vector<const Operation*> uncounted_;  // increments that left no mark of their own
+  const Operation* final_read_ = nullptr;
   int about_ = -1;
   std::string reassuring_;  // a conclusion that explains nothing by itself: it goes last
   Nanos end_{0};            // of the last read that it is about, or of the run

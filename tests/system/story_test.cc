@@ -93,6 +93,12 @@ TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
   EXPECT_TRUE(has(story, "is no longer there"));
 }
 
+TEST_F(Story, SaysWhichWriteHidesAnItemThatIsStillOnDisk) {
+  const std::string story =
+      told({"--sim", "--seed", "7", "--merge", "last-write-wins", "--time-limit", "5s"}, 0, {"--witness", "2"});
+  EXPECT_TRUE(has(story, "is in one version of cart:18, and process 4's 2 x milk in another"));
+}
+
 TEST_F(Story, TellsOfRealNodesToo) {
   const std::string story = told({"--time-limit", "1s", "--seed", "3"}, 0, {"--key", "cart:1"});
   EXPECT_TRUE(has(story, "takes"));
