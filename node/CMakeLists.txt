@@ -78,5 +78,6 @@ add_library(node_core STATIC
   client/pipelines.cc
   node.cc
 )
+inline_eagerly(node_core)
 
 add_subdirectory(runtime)

@@ -21,7 +21,4 @@ add_library(history_formats STATIC
   text_input.cc
   write.cc)
 target_link_libraries(history_formats PUBLIC fmt::fmt)
-# Readers are made of tiny functions, and g++ stops inlining them in a unit of this size. Once it inlines fmt, it
-# warns of an overflow there that cannot happen.
-target_compile_options(history_formats PRIVATE
-  "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-O3;--param=inline-unit-growth=200;-Wno-stringop-overflow>")
+inline_eagerly(history_formats)

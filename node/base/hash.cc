@@ -8,24 +8,27 @@
 namespace node {
 
 namespace {
-constexpr std::array<uint16_t, 256> crc16_table() {
-  std::array<uint16_t, 256> table{};
+// kCrc16[n][byte]: of that byte with n zeros behind it. So four bytes are looked up side by side.
+constexpr auto kCrc16 = [] {
+  std::array<std::array<uint16_t, 256>, 4> tables{};
   for (unsigned i = 0; i < 256; ++i) {
     unsigned crc = i << 8;
-    for (int bit = 0; bit < 8; ++bit) crc = (crc & 0x8000) ? (crc << 1) ^ 0x1021 : crc << 1;
-    table[i] = static_cast<uint16_t>(crc);
+    for (auto& table : tables) {
+      for (int bit = 0; bit < 8; ++bit) crc = (crc & 0x8000) ? (crc << 1) ^ 0x1021 : crc << 1;
+      table[i] = static_cast<uint16_t>(crc);
+    }
   }
-  return table;
-}
-constexpr std::array<uint16_t, 256> kCrc16 = crc16_table();
+  return tables;
+}();
 }  // namespace
 
 uint16_t crc16(std::string_view bytes) {
   uint16_t crc = 0;
-  for (char c : bytes) {
-    auto byte = static_cast<unsigned char>(c);
-    crc = static_cast<uint16_t>((crc << 8) ^ kCrc16[((crc >> 8) ^ byte) & 0xff]);
+  const auto of = [](size_t zeros, int byte) { return kCrc16[zeros][static_cast<uint8_t>(byte)]; };
+  for (; bytes.size() >= 4; bytes.remove_prefix(4)) {
+    crc = of(3, (crc >> 8) ^ bytes[0]) ^ of(2, crc ^ bytes[1]) ^ of(1, bytes[2]) ^ of(0, bytes[3]);
   }
+  for (const char byte : bytes) crc = static_cast<uint16_t>((crc << 8) ^ of(0, (crc >> 8) ^ byte));
   return crc;
 }
 

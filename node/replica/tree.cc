@@ -52,11 +52,13 @@ std::vector<Slot> Tree::take_changed() {
   return std::exchange(news_, {});
 }
 
+// A leaf is small, and seldom in the cache. To count asks for all of it at once, where a search would wait step by
+// step.
 size_t Tree::place_of(const std::vector<Kept>& items, const StoredKey& key) {
-  const auto place = std::lower_bound(items.begin(), items.end(), key, [](const Kept& kept, const StoredKey& other) {
-    return before(kept.hash, kept.key(), other);
-  });
-  return static_cast<size_t>(place - items.begin());
+  size_t place = 0;
+  for (const Kept& kept : items) place += kept.hash < key.hash;
+  while (place < items.size() && before(items[place].hash, items[place].key(), key)) ++place;
+  return place;
 }
 
 std::optional<Tree::Item> Tree::find(const StoredKey& key) const {
