@@ -62,7 +62,8 @@ void Transfer::begin_epoch(Turn& turn) {
     // Of those that are lost nothing can be had: a human said so.
     const auto needed = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
     std::fill(needed_.begin() + placement.begin, needed_.begin() + placement.end, needed);
-    std::fill(gained_.begin() + placement.begin, gained_.begin() + placement.end, !owned);
+    const bool gained = !owned && !replica_.hooks.planted(Bug::kJoinLosesRange);
+    std::fill(gained_.begin() + placement.begin, gained_.begin() + placement.end, gained);
     if (needed > 0) needy_ += placement.end - placement.begin;
   }
   for (auto& [node, source] : sources) {
