@@ -62,7 +62,7 @@ target_compile_definitions(node_test PRIVATE SOURCE_ROOT="${CMAKE_SOURCE_DIR}")
 # Minutes under sanitizers: bin/test has them, the sanitized run leaves them out.
 string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults* EqualRing.NodesKeep*
        LargeCluster.* PublishedLosses.* Pbs/* AntiEntropyBytes.* AntiEntropyAfterAHeal.* AntiEntropyTest.MoreThanOne*
-       Availability.OfSloppyWrites*)
+       Availability.OfSloppyWrites* PlainCounter.EndsBetween* Diverge.OfManyKeys* IdleTraffic.* BackgroundTest.HintsTrickle*)
 discover_tests(node_test TEST_FILTER -${soaks})
 discover_tests(node_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
 # Row CH2: the scenarios once more on a ring of equal partitions. Left out: those that count tokens, and those with keys
