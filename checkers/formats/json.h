@@ -38,7 +38,7 @@ class JsonReader {
 
   // The next character after space, '\0' at the end.
   char peek() {
-    if (next_<end_&& * next_> ' ') return *next_;
+    if (next_ < end_ && ' ' < *next_) return *next_;
     while (next_ < end_ && (*next_ == ' ' || *next_ == '\t' || *next_ == '\r' || *next_ == '\n')) ++next_;
     return next_ < end_ ? *next_ : '\0';
   }
