@@ -56,6 +56,7 @@ add_library(node_core STATIC
   reconfiguration/transfer.cc
   reconfiguration/misplaced.cc
   reconfiguration/membership.cc
+  reconfiguration/heartbeats.cc
   coordinator/request.cc
   coordinator/coordinator.cc
   coordinator/reading.cc

@@ -3,16 +3,14 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <span>
 #include <vector>
 
 #include "node/antientropy/merkle_sync.h"
 #include "node/antientropy/reaper.h"
 #include "node/antientropy/recovery.h"
-#include "node/base/contains.h"
-#include "node/base/hash.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
+#include "node/reconfiguration/heartbeats.h"
 #include "node/reconfiguration/membership.h"
 #include "node/test_hooks.h"
 
@@ -30,6 +28,7 @@ struct Node::Core {
         transfer(replica),
         misplaced(replica),
         membership(replica, transfer, misplaced, old_image),
+        heartbeats(replica, membership),
         client_api(replica, coordinator, handoff, membership) {
     replica.before_drop = [this](const std::string& key, const Record& record) { coordinator.remember(key, record); };
   }
@@ -46,18 +45,10 @@ struct Node::Core {
   bool on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
   bool on_change(Turn& turn, NodeIndex from, Body& body);
   void on_link(Turn& turn, const LinkChanged& link);
-  void on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat);
-  void on_gossip(Turn& turn, NodeIndex from, const Gossip& gossip);
   void on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read);
   void on_write(Turn& turn, NodeIndex from, const RequestId& id, const WriteRequest& write);
   void on_disk_failure(Turn& turn, const PersistFailed& failure);
   void on_due(Turn& turn, Instant due, const Timer& timer);
-  void gossip(Turn& turn);
-  void ask_for_table(Turn& turn);
-  void vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now);
-  void send_heartbeats(Turn& turn, std::span<const NodeIndex> to);
-  void send_heartbeat(Turn& turn, NodeIndex to);
-  std::vector<NodeIndex> whose_turn(Instant now);
   void settle(Turn& turn);
   void set_alarm(Turn& turn);
 
@@ -71,6 +62,7 @@ struct Node::Core {
   Transfer transfer;
   MisplacedRecords misplaced;
   Membership membership;
+  Heartbeats heartbeats;
   ClientApi client_api;
   struct Question {
     NodeIndex from = Ring::kNobody;
@@ -82,8 +74,6 @@ struct Node::Core {
   std::string second_door;
   bool loading = true;
   Instant alarm{-1};
-  Instant may_ask_for_table_at{0};
-  size_t heartbeats = 0;  // so many were sent as their turn came
   bool halted = false;
   bool owner_known = false;  // the disk says whose it is
 };
@@ -91,7 +81,6 @@ struct Node::Core {
 namespace {
 
 constexpr const char* kOwnerKey = "~owner";  // in Table::kState: the name of the node whose disk it is
-constexpr Duration kJitter = std::chrono::milliseconds(200);
 
 // Nobody waits for it any more: its turn came after the deadline of the request that it belongs to.
 bool expired(const Turn& turn, Instant arrived, const Body& body) {
@@ -272,7 +261,7 @@ bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
   const uint64_t ours = replica.table().epoch;
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message.body)) {
     membership.on_heartbeat(turn, from, *heartbeat, message.epoch == ours);
-    if (message.epoch == ours) vouch(*heartbeat, from, turn.now);
+    if (message.epoch == ours) heartbeats.vouch(*heartbeat, from, turn.now);
   }
   if (message.epoch == ours) return true;
   const bool older = message.epoch < ours;
@@ -292,7 +281,7 @@ bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
     // Whoever counts on an older table would miss the owners of a newer one (reconfiguration/transfer.h).
     return harmless || answer || (request && planted);
   }
-  if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) send_heartbeat(turn, from);
+  if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
   if (is_heard != nullptr) return is_heard(letter);
   // What it acknowledges now it took before it had the newer table, but perhaps wrote after new owners had asked it for
   // all that it holds. Once we have that table too, it is asked again.
@@ -301,7 +290,7 @@ bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
 
 void Node::Core::on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body) {
   if (auto* heartbeat = std::get_if<Heartbeat>(&body)) {
-    on_heartbeat(turn, from, *heartbeat);
+    heartbeats.on_heartbeat(turn, from, *heartbeat);
   } else if (auto* write = std::get_if<WriteRequest>(&body)) {
     on_write(turn, from, id, *write);
   } else if (auto* written = std::get_if<WriteReply>(&body)) {
@@ -336,7 +325,7 @@ bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& 
   } else if (auto* want = std::get_if<SyncWant>(&body)) {
     merkle_sync.on_want(turn, from, *want);
   } else if (auto* gossip = std::get_if<Gossip>(&body)) {
-    on_gossip(turn, from, *gossip);
+    heartbeats.on_gossip(turn, from, *gossip);
   } else if (auto* pull = std::get_if<SyncPull>(&body)) {
     recovery.on_pull(turn, from, *pull);
   } else if (auto* page = std::get_if<SyncPage>(&body)) {
@@ -381,100 +370,10 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
   const NodeIndex peer = replica.nodes().index(link.peer);
   if (peer == Ring::kNobody || !replica.liveness.link(peer, link.up)) return;
   if (link.up) {
-    send_heartbeat(turn, peer);  // it has missed some
+    heartbeats.send(turn, peer);  // it has missed some
   } else {
     coordinator.on_link_broken(turn, peer);
   }
-}
-
-// Places are those of one table. While tables differ, which is not for long, nobody is vouched for.
-void Node::Core::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) {
-  const std::vector<Member>& members = replica.table().members;
-  for (size_t place = 0; place < std::min(members.size(), 8 * heartbeat.hears.size()); ++place) {
-    if (!((heartbeat.hears[place / 8] >> place % 8) & 1)) continue;
-    const NodeIndex peer = replica.nodes().index(members[place].name);
-    if (peer != replica.self() && peer != from) replica.liveness.vouched(peer, now);
-  }
-}
-
-void Node::Core::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat) {
-  bool strange = !replica.liveness.hears(from, turn.now);
-  bool came_back = replica.liveness.heard(from, heartbeat.hears_you, turn.now);
-  // It cannot know that we hear it again until we say so; the next regular heartbeat may be long in coming.
-  // First how old it remembers to be: once it is heard it may be asked.
-  if (strange) membership.introductions.meet(turn, from);
-  if (strange || heartbeat.asks) send_heartbeat(turn, from);
-  if (!came_back) return;
-  // Nor does it know what we know of others, above all where clients find them.
-  replica.send(turn, from, {}, replica.profiles.tell());
-  // Reconcile at once rather than at the next timer; but not all pairs of nodes at the same moment.
-  const uint64_t drawn = hash64(replica.incarnation().to_string(), from + static_cast<uint64_t>(turn.now.count()));
-  replica.timers.add(turn.now + Duration(drawn % static_cast<uint64_t>(kJitter.count())),
-                     {Timer::Kind::kReconcile, from});
-}
-
-void Node::Core::send_heartbeat(Turn& turn, NodeIndex to) {
-  if (contains(replica.others(), to)) send_heartbeats(turn, {&to, 1});
-}
-
-// The next ones, and those that should have spoken. Nodes begin with different ones, so that all have as much to hear.
-std::vector<NodeIndex> Node::Core::whose_turn(Instant now) {
-  const std::vector<NodeIndex>& others = replica.others();
-  const size_t fanout = std::min(replica.options().heartbeat_fanout, others.size());
-  if (fanout == others.size()) return others;
-  std::vector<NodeIndex> to;
-  for (size_t i = 0; i < fanout; ++i) to.push_back(others[(replica.self() + heartbeats++) % others.size()]);
-  for (const NodeIndex node : others) {
-    if (replica.liveness.late(node, now) && !contains(to, node)) to.push_back(node);
-  }
-  return to;
-}
-
-void Node::Core::send_heartbeats(Turn& turn, std::span<const NodeIndex> to) {
-  if (!replica.member()) return;
-  Heartbeat heartbeat;
-  const std::vector<Member>& members = replica.table().members;
-  heartbeat.hears.resize((members.size() + 7) / 8);
-  for (size_t place = 0; place < members.size(); ++place) {
-    if (!replica.liveness.hears(replica.nodes().index(members[place].name), turn.now)) continue;
-    heartbeat.hears[place / 8] = static_cast<char>(heartbeat.hears[place / 8] | 1 << place % 8);
-  }
-  heartbeat.done = membership.done(turn.now);
-  for (const NodeIndex node : to) {
-    heartbeat.asks = replica.liveness.late(node, turn.now);
-    heartbeat.hears_you = replica.liveness.hears(node, turn.now);
-    membership.voters.put_into(heartbeat, node);
-    replica.send(turn, node, {}, heartbeat);
-  }
-}
-
-void Node::Core::gossip(Turn& turn) {
-  if (!replica.member()) return;
-  Load load = replica.meter.load();
-  load.keys = replica.records.size();
-  load.bytes = replica.records.bytes();
-  replica.profiles.publish(load, replica.table().epoch);
-  std::vector<std::string> up, down;
-  for (const Member& member : replica.table().members) {
-    if (member.name == replica.options().name || member.state == Member::State::kLeft) continue;
-    (replica.up(replica.nodes().index(member.name), turn.now) ? up : down).push_back(member.name);
-  }
-  const std::string partner = replica.profiles.draw_partner(up, down);
-  if (!partner.empty()) {
-    replica.send(turn, replica.nodes().index(partner), {}, replica.profiles.tell());
-  }
-}
-
-// Whoever hears from a node with an older table tells it the newer one. Not for each of a thousand requests at once.
-void Node::Core::ask_for_table(Turn& turn) {
-  if (turn.now < may_ask_for_table_at) return;
-  may_ask_for_table_at = turn.now + replica.options().heartbeat_interval;
-  send_heartbeats(turn, replica.others());
-}
-
-void Node::Core::on_gossip(Turn& turn, NodeIndex from, const Gossip& gossip) {
-  const std::optional<Gossip> answer = replica.profiles.hear(gossip);
-  if (answer) replica.send(turn, from, {}, *answer);
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
@@ -518,13 +417,13 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
     case Timer::Kind::kHeartbeat:
       replica.liveness.tick(turn.now, turn.now - due);
       replica.meter.measure(turn.now, turn.now - due);
-      send_heartbeats(turn, whose_turn(turn.now));
+      heartbeats.tick(turn);
       membership.introductions.tick(turn);
       membership.tick(turn);
       replica.timers.add(together(turn, options.heartbeat_interval), timer);
       break;
     case Timer::Kind::kGossip:
-      gossip(turn);
+      heartbeats.gossip(turn);
       replica.timers.add(turn.now + options.gossip_interval, timer);
       break;
     case Timer::Kind::kAntiEntropy:
@@ -637,7 +536,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
     core_->client_api.on_came(*came, now);
   } else if (auto* request = std::get_if<ClientRequest>(&input)) {
     core_->client_api.on_request(turn, std::move(*request));
-    if (core_->client_api.heard_of_newer_table()) core_->ask_for_table(turn);
+    if (core_->client_api.heard_of_newer_table()) core_->heartbeats.ask_for_table(turn);
   } else if (auto* gone = std::get_if<ClientGone>(&input)) {
     core_->client_api.on_gone(gone->client);
   } else if (auto* refused = std::get_if<Refused>(&input)) {
