@@ -31,6 +31,9 @@ struct Node::Core {
         heartbeats(replica, membership),
         client_api(replica, coordinator, handoff, membership) {
     replica.before_drop = [this](const std::string& key, const Record& record) { coordinator.remember(key, record); };
+    replica.before_adopt = [this](Turn& turn, const RoutingTable& table) {
+      if (transfer.is_cut_short_by(table)) recovery.mark_incomplete(turn);
+    };
   }
 
   void load(Turn& turn, std::vector<StoredItem>& image, bool more);
@@ -206,7 +209,7 @@ bool Node::Core::load(StoredItem& item) {
 
 void Node::Core::begin_epoch(Turn& turn) {
   merkle_sync.begin_epoch();
-  transfer.was_cut_short() ? recovery.begin_anew(turn) : recovery.begin_epoch(turn);
+  transfer.is_cut_short_by(replica.table()) ? recovery.begin_anew(turn) : recovery.begin_epoch(turn);
   transfer.begin_epoch(turn);
   misplaced.begin_epoch();
   handoff.begin_epoch();

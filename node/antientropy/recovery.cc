@@ -28,10 +28,14 @@ void Recovery::end(Turn& turn) {
   last_write_ = replica_.journal.write(turn, replica_.timers, Table::kState, kWhole, "");
 }
 
+void Recovery::mark_incomplete(Turn& turn) {
+  replica_.journal.write(turn, replica_.timers, Table::kState, kWhole, std::nullopt);
+}
+
 void Recovery::begin_anew(Turn& turn) {
   replica_.whole = false;
   last_write_ = 0;
-  replica_.journal.write(turn, replica_.timers, Table::kState, kWhole, std::nullopt);
+  mark_incomplete(turn);
   replica_.former_life_over = turn.now + replica_.options().request_timeout;
   begin_epoch(turn);
 }

@@ -27,9 +27,10 @@ class Recovery {
 
   // A routing table is in use, at the start too: other nodes may be homes than before.
   void begin_epoch(Turn& turn);
-  void begin_anew(Turn& turn);  // the disk does not hold what it should: it is filled, whatever it says
-  void tick(Turn& turn);        // at its timer, while it is under way
-  void settle(Turn& turn);      // the disk has got further
+  void begin_anew(Turn& turn);       // the disk does not hold what it should: it is filled, whatever it says
+  void mark_incomplete(Turn& turn);  // on disk: it is filled after a crash, too
+  void tick(Turn& turn);             // at its timer, while it is under way
+  void settle(Turn& turn);           // the disk has got further
 
   void on_pull(Turn& turn, NodeIndex from, const SyncPull& message);
   void on_page(Turn& turn, NodeIndex from, const SyncPage& message);

@@ -73,9 +73,12 @@ void Transfer::begin_epoch(Turn& turn) {
   if (!sources_.empty() && !std::exchange(due_set_, true)) replica_.timers.add(turn.now, {Timer::Kind::kTransfer});
 }
 
-bool Transfer::was_cut_short() const {
-  for (Slot slot = 0; slot < kSlots && needy_ > 0; ++slot) {
-    if (lacks(slot) && owned_by(replica_.layout().at(slot).owners.front(), replica_.self())) return true;
+bool Transfer::is_cut_short_by(const RoutingTable& table) const {
+  if (needy_ == 0) return false;
+  Directory nodes = replica_.nodes();
+  const Layout layout(table, nodes);
+  for (Slot slot = 0; slot < kSlots; ++slot) {
+    if (lacks(slot) && owned_by(layout.at(slot).owners.front(), replica_.self())) return true;
   }
   return false;
 }

@@ -46,8 +46,8 @@ class Transfer {
   bool done(Instant now) const;
   // Is it a slot that this node gains, and has not fetched yet?
   bool lacks(Slot slot) const { return needy_ > 0 && needed_[slot] > 0 && gained_[slot]; }
-  // With a new table, before `begin_epoch`: does that make this node an owner of such a slot?
-  bool was_cut_short() const;
+  // Before its `begin_epoch`: does a newer table make this node an owner of such a slot?
+  bool is_cut_short_by(const RoutingTable& table) const;
   size_t slots_left() const { return needy_; }
   // Who becomes an owner of something by the change that is under way.
   const std::set<NodeIndex>& gaining() const { return gaining_; }

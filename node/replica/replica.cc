@@ -50,6 +50,7 @@ void Replica::adopt(Turn& turn, RoutingTable table) {
     return me != nullptr && me->state == Member::State::kJoining;
   };
   if (joins(table) && !joins(table_)) forget_everything(turn);
+  if (before_adopt) before_adopt(turn, table);
   std::string bytes;
   Writer w(bytes);
   table.encode(w);

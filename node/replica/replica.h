@@ -123,6 +123,8 @@ class Replica {
   // totals there must not be lower.
   void drop(Turn& turn, const std::string& storage_key);
   std::function<void(const std::string& key, const Record& record)> before_drop;
+  // What this writes is on disk no later than the table that is being adopted.
+  std::function<void(Turn& turn, const RoutingTable& table)> before_adopt;
   uint64_t reaped_dots() const { return reaped_dots_; }
   // What may be shown of a key, encoded: what this node holds on disk, and (sloppy quorum) what it keeps there for
   // others.

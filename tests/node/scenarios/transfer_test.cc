@@ -201,7 +201,7 @@ TEST(Transfer, NoRecordIsHashedAgainWhenANodeJoinsAndWhenOneLeaves) {
   expect_only_news_hashed(joined, look());
 }
 
-TEST(NewOwner, ThatLosesItsDiskAfterItWasDoneFillsItAgain) {
+void lose_the_disk_of_a_new_owner(bool crash_as_a_member) {
   auto setup = with_spares(4, 1);
   setup.hints = setup.anti_entropy = false;
   Changing t(setup);
@@ -218,11 +218,18 @@ TEST(NewOwner, ThatLosesItsDiskAfterItWasDoneFillsItAgain) {
   ASSERT_TRUE(t.await([&] { return is("n5=joining"); }, 1s));
   for (int node = 0; node < 4; ++node) t.release_disk(node);
   ASSERT_TRUE(t.await([&] { return is("n5=member"); }, 5s));
+  if (crash_as_a_member) {
+    t.crash(4);
+    t.start(4);
+  }
   EXPECT_FALSE(t.whole(4));
   t.become_whole();
   ASSERT_TRUE(t.calm());
   t.expect_placed(keys);
 }
+
+TEST(NewOwner, ThatLosesItsDiskAfterItWasDoneFillsItAgain) { lose_the_disk_of_a_new_owner(false); }
+TEST(NewOwner, KnowsThatItMustFillItsDiskAsSoonAsTheTableIsStored) { lose_the_disk_of_a_new_owner(true); }
 
 }  // namespace
 }  // namespace node::sim
