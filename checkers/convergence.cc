@@ -451,6 +451,10 @@ void Convergence::judge(const Stage& stage) {
     result_.verdict = Verdict::kUnknown;
     result_.summary +=
         fmt::format("; {}, but the harness was starved: its timers were {} late", differ, duration(history_.lateness));
+  } else if (const auto unseen = members_in_doubt(history_); !unseen.empty()) {
+    result_.verdict = Verdict::kUnknown;
+    result_.summary +=
+        fmt::format("; {}, but copies may be on {}, whose join was not seen to end", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.verdict = Verdict::kUnknown;
     result_.summary += fmt::format("; {}, but that was {} after the heal, and they have {}", differ, duration(waited),

@@ -6,11 +6,15 @@
 
 namespace checkers {
 
+namespace {
+bool succeeded(const Event& change) { return change.fields["done"].boolean() && !change.fields["error"].is_string(); }
+}  // namespace
+
 std::vector<std::string> members_at_end(const History& history) {
   std::vector<std::string> members = history.test.nodes;
   for (const Event& event : history.events) {
     if (event.process != kNemesisProcess) continue;
-    const bool done = event.fields["done"].boolean() && !event.fields["error"].is_string();
+    const bool done = succeeded(event);
     // A node that is removed is dead from the command on, whatever the others make of it.
     const Effect effect = effect_of(event);
     const bool joins = effect == Effect::kJoins && done;
@@ -34,6 +38,20 @@ std::vector<std::string> members_ever(const History& history) {
     }
   }
   return members;
+}
+
+std::vector<std::string> members_in_doubt(const History& history) {
+  std::vector<std::string> nodes;
+  for (const Event& event : history.events) {
+    if (event.process != kNemesisProcess) continue;
+    const Effect effect = effect_of(event);
+    if (effect != Effect::kJoins && effect != Effect::kRemoved) continue;
+    for (const Value& node : event.value["nodes"].list()) {
+      std::erase(nodes, node.string());
+      if (effect == Effect::kJoins && !succeeded(event)) nodes.push_back(node.string());
+    }
+  }
+  return nodes;
 }
 
 }  // namespace checkers

@@ -12,5 +12,7 @@ namespace checkers {
 std::vector<std::string> members_at_end(const History& history);
 // Also those that were told to join, whatever became of it, and those that have left.
 std::vector<std::string> members_ever(const History& history);
+// Told to join, and not seen to succeed. They may have become members all the same, and hold what others dropped.
+std::vector<std::string> members_in_doubt(const History& history);
 
 }  // namespace checkers
