@@ -67,6 +67,8 @@ add_library(harness_lib STATIC
   story/counts.cc
   story/origin.cc
   story/replica_life.cc
+  story/output.cc
+  story/phrases.cc
   story/story.cc
   story/subject.cc
   story/trace.cc

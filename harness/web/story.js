@@ -7,10 +7,9 @@ import { h, s } from "dom";
  * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, write?: number }} Moment
  * @typedef {{ node: string, kind: string, from: number, to: number | null, text: string }} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[],
- *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/story/story.cc writes it.
+ *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/story/output.cc writes it.
  */
 
-const kColumn = 46;
 const kHeader = 34;
 
 /** By kind: its sign, and the class that colours it. */
@@ -49,7 +48,7 @@ export function storyView(story) {
     );
   });
   const list = h("ol", { class: "moments" }, ...rows);
-  list.style.setProperty("--columns", `${story.nodes.length * kColumn}px`);
+  list.style.setProperty("--nodes", String(story.nodes.length));
   list.style.setProperty("--header", `${kHeader}px`);
   const picture = h("div", { class: "picture", tabindex: 0, role: "group", "aria-label": story.title }, list);
   const view = h(
@@ -104,11 +103,11 @@ function legend(story) {
 function draw(story, rows) {
   const list = /** @type {HTMLElement} */ (rows[0]?.parentElement);
   const height = list.offsetHeight;
-  const width = story.nodes.length * kColumn;
-  const left = /** @type {HTMLElement} */ (rows[0]?.querySelector(".columns")).offsetLeft;
+  const { offsetLeft: left, offsetWidth: width } = /** @type {HTMLElement} */ (rows[0]?.querySelector(".columns"));
+  const column = width / story.nodes.length;
   const middles = rows.map((row) => row.offsetTop + row.offsetHeight / 2);
   /** @param {string | undefined} node */
-  const x = (node) => story.nodes.indexOf(node ?? "") * kColumn + kColumn / 2;
+  const x = (node) => story.nodes.indexOf(node ?? "") * column + column / 2;
   /** Where a time stands: at the first moment that is not before it.
    * @param {number} time */
   const y = (time) => {
@@ -117,7 +116,7 @@ function draw(story, rows) {
   };
   const svg = s("svg", { width, height, role: "img", "aria-label": `Which nodes had it when: ${story.title}` });
   svg.style.left = `${left}px`;
-  svg.append(...bands(story, x, y, height), ...names(story, x));
+  svg.append(...bands(story, x, y, column, height), ...names(story, x));
   for (const node of story.nodes) svg.append(...line(story, node, x(node), middles, height));
   story.moments.forEach((moment, i) => {
     if (!moment.node) return;
@@ -181,9 +180,10 @@ function shadesOf(story) {
  * @param {Story} story
  * @param {(node: string) => number} x
  * @param {(time: number) => number} y
+ * @param {number} column
  * @param {number} height
  */
-function bands(story, x, y, height) {
+function bands(story, x, y, column, height) {
   return shadesOf(story).flatMap(({ band, shade }) => {
     const top = y(band.from);
     const bottom = band.to === null ? height : y(band.to);
@@ -191,7 +191,7 @@ function bands(story, x, y, height) {
     return [
       s(
         "rect",
-        { x: x(band.node) - kColumn / 2 + 2, y: top, width: kColumn - 4, height: bottom - top, class: `band ${shade}` },
+        { x: x(band.node) - column / 2 + 2, y: top, width: column - 4, height: bottom - top, class: `band ${shade}` },
         s("title", {}, `${band.node}: ${band.text}`),
       ),
     ];

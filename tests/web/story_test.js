@@ -40,6 +40,7 @@ test("shows who kept what, and the faults around it", async () => {
         await page.locator("svg .life.keeps").first().waitFor({ state: "attached" });
         assert.ok((await page.locator("svg .band.down").count()) > 0);
         assert.ok((await page.locator("svg .band.cut0").count()) > 0);
+        assert.equal(await page.locator(".picture").evaluate((all) => all.scrollWidth - all.clientWidth), 0, "text is cut off");
         await accessible(page);
       },
       { colorScheme, viewport: { width: colorScheme === "dark" ? 420 : 1280, height: 900 } },
