@@ -52,7 +52,9 @@ OutBuffer::Flush OutBuffer::flush(int fd) {
     msghdr message{};
     message.msg_iov = parts;
     message.msg_iovlen = count;
-    const ssize_t result = sendmsg(fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    constexpr int kFlags = MSG_NOSIGNAL | MSG_DONTWAIT;
+    // Nearly always one, and the plain call is cheaper.
+    const ssize_t result = count == 1 ? send(fd, parts[0].iov_base, offered, kFlags) : sendmsg(fd, &message, kFlags);
     if (result < 0) {
       if (errno == EINTR) continue;
       return errno == EAGAIN || errno == EWOULDBLOCK ? Flush::kBlocked : Flush::kFailed;

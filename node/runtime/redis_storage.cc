@@ -243,18 +243,36 @@ class RedisStorage : public Storage {
     }
   }
 
+  // Neighbours that do the same to the same table go as one command. Returns how many commands were sent.
+  size_t write(const std::vector<Persist>& batch) {
+    constexpr size_t kMostWords = 256;
+    size_t commands = 0;
+    for (auto item = batch.begin(); item != batch.end(); ++commands) {
+      const Table table = item->table;
+      const bool sets = item->value.has_value();
+      Command words{sets ? "HSET" : "HDEL", kHashes[index_of(table)]};
+      do {
+        words.push_back(item->key);
+        if (const auto& value = item->value) words.push_back(*value);
+      } while (++item != batch.end() && item->table == table && item->value.has_value() == sets &&
+               words.size() < kMostWords);
+      send(words);
+    }
+    return commands;
+  }
+
   // Also tells how much each table holds then: eviction or a FLUSHALL show there.
   Result<void> transact(const std::vector<Persist>& batch) {
     send({"MULTI"});
-    for (const Persist& persist : batch) write(persist.table, persist.key, persist.value ? &*persist.value : nullptr);
+    const size_t writes = write(batch);
     for (const std::string_view hash : kHashes) send({"HLEN", hash});
     send({"EXEC"});
-    const auto done = receive(batch.size() + kHashes.size() + 2);
+    const auto done = receive(writes + kHashes.size() + 2);
     if (!done) return tl::unexpected(done.error());
     const redisReply& replies = **done;
-    if (replies.elements != batch.size() + kHashes.size()) return tl::unexpected(Trouble{"EXEC did not do all"});
+    if (replies.elements != writes + kHashes.size()) return tl::unexpected(Trouble{"EXEC did not do all"});
     for (size_t table = 0; table < sizes_.size(); ++table) {
-      sizes_[table] = static_cast<size_t>(replies.element[batch.size() + table]->integer);
+      sizes_[table] = static_cast<size_t>(replies.element[writes + table]->integer);
     }
     return {};
   }
