@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <filesystem>
 
 #include "harness/bench/cluster.h"
@@ -13,7 +14,7 @@ namespace harness::bench {
 
 namespace {
 
-constexpr int kTurns = 4;  // of each version in a round, on the same clusters
+constexpr int kTurns = 10;  // of each version in a round, on the same clusters
 
 struct ComparedLoad {
   const char* name;
@@ -21,8 +22,8 @@ struct ComparedLoad {
   int pipeline, requests, keys;
 };
 constexpr ComparedLoad kComparedLoads[] = {
-    {"in memory", Storage::kMemory, 1, 30'000, 100'000},
-    {"in memory, pipelined by 16", Storage::kMemory, 16, 150'000, 100'000},
+    {"in memory", Storage::kMemory, 1, 15'000, 100'000},
+    {"in memory, pipelined by 16", Storage::kMemory, 16, 75'000, 100'000},
     {"  all of it for one key", Storage::kMemory, 16, 45'000, 1},
     {"LMDB", Storage::kLmdb, 1, 15'000, 100'000},
     {"a Redis under each", Storage::kRedis, 1, 15'000, 100'000},
@@ -55,10 +56,15 @@ std::string compared(const std::vector<BothRates>& turns, double Rates::*rate) {
     ratios.push_back(ours.back() / theirs.back());
   }
   std::sort(ratios.begin(), ratios.end());
-  const size_t quarter = ratios.size() / 4;
-  return fmt::format("{:>10}{:>10}{:>8.2f}   {:.2f} to {:.2f}", rounded_with_commas(median(ours)),
-                     rounded_with_commas(median(theirs)), median(ratios), ratios[quarter],
-                     ratios[ratios.size() - 1 - quarter]);
+  // The sign test: so many ratios at each end lie outside the median's confidence interval of 95 %.
+  const auto count = static_cast<double>(ratios.size());
+  const auto outside = static_cast<size_t>((count - 1 - 1.96 * std::sqrt(count)) / 2);
+  const double least = ratios[outside], most = ratios[ratios.size() - 1 - outside];
+  return fmt::format("{:>10}{:>10}{:>8.2f}   {:.2f} to {:.2f}   {}", rounded_with_commas(median(ours)),
+                     rounded_with_commas(median(theirs)), median(ratios), least, most,
+                     least > 1  ? "faster"
+                     : most < 1 ? "slower"
+                                : "no difference shown");
 }
 
 }  // namespace
@@ -72,8 +78,8 @@ Result<void> versions(const Scratch& scratch, Table& table, Terminal& progress, 
       if (auto done = take_turns(scratch, kComparedLoads[i], program, turns[i]); !done) return done;
     }
   }
-  table.text(fmt::format("  {:<33}{:>10}{:>10}{:>8}   half of {} ratios", "operations a second", "this", "other",
-                         "ratio", rounds * kTurns));
+  table.text(fmt::format("  {:<33}{:>10}{:>10}{:>8}   95 % interval, of {} turns", "operations a second", "this",
+                         "other", "ratio", rounds * kTurns));
   for (size_t i = 0; i < turns.size(); ++i) {
     table.text(fmt::format("  {:<30}SET{}", kComparedLoads[i].name, compared(turns[i], &Rates::set)));
     table.text(fmt::format("  {:<30}GET{}", "", compared(turns[i], &Rates::get)));
