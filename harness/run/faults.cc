@@ -228,6 +228,9 @@ void Faults::execute(FaultEvent fault, const Value& about) {
       return !membership_.roster->has(node) && !joins;
     });
     if (fault.nodes.empty()) return;
+    for (const std::string& node : fault.nodes) {
+      if (!membership_.commands[node].empty()) membership_.members->newcomer_restarts(node);
+    }
   }
   fault.at = std::chrono::duration_cast<nemesis::Millis>(loop_.now() - start_);
   note_(to_text(fault));

@@ -31,6 +31,12 @@ void Members::see_to(Wanted wanted, const std::string& node, Done done) {
   place->again.arm({});
 }
 
+void Members::newcomer_restarts(const std::string& node) {
+  for (auto& errand : errands_) {
+    if (errand->node == node && errand->wanted == Wanted::kLeft) errand->may_rejoin = true;
+  }
+}
+
 void Members::set_limit() { limit_ = loop_.now() + kLimit; }
 
 void Members::step(Errand& errand) {
@@ -42,7 +48,7 @@ void Members::step(Errand& errand) {
   errand.again.arm(kInterval);
   for (size_t tried = 0; tried < hosts_.size(); ++tried) {
     const Host& host = hosts_[errand.next++ % hosts_.size()];
-    if (!roster_.has(host.name) || host.name == errand.node) continue;
+    if (!roster_.has(host.name) || (host.name == errand.node) != errand.may_rejoin) continue;
     errand.again.disarm();
     errand.connection = connector_.connect(host, {}, 0);
     errand.connection->send(
@@ -66,6 +72,10 @@ void Members::told(Errand& errand, const std::string& by, const Connection::Outc
   errand.again.arm(kInterval);
   if (!outcome.answered) return;
   errand.state = system_.member_state(outcome.reply, errand.node);
+  if (errand.may_rejoin) {
+    errand.may_rejoin = by != errand.node || errand.state.empty() || errand.state == "joining";
+    return errand.agreed.clear();
+  }
   const bool joins = errand.wanted == Wanted::kMember;
   // Who is not known never was one.
   if (errand.state == (joins ? "member" : "left") || (!joins && errand.state.empty())) {

@@ -26,6 +26,9 @@ class Members {
   ~Members();
 
   void see_to(Wanted wanted, const std::string& node, Done done);
+  // A node that starts without a disk and with the flags of a newcomer asks to join, even if it has just left. So if it
+  // is leaving, the others' word counts again only once it has a table.
+  void newcomer_restarts(const std::string& node);
   // All faults are healed: nothing should take longer than kLimit any more.
   void set_limit();
 
@@ -41,6 +44,7 @@ class Members {
     std::set<std::string> agreed;  // nodes whose last answer was that it is as wanted
     std::string state;             // that was last heard
     std::string refusal;           // of its removal
+    bool may_rejoin = false;
     std::unique_ptr<Connection> connection;
     Timer again;
   };
