@@ -2,5 +2,5 @@
 # warns of overflows inside fmt and the standard library that cannot happen.
 function(inline_eagerly target)
   target_compile_options(${target} PRIVATE
-    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-O3;--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
+    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-O3;-fno-plt;--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
 endfunction()

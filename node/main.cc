@@ -20,6 +20,13 @@
 #include "node/runtime/runtime.h"
 #include "node/test_hooks.h"
 
+// What jemalloc reads before main. A turn of the loop frees thousands of small pieces that the next one needs again; by
+// default the thread's cache keeps 200 of a size.
+extern "C" {
+extern const char* malloc_conf;
+const char* malloc_conf = "tcache_nslots_small_max:2048,lg_tcache_nslots_mul:4";
+}
+
 namespace {
 
 constexpr int kCannotGoOn = 75;
@@ -92,6 +99,7 @@ int run(const node::CommandLine& line) {
   }
 
   node::Node core(line.options);
+  options.prefetch = [&core](auto inputs) { core.prefetch(inputs); };
   node::Runtime::Step step = [&core](node::Instant now, node::WallTime wall, node::Input&& input) {
     return core.step(now, wall, std::move(input));
   };

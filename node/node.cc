@@ -74,6 +74,7 @@ struct Node::Core {
   };
   std::map<uint64_t, Question> to_answer_late;  // by number of the timer
   uint64_t late_answers = 0;
+  std::vector<StoredKey> prefetched;  // kept for its memory
   std::string second_door;
   bool loading = true;
   Instant alarm{-1};
@@ -130,6 +131,12 @@ bool relies_on_disk(const Body& body) {
          std::holds_alternative<SyncBranches>(body) || std::holds_alternative<SyncLeaves>(body) ||
          std::holds_alternative<SyncWant>(body) || std::holds_alternative<SyncPull>(body) ||
          std::holds_alternative<Fetch>(body) || std::holds_alternative<MisplacedKnown>(body);
+}
+
+std::string_view likely_key(const Input& input) {
+  if (const auto* message = std::get_if<PeerMessage>(&input)) return key_of(message->packet);
+  const auto* request = std::get_if<ClientRequest>(&input);
+  return request != nullptr && request->words.size() > 1 ? request->words[1] : std::string_view();
 }
 
 // Work that a client's request made for this node.
@@ -510,6 +517,19 @@ void Node::Core::set_alarm(Turn& turn) {
 
 Node::Node(Options options) : options_(with_rare_paths(std::move(options))) {}
 Node::~Node() = default;
+
+void Node::prefetch(std::span<const Input* const> inputs) {
+  constexpr size_t kCachedRecords = 1000;  // so few stay in the cache by themselves
+  if (core_ == nullptr || core_->replica.records.size() < kCachedRecords) return;
+  std::vector<StoredKey>& keys = core_->prefetched;
+  keys.resize(std::max(keys.size(), inputs.size()));
+  size_t count = 0;
+  for (const Input* input : inputs) {
+    const std::string_view key = likely_key(*input);
+    if (!key.empty() && key.size() <= Options::kMaxKeyBytes) keys[count++].assign(key);
+  }
+  core_->replica.records.tree().prefetch({keys.data(), count});
+}
 
 Effects Node::step(Instant now, WallTime wall, Input&& input) {
   constexpr size_t kFewEffects = 4;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 
 #include "node/options.h"
 #include "node/wire/effects.h"
@@ -22,6 +23,8 @@ class Node {
   ~Node();
 
   Effects step(Instant now, WallTime wall, Input&& input);
+  // These inputs come next: loads their records into the processor's cache. It changes nothing but speed.
+  void prefetch(std::span<const Input* const> inputs);
 
  private:
   struct Core;

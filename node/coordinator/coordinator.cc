@@ -39,7 +39,7 @@ void Coordinator::begin(Turn& turn, const Asker& asker, Command command, const W
 
 void Coordinator::answer(Turn& turn, Replica& replica, const Asker& asker, std::string resp) {
   if (asker.peer == Ring::kNobody) {
-    turn.effects.push_back(Reply{asker.client, asker.ticket, in_form_for(asker, std::move(resp))});
+    turn.effects.emplace_back(Reply{asker.client, asker.ticket, in_form_for(asker, std::move(resp))});
   } else {
     replica.send(turn, asker.peer, asker.peer_request, ForwardReply{std::move(resp)});
   }
@@ -53,8 +53,8 @@ void Coordinator::fail(Turn& turn, Request& request, const Error& error) {
   finish(turn, request, std::move(resp));
 }
 
-void Coordinator::succeed(Turn& turn, Request& request, const std::string& reply) {
-  finish(turn, request, request.asker.meta ? meta_of(request) : reply);
+void Coordinator::succeed(Turn& turn, Request& request) {
+  finish(turn, request, request.asker.meta ? meta_of(request) : std::move(request.reply));
 }
 
 void Coordinator::finish(Turn& turn, Request& request, std::string resp) {

@@ -114,7 +114,7 @@ class Coordinator {
   // Next node behind the homes that is up and that the request does not use yet.
   NodeIndex free_fallback(const Request& request, Instant now) const;
   void fail(Turn& turn, Request& request, const Error& error);
-  void succeed(Turn& turn, Request& request, const std::string& reply);
+  void succeed(Turn& turn, Request& request);
   // Tells whoever asked, and keeps count.
   void finish(Turn& turn, Request& request, std::string resp);
   std::string meta_of(const Request& request) const;

@@ -92,7 +92,7 @@ void Coordinator::finish_read(Turn& turn, Request& request) {
   if (request.quorum.mode == Mode::kLin) {
     write_back(turn, request);
   } else if (request.agreed || !replica_.options().repair_first || replica_.hooks.non_expanding()) {
-    succeed(turn, request, request.reply);
+    succeed(turn, request);
   } else {
     repair_before_answer(turn, request);
   }
@@ -110,7 +110,7 @@ void Coordinator::write_back(Turn& turn, Request& request) {
     if (decoded && held.linear == found.linear) request.copies.push_back({a.node, a.node, true});
   }
   if (request.enough_acknowledgements(placement_of(request), needed_writes(request))) {
-    succeed(turn, request, request.reply);
+    succeed(turn, request);
     return;
   }
   request.state = State::kReplicating;
@@ -177,7 +177,7 @@ void Coordinator::answer_repaired(Turn& turn, Request& request) {
   for (Request::Answer& a : request.answers) {
     if (request.has_acknowledged(a.node)) a.record = request.delta;
   }
-  succeed(turn, request, request.reply);
+  succeed(turn, request);
 }
 
 // Brings the other homes up to date that answered; those that did not are anti-entropy's.

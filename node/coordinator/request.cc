@@ -90,7 +90,11 @@ bool Request::take(NodeIndex node, std::string record) {
   if (!known && !record.empty()) {
     Record decoded;
     if (!Record::decode(record, decoded)) return false;
-    merged.merge(decoded);
+    if (merged.empty()) {
+      merged = std::move(decoded);
+    } else {
+      merged.merge(decoded);
+    }
   }
   agreed = agreed && (known || answers.empty());
   answers.push_back({node, std::move(record)});

@@ -95,7 +95,7 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   request.delta = delta.encode();
   request.reply = std::move(applied->reply);
   if (delta.empty()) {  // nothing to remove
-    succeed(turn, request, request.reply);
+    succeed(turn, request);
     done(request);
     return;
   }
@@ -224,7 +224,7 @@ void Coordinator::maybe_acknowledge(Turn& turn, Request& request) {
   }
   const Placement& placement = placement_of(request);
   if (request.state == State::kReplicating && request.enough_acknowledgements(placement, needed_writes(request))) {
-    succeed(turn, request, request.reply);
+    succeed(turn, request);
   }
   bool all = std::all_of(placement.walk.begin(), placement.walk.begin() + static_cast<std::ptrdiff_t>(placement.homes),
                          [&](NodeIndex home) { return request.has_acknowledged(home); });

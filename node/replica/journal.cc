@@ -17,12 +17,13 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
     late_.push_back(std::move(persist));
     timers.add(turn.now + kLateness, {Timer::Kind::kLatePersist, number});
   } else {
-    turn.effects.push_back(std::move(persist));
+    turn.effects.emplace_back(std::move(persist));
   }
   return number;
 }
 
 void Journal::when(uint64_t number, Continuation then) {
+  if (waits_.empty() || waits_.back().number <= number) return waits_.push_back({number, std::move(then)});
   const auto at = std::upper_bound(waits_.begin(), waits_.end(), number,
                                    [](uint64_t n, const Wait& wait) { return n < wait.number; });
   waits_.insert(at, Wait{number, std::move(then)});

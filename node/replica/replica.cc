@@ -111,8 +111,8 @@ void Replica::send(Turn& turn, std::span<const NodeIndex> to, const RequestId& i
   Packet packet = encode(name(self_), id, table_.epoch, body);
   counters.messages_sent += to.size();
   counters.message_bytes_sent += to.size() * packet.size();
-  for (const NodeIndex node : to.first(to.size() - 1)) turn.effects.push_back(Send{name(node), packet});
-  turn.effects.push_back(Send{name(to.back()), std::move(packet)});
+  for (const NodeIndex node : to.first(to.size() - 1)) turn.effects.emplace_back(Send{name(node), packet});
+  turn.effects.emplace_back(Send{name(to.back()), std::move(packet)});
 }
 
 uint64_t Replica::merge(Turn& turn, const std::string& key, const Record& delta) {

@@ -24,4 +24,10 @@ std::string key_of_storage_key(std::string_view storage_key) { return std::strin
 
 StoredKey::StoredKey(std::string storage_key) : bytes(std::move(storage_key)), hash(hash64(bytes)) {}
 
+void StoredKey::assign(std::string_view key) {
+  const Slot slot = slot_of(key);
+  bytes.assign({static_cast<char>(slot >> 8), static_cast<char>(slot & 0xff)}).append(key);
+  hash = hash64(bytes);
+}
+
 }  // namespace node

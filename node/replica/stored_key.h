@@ -18,6 +18,7 @@ struct StoredKey {
   StoredKey() = default;
   StoredKey(std::string storage_key);  // not explicit: it is the same key
   static StoredKey of(const std::string& key) { return StoredKey(storage_key(slot_of(key), key)); }
+  void assign(std::string_view key);  // the same, in the memory that it has
 
   Slot slot() const { return slot_of_storage_key(bytes) & (kSlots - 1); }  // whatever its first two bytes mean
 

@@ -37,6 +37,8 @@ std::string_view RecordTable::visible_bytes(const StoredKey& key) const {
 Record RecordTable::visible(const StoredKey& key) const { return decoded(visible_bytes(key)); }
 
 const RecordTable::Staged* RecordTable::newest(const StoredKey& key) const {
+  if (staged_.empty()) return nullptr;
+  if (const Staged& last = staged_.back(); last.key.hash == key.hash && last.key.bytes == key.bytes) return &last;
   const auto waiting = staging_.find(key.hash);
   if (waiting == staging_.end()) return nullptr;
   for (uint64_t number = waiting->second; number > 0 && number >= staged_.front().number;) {
@@ -96,7 +98,7 @@ void RecordTable::erase(Turn& turn, Timers& timers, const StoredKey& key) { stag
 
 uint64_t RecordTable::stage(Turn& turn, Timers& timers, const StoredKey& key, std::optional<std::string> bytes,
                             std::string_view news) {
-  const uint64_t number = journal_.write(turn, timers, table_, key.bytes, bytes, news);
+  const uint64_t number = journal_.write(turn, timers, table_, key.bytes, bytes, bytes == news ? "" : news);
   uint64_t& newest = staging_[key.hash];
   staged_.push_back({number, newest, key, !bytes, std::move(bytes).value_or("")});
   newest = number;

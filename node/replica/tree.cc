@@ -8,6 +8,14 @@ namespace node {
 
 namespace {
 constexpr unsigned kWord = 64;
+
+// The beginning only: the processor follows a longer read by itself. Inlined by force, or g++ drops the call as idle.
+[[gnu::always_inline]] inline void prefetch_bytes(const void* begin, size_t size) {
+  constexpr size_t kLine = 64, kMost = 8 * kLine;
+  const auto* bytes = static_cast<const char*>(begin);
+  for (size_t at = 0; at < std::min(size, kMost); at += kLine) __builtin_prefetch(bytes + at);
+  if (size > 0) __builtin_prefetch(bytes + size - 1);
+}
 }  // namespace
 
 Tree::Tree(size_t leaf_items)
@@ -61,10 +69,32 @@ size_t Tree::place_of(const std::vector<Kept>& items, const StoredKey& key) {
   return place;
 }
 
-std::optional<Tree::Item> Tree::find(const StoredKey& key) const {
+const Tree::Branch* Tree::leaf_of(const StoredKey& key) const {
   const Branch* branch = slots_[key.slot()].get();
-  if (branch == nullptr) return std::nullopt;
+  if (branch == nullptr) return nullptr;
   for (unsigned depth = 0; branch->children != nullptr; ++depth) branch = &(*branch->children)[nibble(key.hash, depth)];
+  return branch;
+}
+
+void Tree::prefetch(std::span<const StoredKey> keys) const {
+  for (const StoredKey& key : keys) {
+    if (const Branch* root = slots_[key.slot()].get()) prefetch_bytes(root, sizeof(Branch));
+  }
+  for (const StoredKey& key : keys) {
+    if (const Branch* leaf = leaf_of(key)) prefetch_bytes(leaf->items.data(), leaf->items.size() * sizeof(Kept));
+  }
+  for (const StoredKey& key : keys) {
+    const Branch* leaf = leaf_of(key);
+    if (leaf == nullptr) continue;
+    for (const Kept& kept : leaf->items) {
+      if (kept.hash == key.hash) prefetch_bytes(kept.text.get(), size_t{kept.key_size} + kept.bytes_size);
+    }
+  }
+}
+
+std::optional<Tree::Item> Tree::find(const StoredKey& key) const {
+  const Branch* branch = leaf_of(key);
+  if (branch == nullptr) return std::nullopt;
   const size_t place = place_of(branch->items, key);
   if (place == branch->items.size() || !branch->items[place].is(key)) return std::nullopt;
   return branch->items[place].item();

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,9 @@ class Tree {
   ~Tree();
 
   std::optional<Item> find(const StoredKey& key) const;
+  // Has the processor load what `find` will need for these keys. A lookup waits for memory three times in a row; here
+  // all keys wait together.
+  void prefetch(std::span<const StoredKey> keys) const;
   void put(const StoredKey& key, std::string_view bytes, uint64_t digest, Instant now);
   void erase(const StoredKey& key, Instant now);
 
@@ -104,6 +108,7 @@ class Tree {
   static unsigned nibble(uint64_t hash, unsigned depth) { return static_cast<unsigned>(hash >> (60 - 4 * depth)) & 15; }
   // Where the key is, or belongs.
   static size_t place_of(const std::vector<Kept>& items, const StoredKey& key);
+  const Branch* leaf_of(const StoredKey& key) const;  // null: its slot never held anything
   Branch& branch_of(Slot slot);
   void change(Slot slot, uint64_t digest, Instant now);
   void mark(Slot slot, bool holds);

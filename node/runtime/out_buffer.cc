@@ -10,7 +10,7 @@ namespace node {
 
 namespace {
 constexpr size_t kChunkBytes = 16u << 10;
-constexpr size_t kFirstBytes = 4u << 10;  // of a chunk; more as it fills
+constexpr size_t kFirstBytes = 4u << 10;  // of the first chunk; more as it fills
 constexpr size_t kChunksAtOnce = 64;
 }  // namespace
 
@@ -27,7 +27,7 @@ void OutBuffer::copy(std::initializer_list<std::string_view> parts) {
   bytes_ += bytes;
   if (chunks_.empty() || chunks_.back().bytes.size() + bytes > kChunkBytes) {
     chunks_.push_back({"", 0});
-    chunks_.back().bytes.reserve(std::max(bytes, kFirstBytes));
+    chunks_.back().bytes.reserve(std::max(bytes, chunks_.size() == 1 ? kFirstBytes : kChunkBytes));
   }
   Chunk& chunk = chunks_.back();
   for (const std::string_view part : parts) chunk.bytes += part;

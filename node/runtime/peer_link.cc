@@ -24,6 +24,7 @@ using std::chrono::steady_clock;
 constexpr auto kSettled = std::chrono::milliseconds(500);
 // A peer that cannot be reached for so long is worth a line; all nodes of a cluster start within less.
 constexpr auto kWorthTelling = std::chrono::seconds(3);
+constexpr std::string_view kOneWord = "*1\r\n";  // a packet travels as such a request
 
 std::string seconds_since(steady_clock::time_point start) {
   return fmt::format("{:.1f} s", std::chrono::duration<double>(steady_clock::now() - start).count());
@@ -37,6 +38,7 @@ PeerLink::PeerLink(event_base* base, Ends ends, PeerLinkOptions options, Tell te
       options_(options),
       tell_(std::move(tell)),
       state_since_(steady_clock::now()) {
+  head_ = kOneWord;
   retry_.reset(evtimer_new(base_, &PeerLink::on_retry, this));
   connect();
 }
@@ -46,8 +48,7 @@ void PeerLink::send(const Packet& packet) {
     ++dropped_;
     return;
   }
-  head_.clear();
-  resp::array(head_, 1);
+  head_.resize(kOneWord.size());
   resp::bulk_head(head_, packet.size());
   out_.copy({head_, packet, resp::kLineEnd});
   if (out_.bytes() > options_.queue_bytes) dropped_ += out_.drop_oldest(options_.queue_bytes);

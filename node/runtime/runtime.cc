@@ -17,6 +17,7 @@ namespace {
 constexpr int kRoundsATurn = 16;
 // The clock is read once for so many: a step takes a microsecond or two, and to ask for the time a part of that.
 constexpr size_t kStepsAClock = 16;
+constexpr size_t kInputsAPrefetch = 32;
 constexpr auto kFinalPatience = std::chrono::milliseconds(300);
 
 Instant monotonic_now() { return std::chrono::steady_clock::now().time_since_epoch(); }
@@ -178,17 +179,26 @@ void Runtime::look_at_the_queue() {
   if (refused > 0) inbox_.first.emplace_back(Refused{refused});
 }
 
+void Runtime::prefetch(auto next, auto end) {
+  std::array<const Input*, kInputsAPrefetch> inputs{};
+  size_t count = 0;
+  for (; next != end && count < inputs.size(); ++next) inputs[count++] = &*next;
+  if (count > 1 && options_.prefetch) options_.prefetch({inputs.data(), count});
+}
+
 void Runtime::round(Instant until) {
   const WallTime wall = wall_now();
   steps_ = 0;
   stepping_.clear();
   std::swap(stepping_, inbox_.first);
-  for (Input& input : stepping_) {
-    step(wall, std::move(input));
+  for (size_t i = 0; i < stepping_.size(); ++i) {
+    if (i % kInputsAPrefetch == 0) prefetch(stepping_.data() + i, stepping_.data() + stepping_.size());
+    step(wall, std::move(stepping_[i]));
     if (halt_) return;
   }
   // At least one, however long the turn was: clients go on, too.
-  for (size_t left = inbox_.clients.size(); left > 0; --left) {
+  for (size_t i = 0, all = inbox_.clients.size(); i < all; ++i) {
+    if (i % kInputsAPrefetch == 0) prefetch(inbox_.clients.begin(), inbox_.clients.end());
     ++served_;
     step(wall, std::move(inbox_.clients.front()));
     inbox_.clients.pop_front();

@@ -43,6 +43,7 @@ struct RuntimeOptions {
   std::string remark;  // ends the ready line in the log: what kind of node this is
   ConnectionLimits limits;
   PeerLinkOptions links;
+  std::function<void(std::span<const Input* const>)> prefetch;  // Node::prefetch; may be empty
 };
 
 class Runtime {
@@ -68,6 +69,7 @@ class Runtime {
   // `until`: the others wait for the next turn, and what comes from other nodes meanwhile goes before them.
   void round(Instant until);
   void step(WallTime wall, Input&& input);
+  void prefetch(auto next, auto end);
   void look_at_the_queue();
   void collect_from_storage();
   void carry_out(Effect& effect);

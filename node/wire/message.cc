@@ -85,4 +85,14 @@ std::string_view cause_of(std::string_view packet) {
   return packet.substr(begin, packet.size() - r.left() - begin);
 }
 
+std::string_view key_of(std::string_view packet) {
+  if (const auto kind = kind_of(packet); kind != ReadRequest::kKind && kind != WriteRequest::kKind) return {};
+  Reader r(packet);
+  r.u64();
+  get_id(r);
+  r.u64();     // the epoch
+  r.string();  // the sender
+  return r.string();
+}
+
 }  // namespace node

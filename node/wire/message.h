@@ -336,5 +336,6 @@ bool decode(std::string_view packet, Message& message);
 // Of a packet, without decoding it: "WRITE", or empty if there is no such kind; and the bytes of its id.
 std::string_view kind_of(std::string_view packet);
 std::string_view cause_of(std::string_view packet);
+std::string_view key_of(std::string_view packet);  // of a READ or WRITE; else empty
 
 }  // namespace node

@@ -128,6 +128,7 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
+  if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());  // a reply by itself
   bulk_head(out, bytes.size());
   out += bytes;
   out += kLineEnd;

@@ -26,6 +26,21 @@ std::set<std::string> keys_in(const Tree& tree, const Region& region) {
   return keys;
 }
 
+TEST(Tree, FindsPrefetchedKeysWhetherTheirLeafIsSplitEmptyOrMissing) {
+  Tree tree;
+  for (int i = 0; i < 1000; ++i) tree.put(StoredKey::of("{a}" + std::to_string(i)), "v", 1, Instant{0});
+  tree.put(StoredKey::of("erased"), "v", 1, Instant{0});
+  tree.erase(StoredKey::of("erased"), Instant{0});
+  std::vector<StoredKey> keys(3, StoredKey::of("what was there before"));
+  keys[0].assign("{a}17");
+  keys[1].assign("erased");
+  keys[2].assign("never there");
+  tree.prefetch(keys);
+  EXPECT_TRUE(tree.find(keys[0]));
+  EXPECT_FALSE(tree.find(keys[1]));
+  EXPECT_FALSE(tree.find(keys[2]));
+}
+
 RC_GTEST_PROP(TreeProperty, HoldsWhatAMapHoldsAndItsDigestsAreTheXorOfWhatIsBelow, ()) {
   Tree tree;
   std::map<std::string, std::string> model;

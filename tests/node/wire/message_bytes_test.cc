@@ -119,6 +119,14 @@ TEST(MessageBytes, MeanTheSameAgain) {
   }
 }
 
+TEST(MessageBytes, TellTheKeyOfARequestWithoutBeingDecoded) {
+  const Packet read = encode("n1", {kDisk, 300}, 300, ReadRequest{"cart:17"});
+  EXPECT_EQ(key_of(read), "cart:17");
+  EXPECT_EQ(key_of(encode("n1", {}, 1, WriteRequest{"k", "n2", "delta"})), "k");
+  EXPECT_EQ(key_of(encode("n1", {}, 1, ReadReply{"record"})), "");
+  for (size_t size = 0; size <= read.find("cart") + 6; ++size) EXPECT_EQ(key_of(read.substr(0, size)), "") << size;
+}
+
 TEST(MessageBytes, AClientsRequestIsNamedBeforeTheEpoch) {
   const Packet packet = encode("n1", {kDisk, 300}, 1, WriteReply{});
   EXPECT_EQ(to_hex(packet), "02ac029112131415161718212223242526272801026e3100");
