@@ -10,6 +10,7 @@
 #include "checkers/convergence_times.h"
 #include "checkers/explain.h"
 #include "checkers/members.h"
+#include "checkers/register_writes.h"
 #include "checkers/replicas.h"
 #include "checkers/trial.h"
 
@@ -338,8 +339,8 @@ void Convergence::describe_time(const Stage& stage) {
 // thing, and whether it may is for those checkers to say.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
-    const List value{write->argument()};
-    return write->f() == "write" && write->outcome == Outcome::kInfo &&
+    const List value{new_value(*write)};
+    return writes_register(*write) && write->outcome == Outcome::kInfo &&
            (a.values_read() == value || b.values_read() == value);
   });
 }

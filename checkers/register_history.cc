@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/formats/edn.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 // Values of our own runs are texts; those from elsewhere may be anything.
@@ -13,8 +14,8 @@ std::string_view RegisterHistory::text_of(const Value& value) {
 
 RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<Value>& initial) {
   for (const Operation* operation : key.operations) {
-    if (operation->f() != "write") continue;
-    const std::string_view value = text_of(operation->argument());
+    if (!writes_register(*operation)) continue;
+    const std::string_view value = text_of(new_value(*operation));
     by_value_.emplace(value, writes_.size());
     writes_.push_back({operation, value, true, {}, {}});
   }

@@ -15,6 +15,7 @@
 
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {
@@ -27,15 +28,15 @@ class LiveLinearizable : public LiveChecker {
     if (lost_) return;
     Key& key = keys_[operation.key()];
     key.open[operation.invocation->process] = operation.invoked;
-    if (operation.f() == "write") key.clusters[name_of(operation.argument())].last_invoked = operation.invoked;
+    if (writes_register(operation)) key.clusters[name_of(new_value(operation))].last_invoked = operation.invoked;
   }
 
   void end(const Operation& operation) override {
     if (lost_) return;
     Key& key = keys_[operation.key()];
     key.open.erase(operation.invocation->process);
-    if (operation.f() == "write") {
-      const std::string value = name_of(operation.argument());
+    if (writes_register(operation)) {
+      const std::string value = name_of(new_value(operation));
       if (operation.failed()) fail(operation, key, value);
       if (operation.ok()) judge(operation, key, value);
     } else if (operation.ok()) {

@@ -9,6 +9,7 @@
 
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {
@@ -27,8 +28,8 @@ class LiveRegister : public LiveChecker {
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];
-    if (operation.f() == "write") {
-      key.writes[operation.argument().string()] = {operation.invoked, kNever};
+    if (writes_register(operation)) {
+      key.writes[new_value(operation).string()] = {operation.invoked, kNever};
     } else {
       key.open_reads[operation.invocation->process] = key.frontier;
     }
@@ -36,12 +37,12 @@ class LiveRegister : public LiveChecker {
 
   void end(const Operation& operation) override {
     Key& key = keys_[operation.key()];
-    if (operation.f() != "write") {
+    if (!writes_register(operation)) {
       if (operation.ok()) judge(operation, key);
       key.open_reads.erase(operation.invocation->process);
       return forget(key);
     }
-    const std::string& value = operation.argument().string();
+    const std::string& value = new_value(operation).string();
     if (operation.failed()) {
       key.writes.erase(value);
     } else if (operation.ok()) {

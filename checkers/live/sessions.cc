@@ -10,6 +10,7 @@
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {
@@ -22,15 +23,15 @@ class LiveSessions : public LiveChecker {
 
   void begin(const Operation& operation) override {
     Key& key = use(operation.key());
-    if (operation.f() != "write") return;
-    key.writes.add({operation.argument().string(), operation.invoked, kNever});
+    if (!writes_register(operation)) return;
+    key.writes.add({new_value(operation).string(), operation.invoked, kNever});
   }
 
   void end(const Operation& operation) override {
     Key& key = use(operation.key());
     const int64_t process = operation.invocation->process;
-    if (operation.f() == "write") {
-      Write* write = key.writes.find(operation.argument().string());
+    if (writes_register(operation)) {
+      Write* write = key.writes.find(new_value(operation).string());
       if (operation.ok()) {
         if (write != nullptr) write->happened = std::min(write->happened, operation.returned);
         key.sessions[process].own = operation.invoked;

@@ -9,6 +9,7 @@
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {
@@ -18,18 +19,18 @@ class LiveSiblings : public LiveChecker {
   explicit LiveSiblings(const Terms& terms) : LiveChecker("siblings"), contexts_(terms.contexts) {}
 
   void begin(const Operation& operation) override {
-    if (operation.f() != "write") return;
+    if (!writes_register(operation)) return;
     Write write;
-    write.value = operation.argument().string();
+    write.value = new_value(operation).string();
     write.parents = operation.field("parents");
     use(operation.key()).writes.add(std::move(write));
   }
 
   void end(const Operation& operation) override {
     Key& key = use(operation.key());
-    if (operation.f() != "write") {
+    if (!writes_register(operation)) {
       if (operation.ok()) judge(operation, key);
-    } else if (Write* write = key.writes.find(operation.argument().string())) {
+    } else if (Write* write = key.writes.find(new_value(operation).string())) {
       write->parents = operation.field("parents");
       write->failed = operation.failed();
       write->stored_once = operation.attempts() <= 1;

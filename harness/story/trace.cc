@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
+#include "checkers/register_writes.h"
 
 namespace harness {
 
@@ -47,7 +48,7 @@ std::string name_of(const Operation& write) {
   if (value["quantity"].is_int()) return fmt::format("{} x {}", value["quantity"].integer(), item);
   if (!item.empty()) return item;
   if (write.f() == "add" && value.is_int()) return fmt::format("{:+}", value.integer());
-  return text_of(value);
+  return text_of(new_value(write));
 }
 
 Trace::Trace(const Operation& write) : write_(&write), name_(name_of(write)), removal_(write.f() == "remove") {
@@ -60,7 +61,7 @@ Trace::Trace(const Operation& write) : write_(&write), name_(name_of(write)), re
     session_ = write.session();
     seq_ = write.seq();
   } else {
-    value_ = value;
+    value_ = new_value(write);
   }
 }
 

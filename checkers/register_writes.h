@@ -1,0 +1,16 @@
+// To checkers that ask only where a value came from, a compare-and-set is a write of its new value.
+#pragma once
+
+#include "checkers/operations.h"
+
+namespace checkers {
+
+inline bool is_cas(const Operation& operation) {
+  return operation.f() == "cas" && operation.argument().list().size() == 2;
+}
+inline bool writes_register(const Operation& operation) { return operation.f() == "write" || is_cas(operation); }
+inline const Value& new_value(const Operation& write) {
+  return is_cas(write) ? write.argument().list()[1] : write.argument();
+}
+
+}  // namespace checkers
