@@ -11,6 +11,8 @@ add_library(harness_lib STATIC
   cli/check_flags.cc
   cli/workers.cc
   maelstrom/cluster.cc
+  maelstrom/dialect.cc
+  maelstrom/message_log.cc
   maelstrom/services.cc
   maelstrom/simulated.cc
   report/check_progress.cc

@@ -6,6 +6,7 @@ add_library(workloads STATIC
   counter.cc
   echo.cc
   key_pool.cc
+  lin_kv.cc
   lock.cc
   one_counter.cc
   operation_words.cc

@@ -33,6 +33,7 @@ constexpr Form kForms[] = {
     {Kind::kCounter, "read", "counter.read", ""},
     {Kind::kRegister, "write", "register.write", "[blind] [identified]"},
     {Kind::kRegister, "read", "register.read", ""},
+    {Kind::kRegister, "cas", "register.cas", ""},
     {Kind::kSet, "add", "set.add", "MEMBER"},
     {Kind::kSet, "remove", "set.remove", "MEMBER [unseen]"},
     {Kind::kSet, "read", "set.read", ""},
@@ -138,6 +139,7 @@ std::string to_words(const Operation& operation) {
     case Kind::kCounter:
       return words + " " + std::to_string(operation.value.integer()) + (operation.unidentified ? " unidentified" : "");
     case Kind::kRegister:
+      if (operation.f == "cas") return words;
       return words + (operation.blind ? " blind" : "") + (operation.identified ? " identified" : "");
     default:  // all that they say is bound
       return words;

@@ -103,16 +103,7 @@ WorkloadInfo registers() {
           }};
 }
 
-// As Maelstrom has it.
-WorkloadInfo lin_kv() {
-  WorkloadInfo info = registers();
-  info.name = "lin-kv";
-  info.what = "registers of one value that are linearizable: the workload register with --lin";
-  info.mode = "lin";
-  return info;
-}
-
-// The same for a store that promises less: what quorums that overlap give.
+// For a store that promises less than lin-kv: what quorums that overlap give.
 WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";

@@ -101,7 +101,7 @@ enum class CartLayout { kObject, kSegregated };
 //   cart.add KEY ITEM QUANTITY      cart.remove KEY ITEM [unseen]      cart.read KEY
 //   set.add KEY MEMBER              set.remove KEY MEMBER [unseen]     set.read KEY
 //   counter.add KEY AMOUNT [unidentified]               counter.read KEY
-//   register.write KEY [blind] [identified]             register.read KEY
+//   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY
 //   queue.enqueue KEY               queue.dequeue KEY
 //   lock.acquire KEY                lock.release KEY
 //   echo.echo KEY                   unique-ids.generate KEY
@@ -131,6 +131,7 @@ struct Load {
   Registers registers = Registers::kSiblings;
   CartLayout layout = CartLayout::kObject;
   Shape shape = {};
+  bool cas = false;  // the store has compare-and-set
 };
 
 // A workload on a kind of data that there is already is one file, and a line in all.cc.

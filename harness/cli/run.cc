@@ -67,6 +67,16 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 
 namespace {
 
+// Do the programs of a simulated run write the same once more? If not, says where they differ.
+bool repeats(const RunSettings& settings, const System& system, const RunResult& result, Terminal& terminal) {
+  if (result.said.empty() || Signals::interrupted()) return true;
+  constexpr std::chrono::seconds kShort{5};  // what programs do otherwise they mostly do at once
+  const std::string difference = first_difference(settings, system, result.said, kShort);
+  if (difference.empty()) return true;
+  terminal.print_line("  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " + wrap(difference, 18));
+  return false;
+}
+
 int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
   const auto target = flags.find("target");
   auto system = make_system(target == flags.end() ? "dynamo" : target->second, node_program());
@@ -78,14 +88,14 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
   Terminal terminal(settings->json ? stderr : stdout);
   try {
     auto result = run(*settings, **system, terminal, began);
-    if (!result) return complain(result.error().exit_code, result.error().message);
-    if (!result->said.empty() && !Signals::interrupted()) {
-      constexpr std::chrono::seconds kShort{5};  // what programs do otherwise they mostly do at once
-      const std::string difference = first_difference(*settings, **system, result->said, kShort);
-      if (!difference.empty()) {
-        terminal.print_line("  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " + wrap(difference, 18));
+    if (result && !repeats(*settings, **system, *result, terminal)) {
+      settings->sim = false;  // a program with timers of its own is judged unfairly on virtual time
+      if (!settings->schedule && validate(*settings, **system)) {
+        terminal.print_line("\n  It runs again in real time, and that verdict counts.");
+        result = run(*settings, **system, terminal, SteadyClock::now());
       }
     }
+    if (!result) return complain(result.error().exit_code, result.error().message);
     if (settings->json) {
       std::cout << result->json;
       if (!std::cout.flush()) return complain(kHarnessFailed, "cannot write the results to standard output");

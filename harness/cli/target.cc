@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/cli/command.h"
+#include "harness/cli/results.h"
 #include "harness/hosts/posix.h"
 #include "harness/report/terminal.h"
 #include "harness/run/event_loop.h"
@@ -24,7 +25,6 @@ namespace harness {
 
 namespace {
 
-constexpr std::chrono::milliseconds kStopGrace{2'000};
 constexpr size_t kLogLines = 15;
 
 // What is wrong, and whose fault it is.
@@ -94,7 +94,7 @@ class TargetCheck {
   }
   ~TargetCheck() {
     phases_->stopping();
-    worker_.run_and_wait([](Hosts& all) { all.stop_all(kStopGrace); });
+    worker_.run_and_wait([this](Hosts& all) { all.stop_all(system_.stops_within()); });
   }
   TargetCheck(const TargetCheck&) = delete;
   TargetCheck& operator=(const TargetCheck&) = delete;
@@ -267,7 +267,7 @@ void print_logs(const std::filesystem::path& directory, const std::string& node)
   }
 }
 
-int check_target(const std::string& file) {
+int check_target(const std::string& file, bool json) {
   const auto system = make_system(file, node_program());
   if (!system) return complain(kBadArguments, system.error());
   if ((*system)->can("standard-streams")) {
@@ -279,7 +279,7 @@ int check_target(const std::string& file) {
   const Scratch scratch("target");
   auto hosts = LocalHosts::create({.count = workloads->front().nodes, .directory = scratch.path()});
   if (!hosts) return complain(kHarnessFailed, hosts.error());
-  Terminal terminal(stdout);
+  Terminal terminal(json ? stderr : stdout);
   TargetCheck check(**system, std::move(*workloads), **hosts);
   Tried tried = check.start();
   if (tried && !Signals::interrupted()) {
@@ -287,6 +287,10 @@ int check_target(const std::string& file) {
     tried = check.try_workloads(terminal);
   }
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
+  if (json) {
+    print_json(
+        checkers::Map{{"target", (*system)->name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
+  }
   if (!tried) {
     complain(tried.error().exit_code, tried.error().sentence);
     print_logs(scratch.path(), check.ended());
@@ -311,7 +315,9 @@ Exit codes
   0 works    254 the file, or a program that it names    255 the nodes
 )");
   check->add_option("FILE", *file, "a target file")->required()->type_name("");
-  return [file] { return check_target(*file); };
+  const CLI::Option* json =
+      check->add_flag("--json")->description("results on standard output, everything else on standard error");
+  return [file, json] { return check_target(*file, json->count() > 0); };
 }
 
 }  // namespace harness

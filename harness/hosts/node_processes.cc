@@ -168,6 +168,7 @@ Status NodeProcesses::stop_all(milliseconds grace) {
 }
 
 Status NodeProcesses::stop(const std::vector<size_t>& hosts, milliseconds grace) {
+  if (grace == milliseconds(0)) return kill(hosts);
   for (const size_t host : hosts) {
     Process& process = processes_[host];
     if (process.state == State::kNone) continue;
@@ -178,7 +179,7 @@ Status NodeProcesses::stop(const std::vector<size_t>& hosts, milliseconds grace)
   const auto all_ended = [&] {
     return std::all_of(hosts.begin(), hosts.end(), [&](size_t host) { return processes_[host].state == State::kNone; });
   };
-  if (grace > milliseconds(0) && wait_until(all_ended, grace)) return {};
+  if (wait_until(all_ended, grace)) return {};
   return kill(hosts);
 }
 

@@ -30,39 +30,6 @@ node::Packet packet_of(const std::string& from, const std::string& line) {
   return node::encode(from, {}, 0, node::Forward{false, {line}});
 }
 
-// What a client asks (json_script.h), in the words of Maelstrom's workloads.
-Value body_of(const Value& operation) {
-  const Value& value = operation["value"];
-  if (operation["f"].string() == "txn") return Map{{"type", "txn"}, {"txn", value}};
-  if (operation["f"].string() == "echo") return Map{{"type", "echo"}, {"echo", value}};
-  if (operation["f"].string() == "generate") return Map{{"type", "generate"}};
-  if (operation["f"].string() == "read") return Map{{"type", "read"}, {"key", operation["key"]}};
-  if (operation["f"].string() == "write") return Map{{"type", "write"}, {"key", operation["key"]}, {"value", value}};
-  if (value.is_int()) {
-    Value add(Map{{"type", "add"}, {"delta", value}});
-    if (const Value& id = operation["request_id"]; !id.is_null()) add.set("request_id", id);
-    return add;
-  }
-  if (operation["key"].string() == "broadcast") return Map{{"type", "broadcast"}, {"message", value}};
-  return Map{{"type", "add"}, {"element", value}};
-}
-
-// What a client program would answer.
-Value outcome_of(const Value& body) {
-  if (body["type"].string() != "error") {
-    for (const char* answer : {"messages", "id", "echo", "txn"}) {
-      if (!body[answer].is_null()) return Map{{"type", "ok"}, {"value", body[answer]}};
-    }
-    return Map{{"type", "ok"}, {"value", body["value"]}};
-  }
-  constexpr int64_t kTimeout = 0, kCrash = 13, kNoSuchKey = 20;
-  const int64_t code = body["code"].integer();
-  if (code == kNoSuchKey) return Map{{"type", "ok"}, {"value", Value()}};
-  const bool perhaps = code == kTimeout || code == kCrash;
-  const std::string text = body["text"].is_string() ? body["text"].string() : fmt::format("error {}", code);
-  return Map{{"type", perhaps ? "info" : "fail"}, {"error", text}, {"refused", true}};
-}
-
 node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) {
   std::string resp;
   node::resp::bulk(resp, checkers::to_json(outcome));
@@ -163,7 +130,7 @@ Effects Node::step(Instant now, node::WallTime /*wall*/, node::Input&& input) {
     ask(*request, effects);
   } else if (const auto* message = std::get_if<node::PeerMessage>(&input)) {
     node::Message decoded;
-    if (node::decode(message->packet, decoded)) process_->write(std::get<node::Forward>(decoded.body).words.front());
+    if (node::decode(message->packet, decoded)) deliver(std::get<node::Forward>(decoded.body).words.front());
   } else if (std::holds_alternative<node::Alarm>(input)) {
     due(now);
   } else if (const auto* gone = std::get_if<node::ClientGone>(&input)) {
@@ -220,7 +187,7 @@ void Node::start(Effects& effects) {
   effects.emplace_back(std::move(links));
   init_ = ++last_message_;
   tell(kHarness, Map{{"type", "init"}, {"msg_id", init_}, {"node_id", name()}, {"node_ids", std::move(all)}});
-  if (!setup.topology) return;
+  if (!setup.dialect.has_topology()) return;
   // Everybody is everybody's neighbour.
   Map topology;
   for (const std::string& each : setup.names) {
@@ -247,15 +214,20 @@ void Node::ask(const node::ClientRequest& request, Effects& effects) {
     effects.push_back(reply(request.client, request.ticket, answer));
     return;
   }
-  asked_[++last_message_] = {request.client, request.ticket};
-  Value body = body_of(operation);
+  asked_[++last_message_] = {request.client, request.ticket, operation["f"].string() == "read"};
+  Value body = cluster_.setup().dialect.body_of(operation);
   body.set("msg_id", last_message_);
   tell(fmt::format("c{}", request.client), std::move(body));
 }
 
 void Node::tell(const std::string& from, Value body) {
   cluster_.sent();
-  process_->write(checkers::to_json(Map{{"src", from}, {"dest", name()}, {"body", std::move(body)}}));
+  deliver(checkers::to_json(Map{{"src", from}, {"dest", name()}, {"body", std::move(body)}}));
+}
+
+void Node::deliver(const std::string& line) {
+  cluster_.on_message("receive", line);
+  process_->write(line);
 }
 
 void Node::due(Instant now) {
@@ -278,13 +250,14 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   cluster_.sent();
   cluster_.hear(now, name(), line);
   Value message;
-  if (!checkers::JsonReader(line).read(message) || !message["dest"].is_string()) {
+  if (checkers::JsonReader reader(line); !reader.read(message) || !reader.end() || !message["dest"].is_string()) {
     give_up(effects,
             fmt::format("it wrote \"{}\" to its standard output, and that is no message: what is not for other "
                         "nodes or clients belongs on its standard error",
                         line.substr(0, 200)));
     return;
   }
+  cluster_.on_message("send", line);
   const std::string& dest = message["dest"].string();
   const std::vector<std::string>& names = cluster_.setup().names;
   if (std::find(names.begin(), names.end(), dest) != names.end()) {
@@ -303,7 +276,8 @@ void Node::answer(const Value& body, Effects& effects) {
   if (body["type"].string() == "init_ok" && body["in_reply_to"].integer() == init_) initialised_ = true;
   const auto asked = asked_.find(body["in_reply_to"].integer());
   if (asked == asked_.end()) return;  // to the harness's own messages, or nobody waits for it
-  effects.push_back(reply(asked->second.client, asked->second.ticket, outcome_of(body)));
+  const auto& [client, ticket, reads] = asked->second;
+  effects.push_back(reply(client, ticket, cluster_.setup().dialect.outcome_of(body, reads)));
   asked_.erase(asked);
 }
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/maelstrom/dialect.h"
 #include "harness/maelstrom/line_process.h"
 #include "harness/maelstrom/said.h"
 #include "harness/maelstrom/services.h"
@@ -28,7 +29,7 @@ class Cluster {
     uint64_t seed = 1;
     std::filesystem::path logs;  // a folder for what nodes write to their standard error; empty: it is not kept
     bool virtual_time = false;
-    bool topology = false;  // nodes are told who is whose neighbour
+    Dialect dialect;
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;
@@ -48,6 +49,8 @@ class Cluster {
   // Messages so far, each counted once when it was sent: between nodes, and of clients and services to and from them.
   uint64_t messages() const { return messages_; }
   void sent() { ++messages_; }
+  // Called with each line that a node writes ("send") or is handed ("receive").
+  std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
 
   // On virtual time: what nodes have written, in order; of a long run its beginning.
   const std::vector<Said>& said() const { return said_; }
@@ -88,6 +91,7 @@ class Node : public sim::Program {
   struct Asked {
     node::ClientId client = 0;
     uint64_t ticket = 0;
+    bool reads = false;
   };
   void start(node::Effects& effects);
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
@@ -98,6 +102,7 @@ class Node : public sim::Program {
   void answer(const checkers::Value& body, node::Effects& effects);
   void serve(const std::string& service, const checkers::Value& body, node::Instant now);
   void tell(const std::string& from, checkers::Value body);
+  void deliver(const std::string& line);
   const std::string& name() const;
   std::filesystem::path log() const;
 

@@ -9,12 +9,12 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   sim::Inhabitants inhabitants;
   if (system.can("standard-streams")) {
     setup.audited = false;  // those rules are of the built-in store
-    made.cluster =
-        std::make_unique<maelstrom::Cluster>(maelstrom::Cluster::Setup{.names = node_names(nodes),
-                                                                       .seed = settings.cluster.seed,
-                                                                       .logs = logs,
-                                                                       .virtual_time = settings.sim,
-                                                                       .topology = settings.workload == "broadcast"});
+    made.cluster = std::make_unique<maelstrom::Cluster>(
+        maelstrom::Cluster::Setup{.names = node_names(nodes),
+                                  .seed = settings.cluster.seed,
+                                  .logs = logs,
+                                  .virtual_time = settings.sim,
+                                  .dialect = maelstrom::Dialect(settings.workload)});
     inhabitants = made.cluster->inhabitants();
   }
   made.simulation = std::make_unique<sim::Simulation>(setup, nodes, inhabitants);

@@ -43,7 +43,8 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
       workload_(workloads::make_workload(settings.workload, {.keys_at_once = keys_at_once(settings),
                                                              .registers = registers(settings.cluster),
                                                              .layout = cart_layout(settings.cluster),
-                                                             .shape = settings.shape})),
+                                                             .shape = settings.shape,
+                                                             .cas = system.can("cas")})),
       roster_(environment.hosts.hosts(), settings.cluster.spares),
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                          roster_)),
@@ -146,13 +147,21 @@ Phases::Status Phases::start_nodes() {
     roster_.enter(hosts[i].name);
     if (auto ready = await_ready(); !ready || ended()) return ready;
   }
-  if (auto made = initialise(); !made || ended()) return made;
+  if (auto made = repeat_until_success(system_.initial_command(hosts), "initialises the cluster"); !made || ended()) {
+    return made;
+  }
   if (auto ready = await_ready(); !ready || ended()) return ready;
   started_ = true;
   return {};
 }
 
 Phases::Status Phases::await_ready() {
+  const std::vector<Host>& hosts = environment_.hosts.hosts();
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    if (!roster_.has(hosts[i].name)) continue;
+    const std::string purpose = fmt::format("tells whether {} is ready", hosts[i].name);
+    if (auto ready = repeat_until_success(system_.ready_command(hosts, i), purpose); !ready) return ready;
+  }
   std::vector<std::string> silent = wait_for(Replicas::Need::kReady);
   if (!start_failure_.empty()) return tl::unexpected(start_failure_);
   if (ended() || silent.empty()) return {};
@@ -162,8 +171,7 @@ Phases::Status Phases::await_ready() {
                                     replicas_->why_silent(silent_.front())));
 }
 
-Phases::Status Phases::initialise() {
-  const std::vector<std::string> argv = system_.initial_command(environment_.hosts.hosts());
+Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose) {
   if (argv.empty()) return {};
   Loop& loop = environment_.loop;
   const auto deadline = loop.now() + system_.starts_within();
@@ -178,8 +186,8 @@ Phases::Status Phases::initialise() {
     why = done.error();
     loop.run_until([this] { return ended(); }, loop.now() + kInitialInterval);
   }
-  return tl::unexpected(fmt::format("the command that initialises the cluster did not succeed within {}: {}",
-                                    to_flag(system_.starts_within()), why));
+  return tl::unexpected(
+      fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(system_.starts_within()), why));
 }
 
 Phases::Status Phases::main_phase() {

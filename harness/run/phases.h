@@ -73,7 +73,7 @@ class Phases {
  private:
   std::vector<std::string> first_command(size_t node);
   Status await_ready();
-  Status initialise();
+  Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
   void dump_stage(const std::string& stage, SteadyClock::time_point deadline, bool record_polls);
   std::vector<std::string> wait_for(Replicas::Need need);
   bool capable(std::string_view capability) const;

@@ -86,7 +86,8 @@ void Replicas::ping(Look& look) {
     // Redis answers -LOADING while it reads its files.
     const bool fine = outcome.answered && system_.answers_ping(outcome.reply);
     if (!fine || (need_ == Need::kReady && !system_.is_ready(outcome.reply, calm))) {
-      look.why = outcome.answered ? "its answer was " + outcome.reply.text : outcome.why;
+      const std::string status = outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";  // HTTP
+      look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
       return ping_again(look);
     }
     if (need_ == Need::kReady && !system_.members_request().empty()) return ask_for_epoch(look);

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "harness/dashboard/dashboard.h"
+#include "harness/maelstrom/message_log.h"
 #include "harness/maelstrom/simulated.h"
 #include "harness/report/html_report.h"
 #include "harness/report/progress.h"
@@ -39,7 +40,7 @@ using Status = tl::expected<void, RunError>;
 
 namespace {
 
-constexpr std::chrono::milliseconds kStopGrace{2'000};
+constexpr const char* kMessagesFile = "messages.jsonl";
 constexpr size_t kLogTailLines = 15;
 
 RunError failure(std::string message) { return {kHarnessFailed, std::move(message)}; }
@@ -66,6 +67,8 @@ class Run {
   Status prepare();
   Status make_simulation();
   Status log_changes();
+  void log_messages();
+  std::string messages_fact();
   Status make_real_hosts();
   Status check_faults_are_possible();
   std::string why_impossible(nemesis::FaultEvent::Action action);
@@ -96,6 +99,7 @@ class Run {
   // Of a simulated run.
   std::ofstream trace_;
   std::vector<std::ofstream> changes_;  // by node
+  std::unique_ptr<maelstrom::MessageLog> messages_;
   std::unique_ptr<maelstrom::Cluster> cluster_;
   std::unique_ptr<sim::Simulation> simulation_;
   // Of a real one.
@@ -194,6 +198,7 @@ Status Run::make_simulation() {
   began_ = environment_->loop.now();
   if (cluster_ != nullptr) {  // programs that have logs
     for (const Host& host : environment_->hosts.hosts()) logs_[host.name] = directory_ / "nodes" / (host.name + ".log");
+    log_messages();
   } else if (auto opened = log_changes(); !opened) {
     return opened;
   }
@@ -204,6 +209,20 @@ Status Run::make_simulation() {
   }
   simulation_->world().trace([this](const std::string& line) { trace_ << line << '\n'; });
   return {};
+}
+
+void Run::log_messages() {
+  messages_ = std::make_unique<maelstrom::MessageLog>(directory_ / kMessagesFile);
+  cluster_->on_message = [this](std::string_view type, std::string_view line) {
+    if (recorder_) messages_->add(phases_->started() ? recorder_->now() : checkers::Nanos{0}, type, line);
+  };
+}
+
+std::string Run::messages_fact() {
+  if (!cluster_) return "";
+  const std::string lack = messages_->flush();
+  return fmt::format("{}, in {}{}", with_commas(static_cast<int64_t>(cluster_->messages())),
+                     shown(directory_ / kMessagesFile), lack.empty() ? "" : "; " + lack);
 }
 
 // As real nodes write them down by themselves.
@@ -323,7 +342,7 @@ void Run::stop_nodes() {
   phases_->stopping();
   phases_->show("stopping the nodes");
   if (dashboard_) dashboard_->rest();
-  environment_->worker.run_and_wait([](Hosts& hosts) { hosts.stop_all(kStopGrace); });
+  environment_->worker.run_and_wait([this](Hosts& hosts) { hosts.stop_all(system_.stops_within()); });
   hosts_thread_.reset();
   hosts_.reset();
 }
@@ -376,7 +395,7 @@ tl::expected<RunResult, RunError> Run::conclude() {
        {"report", report},
        {"story", stories.empty() ? "" : fmt::format("{} story {}", program_name(), shell_quoted(shown(directory_)))},
        {"trace", simulation_ ? fmt::format("{:016x}", simulation_->world().hash()) : ""},
-       {"messages", cluster_ ? with_commas(static_cast<int64_t>(cluster_->messages())) : ""},
+       {"messages", messages_fact()},
        {"again", command_line(settings_, system_)}});
   return result;
 }

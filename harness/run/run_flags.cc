@@ -396,6 +396,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   // What follows from some flags where others were not typed.
   const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
   if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;
+  if (s.cluster.mode == "lin") s.cluster.plain = false;  // implied, and a schedule that names both is refused
   if (system.can("standard-streams") && !is_typed("replicas")) s.cluster.replicas = s.nodes;
   if (by_majorities(s)) {
     if (!is_typed("read-quorum")) s.cluster.read_quorum = majority(s.cluster.replicas);

@@ -88,6 +88,9 @@ Status check_names(const RunSettings& s) {
   return {};
 }
 
+// The harness carries the messages of nodes on standard streams, in real time too.
+bool has_world(const RunSettings& s, const System& system) { return s.sim || system.can("standard-streams"); }
+
 Status check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
   const std::string& storage = s.cluster.storage;
   if (nemesis.needs_disk && storage == "memory") {
@@ -98,7 +101,7 @@ Status check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const 
     return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
                                       nemesis.name, storage));
   }
-  if (nemesis.needs_simulation && !s.sim && !s.schedule) {  // of a schedule the lines count
+  if (nemesis.needs_simulation && !has_world(s, system) && !s.schedule) {  // of a schedule the lines count
     return tl::unexpected(fmt::format("nemesis {} is one of the simulated world: add --sim", nemesis.name));
   }
   if (nemesis.needs_old_program && s.upgrade_from.empty()) {
@@ -207,7 +210,7 @@ Status check_world(const RunSettings& s, const System& system) {
 constexpr Millis kLate{1000};
 
 // Every line names what there is, and comes before the end.
-Status check_schedule(const RunSettings& s) {
+Status check_schedule(const RunSettings& s, const System& system) {
   if (!s.schedule) return {};
   const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares);
   const auto check = [&](Millis at, const std::string& line, const std::string& node) -> Status {
@@ -220,7 +223,7 @@ Status check_schedule(const RunSettings& s) {
         fmt::format("schedule: \"{}\" names {}, and the nodes are n1 to {}", line, node, nodes.back()));
   };
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
-    if (!s.sim && nemesis::only_simulated(fault.action)) {
+    if (!has_world(s, system) && nemesis::only_simulated(fault.action)) {
       return tl::unexpected(
           fmt::format("schedule: only a simulated world can do \"{}\": add --sim", nemesis::to_line(fault)));
     }
@@ -239,6 +242,10 @@ Status check_schedule(const RunSettings& s) {
     if (operation.operation.kind != workloads::kind_of(s.workload)) {
       return tl::unexpected(
           fmt::format("schedule: \"{}\" is no operation of the workload {}", nemesis::to_line(operation), s.workload));
+    }
+    if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can("cas"))) {
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\" needs --target maelstrom and --workload lin-kv", nemesis::to_line(operation)));
     }
   }
   return {};
@@ -400,7 +407,7 @@ RunSettings default_settings(const System& system) {
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system) {
   return first_error({check_names(settings), check_mended(settings, system), check_nemeses(settings, system),
                       check_quorums(settings, system), check_times(settings), check_upgrade(settings),
-                      check_shape(settings), check_world(settings, system), check_schedule(settings),
+                      check_shape(settings), check_world(settings, system), check_schedule(settings, system),
                       check_members(settings, system), check_retries(settings, system),
                       check_coordination(settings, system), check_isolation(settings, system),
                       system.check(settings.cluster, data_of(settings), settings.nodes)});

@@ -15,7 +15,7 @@ class Maelstrom : public System {
   std::string_view name() const override { return "maelstrom"; }
   // standard-streams: the harness itself carries their messages.
   std::vector<std::string> capabilities() const override {
-    return {"simulation", "standard-streams", "sloppy", "request-ids", "ordered-writes"};
+    return {"simulation", "standard-streams", "sloppy", "request-ids", "ordered-writes", "cas"};
   }
 
   // What a node has acknowledged it may forget when it is killed: it has no disk.

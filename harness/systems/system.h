@@ -148,6 +148,12 @@ class System {
   // Makes a cluster of the nodes once they run. Repeated until it succeeds, for they may not listen yet. Empty: they
   // need none.
   virtual std::vector<std::string> initial_command(const std::vector<Host>& /*hosts*/) const { return {}; }
+  // Succeeds once this node is ready, where an answer to a client does not tell. Repeated likewise.
+  virtual std::vector<std::string> ready_command(const std::vector<Host>& /*hosts*/, size_t /*index*/) const {
+    return {};
+  }
+  // From SIGTERM to SIGKILL at the end of a run. 0: there is no SIGTERM.
+  virtual std::chrono::milliseconds stops_within() const { return std::chrono::seconds(2); }
   // Each node is started when the one before it is ready; else all at once.
   virtual bool starts_one_by_one() const { return false; }
   // So long may nodes take to get ready, after a restart too.

@@ -14,6 +14,8 @@ add_executable(harness_test
   fuzz/programs_test.cc
   fuzz/repeat_test.cc
   fuzz/shrink_test.cc
+  maelstrom/dialect_test.cc
+  maelstrom/message_log_test.cc
   maelstrom/services_test.cc
   report/fault_bands_test.cc
   report/html_report_test.cc

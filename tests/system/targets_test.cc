@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <map>
+#include <set>
 #include <sstream>
 
 #include "harness/hosts/command.h"
@@ -65,7 +67,9 @@ class Maelstrom : public testing::TestWithParam<bool> {
     std::string text(std::istreambuf_iterator<char>(in), {});
     const size_t at = text.find(from);
     EXPECT_NE(at, std::string::npos) << from;
-    text.replace(at, from.size(), to);
+    return script(name, text.replace(at, from.size(), to));
+  }
+  std::string script(const std::string& name, const std::string& text) const {
     const std::filesystem::path file = workshop.path() / name;
     std::ofstream(file) << text;
     std::filesystem::permissions(file, std::filesystem::perms::owner_all);
@@ -98,6 +102,49 @@ TEST_P(Maelstrom, CountersAddUp) {
 TEST_P(Maelstrom, AProxyOfLinKvIsLinearizable) {
   const Ended ended = run(LIN_KV, {"--workload", "lin-kv", "--nemesis", "partition,kill"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+}
+
+TEST_P(Maelstrom, ACasThatDoesNotCompareIsFound) {
+  std::vector<std::string> flags{"--workload", "lin-kv", "--keys", "1", "--rate", "1000", "--time-limit", "1s"};
+  if (!GetParam()) flags.emplace_back("--live");
+  const Ended right = run(LIN_KV, flags);
+  EXPECT_EQ(right.exit_code, 0) << right.output << right.errors;
+  EXPECT_EQ(right.output.find("run was stopped"), std::string::npos) << right.output;
+  const Ended wrong = run(script("blind.py", R"(#!/usr/bin/env python3
+import json, sys
+values = {}
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if body["type"] in ("write", "cas"):
+        values[body["key"]] = body.get("to", body.get("value"))
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": values.get(body.get("key"))}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+)"),
+                          {"--workload", "lin-kv", "--keys", "1", "--nodes", "1", "--concurrency", "10", "--rate",
+                           "2000", "--time-limit", "1s"});
+  EXPECT_NE(wrong.output.find("INVALID   linearizable"), std::string::npos) << wrong.output << wrong.errors;
+}
+
+TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {
+  const Ended ended = run(example("broadcast.py"), {"--workload", "broadcast", "--nemesis", "bad-network,slow-links"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  std::map<std::string, int> surplus;  // of a message: how much more often it was received than sent
+  std::ifstream in(workshop.store() / "latest/messages.jsonl");
+  for (std::string line; std::getline(in, line);) {
+    if (line.find("gossip") == std::string::npos) continue;
+    surplus[line.substr(line.find("\"message\":"))] += line.starts_with(R"({"type":"send")") ? -1 : 1;
+  }
+  std::set<int> seen;
+  for (const auto& [message, more] : surplus) seen.insert(more);
+  for (const int more : {-1, 0, 1}) EXPECT_TRUE(seen.contains(more)) << more;
+}
+
+TEST_P(Maelstrom, AProgramThatDoesNotRepeatItselfRunsInRealTime) {
+  const Ended ended =
+      run(changed("unique_ids.py", "{self.name}-", "{__import__('uuid').uuid4()}-"), {"--workload", "unique-ids"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  EXPECT_EQ(ended.output.find("not repeatable") != std::string::npos, GetParam()) << ended.output;
+  EXPECT_NE(ended.output.find("simulated, in real time"), std::string::npos) << ended.output;
 }
 
 TEST_P(Maelstrom, ANodeInGoHoldsASetThatOnlyGrows) {
@@ -159,6 +206,22 @@ TEST(Targets, ASimulatedProgramDoesTheSameAgain) {
   EXPECT_EQ(trace(), trace());
 }
 
+TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
+  const Workshop workshop;
+  ASSERT_EQ(workshop
+                .run({"run", "--sim", "--target", "maelstrom", "--bin", LIN_KV, "--workload", "lin-kv", "--time-limit",
+                      "1s", "--seed", "1"})
+                .exit_code,
+            0);
+  const std::string schedule = std::filesystem::canonical(workshop.store() / "latest/schedule.txt");
+  const Ended again = workshop.run({"run", "--sim", "--schedule", schedule});
+  EXPECT_EQ(again.exit_code, 0) << again.output << again.errors;
+  EXPECT_NE(again.output.find("\n  cas "), std::string::npos) << again.output;
+  const Ended other = workshop.run({"run", "--sim", "--schedule", schedule, "--workload", "register"});
+  EXPECT_EQ(other.exit_code, 254);
+  EXPECT_NE(other.errors.find("register.cas"), std::string::npos) << other.errors;
+}
+
 TEST(Targets, AProgramThatIsNoNodeIsSaidWithItsLastWords) {
   const Workshop workshop;
   const auto refused = [&workshop](const std::string& program) {
@@ -193,7 +256,9 @@ class TargetCheck : public testing::Test {
     std::ofstream(file) << first << "workloads = [\"counter\"]\nnodes = 2\n"
                         << "[node]\ncommand = [\"sh\", \"-c\", '''" << node << "''']\n"
                         << (more.empty() ? "[client]\nprotocol = \"redis\"\n" : more);
-    Ended ended = workshop.run({"target", "check", file});
+    Ended ended = workshop.run({"target", "check", file, "--json"});
+    EXPECT_TRUE(ended.output.starts_with('{')) << ended.output;
+    EXPECT_EQ(ended.output.find(R"("problem":null)") != std::string::npos, ended.exit_code == 0) << ended.output;
     EXPECT_TRUE(workshop.processes().empty());
     return ended;
   }
@@ -243,6 +308,22 @@ TEST_F(TargetCheck, StartsWhatTheFileAsksFor) {
                             "\"replicaof\", \"{ip}\", \"{port}\"]\n",
                             "user = \"nobody\"\nstart = \"one-by-one\"\n");
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+}
+
+TEST_F(TargetCheck, WaitsForTheCommandThatSaysWhetherEachNodeIsReady) {
+  const Ended ended = check(
+      kRedis, "[client]\nprotocol = \"redis\"\n[ready]\ncommand = [\"test\", \"{name}\", \"=\", \"n1\"]\n", kSoon);
+  EXPECT_EQ(ended.exit_code, 255) << ended.output << ended.errors;
+  EXPECT_NE(ended.errors.find("whether n2 is ready did not succeed"), std::string::npos) << ended.errors;
+}
+
+TEST_F(TargetCheck, SendsNoSigtermWhereNodesHaveNoTimeToStop) {
+  const std::string told = workshop.path() / "told";
+  const std::string node = "trap 'touch \"" + told + "\"; exit' TERM; sleep 60 & wait";
+  check(node, "", std::string(kSoon) + "stop_seconds = 0\n");
+  EXPECT_FALSE(std::filesystem::exists(told));
+  check(node, "", kSoon);
+  EXPECT_TRUE(std::filesystem::exists(told));
 }
 
 TEST(Targets, AClientThatCannotRunIsSaidBeforeAnythingStarts) {

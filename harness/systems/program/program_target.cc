@@ -75,6 +75,10 @@ class ProgramTarget : public System {
   Words initial_command(const std::vector<Host>& hosts) const override {
     return *fill_in(target_.initialise, placeholders(target_, hosts, 0));
   }
+  Words ready_command(const std::vector<Host>& hosts, size_t index) const override {
+    return *fill_in(target_.ready, placeholders(target_, hosts, index));
+  }
+  std::chrono::milliseconds stops_within() const override { return std::chrono::seconds(target_.stop_seconds); }
   bool starts_one_by_one() const override { return target_.one_by_one; }
   std::chrono::milliseconds starts_within() const override { return std::chrono::seconds(target_.start_seconds); }
 
@@ -140,9 +144,9 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
   // Tried before anything starts: of a host that is nowhere, of which the client knows the folder alone.
   const Placeholders host = ProgramTarget::placeholders(*target, {Host{}}, 0);
   const Placeholders folder = {{host.values.back()}};
-  for (const auto& [section, command] :
-       {std::pair("node", &target->node), std::pair("sidecar", &target->sidecar),
-        std::pair("initialise", &target->initialise), std::pair("client", &target->client)}) {
+  for (const auto& [section, command] : {std::pair("node", &target->node), std::pair("sidecar", &target->sidecar),
+                                         std::pair("initialise", &target->initialise),
+                                         std::pair("ready", &target->ready), std::pair("client", &target->client)}) {
     if (command->empty()) continue;
     const std::string field = fmt::format("{}.command", section);
     const bool is_client = command == &target->client;

@@ -155,13 +155,15 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.one_of("survives", {"kill", "nothing"}, survives);
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
+  top.number("stop_seconds", 0, 3600, target.stop_seconds);
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
-  for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "client"}) top.may_have(section);
+  for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client"})
+    top.may_have(section);
   if (std::string error = top.error(); !error.empty()) return error;  // what follows from it would confuse
   if (std::string error = read_needs(top, target.file.parent_path()); !error.empty()) return error;
   for (const auto& [name, command] : {std::pair("node", &target.node), std::pair("sidecar", &target.sidecar),
-                                      std::pair("initialise", &target.initialise)}) {
+                                      std::pair("initialise", &target.initialise), std::pair("ready", &target.ready)}) {
     if (std::string error = read_command(top, name, *command, target); !error.empty()) return error;
   }
   if (std::string error = read_client(top, target); !error.empty()) return error;

@@ -22,12 +22,14 @@ struct TargetFile {
   int settle_seconds = 5;              // so long after the last fault all nodes show the same
   bool survives_kill = true;           // an acknowledged write outlives kill -9 of all nodes
   int start_seconds = 30;              // within which the nodes get ready
+  int stop_seconds = 2;                // from SIGTERM to SIGKILL
   bool one_by_one = false;             // each node starts when the one before it is ready
   std::string user;                    // whom the nodes take themselves for; empty: whoever runs the harness
-  // Command lines, with placeholders. Optional: sidecar, initialise, and the client's, if there are requests.
+  // Command lines, with placeholders. Optional: sidecar, initialise, ready, and the client's, if there are requests.
   std::vector<std::string> node;
   std::vector<std::string> sidecar;     // a second program on every host
   std::vector<std::string> initialise;  // makes a cluster of the nodes once they run
+  std::vector<std::string> ready;       // succeeds once a node is
   std::vector<std::string> client;
   Requests requests;                 // for a store that speaks a protocol which the harness knows
   std::map<std::string, int> lines;  // of "node.command" and the like, and of "user"; for who finds them wrong

@@ -1,0 +1,22 @@
+#include "harness/maelstrom/message_log.h"
+
+#include <fmt/format.h>
+
+namespace harness::maelstrom {
+
+void MessageLog::add(std::chrono::nanoseconds time, std::string_view type, std::string_view message) {
+  const std::string line = fmt::format("{{\"type\":\"{}\",\"time\":{},\"message\":{}}}\n", type, time.count(), message);
+  if (left_out_ > 0 || line.size() > room_) {
+    ++left_out_;
+    return;
+  }
+  room_ -= line.size();
+  out_ << line;
+}
+
+std::string MessageLog::flush() {
+  if (!out_.flush()) return "it could not be written";
+  return left_out_ == 0 ? "" : fmt::format("it is full, and lacks the last {} lines", left_out_);
+}
+
+}  // namespace harness::maelstrom
