@@ -13,6 +13,10 @@ Value to_value(const Witness& witness) {
   out.set("events", std::move(events));
   out.set("replicas", std::move(replicas));
   out.set("explanation", witness.explanation);
+  List cycle;
+  for (const auto& [name, event, edge] : witness.cycle)
+    cycle.push_back(Map{{"name", name}, {"event", event}, {"edge", edge}});
+  if (!cycle.empty()) out.set("cycle", std::move(cycle));
   return out;
 }
 

@@ -26,12 +26,20 @@ struct Evidence {
 };
 
 // One contradiction, small enough to verify by hand.
+// An operation that must come before the next one of its cycle.
+struct Dependency {
+  std::string name;   // in the explanation: "A"
+  int64_t event = 0;  // its invocation
+  std::string edge;   // why: ww, wr, rw, process or realtime
+};
+
 struct Witness {
   std::string anomaly;  // class, e.g. "lost addition", "stale read"
   std::string key;
-  std::vector<int64_t> events;        // indices of the few events that contradict each other
-  std::vector<std::string> replicas;  // nodes concerned, if any
-  std::string explanation;            // "Let A = …, B = …. Then A happened before B, because …, yet …"
+  std::vector<int64_t> events;         // indices of the few events that contradict each other
+  std::vector<std::string> replicas;   // nodes concerned, if any
+  std::string explanation;             // "Let A = …, B = …. Then A happened before B, because …, yet …"
+  std::vector<Dependency> cycle = {};  // where the anomaly is one
 };
 
 struct Result {

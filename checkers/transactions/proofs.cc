@@ -253,6 +253,21 @@ class Reason {
   std::set<std::pair<uint32_t, uint32_t>> told_;
 };
 
+const char* word_for(Edge edge) {
+  switch (edge) {
+    case Edge::kWw:
+      return "ww";
+    case Edge::kWr:
+      return "wr";
+    case Edge::kRw:
+      return "rw";
+    case Edge::kProcess:
+      return "process";
+    default:
+      return "realtime";
+  }
+}
+
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
 
 }  // namespace
@@ -337,7 +352,11 @@ Witness prove(const Steps& steps, const Cycle& cycle, const Inference* inference
                                                         : "",
                                                proof.letter(from), proof.letter(to), why);
   }
-  return proof.witness(name_of(cycle.anomaly, cycle.order), "", because + "No order has both.");
+  Witness witness = proof.witness(name_of(cycle.anomaly, cycle.order), "", because + "No order has both.");
+  for (const Hop& hop : cycle.hops) {
+    witness.cycle.push_back({proof.letter(hop.from), steps.all[hop.from].source->invoked, word_for(hop.edge)});
+  }
+  return witness;
 }
 
 }  // namespace checkers::transactions

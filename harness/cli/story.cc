@@ -83,9 +83,10 @@ struct Sign {
   Colour colour;
 };
 Sign sign_of(Moment::Kind kind) {
-  static constexpr Sign kSigns[] = {
-      {"→", Colour::kCyan},   {"✓", Colour::kGreen}, {"✗", Colour::kRed}, {"?", Colour::kYellow}, {"●", Colour::kNone},
-      {"◐", Colour::kYellow}, {"○", Colour::kDim},   {"○", Colour::kRed}, {"⚡", Colour::kYellow}, {"✗", Colour::kRed}};
+  static constexpr Sign kSigns[] = {{"→", Colour::kCyan},   {"✓", Colour::kGreen}, {"✗", Colour::kRed},
+                                    {"?", Colour::kYellow}, {"●", Colour::kNone},  {"◐", Colour::kYellow},
+                                    {"○", Colour::kDim},    {"○", Colour::kRed},   {"⚡", Colour::kYellow},
+                                    {"✗", Colour::kRed},    {"↳", Colour::kRed}};
   return kSigns[static_cast<size_t>(kind)];
 }
 

@@ -10,12 +10,13 @@ using checkers::Nanos;
 using checkers::Value;
 
 std::string_view to_string(Moment::Kind kind) {
-  static constexpr std::string_view kNames[] = {"asked", "answered", "failed", "open",  "taken",
-                                                "kept",  "dropped",  "lost",   "fault", "found"};
+  static constexpr std::string_view kNames[] = {"asked",   "answered", "failed", "open",  "taken", "kept",
+                                                "dropped", "lost",     "fault",  "found", "before"};
   return kNames[static_cast<size_t>(kind)];
 }
 
 std::string when(const Story& story, const Moment& moment) {
+  if (moment.kind == Moment::Kind::kBefore) return "";
   if (story.timed) return checkers::seconds(moment.time);
   return moment.event < 0 ? "" : fmt::format("event {}", moment.event);
 }
@@ -45,6 +46,7 @@ Value to_value(const Story& story) {
     if (!moment.peer.empty()) fields.emplace_back("peer", moment.peer);
     if (moment.event >= 0) fields.emplace_back("event", moment.event);
     if (moment.about >= 0) fields.emplace_back("write", moment.about);
+    if (moment.of_hint) fields.emplace_back("hint", true);
     moments.emplace_back(std::move(fields));
   }
   Value value;

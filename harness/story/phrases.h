@@ -13,6 +13,10 @@ std::string capital(std::string text);
 std::string text_of_fault(const checkers::Event& event, size_t all);  // in a cluster of `all` nodes
 std::string request_of(const checkers::Operation& write);             // "adds milk"
 std::string ways_of(const checkers::Operation& operation);  // " through n2, then n4": a client tries again elsewhere
-std::string holders_of(const checkers::Operation& write);   // "n1 has it, and n5 keeps it for another node"
+std::string answer_of(const checkers::Operation& write);    // "is told that n1 and n2 have it"
+// "A is before B: B read what A wrote (wr)"
+std::string why_before(const std::string& first, const std::string& next, const std::string& edge);
+// "was forgotten by n1, and never reached n2"
+std::string why_absent(const std::vector<std::string>& forgetful, const std::vector<std::string>& unreached);
 
 }  // namespace harness

@@ -35,9 +35,10 @@ class Teller {
  public:
   Teller(const Background& background, const Subject& subject, const Lives* lives)
       : background_(background), history_(background.history), subject_(subject), lives_(lives) {
-    story_.among_clients = background.nodes.empty();
     for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
-      if (of_key.key != subject.key) continue;
+      // A transaction is filed under no key, whichever its witness names.
+      of_transactions_ = of_key.key.empty() && of_key.operations.front()->f() == "txn";
+      if (of_key.key != subject.key && !(of_transactions_ && !subject.events.empty())) continue;
       choose(of_key);
       if (!writes_.empty()) life_ = life_of(*writes_.front());
       if (life_ == nullptr && !subject.events.empty()) explain(of_key);
@@ -54,7 +55,9 @@ class Teller {
   Story tell() {
     const std::string key = subject_.key.empty() ? "the only key" : subject_.key;
     story_.title = subject_.item.empty() ? key : fmt::format("{} in {}", subject_.item, key);
-    story_.nodes = background_.nodes;
+    if (of_transactions_) story_.title = checkers::count(static_cast<int64_t>(chosen_.size()), "transaction");
+    story_.among_clients = background_.nodes.empty() || of_transactions_;
+    if (!story_.among_clients) story_.nodes = background_.nodes;
     story_.timed = !history_.events.empty() && history_.events.back().time != Nanos{0};
     if (life_ != nullptr) story_.homes = life_->homes;
     for (const Operation* operation : chosen_) clients(*operation);
@@ -71,6 +74,7 @@ class Teller {
     if (!reassuring_.empty()) story_.conclusions.push_back(reassuring_);
     faults();
     sort();
+    cycle();
     if (!subject_.found.empty()) add(std::max(end_, last_moment()), Moment::Kind::kFound, "", "", sentence());
     shorten();
     return std::move(story_);
@@ -147,7 +151,10 @@ class Teller {
   // ---- What clients saw
 
   void clients(const Operation& operation) {
-    const std::string who = fmt::format("process {}", operation.invocation->process);
+    std::string who = fmt::format("process {}", operation.invocation->process);
+    for (const checkers::Dependency& each : subject_.cycle) {
+      if (each.event == operation.invoked) who = fmt::format("{}: {}", each.name, who);
+    }
     const std::string node = place_of(operation, operation.node());
     const std::string through = operation.node().empty() ? "" : " through " + operation.node();
     if (is_read(operation)) return read(operation, who, through);
@@ -157,8 +164,7 @@ class Teller {
     if (operation.completion == nullptr) return;
     const int64_t index = operation.completion->index;
     if (operation.ok()) {
-      add(operation.end(), Moment::Kind::kAnswered, node, "",
-          fmt::format("{} is told that {}", who, holders_of(operation)), index);
+      add(operation.end(), Moment::Kind::kAnswered, node, "", fmt::format("{} {}", who, answer_of(operation)), index);
     } else if (operation.failed()) {
       const std::string& why = operation.field("error").string();
       add(operation.end(), Moment::Kind::kFailed, node, "",
@@ -201,6 +207,19 @@ class Teller {
         std::move(text), operation.completion->index);
   }
 
+  void cycle() {
+    const auto column = [this](const checkers::Dependency& of) {
+      const auto found =
+          std::find_if(chosen_.begin(), chosen_.end(), [&](auto* each) { return each->invoked == of.event; });
+      return found == chosen_.end() ? "" : place_of(**found, "");
+    };
+    const Nanos end = last_moment();
+    for (size_t i = 0; i < subject_.cycle.size(); ++i) {
+      const auto &first = subject_.cycle[i], &next = subject_.cycle[(i + 1) % subject_.cycle.size()];
+      add(end, Moment::Kind::kBefore, column(next), column(first), why_before(first.name, next.name, first.edge));
+    }
+  }
+
   // ---- What replicas did
 
   // Null: the store wrote nothing down.
@@ -213,29 +232,28 @@ class Teller {
   void follow(const Operation& write) {
     life_ = life_of(write);
     const Trace trace(write);
-    std::map<Place, bool> has;
+    std::map<Place, bool> has;  // of all that ever had it
     std::map<Place, const Change*> before_it;
     std::string last_loss;
-    bool ever = false;
     if (trace.readable()) {
       for (const Change& change : life_->changes) {
         if (change.time > end_) break;
-        bool& had = has[{change.node, change.home}];
         const Change* earlier = std::exchange(before_it[{change.node, change.home}], &change);
         const bool now = trace.in(change.record, change.versions);
-        if (now == had) continue;
-        had = now;
-        ever = ever || now;
+        const auto had = has.find({change.node, change.home});
+        if (now == (had != has.end() && had->second)) continue;
+        has[{change.node, change.home}] = now;
         if (now) {
           gained(trace, change);
         } else {
           lost(trace, change, earlier, has);
+          story_.moments.back().of_hint = !change.home.empty();
           if (story_.moments.back().kind == Moment::Kind::kLost)
             last_loss = fmt::format("{}: {}", checkers::seconds(change.time), story_.moments.back().text);
         }
       }
     }
-    if (!ever) {
+    if (has.empty()) {
       if (write.argument().is_int() && !write.failed()) uncounted_.push_back(&write);
       if (write.argument().is_int()) return;
       if (write.ok()) {
@@ -277,7 +295,7 @@ class Teller {
         text = fmt::format("{} gets {}{}: they compared what they hold", node, it, from);
         break;
       case Why::kRefill:
-        text = fmt::format("{} gets {} again{}, after its disk was lost", node, it, from);
+        text = fmt::format("{} gets {}{}: it is filling a new disk", node, it, from);
         break;
       case Why::kTransfer:
         text = fmt::format("{}, a new owner, fetches {}{}", node, it, from);
@@ -305,6 +323,10 @@ class Teller {
       return add(change.time, there ? Moment::Kind::kDropped : Moment::Kind::kLost, node, "",
                  there ? fmt::format("{} no longer keeps {}: {} has it", node, it, change.home)
                        : fmt::format("{} no longer keeps {} for {}, which does not have it", node, it, change.home));
+    }
+    if (change.cause.kind == node::Cause::Kind::kReap) {
+      return add(change.time, Moment::Kind::kDropped, node, "",
+                 fmt::format("{} forgets {}: it drops the tombstone", node, it));
     }
     if (change.versions.empty() && change.record.empty()) {
       return add(change.time, Moment::Kind::kDropped, node, "",
@@ -376,13 +398,16 @@ class Teller {
     const std::string keepers = !kept.empty()       ? ": " + checkers::join(kept, "; ")
                                 : last_loss.empty() ? ""
                                                     : fmt::format(". At {}", last_loss);
+    std::vector<std::string> forgetful, unreached;
+    for (const std::string& home : without) (has.contains({home, ""}) ? forgetful : unreached).push_back(home);
+    const std::string absent = fmt::format("{} {}{}", it, why_absent(forgetful, unreached), keepers);
     std::string text;
     if (trace.removal()) {
-      if (!without.empty()) text = fmt::format("{} never reached {}{}", it, all_of(without), keepers);
+      if (!without.empty()) text = absent;
     } else if (holders.empty() && kept.empty()) {
       text = fmt::format("{} is nowhere any more. The last copy went at {}", it, last_loss);
     } else if (holders.empty()) {
-      text = fmt::format("{} never reached {}{}", it, all_of(without), keepers);
+      text = absent;
     } else if (!without.empty()) {
       text = fmt::format("{} is on {}, and not on {}, {} of {}{}", it, all_of(holders), all_of(without),
                          without.size() == 1 ? "also a home" : "also homes", subject_.key, keepers);
@@ -458,7 +483,7 @@ class Teller {
       if (band.to != nullptr && band.to->time <= over_at) told.insert(band.to);
     }
     for (const Event* event : told)
-      add(event->time, Moment::Kind::kFault, "", "", text_of_fault(*event, story_.nodes.size()), event->index);
+      add(event->time, Moment::Kind::kFault, "", "", text_of_fault(*event, background_.nodes.size()), event->index);
   }
 
   void shorten() {
@@ -484,6 +509,7 @@ class Teller {
   std::set<const Operation*> rivals_;        // what took the place of what the story is about
   std::vector<const Operation*> uncounted_;  // increments that left no mark of their own
   const Operation* final_read_ = nullptr;
+  bool of_transactions_ = false;
   int about_ = -1;
   std::string reassuring_;  // a conclusion that explains nothing by itself: it goes last
   Nanos end_{0};            // of the last read that it is about, or of the run

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/operations.h"
+#include "checkers/verdict.h"
 #include "harness/report/fault_bands.h"
 #include "harness/story/replica_life.h"
 
@@ -20,6 +21,7 @@ struct Subject {
   std::vector<int64_t> events = {};  // only operations that these belong to; empty: all writes, and the final reads
   std::string found = {};            // what a checker found: "lost addition"
   bool of_replicas = false;          // … when it compared them, before anything read
+  std::vector<checkers::Dependency> cycle = {};
 };
 
 struct Moment {
@@ -34,14 +36,16 @@ struct Moment {
     kLost,      // `node` no longer has it
     kFault,     // something goes wrong, or is mended
     kFound,     // what the checker found
+    kBefore,    // the transaction of `peer` must come before that of `node`
   };
   checkers::Nanos time{0};
   Kind kind = Kind::kAsked;
   std::string node = {};  // where it happens; empty: at no node in particular
   std::string peer = {};  // from where it came there
   std::string text;
-  int64_t event = -1;  // index of the history's record, if it is one
-  int about = -1;      // of what nodes did: which of the story's writes it is about, from 0
+  int64_t event = -1;    // index of the history's record, if it is one
+  int about = -1;        // of what nodes did: which of the story's writes it is about, from 0
+  bool of_hint = false;  // it is about what `node` keeps for another one
 };
 std::string_view to_string(Moment::Kind kind);
 

@@ -18,6 +18,9 @@ std::vector<Subject> subjects_of(const Value& results) {
       for (const Value& event : witness["events"].list()) subject.events.push_back(event.integer());
       subject.found = witness["anomaly"].string();
       subject.of_replicas = !witness["replicas"].list().empty();
+      for (const Value& each : witness["cycle"].list()) {
+        subject.cycle.push_back({each["name"].string(), each["event"].integer(), each["edge"].string()});
+      }
       subjects.push_back(std::move(subject));
     }
     for (const Value& lost : result["details"]["lost"].list()) {
@@ -49,7 +52,7 @@ std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const
     for (size_t i = 0; i < result.witnesses.size(); ++i) {
       const checkers::Witness& witness = result.witnesses[i];
       if (witness.events.empty()) continue;
-      const Subject subject{witness.key, "", witness.events, witness.anomaly, !witness.replicas.empty()};
+      const Subject subject{witness.key, "", witness.events, witness.anomaly, !witness.replicas.empty(), witness.cycle};
       stories.push_back({result.checker, i, tell(background, subject, lives && !lives->empty() ? &*lives : nullptr)});
     }
   }

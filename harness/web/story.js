@@ -4,7 +4,8 @@
 import { h, s } from "dom";
 
 /**
- * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, write?: number }} Moment
+ * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, write?: number,
+ *             hint?: boolean }} Moment
  * @typedef {{ node: string, kind: string, from: number, to: number | null, text: string }} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[],
  *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/story/output.cc writes it.
@@ -24,6 +25,7 @@ const kSigns = /** @type {Record<string, [string, string]>} */ ({
   lost: ["✗", "bad"],
   fault: ["⚡", "unsure"],
   found: ["✗", "bad"],
+  before: ["↳", "bad"],
 });
 
 /**
@@ -121,7 +123,8 @@ function draw(story, rows) {
   story.moments.forEach((moment, i) => {
     if (!moment.node) return;
     const at = x(moment.node);
-    if (moment.peer && story.nodes.includes(moment.peer)) svg.append(arrow(x(moment.peer), at, middles[i]));
+    const { peer } = moment;
+    if (peer && peer !== moment.node && story.nodes.includes(peer)) svg.append(arrow(x(peer), at, middles[i]));
     const [sign, colour] = kSigns[moment.kind] ?? ["·", "faint"];
     svg.append(
       s("circle", { cx: at, cy: middles[i], r: 8, class: "paper" }),
@@ -234,7 +237,7 @@ function line(story, node, x, middles, height) {
   story.moments.forEach((moment, i) => {
     if (moment.node !== node || (!story.among_clients && moment.write !== 0)) return;
     const next = lookAfter(story, i);
-    if (next === undefined || (state === "has" && next === "keeps" && !story.among_clients)) return;
+    if (next === undefined || (state === "has" && (next === "keeps" || moment.hint) && !story.among_clients)) return;
     piece(middles[i]);
     from = middles[i];
     state = next;

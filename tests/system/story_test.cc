@@ -69,6 +69,29 @@ TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   EXPECT_TRUE(has(verdict, "no longer knows of it")) << "the verdict tells the same";
 }
 
+TEST_F(Story, SaysThatATombstoneWasForgotten) {
+  const std::string story =
+      told({"--sim", "--seed", "2", "--bug", "reap-early", "--workload", "set", "--strict", "--no-hints", "--nemesis",
+            "partition", "--partition", "one-way", "--nemesis-interval", "500ms", "--time-limit", "60s"},
+           1);
+  EXPECT_TRUE(has(story, "it drops the tombstone"));
+  EXPECT_TRUE(has(story, "was forgotten by n"));
+  EXPECT_FALSE(has(story, "others own"));
+}
+
+TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
+  const auto of = [this](const std::string& name) {
+    return one_line(
+        workshop.run({"story", std::string(SCHEDULES) + "/../checkers/corpus/transactions/" + name}).output);
+  };
+  const std::string story = of("la-g1c-three.jsonl");
+  EXPECT_TRUE(has(story, "A: process 0 commits [append x 1, r z [1]]"));
+  EXPECT_TRUE(has(story, "A is before B: B read what A wrote (wr)"));
+  EXPECT_TRUE(has(story, "C is before A"));
+  EXPECT_TRUE(has(of("la-g-single-realtime.jsonl"), "began (realtime)"));
+  EXPECT_TRUE(has(of("la-g1a.jsonl"), "is told that it failed")) << "its witness names a key";
+}
+
 TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
   std::vector<std::string> run = kForgotten;
   run.insert(run.end(), {"--cart-layout", "segregated", "--seed", "3"});
