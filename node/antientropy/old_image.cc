@@ -23,6 +23,9 @@ void OldImage::recognise(Turn& turn) {
       set_aside(turn, Replica::storage_key_of_hint(key), replica_.hints.latest(key));
       replica_.drop_hint(turn, key);
     }
+    // Others may ask from now on, long before a slow disk has erased it.
+    replica_.records.hide_erased(turn.now);
+    replica_.hints.hide_erased(turn.now);
   }
   recovery_.begin_anew(turn);
 }

@@ -96,6 +96,13 @@ uint64_t RecordTable::replace(Turn& turn, Timers& timers, const StoredKey& key, 
 
 void RecordTable::erase(Turn& turn, Timers& timers, const StoredKey& key) { stage(turn, timers, key, std::nullopt); }
 
+void RecordTable::hide_erased(Instant now) {
+  for (Staged& staged : staged_) {
+    staged.erased = staged.erased || newest(staged.key)->erased;
+    if (staged.erased) tree_.erase(staged.key, now);
+  }
+}
+
 uint64_t RecordTable::stage(Turn& turn, Timers& timers, const StoredKey& key, std::optional<std::string> bytes,
                             std::string_view news) {
   const uint64_t number = journal_.write(turn, timers, table_, key.bytes, bytes, bytes == news ? "" : news);

@@ -36,6 +36,8 @@ class RecordTable {
   // Puts this state in place of whatever is there.
   uint64_t replace(Turn& turn, Timers& timers, const StoredKey& key, const Record& record);
   void erase(Turn& turn, Timers& timers, const StoredKey& key);
+  // What is being erased is shown to nobody from now on, though the disk still has it.
+  void hide_erased(Instant now);
 
   // Makes visible what has reached the disk.
   void show(uint64_t through, Instant now);

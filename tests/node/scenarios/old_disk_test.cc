@@ -71,7 +71,7 @@ TEST_F(OldDisk, BringsBackWhatAllOthersHaveLost) {
   EXPECT_TRUE(t.await([&] { return t.get(3, key, kStrict) == "v"; }, 10s));
 }
 
-TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) {
+void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
   Cluster t({.max_hint_age = 2s, .reap_after = 5s});
   const std::string key = t.key_with_homes({0, 1, 2});
   ASSERT_EQ(t.set(0, key, "v"), "OK");
@@ -82,7 +82,11 @@ TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) {
   ASSERT_TRUE(t.await([&] { return t.held(0, key).context.empty() && t.held(1, key).context.empty(); }, 30s));
   t.crash(0);
   t.put_back_disk(0);
-  t.restart(0);
+  t.start(0);
+  if (disk_hangs) t.hold_disk(0);
+  t.run_for(3s);
+  EXPECT_TRUE(t.get(1, key).null());
+  t.release_disk(0);
   t.become_whole();
   t.run_for(10s);
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(t.held(node, key).versions.empty()) << t.name(node);
@@ -91,6 +95,9 @@ TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) {
   t.restart(0);
   EXPECT_TRUE(t.get(0, key).null()) << "nor after another restart";
 }
+
+TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten_deletion_holds(false); }
+TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
 TEST(OldDisks, DoNotVoteASecondTime) {
   Changing t(with_spares(3, 0));
