@@ -30,6 +30,8 @@ node::Packet packet_of(const std::string& from, const std::string& line) {
   return node::encode(from, {}, 0, node::Forward{false, {line}});
 }
 
+std::string client_name(node::ClientId client) { return fmt::format("c{}", client); }
+
 node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) {
   std::string resp;
   node::resp::bulk(resp, checkers::to_json(outcome));
@@ -217,7 +219,7 @@ void Node::ask(const node::ClientRequest& request, Effects& effects) {
   asked_[++last_message_] = {request.client, request.ticket, operation["f"].string() == "read"};
   Value body = cluster_.setup().dialect.body_of(operation);
   body.set("msg_id", last_message_);
-  tell(fmt::format("c{}", request.client), std::move(body));
+  tell(client_name(request.client), std::move(body));
 }
 
 void Node::tell(const std::string& from, Value body) {
@@ -265,20 +267,24 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   } else if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
   } else if (dest.starts_with("c")) {
-    answer(message["body"], effects);
+    answer(dest, message["body"], effects);
   } else {
     give_up(effects, fmt::format("it wrote to {}: there are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock", dest,
                                  fmt::join(names, ", ")));
   }
 }
 
-void Node::answer(const Value& body, Effects& effects) {
+// Any node may answer a client, as a leader does to whom the request was passed on.
+void Node::answer(const std::string& dest, const Value& body, Effects& effects) {
   if (body["type"].string() == "init_ok" && body["in_reply_to"].integer() == init_) initialised_ = true;
-  const auto asked = asked_.find(body["in_reply_to"].integer());
-  if (asked == asked_.end()) return;  // to the harness's own messages, or nobody waits for it
-  const auto& [client, ticket, reads] = asked->second;
-  effects.push_back(reply(client, ticket, cluster_.setup().dialect.outcome_of(body, reads)));
-  asked_.erase(asked);
+  for (const auto& [number, node] : cluster_.running()) {
+    const auto asked = node->asked_.find(body["in_reply_to"].integer());
+    if (asked == node->asked_.end() || client_name(asked->second.client) != dest) continue;
+    const auto& [client, ticket, reads] = asked->second;
+    effects.push_back(reply(client, ticket, cluster_.setup().dialect.outcome_of(body, reads)));
+    node->asked_.erase(asked);
+    return;
+  }
 }
 
 void Node::serve(const std::string& service, const Value& body, Instant now) {

@@ -99,7 +99,7 @@ class Node : public sim::Program {
   void due(node::Instant now);
   void take_lines(node::Instant now, node::Effects& effects);
   void route(const std::string& line, node::Instant now, node::Effects& effects);
-  void answer(const checkers::Value& body, node::Effects& effects);
+  void answer(const std::string& dest, const checkers::Value& body, node::Effects& effects);
   void serve(const std::string& service, const checkers::Value& body, node::Instant now);
   void tell(const std::string& from, checkers::Value body);
   void deliver(const std::string& line);

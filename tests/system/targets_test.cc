@@ -163,6 +163,21 @@ TEST_P(Maelstrom, MessagesComeBackAsTheyWereSent) {
   EXPECT_NE(ended.output.find("0 of them with something else"), std::string::npos) << ended.output;
 }
 
+TEST_P(Maelstrom, AnotherNodeMayAnswerThanWasAsked) {
+  const Ended ended = run(script("leader.py", R"(#!/usr/bin/env python3
+import json, sys
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    if body["type"] == "echo" and message["dest"] != "n1":
+        print(json.dumps(message | {"dest": "n1"}), flush=True)
+    else:
+        reply = body | {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+        print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+)"),
+                          {"--workload", "echo", "--require-availability", "0.9"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+}
+
 TEST_P(Maelstrom, IdsDifferInAllLivesOfANode) {
   const Ended ended = run(example("unique_ids.py"), {"--workload", "unique-ids", "--nemesis", "partition,kill"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
