@@ -175,7 +175,7 @@ TEST(Isolation, OfRegistersHasSnapshotsIfAllOrdersSaySo) {
 // Large histories are judged by clocks, small ones by closure. Both follow the same rules.
 TEST(Isolation, IsTheSameByClocksAndByClosure) {
   uint64_t broken = 0;
-  const uint64_t cases = number_of_cases(4'000);
+  const uint64_t cases = number_of_cases(5'000);
   for (uint64_t seed = 0; seed < cases; ++seed) {
     Random random(seed);
     const History history = SloppyStore(random, false).run(2 + random.below(9));
@@ -187,6 +187,14 @@ TEST(Isolation, IsTheSameByClocksAndByClosure) {
     std::string why_not;
     const auto suspects = find_suspects(trial, steps, std::vector<bool>(all.size(), false), why_not);
     ASSERT_TRUE(suspects.has_value()) << why_not;
+    if (!suspects->empty() && !contradicts) {
+      // Clocks know one thing more: a read shows that its writer is over, even if it should have shown the reader's own
+      // write.
+      const Result result = judge(history, {.only = {"rw-register"}, .model = "multi-register"}).results.at(0);
+      ASSERT_GT(result.details["anomalies"]["internal"].integer(), 0) << "seed " << seed;
+      ASSERT_FALSE(has_serial_order(tried(history), false, Order::kTime)) << "seed " << seed;
+      continue;
+    }
     ASSERT_EQ(!suspects->empty(), contradicts) << "seed " << seed;
     broken += contradicts;
   }
