@@ -40,7 +40,7 @@ export function parseExplanation(text) {
 export function operationsOf(history, witness) {
   const letters = parseExplanation(witness.explanation).letters.map(({ letter, text }) => ({
     letter,
-    event: Number(/\(events? (\d+)/.exec(text)?.[1]),
+    event: Number(/\((?:process -?\d+, )?events? (\d+)/.exec(text)?.[1]),
   }));
   return witness.events
     .map((event) => operationOf(history, event))

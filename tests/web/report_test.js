@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { accessible, close, open } from "./browser.js";
@@ -133,8 +133,9 @@ test("every letter of an explanation is in the picture", async () => {
     "sessions-read-goes-back",
     "cart-returned-item",
     "causal-sessions-disagree",
+    "../../corpus/transactions/la-g1c-three",
   ]) {
-    const file = join(folder, `${name}.html`);
+    const file = join(folder, `${basename(name)}.html`);
     harness("check", join(known, `${name}.jsonl`), "--report", file);
     await open(file, async (page) => {
       const witness = page.locator(".witness").first();
