@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "checkers/acknowledged_writes.h"
+#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {
@@ -18,9 +19,8 @@ bool is_read(const Operation& operation) { return operation.f() == "read" || ope
 // What a write, a put or a compare-and-set wrote; nothing if the operation is none of these.
 std::optional<Value> written(const Operation& operation) {
   const std::string& f = operation.f();
-  if (f == "write" || f == "put") return operation.argument();
+  if (writes_register(operation) || f == "put") return new_value(operation);
   if (f == "delete") return Value();
-  if (f == "cas" && operation.argument().list().size() == 2) return operation.argument().list()[1];
   return {};
 }
 

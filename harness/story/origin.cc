@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/register_writes.h"
 #include "harness/story/trace.h"
 
 namespace harness {
@@ -16,8 +17,7 @@ namespace {
 
 // Of a cas: [old, new].
 const checkers::List* exchange_of(const Operation& operation) {
-  const checkers::List& values = operation.argument().list();
-  return operation.f() == "cas" && values.size() == 2 ? &values : nullptr;
+  return is_cas(operation) ? &operation.argument().list() : nullptr;
 }
 
 std::optional<Value> value_found(const Operation& operation) {
