@@ -25,7 +25,6 @@ struct Evidence {
   int64_t count = 0;
 };
 
-// One contradiction, small enough to verify by hand.
 // An operation that must come before the next one of its cycle.
 struct Dependency {
   std::string name;   // in the explanation: "A"
@@ -33,6 +32,7 @@ struct Dependency {
   std::string edge;   // why: ww, wr, rw, process or realtime
 };
 
+// One contradiction, small enough to verify by hand.
 struct Witness {
   std::string anomaly;  // class, e.g. "lost addition", "stale read"
   std::string key;
