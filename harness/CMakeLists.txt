@@ -74,6 +74,8 @@ add_library(harness_lib STATIC
   story/story.cc
   story/subject.cc
   story/trace.cc
+  sim/redis.cc
+  sim/redis_host.cc
   sim/sim_connection.cc
   sim/sim_hosts.cc
   sim/sim_loop.cc

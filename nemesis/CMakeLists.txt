@@ -2,6 +2,7 @@ add_library(nemesis STATIC
   action.cc
   all.cc
   draft.cc
+  faults/bad_storage.cc
   faults/clock.cc
   faults/disk.cc
   faults/drop_acks.cc

@@ -10,6 +10,7 @@ using Applied = Action::Applied;
 using Operands = Action::Operands;
 using checkers::Effect;
 using Disk = FaultTarget::Disk;
+using Storage = FaultTarget::Storage;
 
 Applied nothing_counted(const FaultTarget::Status& status) {
   return status.map([] { return uint64_t{0}; });
@@ -28,6 +29,11 @@ Applied each(const FaultEvent& fault, const One& one) {
 template <Disk disk>
 Applied set_disks(FaultTarget& hosts, const FaultEvent& fault) {
   return each(fault, [&](const std::string& node) { return hosts.set_disk(node, disk); });
+}
+
+template <Storage storage>
+Applied set_storages(FaultTarget& hosts, const FaultEvent& fault) {
+  return each(fault, [&](const std::string& node) { return hosts.set_storage(node, storage); });
 }
 
 Applied kill_storage(FaultTarget& hosts, const FaultEvent& fault) {
@@ -57,6 +63,18 @@ constexpr std::string_view kBadDisks = "disks of {} bad";
 constexpr std::string_view kWrongClocks = "clocks of {} wrong";
 constexpr std::string_view kWithoutStorage = "{} without storage";
 constexpr std::string_view kDown = "{} down";
+
+template <Storage storage>
+Action spoils_storage(Id id, std::string_view name) {
+  return {.id = id,
+          .name = name,
+          .operands = Operands::kNodes,
+          .effect = Effect::kDiskBad,
+          .apply = set_storages<storage>,
+          .in_force = "storage of {} bad",
+          .undo = Id::kGoodStorage,
+          .only_simulated = true};
+}
 
 std::vector<Action> make_actions() {
   return {
@@ -225,6 +243,21 @@ std::vector<Action> make_actions() {
            [](FaultTarget& hosts, const FaultEvent& fault) {
              return each(fault, [&](const std::string& node) { return hosts.restart_storage(node); });
            }},
+      spoils_storage<Storage::kStalled>(Id::kStallStorage, "stall-storage"),
+      spoils_storage<Storage::kLru>(Id::kLruStorage, "lru-storage"),
+      spoils_storage<Storage::kLazy>(Id::kLazyStorage, "lazy-storage"),
+      spoils_storage<Storage::kTight>(Id::kTightStorage, "tight-storage"),
+      {.id = Id::kGoodStorage,
+       .name = "good-storage",
+       .operands = Operands::kNodes,
+       .effect = Effect::kDiskGood,
+       .apply = set_storages<Storage::kGood>,
+       .only_simulated = true},
+      {.id = Id::kEvictStorage,
+       .name = "evict-storage",
+       .operands = Operands::kNodes,
+       .apply = set_storages<Storage::kEvicted>,
+       .only_simulated = true},
       {.id = Id::kUpgrade,
        .name = "upgrade",
        .operands = Operands::kNodes,
@@ -240,6 +273,14 @@ std::vector<Action> make_actions() {
                    const FaultEvent& fault) { return nothing_counted(hosts.kill_at_once(fault.nodes)); },
        .in_force = kDown,
        .undo = Id::kRestart},
+      {.id = Id::kUnplug,
+       .name = "unplug",
+       .operands = Operands::kNodes,
+       .effect = Effect::kDown,
+       .apply = set_storages<Storage::kUnplugged>,
+       .in_force = kDown,
+       .undo = Id::kRestart,
+       .only_simulated = true},
       {.id = Id::kLoseDisk,
        .name = "lose-disk",
        .operands = Operands::kNodes,

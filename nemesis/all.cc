@@ -21,6 +21,7 @@ Nemesis slow_links();
 Nemesis clock();
 Nemesis disk();
 Nemesis upgrade();
+Nemesis bad_storage();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
@@ -30,7 +31,7 @@ const std::vector<Nemesis>& all_nemeses() {
       faults::kill_ackers(),  faults::membership(),      faults::change_at_ack(),
       faults::kill_storage(), faults::lose_many_disks(), faults::bad_network(),
       faults::slow_links(),   faults::clock(),           faults::disk(),
-      faults::old_disk(),     faults::upgrade(),
+      faults::old_disk(),     faults::upgrade(),         faults::bad_storage(),
   };
   return all;
 }

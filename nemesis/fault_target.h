@@ -87,6 +87,17 @@ class FaultTarget {
   // How the node's disk behaves from now on (sim/disk.h).
   enum class Disk { kGood, kSlow, kHung, kFailing, kTorn };
   virtual Status set_disk(const std::string& /*node*/, Disk /*disk*/) { return only_simulated(); }
+  // What happens to the Redis under the node (sim/redis_host.h).
+  enum class Storage {
+    kGood,       // the next four end
+    kStalled,    // it answers MISCONF, READONLY, NOREPLICAS or MASTERDOWN
+    kLru,        // it restarts with maxmemory-policy allkeys-lru
+    kLazy,       // it restarts with no-appendfsync-on-rewrite yes
+    kTight,      // it restarts with too little memory for two images
+    kEvicted,    // it drops its largest table, once
+    kUnplugged,  // the node dies with its host, and Redis keeps its connection
+  };
+  virtual Status set_storage(const std::string& /*node*/, Storage /*storage*/) { return only_simulated(); }
 };
 
 }  // namespace nemesis

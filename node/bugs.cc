@@ -34,6 +34,11 @@ const std::vector<BugName>& all_bugs() {
       {Bug::kTrustOldDisk, "trust-old-disk", "takes an old image of its disk for the disk, whatever others remember"},
       {Bug::kServeUnsynced, "serve-unsynced",
        "a restart serves what a killed process had written, and does not sync it first"},
+      {Bug::kTrustAnyRedis, "trust-any-redis", "stores in a Redis whose settings let it evict, or leave out syncs"},
+      {Bug::kNoWriteBack, "no-write-back", "does not write back what its Redis has lost"},
+      {Bug::kSecondImage, "second-image", "writes a second image beside the first into a Redis that has restarted"},
+      {Bug::kGiveUpEarly, "give-up-early", "ends when its Redis refuses something for a while"},
+      {Bug::kWaitForDead, "wait-for-dead", "leaves its Redis to a predecessor whose host has lost its power"},
   };
   return bugs;
 }

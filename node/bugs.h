@@ -31,7 +31,15 @@ enum class Bug {
   kBuildOnDisk,
   kTrustOldDisk,
   kServeUnsynced,
+  // Of storage in a Redis (runtime/redis_keeper.h).
+  kTrustAnyRedis,
+  kNoWriteBack,
+  kSecondImage,
+  kGiveUpEarly,
+  kWaitForDead,
 };
+
+inline bool needs_redis(Bug bug) { return bug >= Bug::kTrustAnyRedis; }
 
 struct BugName {
   Bug bug;

@@ -56,7 +56,7 @@ tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const nod
     case node::StorageKind::kLmdb:
       return node::open_lmdb_storage({.directory = line.options.process.data});
     case node::StorageKind::kRedis:
-      return node::open_redis_storage({.address = line.redis, .name = line.options.name});
+      return node::open_redis_storage({.address = line.redis, .name = line.options.name, .bug = line.options.bug});
   }
   return nullptr;
 }

@@ -99,6 +99,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   }
   if (!frame.workload.empty()) tried.workload = frame.workload;
   if (!frame.nemeses.empty()) tried.nemeses = frame.nemeses;
+  provide_storage(tried);
   if (!frame.mode.empty()) tried.cluster.mode = frame.mode;
   if (frame.mode == "lin") tried.workload = frame.workload.empty() ? "register" : frame.workload;
   tried.cluster.bug = frame.bug;

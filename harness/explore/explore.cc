@@ -165,6 +165,12 @@ std::string_view why_not_shown(node::Bug bug) {
       return "every node is a home of the one key, and forwards nothing";
     case Bug::kServeUnsynced:
       return "a second crash shows it, and there is one";
+    case Bug::kTrustAnyRedis:
+    case Bug::kNoWriteBack:
+    case Bug::kSecondImage:
+    case Bug::kGiveUpEarly:
+    case Bug::kWaitForDead:
+      return "nodes have disks, and no Redis";
     case Bug::kNone:
     case Bug::kBuildOnDisk:
     case Bug::kAcknowledgeEarly:

@@ -130,8 +130,24 @@ void draw_nemeses(RunSettings& s, const SwarmFrame& frame, const System& system,
     if (random.chance(40)) s.nemeses.push_back(name);
   }
   if (s.nemeses.empty()) s.nemeses.push_back(one_of(all, random));
+  provide_storage(s);
   const bool kills = std::find(s.nemeses.begin(), s.nemeses.end(), "kill") != s.nemeses.end();
   if (kills && random.chance(40)) s.kill_targets = "all";
+}
+
+bool is_possible(const RunSettings& s, const System& system) {
+  return validate(s, system) && nemesis::draw_schedule(nemesis_settings(s));
+}
+
+// Some clusters store in Redis, and have its faults on top of the others.
+void draw_redis(RunSettings& s, const System& system, Random& random) {
+  if (s.cluster.storage != "lmdb" || !random.chance(20)) return;
+  RunSettings on_redis = s;
+  on_redis.cluster.storage = "redis";
+  for (const auto& info : nemesis::all_nemeses()) {
+    if (info.needs_storage_server && random.chance(70)) on_redis.nemeses.emplace_back(info.name);
+  }
+  if (is_possible(on_redis, system)) s = std::move(on_redis);
 }
 
 }  // namespace
@@ -142,6 +158,11 @@ std::vector<std::string> simulated_nemeses() {
     if (info.name != "none" && !info.needs_storage_server && !info.needs_old_program) names.emplace_back(info.name);
   }
   return names;
+}
+
+void provide_storage(RunSettings& settings) {
+  const bool needed = nemesis::any_of(settings.nemeses, &nemesis::Nemesis::needs_storage_server);
+  if (needed && settings.cluster.program.empty()) settings.cluster.storage = "redis";
 }
 
 RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t seed) {
@@ -164,7 +185,7 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     draw_nemeses(s, frame, system, random);
     s.cluster.spares = spares_needed(s);
     // Some draws contradict each other, or leave no time for a fault: then again.
-    if (!validate(s, system) || !nemesis::draw_schedule(nemesis_settings(s))) continue;
+    if (!is_possible(s, system)) continue;
     if (!frame.program.empty()) return s;
     // The last draws of all: what came before them is as it was before there was a choice.
     if (random.chance(25)) {
@@ -172,6 +193,7 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     } else if (random.chance(25)) {
       s.send_ahead = 50;
     }
+    if (frame.nemeses.empty()) draw_redis(s, system, random);
     return s;
   }
 }

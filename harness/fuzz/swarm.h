@@ -31,7 +31,10 @@ inline constexpr Millis kShortestInterval{100};
 // The settings of a seed, valid for `system`.
 RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t seed);
 
-// Nemeses that a simulated run of the built-in store can have.
+// Where the nemeses need a storage server under each node, the nodes get one.
+void provide_storage(RunSettings& settings);
+
+// Nemeses that a simulated run of the built-in store can have on plain disks.
 std::vector<std::string> simulated_nemeses();
 
 }  // namespace harness

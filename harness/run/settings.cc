@@ -185,7 +185,12 @@ Status check_world(const RunSettings& s, const System& system) {
   if (s.dashboard && system.can("standard-streams"))
     return tl::unexpected(
         fmt::format("--dashboard: nodes of {} are asked through their standard input alone", s.target));
+  const std::vector<std::string> server = system.storage_command(s.cluster, {});
   if (!s.sim) {
+    if (!server.empty() && server.front().empty()) {
+      return tl::unexpected(fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server",
+                                        s.cluster.storage));
+    }
     // What was sent ahead counts as invoked when it begins, and only the simulated world knows when that is.
     if (s.send_ahead > 0 && !s.schedule) return tl::unexpected(std::string("--send-ahead needs --sim"));
     if (s.trace.empty()) return {};
@@ -194,9 +199,9 @@ Status check_world(const RunSettings& s, const System& system) {
   if (!system.can("simulation")) {
     return tl::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
   }
-  if (!system.storage_command(s.cluster, {}).empty()) {
+  if (!server.empty() && s.cluster.storage != "redis") {
     return tl::unexpected(
-        fmt::format("--sim: storage {} has servers of its own, which are not simulated", s.cluster.storage));
+        fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", s.cluster.storage));
   }
   if (s.live) return tl::unexpected(std::string("--live: a simulated run takes seconds, and is judged at its end"));
   if (s.dashboard)

@@ -50,6 +50,13 @@ void Disk::commit(size_t count, bool synced) {
   syncing_.clear();
 }
 
+void Disk::replace(const std::vector<StoredItem>& image) {
+  durable_.clear();
+  unsynced_.clear();
+  syncing_.clear();
+  for (const StoredItem& item : image) durable_[{item.table, item.key}] = item.value;
+}
+
 uint64_t Disk::first_pending() const {
   if (!syncing_.empty()) return syncing_.front().number;
   return waiting_.empty() ? 0 : waiting_.front().number;

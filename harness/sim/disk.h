@@ -39,6 +39,7 @@ class Disk {
   // What survived the last crash is on disk.
   void sync_found() { unsynced_.clear(); }
   size_t batch() const { return syncing_.size(); }
+  const std::vector<Persist>& syncing() const { return syncing_; }
 
   // While held, no batch is taken up.
   void hold(bool held) { held_ = held; }
@@ -48,10 +49,8 @@ class Disk {
   void slow_down(int factor) { slowness_ = factor; }
   int slowness() const { return slowness_; }
 
-  void erase() {
-    durable_.clear();
-    unsynced_.clear();
-  }
+  void replace(const std::vector<StoredItem>& image);  // what was on its way is gone, too
+  void erase() { replace({}); }
   // A copy of what is durable now, to be put back later.
   void keep_image() { kept_ = durable_; }
   void put_back_image() {

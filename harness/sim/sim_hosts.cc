@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "harness/sim/redis_host.h"
 #include "node/runtime/command_line.h"
 
 namespace harness::sim {
@@ -10,6 +11,7 @@ namespace {
 
 constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/firewall.h)
 constexpr uint16_t kPort = 7000;
+constexpr uint16_t kRedisPort = 6379;
 
 }  // namespace
 
@@ -20,10 +22,19 @@ SimHosts::SimHosts(World& world, MakeProgram program, bool real_time, std::funct
     host.name = World::name(node);
     host.ip = "10.0.0." + std::to_string(node + 1);
     host.port = kPort;
+    host.storage_ip = host.ip;
+    host.storage_port = kRedisPort;
     host.directory = "simulated";
     hosts_.push_back(host);
   }
   world.on_halt([this](int node, const node::Halt& halt) { on_exit_({World::name(node), halt.code, 0, false}); });
+}
+
+SimHosts::~SimHosts() = default;
+
+RedisHost* SimHosts::redis_of(const std::string& node) const {
+  const auto found = redis_.find(node);
+  return found == redis_.end() ? nullptr : found->second.get();
 }
 
 int SimHosts::number(const std::string& node) const {
@@ -44,6 +55,7 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
     world_.start(node);
     return {};
   }
+  if (host.ends_with(storage_of(""))) return {};  // comes with its node
   std::vector<const char*> words;
   for (const std::string& word : argv) words.push_back(word.c_str());
   auto parsed = node::parse_command_line(static_cast<int>(words.size()), words.data());
@@ -51,17 +63,20 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   auto* line = std::get_if<node::CommandLine>(&*parsed);
   const int node = number(host);
   if (line == nullptr || node < 0) return tl::unexpected(std::string("no command line of a node of this world"));
-  if (line->storage == node::StorageKind::kRedis) {
-    return tl::unexpected(std::string("storage redis is not simulated: take lmdb or memory"));
+  if (line->storage == node::StorageKind::kRedis && redis_of(host) == nullptr) {
+    const node::RedisOptions options{.address = line->redis, .name = host, .bug = line->options.bug};
+    redis_[host] = std::make_unique<RedisHost>(world_, node, options);
   }
   if (line->storage == node::StorageKind::kMemory) forgetful_.insert(node);
   world_.configure(node, std::move(line->options));
-  world_.start(node);
-  return {};
+  return restart(host);
 }
 
 SimHosts::Status SimHosts::cut_power() {
-  for (const Host& host : hosts_) (void)kill(host.name);
+  for (const Host& host : hosts_) {
+    (void)kill(host.name);
+    (void)kill_storage(host.name, false);
+  }
   return {};
 }
 
@@ -99,21 +114,40 @@ SimHosts::Status SimHosts::kill(const std::string& node) {
   const int i = number(node);
   if (i < 0) return {};
   if (world_.running(i)) on_exit_({node, 0, SIGKILL, true});
-  world_.crash(i);
+  RedisHost* redis = redis_of(node);
+  redis != nullptr ? redis->kill_node() : world_.crash(i);
   if (forgetful_.count(i) > 0) world_.lose_disk(i);
   return {};
 }
 
 SimHosts::Status SimHosts::restart(const std::string& node) {
   const int i = number(node);
-  if (i >= 0) world_.start(i);
+  if (i < 0) return {};
+  RedisHost* redis = redis_of(node);
+  redis != nullptr ? redis->start_node() : world_.start(i);
   return {};
+}
+
+SimHosts::Status SimHosts::kill_storage(const std::string& node, bool lose_data) {
+  if (RedisHost* redis = redis_of(node)) redis->kill_redis(lose_data);
+  return {};
+}
+
+SimHosts::Status SimHosts::restart_storage(const std::string& node) {
+  if (RedisHost* redis = redis_of(node)) redis->start_redis();
+  return {};
+}
+
+SimHosts::Status SimHosts::set_storage(const std::string& node, Storage storage) {
+  if (RedisHost* redis = redis_of(node)) redis->inflict(storage);
+  return storage == Storage::kUnplugged ? kill(node) : Status();
 }
 
 SimHosts::Status SimHosts::lose_disks(const std::vector<std::string>& nodes) {
   for (const std::string& node : nodes) (void)kill(node);
   for (const std::string& node : nodes) {
     if (const int i = number(node); i >= 0) world_.lose_disk(i);
+    if (RedisHost* redis = redis_of(node)) redis->take_disk();
   }
   return {};
 }
@@ -129,6 +163,7 @@ SimHosts::Status SimHosts::put_back_disks(const std::vector<std::string>& nodes)
   for (const std::string& node : nodes) (void)kill(node);
   for (const std::string& node : nodes) {
     if (const int i = number(node); i >= 0) world_.put_back_disk(i);
+    if (RedisHost* redis = redis_of(node)) redis->take_disk();
   }
   return {};
 }

@@ -12,6 +12,8 @@
 
 namespace harness::sim {
 
+class RedisHost;
+
 class SimHosts : public Hosts {
  public:
   // What runs a node that was started by this command; none: the command line is dynamo-node's.
@@ -19,6 +21,7 @@ class SimHosts : public Hosts {
 
   // `on_exit`: told of every node that ends, by itself or killed.
   SimHosts(World& world, MakeProgram program, bool real_time, std::function<void(const ProcessEnd&)> on_exit);
+  ~SimHosts() override;
 
   std::string describe() const override {
     return real_time_ ? "simulated, in real time" : "simulated, on virtual time";
@@ -39,8 +42,8 @@ class SimHosts : public Hosts {
   Status lose_disks(const std::vector<std::string>& nodes) override;
   Status copy_disks(const std::vector<std::string>& nodes) override;
   Status put_back_disks(const std::vector<std::string>& nodes) override;
-  Status kill_storage(const std::string& /*node*/, bool /*lose_data*/) override { return {}; }
-  Status restart_storage(const std::string& /*node*/) override { return {}; }
+  Status kill_storage(const std::string& node, bool lose_data) override;
+  Status restart_storage(const std::string& node) override;
   Status lose_replies(const std::vector<std::string>& nodes) override;
   tl::expected<uint64_t, std::string> lost_replies() override { return lost_replies_; }
 
@@ -48,6 +51,7 @@ class SimHosts : public Hosts {
   Status slow_links(const std::vector<nemesis::Cut>& links, int milliseconds) override;
   Status set_clock(const std::string& node, int skew_milliseconds, int drift_millionths) override;
   Status set_disk(const std::string& node, Disk disk) override;
+  Status set_storage(const std::string& node, Storage storage) override;
 
   // Does a reply of this node get lost on its way to a client? One in twenty of those that lose_replies named does;
   // `identity` names the reply. A lost one is counted.
@@ -56,12 +60,15 @@ class SimHosts : public Hosts {
   int number(const std::string& node) const;
 
  private:
+  RedisHost* redis_of(const std::string& node) const;  // null: it stores in none
+
   World& world_;
   const MakeProgram program_;
   const bool real_time_;
   const std::function<void(const ProcessEnd&)> on_exit_;
   std::vector<Host> hosts_;
-  std::set<int> forgetful_;  // storage memory: a kill loses what they hold
+  std::set<int> forgetful_;                                  // storage memory: a kill loses what they hold
+  std::map<std::string, std::unique_ptr<RedisHost>> redis_;  // by node
   std::set<int> silenced_;
   std::vector<nemesis::Cut> slow_;
   uint64_t lost_replies_ = 0;

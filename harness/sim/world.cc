@@ -129,6 +129,7 @@ void World::crash(int node) {
   Machine& m = machine(node);
   if (m.core == nullptr) return;
   note("crash", {static_cast<uint64_t>(node)});
+  if (m.server != nullptr) m.server->node_ends();
   m.core.reset();
   m.paused = false;
   m.sockets.clear();
@@ -175,8 +176,9 @@ void World::start(int node) {
   }
 }
 
-void World::lose_disk(int node) {
-  machine(node).disk.erase();
+void World::replace_disk(int node, const std::vector<StoredItem>& image, bool lost) {
+  machine(node).disk.replace(image);
+  if (!lost) return;
   audit_.on_lost_disk();
   quorums_.on_lost_disk();
 }
@@ -334,7 +336,7 @@ void World::happen(Event& event) {
     case Event::Kind::kSynced:
       if (event.number != m.syncs || m.disk.batch() == 0) return;  // the disk has failed since
       if (!m.disk.broken().empty()) return fail_disk(event.node, m.disk.broken());
-      return synced(event);
+      return m.server != nullptr ? m.server->batch_is_due() : batch_is_durable(event.node, event.cause);
     case Event::Kind::kGone:
       return input(event.node, node::ClientGone{event.number});
     case Event::Kind::kCall:
@@ -342,11 +344,15 @@ void World::happen(Event& event) {
   }
 }
 
-void World::synced(const Event& event) {
-  const uint64_t through = machine(event.node).disk.finish_sync();
-  quorums_.on_synced(event.node, through);
-  input(event.node, node::Persisted{through}, event.cause);
-  sync(event.node);
+void World::batch_is_durable(int node, uint64_t cause) {
+  const uint64_t through = machine(node).disk.finish_sync();
+  quorums_.on_synced(node, through);
+  input(node, node::Persisted{through}, cause);
+  sync(node);
+}
+
+uint64_t World::draw_now(uint64_t purpose, int node) const {
+  return draw(setup_.seed, {purpose, static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
 }
 
 // ---- One step of one node
@@ -501,7 +507,7 @@ void World::sync(int node) {
 void World::await_sync(int node) {
   Machine& m = machine(node);
   ++m.syncs;
-  const uint64_t drawn = draw(setup_.seed, {kSync, static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
+  const uint64_t drawn = draw_now(kSync, node);
   const auto width = static_cast<uint64_t>((setup_.longest_sync - setup_.shortest_sync).count()) + 1;
   const Duration more(network_.setup().drawn.has(drawn) ? drawn % width : 0);
   const Duration takes = (setup_.shortest_sync + more) * m.disk.slowness();

@@ -46,6 +46,14 @@ struct WorldSetup {
   bool audited = false;  // the rules of audit.h and quorums.h are watched, too
 };
 
+// What a node stores in, where that is more than a disk (redis_host.h).
+class StorageServer {
+ public:
+  virtual ~StorageServer() = default;
+  virtual void batch_is_due() = 0;  // it answers, now or later, with World::batch_is_durable or fail_disk
+  virtual void node_ends() = 0;     // it says by World::replace_disk what is left
+};
+
 class World {
  public:
   using Ticket = uint64_t;
@@ -85,7 +93,9 @@ class World {
   uint64_t cut_messages() const { return cut_messages_; }  // that were lost at a cut so far
   void crash(int node);
   void start(int node);  // with a new life; nothing happens if it has neither peers nor a cluster to join
-  void lose_disk(int node);
+  void lose_disk(int node) { replace_disk(node, {}, true); }
+  // Of a node that is down. `lost`: by a fault, which excuses what is missing.
+  void replace_disk(int node, const std::vector<StoredItem>& image, bool lost);
   // A backup of its disk is made now; or the latest one is put back, if the node is down. Without any: an empty disk.
   void copy_disk(int node) { machine(node).disk.keep_image(); }
   void put_back_disk(int node);
@@ -112,6 +122,13 @@ class World {
   std::optional<int> exit_code(int node) const { return machine(node).exit_code; }
   // Called when a node ends by itself.
   void on_halt(std::function<void(int node, const node::Halt&)> call) { on_halt_ = std::move(call); }
+
+  // ---- Storage servers
+  void store_in(int node, StorageServer* server) { machine(node).server = server; }
+  const Disk& disk(int node) const { return machine(node).disk; }
+  void batch_is_durable(int node, uint64_t cause = 0);
+  // A number that depends on the seed, these two, and the moment.
+  uint64_t draw_now(uint64_t purpose, int node) const;
 
   // ---- Time
   // The next event, if it comes by then; else it is then, and false.
@@ -146,6 +163,7 @@ class World {
   }
   // Rules that cores broke: of their contract (node/wire/effects.h), and those of audit.h.
   const std::vector<std::string>& violations() const { return violations_; }
+  void broke(int node, const std::string& rule);  // the rest of a sentence about the node
   // What becomes of each node's data (node/change_log.h), in the world's time. Before nodes are started.
   void log_changes(std::function<void(int node, std::string_view bytes)> write) { write_changes_ = std::move(write); }
   // One line for each event, as it goes into the hash: what to compare where two hashes differ.
@@ -163,6 +181,7 @@ class World {
     bool paused = false;
     std::vector<std::pair<node::Input, uint64_t>> sockets;  // what arrived during a pause, with its cause
     Disk disk;
+    StorageServer* server = nullptr;
     bool torn = false;
     uint64_t syncs = 0;
     uint64_t last_persist = 0;
@@ -217,9 +236,7 @@ class World {
   uint32_t occurrence_now(uint64_t identity);
   void answer(int node, const node::Reply& reply);
   void sync(int node);
-  void synced(const Event& event);
   void await_sync(int node);
-  void broke(int node, const std::string& rule);
   Audit::DiskOf disk_of() const;
   Audit::Broke on_broken();
   void note(const char* what, std::initializer_list<uint64_t> facts);

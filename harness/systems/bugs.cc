@@ -10,6 +10,8 @@
 namespace harness {
 
 const std::vector<BugInfo>& all_bugs() {
+  constexpr std::string_view kOnBadRedis =
+      "--sim --workload cart --storage redis --nemesis bad-storage --rate 50 --time-limit 60s --nemesis-interval 2s";
   static const std::vector<BugInfo> kAll = {
       {"acknowledge-early", "a write is acknowledged before W replicas have it", "quorum-reads",
        "--workload counter --strict --nemesis partition --partition isolate-one --time-limit 8s --nemesis-interval 2s"},
@@ -76,6 +78,14 @@ const std::vector<BugInfo>& all_bugs() {
       {"serve-unsynced", "a restarted node serves what a killed one had written, and does not sync it first", "cart",
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis kill --kill all --sim-sync "
        "50ms-200ms --time-limit 30s --nemesis-interval 400ms"},
+      {"trust-any-redis", "a node stores in a Redis whose settings let it evict, or leave out syncs", "crashes",
+       kOnBadRedis},
+      {"no-write-back", "a node does not write back what its Redis has lost", "crashes", kOnBadRedis},
+      {"second-image", "a node writes a second image beside the first into a Redis that has restarted", "crashes",
+       kOnBadRedis},
+      {"give-up-early", "a node ends when its Redis refuses something for a while", "crashes", kOnBadRedis},
+      {"wait-for-dead", "a node leaves its Redis to a predecessor whose host has lost its power", "crashes",
+       kOnBadRedis},
   };
   return kAll;
 }

@@ -89,10 +89,6 @@ class Dynamo : public System {
     for (const Status& result : results) {
       if (!result) return result;
     }
-    if (uses_redis(settings) && redis_server_.empty()) {
-      return tl::unexpected<std::string>(
-          "storage redis: redis-server not found on PATH; Debian's package is redis-server");
-    }
     return {};
   }
 

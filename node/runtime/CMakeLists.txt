@@ -15,6 +15,9 @@ add_library(node_runtime STATIC
   mended_library.cc
   out_buffer.cc
   peer_link.cc
+  redis_image.cc
+  redis_keeper.cc
+  redis_link.cc
   redis_storage.cc
   runtime.cc
   server.cc

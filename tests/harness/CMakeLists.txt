@@ -38,6 +38,9 @@ add_executable(harness_test
   run/store_test.cc
   sim/audit_test.cc
   sim/client_driven_test.cc
+  sim/redis_host_test.cc
+  sim/redis_test.cc
+  ../node/runtime/redis_server.cc
   sim/simulated_run_test.cc
   story/origin_test.cc
   systems/replies.cc
@@ -45,7 +48,7 @@ add_executable(harness_test
   serve/runs_test.cc)
 target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DIR}/tests/checkers/histories"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/fuzz")
-target_link_libraries(harness_test PRIVATE harness_lib PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
+target_link_libraries(harness_test PRIVATE harness_lib PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
 # Those with threads of their own: checkers side by side, the recorder's writer.
 string(JOIN ":" threaded Workers.* CheckProgress* Recorder*)

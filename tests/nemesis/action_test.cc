@@ -22,7 +22,7 @@ TEST(Actions, WhatBeginsSomethingIsEndedByAnActionThatBeginsNothing) {
     if (action.in_force.empty()) continue;
     EXPECT_NE(action.undo, action.id) << action.name;
     EXPECT_TRUE(info(action.undo).in_force.empty()) << action.name;
-    EXPECT_EQ(info(action.undo).only_simulated, action.only_simulated) << action.name;
+    EXPECT_TRUE(action.only_simulated || !info(action.undo).only_simulated) << action.name;
   }
 }
 

@@ -158,7 +158,8 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
       error_of("@1s explode n1"),
       "line 1: \"explode\" is no action: expected one of partition, heal, drop-acks, pass-acks, bad-network, "
       "good-network, slow-links, fast-links, skew-clock, drift-clock, true-clock, slow-disk, hang-disk, fail-disk, "
-      "tear-disk, good-disk, pause, resume, kill-storage, lose-storage, restart-storage, upgrade, kill, lose-disk, "
+      "tear-disk, good-disk, pause, resume, kill-storage, lose-storage, restart-storage, stall-storage, lru-storage, "
+      "lazy-storage, tight-storage, good-storage, evict-storage, upgrade, kill, unplug, lose-disk, "
       "copy-disk, old-disk, restart, kill-ackers, restart-ackers, join, leave, remove, or pNUMBER for an operation");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1"), "line 1: cart.add: expected KEY ITEM QUANTITY");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1 milk 0"), "line 1: cart.add: expected KEY ITEM QUANTITY");

@@ -31,6 +31,7 @@ TEST(Swarm, EverySeedIsARunOfItsOwnAndTheSameEachTime) {
   }
   EXPECT_EQ(headers.size(), 200u);
   EXPECT_EQ(coordinations, (std::set<std::string>{"client", "server"}));
+  EXPECT_EQ(nemeses.erase("kill-storage") + nemeses.erase("bad-storage"), 2u);
   EXPECT_EQ(nemeses.size(), simulated_nemeses().size()) << "every kind of fault has its turn";
 }
 

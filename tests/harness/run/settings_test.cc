@@ -88,7 +88,7 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
   EXPECT_EQ(error(),
             "unknown nemesis \"meteor\": there are none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
-            "upgrade");
+            "upgrade, bad-storage");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
   EXPECT_EQ(error(),
@@ -253,7 +253,7 @@ TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
   system_.abilities.emplace_back("simulation");
   EXPECT_EQ(error(), "");
   settings_.cluster.storage = "server";
-  EXPECT_EQ(error(), "--sim: storage server has servers of its own, which are not simulated");
+  EXPECT_EQ(error(), "--sim: storage server is not simulated: take redis, lmdb or memory");
   settings_.cluster.storage = "memory";
   settings_.keep_running = true;
   EXPECT_EQ(error(), "--keep-running: a simulated cluster is gone when it is judged");

@@ -160,6 +160,19 @@ TEST(RedisStorage, SettingsThatBreakItsPromiseAreRefusedByName) {
   EXPECT_EQ(refusal_with("maxmemory-policy volatile-lru"), "accepted") << "nothing of a node's expires";
 }
 
+TEST(RedisStorage, ARedisThatComesBackWithSuchASettingIsWrittenNothing) {
+  RedisServer server;
+  const auto storage = open(server, milliseconds(300));
+  server.kill();
+  server.start();
+  server.ask("CONFIG SET no-appendfsync-on-rewrite yes");
+  storage->hurry();  // else it waits for its operator
+  const auto result = storage->commit(item(1, "a", "1"));
+  ASSERT_FALSE(result);
+  EXPECT_NE(result.error().find("no-appendfsync-on-rewrite yes is refused"), std::string::npos) << result.error();
+  EXPECT_EQ(server.ask("EXISTS dynamo:records"), "0");
+}
+
 // Redis answers with this error, again and again, until `end` is said to it.
 void expect_patience(const RedisServer& server, StorageThread& thread, const std::string& error, const char* end) {
   constexpr int kTries = 8;  // with their pauses longer than it has patience with a silent Redis

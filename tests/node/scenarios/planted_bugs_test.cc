@@ -401,7 +401,11 @@ std::string test_name(const testing::TestParamInfo<Shown>& info) {
 
 INSTANTIATE_TEST_SUITE_P(Each, PlantedBugs, testing::ValuesIn(kShown), test_name);
 
-TEST(PlantedBugsTable, EveryBugHasAScenarioThatShowsIt) { EXPECT_EQ(kShown.size(), all_bugs().size()); }
+// Those of storage in a Redis: tests/harness/sim/redis_host_test.cc.
+TEST(PlantedBugsTable, EveryBugHasAScenarioThatShowsIt) {
+  const auto of_core = [](const BugName& bug) { return !needs_redis(bug.bug); };
+  EXPECT_EQ(std::ssize(kShown), std::count_if(all_bugs().begin(), all_bugs().end(), of_core));
+}
 
 }  // namespace
 }  // namespace node::sim

@@ -1,0 +1,253 @@
+#include "harness/sim/redis_host.h"
+
+#include <array>
+#include <utility>
+
+namespace harness::sim {
+
+using node::RedisKeeper;
+using node::RedisTrouble;
+
+namespace {
+
+enum RedisPurpose : uint64_t { kLoadingTime = 200, kLastCommand, kWhichRefusal };
+
+constexpr uint64_t kLongestLoadMs = 100;
+constexpr std::array kRefusals = {"MISCONF it cannot save", "READONLY it is a replica", "NOREPLICAS it has too few",
+                                  "MASTERDOWN it has lost its master"};
+
+std::string hash_of_table(node::Table table) { return std::string(node::kRedisHashes[static_cast<size_t>(table)]); }
+
+}  // namespace
+
+RedisHost::RedisHost(World& world, int node, node::RedisOptions options)
+    : world_(world),
+      node_(node),
+      options_(std::move(options)),
+      timer_(world.make_timer(World::kLastRank, [this] { go_on(); })) {
+  world_.store_in(node_, this);
+}
+
+RedisHost::~RedisHost() {
+  world_.store_in(node_, nullptr);
+  world_.drop_timer(timer_);
+}
+
+// ---- Faults
+
+void RedisHost::start_node() {
+  start_redis();
+  if (stage_ != Stage::kDown) return;
+  stage_ = Stage::kOpening;
+  unplugged_ = false;
+  try_start();
+}
+
+void RedisHost::kill_node() { stage_ == Stage::kRunning ? world_.crash(node_) : node_ends(); }
+
+void RedisHost::node_ends() {
+  if (stage_ == Stage::kRunning && !world_.paused(node_)) {
+    break_off_soon();
+    (void)keeper_->commit(world_.disk(node_).syncing());
+    commands_left_.reset();
+  }
+  close();
+  keeper_.reset();
+  stage_ = Stage::kDown;
+  due_ = false;
+  world_.disarm(timer_);
+  mirror();
+}
+
+void RedisHost::start_redis() {
+  const uint64_t takes = redis_.on_disk().empty() ? 0 : world_.draw_now(kLoadingTime, node_) % kLongestLoadMs;
+  redis_.start(now() + std::chrono::milliseconds(takes));
+}
+
+void RedisHost::kill_redis(bool lose_data) {
+  if (stage_ == Stage::kRunning) {
+    break_off_soon();
+    batch_is_due();
+    commands_left_.reset();
+  }
+  redis_.kill();
+  hurt_ = true;
+  if (lose_data) redis_.replace_disk({});
+  emptied_ = emptied_ || lose_data;
+  if (stage_ != Stage::kRunning) mirror();
+}
+
+void RedisHost::take_disk() {
+  redis_.kill();
+  redis_.replace_disk(acknowledged({}));
+}
+
+void RedisHost::inflict(Fault fault) {
+  const bool restarts = redis_.running() && (fault == Fault::kLru || fault == Fault::kLazy || fault == Fault::kTight);
+  if (restarts) kill_redis(false);
+  Redis::State state = redis_.state();
+  switch (fault) {
+    case Fault::kGood:
+      state = {};
+      tight_ = false;
+      break;
+    case Fault::kStalled:
+      state.refusal = kRefusals[world_.draw_now(kWhichRefusal, node_) % kRefusals.size()];
+      break;
+    case Fault::kLru:
+      state.evicts = true;
+      break;
+    case Fault::kLazy:
+      state.lazy = true;
+      break;
+    case Fault::kTight:
+      tight_ = true;
+      break;
+    case Fault::kEvicted:
+      to_evict_ = true;
+      break;
+    case Fault::kUnplugged:
+      unplugged_ = true;
+      break;
+  }
+  redis_.set(std::move(state));
+  if (restarts) start_redis();
+  hurt_ = true;
+}
+
+// Mostly within the few commands of a batch, sometimes deep in an image that is written back.
+void RedisHost::break_off_soon() {
+  const uint64_t drawn = world_.draw_now(kLastCommand, node_);
+  commands_left_ = (drawn >> 8) % (drawn % 2 == 0 ? 8 : 64);
+}
+
+// For half an image more than the node needs.
+void RedisHost::make_room(const std::vector<Persist>& batch) {
+  constexpr size_t kLeastRoom = 1024;
+  Redis::State state = redis_.state();
+  state.room = kLeastRoom + std::max(Redis::bytes_of(acknowledged({})), Redis::bytes_of(acknowledged(batch))) * 3 / 2;
+  redis_.set(std::move(state));
+}
+
+// ---- The node's storage thread
+
+void RedisHost::batch_is_due() {
+  due_ = world_.disk(node_).batch() > 0;
+  go_on();
+}
+
+void RedisHost::go_on() {
+  if (world_.paused(node_)) return world_.arm(timer_, now() + std::chrono::milliseconds(10));
+  stage_ == Stage::kRunning ? try_commit() : try_start();
+}
+
+void RedisHost::try_start() {
+  if (keeper_ == nullptr) keeper_ = std::make_unique<RedisKeeper>(static_cast<RedisLink&>(*this), options_);
+  if (tight_) make_room({});
+  const RedisKeeper::Try tried = stage_ == Stage::kOpening ? keeper_->open() : keeper_->read();
+  if (!tried) {
+    if (redis_.running() && !is_unsafe())
+      world_.broke(node_, "does not start, though its Redis is fit: " + tried.error());
+    keeper_.reset();
+    stage_ = Stage::kOpening;
+    return world_.arm(timer_, now() + RedisKeeper::kSilence);
+  }
+  if (const std::optional<Duration> pause = *tried) return world_.arm(timer_, now() + *pause);
+  if (std::exchange(stage_, Stage::kReading) == Stage::kOpening) return try_start();
+  std::vector<StoredItem> image;
+  for (const node::Table table : node::kTables) {
+    for (const auto& [key, value] : keeper_->image().items(table)) image.push_back({table, key, value});
+  }
+  world_.replace_disk(node_, image, false);
+  check_disk({});
+  stage_ = Stage::kRunning;
+  world_.arm(timer_, now() + RedisKeeper::kSilence);
+  world_.start(node_);
+}
+
+void RedisHost::try_commit() {
+  static const std::vector<Persist> kNoBatch;
+  const std::vector<Persist>& batch = due_ ? world_.disk(node_).syncing() : kNoBatch;
+  const bool undisturbed = redis_.running() && !commands_left_;
+  if (tight_) make_room(batch);
+  // Only where the node can notice it at once: of a table that goes while it cannot, nothing is promised.
+  const bool evicts = undisturbed && !hurt_ && redis_.serves(now()) && std::exchange(to_evict_, false);
+  if (evicts) redis_.evict();
+  const RedisKeeper::Try tried = keeper_->commit(batch);
+  if (!tried) {
+    if (undisturbed) world_.broke(node_, "has ended, though its Redis is there: " + tried.error());
+    return world_.fail_disk(node_, tried.error());
+  }
+  world_.arm(timer_, now() + tried->value_or(RedisKeeper::kSilence));
+  if (tried->has_value()) return;
+  if (hurt_ || evicts) check_disk(batch);
+  hurt_ = is_unsafe();
+  emptied_ = due_ = false;
+  if (!batch.empty()) world_.batch_is_durable(node_);
+}
+
+// ---- What was acknowledged, and what Redis has
+
+Redis::Keys RedisHost::acknowledged(const std::vector<Persist>& batch) const {
+  Redis::Keys keys;
+  for (StoredItem& item : world_.disk(node_).image()) keys[hash_of_table(item.table)][item.key] = std::move(item.value);
+  for (const Persist& persist : batch) {
+    Redis::Hash& hash = keys[hash_of_table(persist.table)];
+    if (persist.value) {
+      hash[persist.key] = *persist.value;
+    } else {
+      hash.erase(persist.key);
+    }
+  }
+  std::erase_if(keys, [](const auto& key) { return key.second.empty(); });
+  return keys;
+}
+
+void RedisHost::check_disk(const std::vector<Persist>& batch) {
+  Redis::Keys wanted = acknowledged(batch), held = redis_.on_disk();
+  for (const node::Table table : node::kTables) {
+    const std::string hash = hash_of_table(table);
+    if (wanted[hash] == held[hash]) continue;
+    world_.broke(node_, "counts on its Redis, whose disk does not hold what was acknowledged of " + hash);
+  }
+}
+
+void RedisHost::mirror() {
+  std::vector<StoredItem> image;
+  for (const node::Table table : node::kTables) {
+    const auto hash = redis_.on_disk().find(hash_of_table(table));
+    if (hash == redis_.on_disk().end()) continue;
+    for (const auto& [key, value] : hash->second) image.push_back({table, key, value});
+  }
+  world_.replace_disk(node_, image, std::exchange(emptied_, false));
+}
+
+// ---- The connection
+
+node::RedisResult<void> RedisHost::connect() {
+  if (!redis_.running()) return tl::unexpected(RedisTrouble{"Connection refused", RedisTrouble::Kind::kAway});
+  client_ = redis_.connect(now());
+  return {};
+}
+
+void RedisHost::close() {
+  if (!unplugged_) redis_.close(client_);
+  client_ = 0;
+  replies_.clear();
+}
+
+void RedisHost::send(const Command& words) {
+  if (commands_left_ == 0u) return;
+  std::optional<node::RedisReply> reply = redis_.execute(now(), client_, {words.begin(), words.end()});
+  const bool last = commands_left_ && --*commands_left_ == 0;  // carried out, and not answered
+  if (reply && !last) replies_.push_back(std::move(*reply));
+}
+
+node::RedisResult<node::RedisReply> RedisHost::next_reply() {
+  if (replies_.empty()) return tl::unexpected(RedisTrouble{"Connection reset by peer", RedisTrouble::Kind::kAway});
+  node::RedisReply reply = std::move(replies_.front());
+  replies_.pop_front();
+  return reply;
+}
+
+}  // namespace harness::sim

@@ -1,0 +1,44 @@
+#include <iterator>
+
+#include "nemesis/draft.h"
+
+namespace nemesis::faults {
+namespace {
+
+using workloads::Random;
+using Id = FaultEvent::Action;
+
+void draw_bad_storage(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("bad-storage", settings.seed);
+  Track track(settings, settings.interval / 4, settings.interval / 2, draft.and_nobody_left(draft.no_kills()), random);
+  while (const std::optional<Span> span = track.next()) {
+    constexpr Id kKinds[] = {Id::kStallStorage, Id::kLruStorage,   Id::kLazyStorage,
+                             Id::kTightStorage, Id::kEvictStorage, Id::kUnplug};
+    const Id kind = kKinds[random.below(std::size(kKinds))];
+    // A Redis has its troubles while its node is down, too: the start meets them.
+    const Nodes exposed = kind == Id::kUnplug ? without(settings.nodes, draft.absences(), *span) : settings.nodes;
+    if (exposed.empty()) continue;
+    const Nodes one = choose(exposed, 1, random);
+    if (info(kind).in_force.empty()) {
+      draft.add(event_of(span->from, kind, one));
+    } else {
+      draft.add({{*span, one}}, kind, info(kind).undo);
+    }
+  }
+}
+
+}  // namespace
+
+Nemesis bad_storage() {
+  return {
+      .name = "bad-storage",
+      .what =
+          "the Redis under a node refuses, evicts, restarts badly set, or outlives its host (--sim --storage redis)",
+      .draw = draw_bad_storage,
+      .kills = true,
+      .needs_simulation = true,
+      .needs_storage_server = true};
+}
+
+}  // namespace nemesis::faults

@@ -1,0 +1,179 @@
+#include "node/runtime/redis_keeper.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+#include <utility>
+
+namespace node {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::string_view kClientName = "dynamo-node";
+
+constexpr milliseconds kFirstPause{5};
+constexpr milliseconds kLongestPause{250};
+constexpr milliseconds kStart{3000};              // to be there at all when the node starts
+constexpr milliseconds kLongestRefusal{600'000};  // a state that passes may last so long: LOADING, READONLY …
+constexpr milliseconds kWatched{3000};            // a node that lives has said something by then; a killed one is gone
+constexpr int kSilentSeconds = 5;                 // and one that has said nothing for so long is dead
+
+// What follows `label` up to the end of the line, or of the word.
+std::string_view after(std::string_view text, std::string_view label, const char* end) {
+  const size_t at = text.find(label);
+  if (at == std::string_view::npos) return {};
+  text.remove_prefix(at + label.size());
+  return text.substr(0, text.find_first_of(end));
+}
+
+std::string durability_of(bool append_only, const std::string& sync) {
+  if (!append_only) return "appendonly no: when it restarts, only this node's memory has what was acknowledged";
+  if (sync == "always") return "appendfsync always: what is acknowledged survives power loss";
+  return fmt::format("appendfsync {}: power loss, or a kill of it, may undo {} of what was acknowledged", sync,
+                     sync == "everysec" ? "up to two seconds" : "an unknown part");
+}
+
+}  // namespace
+
+RedisKeeper::Try RedisKeeper::open() {
+  if (!reached_) {
+    Try there = attempt([] { return RedisResult<void>(); }, std::min(kStart, options_.patience));
+    if (!there || *there) return there;
+    reached_ = link_.now();
+  }
+  return attempt([this, since = *reached_] { return find_no_other_node(since); },
+                 kStart + std::chrono::seconds(kSilentSeconds));
+}
+
+RedisKeeper::Try RedisKeeper::read() {
+  return attempt([this] { return image_.read(); }, options_.patience);
+}
+
+RedisKeeper::Try RedisKeeper::commit(const std::vector<Persist>& batch) {
+  return attempt([&] { return image_.commit(batch); }, options_.patience);
+}
+
+// `patience`: with a Redis that is silent.
+RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& action, Duration patience) {
+  const Instant began = link_.now();
+  const Waiting waiting = std::exchange(waiting_, std::nullopt).value_or(Waiting{began, began, kFirstPause});
+  const RedisResult<void> done = connect().and_then(action);
+  connected_ = done.has_value();
+  if (done) {
+    if (!std::exchange(complaint_, "").empty()) link_.log("is back");
+    return std::nullopt;
+  }
+  link_.close();
+  const RedisTrouble& trouble = done.error();
+  const bool refuses = trouble.kind == RedisTrouble::Kind::kRefusing && !hurried_;
+  const bool lasts = trouble.kind == RedisTrouble::Kind::kLasting || (refuses && options_.bug == Bug::kGiveUpEarly);
+  const Instant deadline = refuses ? waiting.began + kLongestRefusal : waiting.heard + patience;
+  if (lasts || link_.now() + waiting.pause > deadline) {
+    return tl::unexpected(fmt::format("redis at {}: {}", options_.address.text(), trouble.what));
+  }
+  const std::string complaint = (refuses ? "is waited for: " : "is away: ") + trouble.what;
+  if (refuses ? complaint != complaint_ : image_.is_read() && complaint_.empty()) {
+    complaint_ = complaint;
+    link_.log(complaint);
+  }
+  waiting_ = {waiting.began, refuses ? link_.now() : waiting.heard,
+              std::min<Duration>(2 * waiting.pause, kLongestPause)};
+  return waiting.pause;
+}
+
+RedisResult<void> RedisKeeper::connect() {
+  if (connected_) return {};
+  if (auto there = link_.connect(); !there) return there;
+  link_.send({"CLIENT", "SETNAME", kClientName});
+  link_.send({"SELECT", std::to_string(options_.address.database)});
+  link_.send({"INFO", "server"});
+  const auto info = link_.receive(3);
+  if (!info) return tl::unexpected(info.error());
+  if (image_.is_read()) {  // whoever was silent for too long may have been taken for dead
+    if (auto alone = find_no_other_node(link_.now()); !alone) return alone;
+  }
+  const std::string run_id(after(info->text, "run_id:", "\r\n"));
+  if (reached_ && run_id == run_id_) return {};
+  const auto durability = read_settings();
+  if (!durability) return tl::unexpected(durability.error());
+  if (!reached_) durability_ = *durability;
+  if (image_.is_read()) {
+    if (std::exchange(greeted_, run_id) != run_id) link_.log("is another process than before, " + *durability);
+    if (auto written = image_.write_back(); !written) return written;
+  }
+  run_id_ = run_id;
+  return {};
+}
+
+// A connection is the lock: it ends with the process that holds it, but not with a host that lost its power. So a
+// node that lives speaks all the time, and the connection of one that does not is closed. `since`: when this was
+// asked first.
+RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
+  const auto self = link_.ask({"CLIENT", "ID"});
+  if (!self) return tl::unexpected(self.error());
+  const auto list = link_.ask({"CLIENT", "LIST"});
+  if (!list) return tl::unexpected(list.error());
+  std::istringstream lines(list->text);
+  for (std::string line; std::getline(lines, line);) {
+    const auto field = [&line](std::string_view label) { return std::string(after(line, label, " ")); };
+    const std::string id = field("id=");
+    if (field(" name=") != kClientName || field(" db=") != std::to_string(options_.address.database) ||
+        id == std::to_string(self->number)) {
+      continue;
+    }
+    const int silent = std::atoi(field(" idle=").c_str());
+    if (silent >= kSilentSeconds && options_.bug != Bug::kWaitForDead) {
+      if (const auto closed = link_.ask({"CLIENT", "KILL", "ID", id}); !closed) return tl::unexpected(closed.error());
+      link_.log(fmt::format("had a connection of a node that was silent for {} s; it is closed", silent));
+      continue;
+    }
+    const bool lives = silent < 2 && link_.now() - since > kWatched;
+    return tl::unexpected(RedisTrouble{"in use by another node; every node needs a Redis of its own",
+                                       lives ? RedisTrouble::Kind::kLasting : RedisTrouble::Kind::kAway});
+  }
+  return {};
+}
+
+// What Redis keeps, in words, as far as it tells. With some settings it cannot keep what a node promises.
+RedisResult<std::string> RedisKeeper::read_settings() {
+  if (options_.bug == Bug::kTrustAnyRedis) return "whatever its settings are";
+  const auto info = link_.ask({"INFO"});
+  if (!info) return tl::unexpected(info.error());
+  const std::string policy(after(info->text, "maxmemory_policy:", "\r\n"));
+  if (policy.starts_with("allkeys-")) {
+    return refused("maxmemory-policy " + policy, "noeviction", "it deletes acknowledged data when its memory is full");
+  }
+  if (after(info->text, "redis_mode:", "\r\n") == "cluster") {
+    return refused("cluster-enabled yes", "no", "what a node writes at once would have to be on one of its shards");
+  }
+  const auto setting = [this](std::string_view name) -> RedisResult<std::string> {
+    const auto reply = link_.ask({"CONFIG", "GET", name});
+    if (!reply) return tl::unexpected(reply.error());
+    return reply->list.size() == 2 ? reply->list[1].text : "";
+  };
+  const auto append_only = setting("appendonly"), sync = setting("appendfsync"),
+             lazy = setting("no-appendfsync-on-rewrite");
+  for (const auto* each : {&append_only, &sync, &lazy}) {
+    if (*each) continue;
+    if (each->error().kind != RedisTrouble::Kind::kLasting) return tl::unexpected(each->error());
+    return "which does not tell what it keeps: " + each->error().what;
+  }
+  if (*append_only == "yes" && *sync != "no" && *lazy == "yes") {
+    return refused("no-appendfsync-on-rewrite yes", "no",
+                   fmt::format("appendfsync {} does not hold while it rewrites its file", *sync));
+  }
+  return durability_of(*append_only == "yes", *sync);
+}
+
+// A node that runs waits for its operator: its memory may be all that is left of the image.
+tl::unexpected<RedisTrouble> RedisKeeper::refused(const std::string& setting, std::string_view instead,
+                                                  const std::string& why) const {
+  return tl::unexpected(RedisTrouble{fmt::format("its setting {} is refused: {}. Set it to {}", setting, why, instead),
+                                     image_.is_read() ? RedisTrouble::Kind::kRefusing : RedisTrouble::Kind::kLasting});
+}
+
+}  // namespace node

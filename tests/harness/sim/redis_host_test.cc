@@ -1,0 +1,88 @@
+// Each fault of the simulated Redis bites: it shows a planted bug of the node's storage, and the clean node passes it.
+#include <gmock/gmock.h>
+
+#include "harness/fuzz/campaign.h"
+#include "harness/systems/dynamo.h"
+#include "node/bugs.h"
+
+namespace harness {
+namespace {
+
+using testing::HasSubstr;
+
+// The explanations of all violations, with one node that gets an addition before, during and after these faults.
+std::string violations_on_redis(const std::string& faults, const std::string& bug = "") {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  RunSettings settings = default_settings(*dynamo);
+  settings.sim = true;
+  settings.nodes = settings.cluster.replicas = settings.cluster.read_quorum = settings.cluster.write_quorum = 1;
+  settings.cluster.storage = "redis";
+  settings.cluster.bug = bug;
+  settings.time_limit = std::chrono::seconds(30);
+  std::string lines;
+  for (int cart = 0; cart < 100; ++cart) lines += "@0.000s p0 cart.add cart:" + std::to_string(cart) + " milk 1\n";
+  lines += faults + "\n@4.000s p0 cart.add door eggs 1\n@20.000s good-storage n1\n@25.000s p0 cart.add door tea 1\n";
+  settings.schedule = nemesis::parse_schedule(lines).value();
+  const Played played = play(settings, *dynamo).value();
+  std::string all;
+  for (const checkers::Result& result : played.judgement.results) {
+    if (result.verdict != checkers::Verdict::kInvalid) continue;
+    all += result.summary + "\n";
+    for (const checkers::Witness& witness : result.witnesses) all += witness.explanation + "\n";
+  }
+  return all;
+}
+
+void expect_to_bite(const std::string& faults, const std::string& bug, const std::string& told) {
+  EXPECT_EQ(violations_on_redis(faults), "") << faults;
+  EXPECT_THAT(violations_on_redis(faults, bug), HasSubstr(told)) << faults;
+  EXPECT_THAT(violations_on_redis("", bug), testing::Not(HasSubstr(told))) << "without " << faults;
+}
+
+constexpr const char* kNotHeld = "does not hold what was acknowledged";
+
+TEST(RedisBeneath, ThatComesBackBadlySetIsWrittenNothing) {
+  expect_to_bite("@2.000s lru-storage n1", "trust-any-redis", kNotHeld);
+  expect_to_bite("@2.000s lazy-storage n1", "trust-any-redis", kNotHeld);
+}
+
+TEST(RedisBeneath, ThatIsBadlySetKeepsTheNodeFromStarting) {
+  expect_to_bite("@2.000s kill n1\n@2.500s lazy-storage n1\n@3.000s restart n1", "trust-any-redis", kNotHeld);
+}
+
+TEST(RedisBeneath, GetsBackWhatItHasLost) {
+  expect_to_bite("@2.000s evict-storage n1", "no-write-back", kNotHeld);
+  expect_to_bite("@2.000s lose-storage n1\n@3.000s restart-storage n1", "no-write-back", kNotHeld);
+}
+
+TEST(RedisBeneath, NeedsNoRoomForASecondImage) { expect_to_bite("@2.000s tight-storage n1", "second-image", "OOM"); }
+
+TEST(RedisBeneath, ThatRefusesIsWaitedForLongerThanASilentOne) {
+  expect_to_bite("@2.000s stall-storage n1", "give-up-early", "has ended");
+}
+
+TEST(RedisBeneath, IsTakenOverFromAHostWithoutPower) {
+  expect_to_bite("@2.000s unplug n1\n@3.000s restart n1", "wait-for-dead", "in use by another node");
+}
+
+TEST(RedisBeneath, ThatStaysAwayEndsTheNodeAndLosesNothing) {
+  EXPECT_EQ(violations_on_redis("@2.000s kill-storage n1"), "");
+}
+
+TEST(RedisBeneath, HasItsPlantedBugsFoundByASearchThatIsToldNothing) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  for (const node::BugName& bug : node::all_bugs()) {
+    if (!node::needs_redis(bug.bug)) continue;
+    SwarmFrame frame;
+    frame.bug = bug.name;
+    bool found = false;
+    for (uint64_t seed = 1; seed <= 500 && !found; ++seed) {
+      const RunSettings settings = draw_swarm(frame, *dynamo, seed);
+      found = settings.cluster.storage == "redis" && !play(settings, *dynamo).value().failures.empty();
+    }
+    EXPECT_TRUE(found) << bug.name;
+  }
+}
+
+}  // namespace
+}  // namespace harness
