@@ -337,5 +337,11 @@ const Action* find_action(std::string_view name) {
 std::string_view to_string(Id action) { return info(action).name; }
 bool only_simulated(Id action) { return info(action).only_simulated; }
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
+bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
+
+bool wipes(Id action) {
+  const Effect effect = info(action).effect;
+  return effect == Effect::kDiskLost || effect == Effect::kStorageLost || effect == Effect::kRemoved;
+}
 
 }  // namespace nemesis

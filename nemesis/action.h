@@ -110,5 +110,7 @@ std::string_view to_string(FaultEvent::Action action);
 // Only a simulated world can do it.
 bool only_simulated(FaultEvent::Action action);
 bool changes_members(FaultEvent::Action action);
+bool kills(FaultEvent::Action action);  // nodes, and leaves their disks alone
+bool wipes(FaultEvent::Action action);  // what nodes have stored may be gone after it
 
 }  // namespace nemesis

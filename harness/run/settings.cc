@@ -381,16 +381,23 @@ Status check_times(const RunSettings& s) {
   return {};
 }
 
-// What they might do to a node's data: promises are made accordingly.
-std::vector<std::string> effects_of(const std::vector<std::string>& nemeses) {
+// What the nemeses, or the lines of a schedule, might do to a node's data: promises are made accordingly.
+std::vector<std::string> effects_of(const RunSettings& s) {
+  using checkers::Effect;
   using nemesis::Nemesis;
-  std::vector<std::string> effects;
-  const auto add = [&effects](checkers::Effect effect) { effects.emplace_back(checkers::to_string(effect)); };
-  if (nemesis::any_of(nemeses, &Nemesis::kills)) add(checkers::Effect::kDown);
-  if (nemesis::any_of(nemeses, &Nemesis::loses_disks) || nemesis::any_of(nemeses, &Nemesis::changes_members) ||
-      nemesis::any_of(nemeses, &Nemesis::needs_storage_server)) {
-    add(checkers::Effect::kDiskLost);
+  const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
+  bool kills = drawn(&Nemesis::kills);
+  bool wipes =
+      drawn(&Nemesis::loses_disks) || drawn(&Nemesis::changes_members) || drawn(&Nemesis::needs_storage_server);
+  if (s.schedule) {
+    for (const nemesis::FaultEvent& fault : s.schedule->faults) {
+      kills = kills || nemesis::kills(fault.action);
+      wipes = wipes || nemesis::wipes(fault.action);
+    }
   }
+  std::vector<std::string> effects;
+  if (kills) effects.emplace_back(checkers::to_string(Effect::kDown));
+  if (wipes) effects.emplace_back(checkers::to_string(Effect::kDiskLost));
   return effects;
 }
 
@@ -522,7 +529,7 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   test.workload = data_of(settings);
   if (test.workload != settings.workload) test.drawn_by = settings.workload;
   test.nemesis = settings.nemeses;
-  test.effects = effects_of(settings.nemeses);
+  test.effects = effects_of(settings);
   test.system = system.name();
   test.seed = settings.cluster.seed;
   test.nodes = node_names(settings.nodes);

@@ -12,6 +12,12 @@ using Id = FaultEvent::Action;
 // that dies before it has written its data back has lost its disk: it is left alone so long.
 constexpr Millis kLongestWithoutStorage{2'000};
 
+// Some deaths cannot be foreseen. Where members come and go, a majority must keep its disks all the same.
+bool may_lose_storage(const Draft& draft, const std::string& node) {
+  const Nodes few = draft.may_lose_disks();
+  return draft.settings.spares.empty() || (draft.most_lost_disks() > 0 && std::count(few.begin(), few.end(), node) > 0);
+}
+
 void draw_kills_of_storage(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("kill-storage", settings.seed);
@@ -22,7 +28,9 @@ void draw_kills_of_storage(Draft& draft) {
   while (const std::optional<Span> span = track.next()) {
     const bool loses = random.below(2) == 1;
     const Nodes living = without(settings.nodes, draft.deaths(), {span->from, span->to + alone});
-    if (!living.empty()) (loses ? losses : kills).push_back({*span, choose(living, 1, random)});
+    if (living.empty()) continue;
+    const Nodes one = choose(living, 1, random);
+    (loses && may_lose_storage(draft, one.front()) ? losses : kills).push_back({*span, one});
   }
   draft.add(kills, Id::kKillStorage, Id::kRestartStorage);
   draft.add(losses, Id::kLoseStorage, Id::kRestartStorage);

@@ -87,8 +87,25 @@ TEST(LostDisks, AWipedStorageServerIsALossOnlyIfItsNodeEndsToo) {
     return s;
   };
   EXPECT_TRUE(excused(ending(seconds(10) + std::chrono::milliseconds(500), seconds(23))));
-  EXPECT_FALSE(excused(ending(seconds(5), seconds(23)))) << "n1 had ended before";
+  EXPECT_TRUE(excused(ending(seconds(5), seconds(23)))) << "n1 was down: nobody had its image";
   EXPECT_FALSE(excused(ending(seconds(10) + std::chrono::milliseconds(500), seconds(60)))) << "n2 had written it back";
+}
+
+TEST(LostDisks, ANodeKeepsItsImageOnlyOnceItHasStartedAndWritesItBackOnlyWhileItRuns) {
+  using std::chrono::seconds;
+  const auto wiped_after = [](Nanos running, const char* meanwhile) {
+    Scenario s = one_write();
+    s.history.test.storage = "redis";
+    s.history.exits = {{seconds(1), "n1", 0, 9, true, ""}, {seconds(100), "n1", 0, 9, true, ""}};
+    s.fault("lose-disk", nodes({"n2"})).wait(seconds(2)).fault("restart", nodes({"n1"}), true).wait(running);
+    s.fault(meanwhile, nodes({"n1"}))
+        .fault("lose-storage", nodes({"n1"}))
+        .fault("restart-storage", nodes({"n1"}), true);
+    return s;
+  };
+  EXPECT_FALSE(excused(wiped_after(seconds(20), "resume")));
+  EXPECT_TRUE(excused(wiped_after(seconds(1), "resume"))) << "it may not have read it yet";
+  EXPECT_TRUE(excused(wiped_after(seconds(20), "pause"))) << "it was paused until its end";
 }
 
 TEST(LostDisks, WithoutAcknowledgersEveryNodeMayHaveBeenOne) {
