@@ -130,6 +130,34 @@ std::vector<KeyCopies> by_key(const std::vector<const Dump*>& dumps) {
   return keys;
 }
 
+namespace {
+
+int holders_of(const KeyCopies& key, const Record& record) {
+  int equal = 0;
+  for (const Copy& copy : key.copies) equal += copy.record == &record || same_versions(*copy.record, record);
+  return equal;
+}
+
+// Where those who hold `agreed` are taken for the homes: has another copy, or a hint, what they lack?
+KeyAgreement agreement_on(const KeyCopies& key, const Record* agreed, int holders, RightlyGone& gone) {
+  KeyAgreement result;
+  result.agreed = agreed;
+  result.holders = holders;
+  for (const auto* aside : {&key.copies, &key.hints}) {
+    for (const Copy& copy : *aside) {
+      if (agreed != nullptr && same_versions(*copy.record, *agreed)) continue;
+      result.update = missing_update(key.key, *copy.record, agreed, gone);
+      if (result.update == nullptr) continue;
+      result.state = KeyState::kHeldAside;
+      result.aside = copy;
+      return result;
+    }
+  }
+  return result;
+}
+
+}  // namespace
+
 KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
   KeyAgreement result;
   const auto live = [](const Copy& copy) { return is_live(*copy.record); };
@@ -138,8 +166,7 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
 
   for (size_t i = 0; i < key.copies.size(); ++i) {
     const Record& candidate = *key.copies[i].record;
-    int equal = 0;
-    for (const Copy& copy : key.copies) equal += copy.record == &candidate || same_versions(*copy.record, candidate);
+    const int equal = holders_of(key, candidate);
     if (equal > result.holders || (equal == result.holders && !is_live(*result.agreed) && is_live(candidate))) {
       result.agreed = &candidate;
       result.holders = equal;
@@ -152,18 +179,14 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
     result.state = KeyState::kTooFew;
     return result;
   }
-  const auto holds_more = [&](const Copy& copy) {
-    if (result.agreed != nullptr && same_versions(*copy.record, *result.agreed)) return false;
-    result.update = missing_update(key.key, *copy.record, result.agreed, gone);
-    return result.update != nullptr;
-  };
-  for (const auto* aside : {&key.copies, &key.hints}) {
-    for (const Copy& copy : *aside) {
-      if (!holds_more(copy)) continue;
-      result.state = KeyState::kHeldAside;
-      result.aside = copy;
-      return result;
-    }
+  result = agreement_on(key, result.agreed, result.holders, gone);
+  if (result.state != KeyState::kHeldAside) return result;
+  // Nobody tells who the homes are, and former ones may be as many.
+  for (const Copy& copy : key.copies) {
+    const int holders = holders_of(key, *copy.record);
+    if (holders < needed) continue;
+    const KeyAgreement other = agreement_on(key, copy.record, holders, gone);
+    if (other.state != KeyState::kHeldAside) return other;
   }
   return result;
 }
