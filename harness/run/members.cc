@@ -41,6 +41,7 @@ void Members::set_limit() { limit_ = loop_.now() + kLimit; }
 
 void Members::step(Errand& errand) {
   if (loop_.now() >= limit_) {
+    if (errand.refusal.empty()) stalled_.push_back(errand.node);
     return finish(errand, fmt::format("after {} s {} is {}", kLimit.count(), errand.node,
                                       errand.state.empty() ? "not known to the members" : errand.state) +
                               (errand.refusal.empty() ? "" : ": " + errand.refusal));
@@ -104,6 +105,7 @@ void Members::finish(Errand& errand, const std::string& error) {
   const std::shared_ptr<Errand> ended = std::move(*place);
   errands_.erase(place);
   if (ended->connection) ended->connection->cancel();
+  if (error.empty()) limit_ = std::max(limit_, loop_.now() + kLimit);  // changes take turns
   ended->done(error);
   loop_.post([ended] {});  // it ends after the call of its timer or connection that this is
 }

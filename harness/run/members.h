@@ -29,8 +29,10 @@ class Members {
   // A node that starts without a disk and with the flags of a newcomer asks to join, even if it has just left. So if it
   // is leaving, the others' word counts again only once it has a table.
   void newcomer_restarts(const std::string& node);
-  // All faults are healed: nothing should take longer than kLimit any more.
+  // All faults are healed: from now on some change should end every kLimit.
   void set_limit();
+  // Nodes whose change was still under way then, though nobody had refused it.
+  const std::vector<std::string>& stalled() const { return stalled_; }
 
   static constexpr std::chrono::seconds kLimit{30};
 
@@ -60,6 +62,7 @@ class Members {
   const Roster& roster_;
   std::list<std::unique_ptr<Errand>> errands_;
   SteadyClock::time_point limit_ = SteadyClock::time_point::max();
+  std::vector<std::string> stalled_;
 };
 
 }  // namespace harness

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "harness/hosts/command.h"
 #include "harness/run/convergence.h"
@@ -29,6 +30,18 @@ int keys_at_once(const RunSettings& settings) {
   if (settings.keys > 0) return settings.keys;
   const double each = workloads::find_workload(settings.workload)->keys_per_client;
   return std::max(1, static_cast<int>(each * settings.concurrency));
+}
+
+// Most members have kept their disks through these faults, however few were left: they can agree on a change.
+bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesis::FaultEvent>& faults) {
+  std::set<std::string> wiped;
+  size_t unnamed = 0;
+  for (const nemesis::FaultEvent& fault : faults) {
+    if (!nemesis::wipes(fault.action) && !(nemesis::kills(fault.action) && cluster.storage == "memory")) continue;
+    wiped.insert(fault.nodes.begin(), fault.nodes.end());
+    if (fault.nodes.empty()) unnamed += static_cast<size_t>(std::max(1, fault.count));
+  }
+  return 2 * (wiped.size() + unnamed) < static_cast<size_t>(cluster.replicas);
 }
 
 }  // namespace
@@ -226,10 +239,27 @@ void Phases::heal() {
     recorder_.phase("heal");
     return;
   }
+  report_stalled_changes();
   environment_.loop.run_until([this] { return clients_->idle() || ended(); });
   if (ended()) clients_->abandon("the run was interrupted");
   silent_ = wait_for(Replicas::Need::kAnswering);
   recorder_.phase("heal");
+}
+
+// A rule of the simulated world, where no machine is slow. A newcomer knows only the first nodes: one must be left.
+void Phases::report_stalled_changes() {
+  const std::vector<std::string> first = node_names(settings_.nodes);
+  const bool reachable =
+      std::any_of(first.begin(), first.end(), [this](const auto& node) { return roster_.has(node); });
+  if (!settings_.sim || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
+  for (const std::string& node : members_->stalled()) {
+    checkers::NodeExit exit;
+    exit.node = node;
+    exit.expected = true;
+    exit.report = fmt::format("A rule is broken: {} is still coming or going, {} s after the last fault or change",
+                              node, Members::kLimit.count());
+    recorder_.add(std::move(exit));
+  }
 }
 
 // Dumps come before the final reads: reads repair, and would hide a replica that stayed behind.

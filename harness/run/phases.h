@@ -78,6 +78,7 @@ class Phases {
   std::vector<std::string> wait_for(Replicas::Need need);
   bool capable(std::string_view capability) const;
   void note(const std::string& text) const;
+  void report_stalled_changes();
   void look_for_violation();
 
   const RunSettings& settings_;

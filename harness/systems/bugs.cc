@@ -33,8 +33,8 @@ const std::vector<BugInfo>& all_bugs() {
       // Those with --sim need what seldom meets: a simulated run has it by the dozen in a second.
       {"reuse-request-ids", "a restarted node numbers its requests from one again, and takes late answers for new ones",
        "siblings",
-       "--sim --workload register --strict --nemesis kill --kill one --nemesis-interval 400ms --rate 100 "
-       "--sim-sync 100us-300ms --rare-paths 5 --time-limit 5m"},
+       "--sim --workload register --strict --nodes 3 --nemesis kill --kill one --nemesis-interval 400ms --rate 200 "
+       "--concurrency 30 --sim-sync 100us-300ms --rare-paths 5 --time-limit 1m"},
       {"show-early", "readers are shown what is not on disk yet", "linearizable",
        "--sim --workload register --lin --nemesis kill --kill all --nemesis-interval 400ms --rate 100 "
        "--sim-sync 100us-300ms --time-limit 2m"},

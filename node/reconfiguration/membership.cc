@@ -208,6 +208,7 @@ bool Membership::is_done(NodeIndex node, Instant now) const {
 void Membership::tick(Turn& turn) {
   refresh_links(turn);
   if (replica_.table().epoch == 0) {
+    if (!voters.name_is_stored()) return;
     if (turn.now - asked_to_join_ < kJoinInterval && asked_to_join_.count() > 0) return;
     asked_to_join_ = turn.now;
     const Options& options = replica_.options();

@@ -28,7 +28,7 @@ void Voters::name_disk(Turn& turn) {
   std::string bytes;
   Writer w(bytes);
   disk_.encode(w);
-  replica_.journal.write(turn, replica_.timers, Table::kState, kDiskKey, std::move(bytes));
+  named_by_ = replica_.journal.write(turn, replica_.timers, Table::kState, kDiskKey, std::move(bytes));
 }
 
 void Voters::take_another_disk(Turn& turn) {
@@ -97,6 +97,7 @@ void Voters::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat
   } else {
     given_up_[from] = heartbeat.given_up;
   }
+  if (heartbeat.disk.is_null()) return found(turn);
   if (others_.size() <= from) others_.resize(replica_.nodes().size());
   Other& other = others_[from];
   if (!founder_) other.disk = heartbeat.disk;
@@ -106,9 +107,11 @@ void Voters::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat
 }
 
 void Voters::put_into(Heartbeat& heartbeat, NodeIndex to) const {
-  heartbeat.disk = disk_;
-  heartbeat.met = to < others_.size() ? others_[to].disk : Actor();
-  heartbeat.votes = votes();
+  if (name_is_stored()) {
+    heartbeat.disk = disk_;
+    heartbeat.met = to < others_.size() ? others_[to].disk : Actor();
+    heartbeat.votes = votes();
+  }
   const auto given_up = given_up_.find(replica_.self());
   if (given_up != given_up_.end()) heartbeat.given_up = given_up->second;
 }

@@ -34,6 +34,8 @@ class Voters {
   void take_another_disk(Turn& turn);
 
   const Actor& disk() const { return disk_; }
+  // Until then nobody may count on the name: after a crash the node would be another voter, as if it had lost its disk.
+  bool name_is_stored() const { return replica_.journal.visible_through() >= named_by_; }
   bool votes() const;
   // It has no vote, and others have: they must agree on a table that names its disk.
   bool must_be_named() const;
@@ -57,6 +59,7 @@ class Voters {
 
   Replica& replica_;
   Actor disk_;
+  uint64_t named_by_ = 0;  // this write of the journal
   bool founder_ = false;
   std::map<std::string, Actor> loaded_;                     // disks that it met as a founder
   std::vector<Other> others_;                               // by node
