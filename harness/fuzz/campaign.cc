@@ -165,12 +165,12 @@ class Campaign {
     }
   }
 
-  // A child that died while it played a seed: its node or our harness has broken an assertion.
+  // A child that ended while it played a seed: an assertion is broken, or a mended part has called exit().
   void ended(const Job& job, int signal) {
-    if (signal == 0 || !job.playing) return;
+    if (!job.playing || (signal == 0 && Signals::interrupted())) return;
     ++state_.seeds;
     ++state_.failed_seeds;
-    count({"crashes", signal_name(signal)}, job.seed, 0, "it ends the process that plays it");
+    count({"crashes", signal == 0 ? "exit" : signal_name(signal)}, job.seed, 0, "it ends the process that plays it");
     start_job(job.next);
   }
 
