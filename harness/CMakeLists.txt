@@ -29,6 +29,7 @@ add_library(harness_lib STATIC
   fuzz/children.cc
   lab/answers.cc
   lab/attempt.cc
+  lab/costs.cc
   lab/exercise.cc
   lab/grader.cc
   lab/run_apart.cc
@@ -159,5 +160,4 @@ target_link_libraries(harness_cli
 
 add_executable(harness main.cc)
 target_link_libraries(harness PRIVATE harness_cli)
-target_link_options(harness PRIVATE LINKER:--export-dynamic-symbol=join_states) # for libraries (node/mend/)
 allocate_by_jemalloc(harness)

@@ -14,7 +14,6 @@ add_library(node_core STATIC
   settings/validate.cc
   causality/dot.cc
   causality/context.cc
-  causality/join_states.cc
   causality/linear.cc
   causality/record.cc
   causality/encoded_record.cc
@@ -77,6 +76,7 @@ add_library(node_core STATIC
   commands/transaction.cc
   client/client_api.cc
   client/pipelines.cc
+  mend/mended_part.cc
   node.cc
 )
 inline_eagerly(node_core)

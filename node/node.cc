@@ -10,6 +10,7 @@
 #include "node/antientropy/recovery.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
+#include "node/mend/mended_part.h"
 #include "node/reconfiguration/heartbeats.h"
 #include "node/reconfiguration/membership.h"
 #include "node/test_hooks.h"
@@ -52,6 +53,8 @@ struct Node::Core {
   void on_write(Turn& turn, NodeIndex from, const RequestId& id, const WriteRequest& write);
   void on_disk_failure(Turn& turn, const PersistFailed& failure);
   void on_due(Turn& turn, Instant due, const Timer& timer);
+  void on_persisted(Turn& turn, uint64_t through);
+  bool compares_replicas() const;
   void settle(Turn& turn);
   void set_alarm(Turn& turn);
 
@@ -67,6 +70,7 @@ struct Node::Core {
   Membership membership;
   Heartbeats heartbeats;
   ClientApi client_api;
+  std::unique_ptr<MendedPart> part;  // null: all parts are its own
   struct Question {
     NodeIndex from = Ring::kNobody;
     RequestId id;
@@ -165,6 +169,7 @@ void Node::Core::load(Turn& turn, std::vector<StoredItem>& image, bool more) {
 
 void Node::Core::begin(Turn& turn) {
   const Options& options = replica.options();
+  if (options.mended != nullptr) part = std::make_unique<MendedPart>(turn, replica, coordinator, membership);
   if (!owner_known) {
     replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
   }
@@ -178,9 +183,14 @@ void Node::Core::begin(Turn& turn) {
   replica.timers.add(turn.now + options.gossip_interval, {Timer::Kind::kGossip});
   replica.timers.add(turn.now + options.handoff_interval, {Timer::Kind::kHandoff});
   replica.timers.add(turn.now + Reaper::kInterval, {Timer::Kind::kReap});
-  if (options.anti_entropy && !replica.hooks.planted(Bug::kNoAntiEntropy)) {
+  if (compares_replicas()) {
     replica.timers.add(turn.now + options.anti_entropy_interval, {Timer::Kind::kAntiEntropy});
   }
+}
+
+bool Node::Core::compares_replicas() const {
+  return replica.options().anti_entropy && !replica.hooks.planted(Bug::kNoAntiEntropy) &&
+         !replica.hooks.mended(mend::Role::kTrees);
 }
 
 bool Node::Core::load(StoredItem& item) {
@@ -281,18 +291,17 @@ bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
   const bool harmless = std::holds_alternative<Repair>(body) || std::holds_alternative<Forward>(body) ||
                         std::holds_alternative<ForwardReply>(body) || std::holds_alternative<Heartbeat>(body) ||
                         std::holds_alternative<Gossip>(body) || std::holds_alternative<Hello>(body);
-  const mend::Letter letter{message.epoch, ours, request};
-  const auto is_heard = request || answer ? replica.hooks.mended().is_heard : nullptr;
+  if (replica.hooks.mended(mend::Role::kTables)) {
+    part->on_other_table(turn, from, message.epoch);
+    return harmless || ((request || answer) && part->hears(turn, message.epoch, request));
+  }
   if (older) {
     const bool planted = replica.hooks.planted(Bug::kStaleTable);
-    const auto tells = replica.hooks.mended().tell_table;
-    if (tells != nullptr ? tells(letter) : !planted) membership.tell_table(turn, from);
-    if (is_heard != nullptr) return is_heard(letter);
+    if (!planted) membership.tell_table(turn, from);
     // Whoever counts on an older table would miss the owners of a newer one (reconfiguration/transfer.h).
     return harmless || answer || (request && planted);
   }
   if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
-  if (is_heard != nullptr) return is_heard(letter);
   // What it acknowledges now it took before it had the newer table, but perhaps wrote after new owners had asked it for
   // all that it holds. Once we have that table too, it is asked again.
   return harmless || request || (answer && replica.hooks.planted(Bug::kStaleTable));
@@ -346,6 +355,8 @@ bool Node::Core::on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& 
     reaper.on_agree(turn, from, id, *agree);
   } else if (auto* reap = std::get_if<Reap>(&body)) {
     reaper.on_reap(turn, *reap);
+  } else if (auto* mended = std::get_if<PartMessage>(&body)) {
+    if (part) part->on_message(turn, from, *mended);
   } else {
     return false;
   }
@@ -415,6 +426,16 @@ void Node::Core::on_write(Turn& turn, NodeIndex from, const RequestId& id, const
   replica.journal.when(number, Acknowledge{from, id});
 }
 
+void Node::Core::on_persisted(Turn& turn, uint64_t through) {
+  if (replica.hooks.mended(mend::Role::kJournal)) {
+    part->on_synced(turn, through);
+  } else if (replica.hooks.rare_path("show-late", through)) {
+    replica.timers.add(turn.now + TestHooks::kWhile, {Timer::Kind::kShowLate, through});
+  } else {
+    replica.journal.persisted(through);
+  }
+}
+
 void Node::Core::on_disk_failure(Turn& turn, const PersistFailed& failure) {
   coordinator.on_disk_failure(turn, failure.reason);
   turn.effects.push_back(Halt{75, "storage failed: " + failure.reason});
@@ -430,6 +451,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       heartbeats.tick(turn);
       membership.introductions.tick(turn);
       membership.tick(turn);
+      if (part) part->tick(turn);
       replica.timers.add(together(turn, options.heartbeat_interval), timer);
       break;
     case Timer::Kind::kGossip:
@@ -442,7 +464,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       break;
     case Timer::Kind::kReconcile:
       handoff.deliver(turn);
-      if (options.anti_entropy && !replica.hooks.planted(Bug::kNoAntiEntropy)) {
+      if (compares_replicas()) {
         merkle_sync.begin_with(turn, static_cast<NodeIndex>(timer.request));
       }
       break;
@@ -477,7 +499,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       replica.journal.persisted(timer.request);
       break;
     case Timer::Kind::kLatePersist:
-      replica.journal.write_late(turn);
+      replica.journal.release(turn, timer.request);
       break;
     case Timer::Kind::kTransfer:
       transfer.on_due(turn);
@@ -490,7 +512,8 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
 void Node::Core::settle(Turn& turn) {
   recovery.settle(turn);
   membership.introductions.settle(turn);
-  for (const auto* due = &replica.settle(turn.now); !due->empty(); due = &replica.settle(turn.now)) {
+  const auto next = [&] { return part ? &part->settle(turn) : &replica.settle(turn.now); };
+  for (const auto* due = next(); !due->empty(); due = next()) {
     for (const Continuation& then : *due) {
       if (const auto* acknowledge = std::get_if<Acknowledge>(&then)) {
         replica.send(turn, acknowledge->to, acknowledge->id, WriteReply{});
@@ -570,11 +593,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   } else if (auto* link = std::get_if<LinkChanged>(&input)) {
     core_->on_link(turn, *link);
   } else if (auto* persisted = std::get_if<Persisted>(&input)) {
-    if (core_->replica.hooks.rare_path("show-late", persisted->through)) {
-      core_->replica.timers.add(now + TestHooks::kWhile, {Timer::Kind::kShowLate, persisted->through});
-    } else {
-      core_->replica.journal.persisted(persisted->through);
-    }
+    core_->on_persisted(turn, persisted->through);
   } else if (auto* failed = std::get_if<PersistFailed>(&input)) {
     core_->on_disk_failure(turn, *failed);
   }
@@ -584,7 +603,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
     if (!std::holds_alternative<Reply>(turn.effects[i])) continue;
     const size_t before = turn.effects.size();
     core_->client_api.on_answered(turn, std::get<Reply>(turn.effects[i]));
-    if (turn.effects.size() > before) core_->settle(turn);
+    if (turn.effects.size() > before || core_->part) core_->settle(turn);
   }
   core_->set_alarm(turn);
   return std::move(turn.effects);

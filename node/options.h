@@ -14,9 +14,11 @@
 #include "node/base/time.h"
 #include "node/bugs.h"
 
-namespace node {
+namespace mend {
+struct Plug;
+}
 
-struct Mended;
+namespace node {
 
 // What happens to concurrent versions of a cart (semantic reconciliation; syntactic comes first, always).
 enum class Merge {
@@ -109,8 +111,8 @@ struct Options {
   bool non_expanding = false;
   bool debug_commands = false;
   Bug bug = Bug::kNone;
-  std::string mend;                // a library that stands in for parts of the node (mend/mended.h); empty: none
-  const Mended* mended = nullptr;  // what it has
+  std::string mend;                    // a library that stands in for a part of the node (mend/part.h); empty: none
+  const mend::Plug* mended = nullptr;  // what it has
   uint64_t rare_paths = 0;  // makes rare paths common, others for each number (test_hooks.h); 0, in production: off
   Limits limits;
   Process process;

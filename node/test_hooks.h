@@ -3,7 +3,7 @@
 //
 //   a planted bug      breaks a promise, so that a judge can be judged (--bug, bugs.h)
 //   a rare path        is made common, and breaks none (--rare-paths; FoundationDB calls it BUGGIFY)
-//   a mended part      was written by somebody else, for a course (--mend, mend/mended.h)
+//   a mended part      was written by somebody else, for a course (--mend, mend/part.h)
 //   an experiment      turns the store into another one, whose losses are known (--experiment)
 //
 // Damage on purpose is done from outside, by DEBUG DIVERGE (commands/debug.h).
@@ -17,7 +17,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "node/mend/mended.h"
+#include "node/mend/part.h"
 #include "node/options.h"
 
 namespace node {
@@ -32,7 +32,7 @@ class TestHooks {
       : bug_(options.bug),
         rare_paths_(options.rare_paths),
         non_expanding_(options.non_expanding),
-        mended_(options.mended == nullptr ? Mended() : *options.mended) {}
+        mended_(options.mended) {}
 
   bool planted(Bug bug) const { return bug == bug_; }
 
@@ -52,10 +52,11 @@ class TestHooks {
   // Each request reaches R or W homes drawn at random, and no others ever (coordinator/non_expanding.h).
   bool non_expanding() const { return non_expanding_; }
 
-  const Mended& mended() const { return mended_; }
+  // The node's own part of this role is switched off.
+  bool mended(mend::Role role) const { return mended_ != nullptr && mended_->role == role; }
 
   // What came to the wrong node stays there, or nobody would see that it was sent there.
-  bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || mended_.send_note_to != nullptr; }
+  bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || mended(mend::Role::kHints); }
 
  private:
   bool drawn(std::string_view point, uint64_t occasion) const;
@@ -63,7 +64,7 @@ class TestHooks {
   Bug bug_ = Bug::kNone;
   uint64_t rare_paths_ = 0;
   bool non_expanding_ = false;
-  Mended mended_;
+  const mend::Plug* mended_ = nullptr;
 };
 
 }  // namespace node

@@ -299,7 +299,7 @@ and, without --sim, against real processes.
       ->capture_default_str();
   app.add_option("--mode", f.mode, "sloppy, strict or lin (default: drawn)")->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
-  app.add_option("--mend", f.mend, "a library that stands in for parts of every node, as in the course (node/mend/)")
+  app.add_option("--mend", f.mend, "a library that stands in for a part of every node, as in the course (node/mend/)")
       ->type_name("FILE");
   app.add_option("--time-limit", f.time_limit, "length of each main phase (default: drawn)")->type_name("TIME");
   app.add_option("--require-availability", f.require_availability,

@@ -142,6 +142,7 @@ void print_step(Terminal& terminal, const StepGrade& step) {
   terminal.print_line(fmt::format("  {} {}/{}  {}",
                                   terminal.paint(kept ? Colour::kGreen : Colour::kRed, kept ? "✓" : "✗"), step.earned(),
                                   step.points, step.promise));
+  if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
 // What the student needs to understand it: the few lines that show it, what happened then, and why that is wrong. Where
@@ -166,13 +167,16 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   }
   if (attempt.schedule.empty()) return 0;
   terminal.print_line("");
-  const std::string build = work.build.empty() ? "" : work.build + " && ";  // it was built elsewhere
+  // The schedule names the program as it is seen from its folder; and it was built elsewhere.
+  std::string before =
+      fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
+  if (!work.build.empty()) before += work.build + " && ";
   // What these write does not belong to what is handed in.
-  terminal.print_line(
-      fmt::format("  again    {}{} run --sim --schedule {} --store ../store", build, program_name(), shown(schedule)));
+  terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
+                                  schedule.filename().string()));
   if (attempt.unfinished) {
     terminal.print_line(fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (the time for it was up)",
-                                    build, program_name(), shown(schedule)));
+                                    before, program_name(), schedule.filename().string()));
   }
   if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
   return 0;

@@ -10,10 +10,13 @@
 #include "harness/fuzz/repeatable.h"
 #include "harness/fuzz/shrink.h"
 #include "harness/lab/answers.h"
+#include "harness/lab/costs.h"
 #include "harness/lab/run_apart.h"
+#include "harness/run/duration.h"
 #include "harness/run/run.h"
 #include "harness/run/schedule_file.h"
 #include "harness/run/shell.h"
+#include "node/runtime/mended_library.h"
 
 namespace harness::lab {
 
@@ -55,6 +58,13 @@ Words with_flags(Words words, const Step& step, const Words& more) {
   return words;
 }
 
+void add_story(const Trial& trial, const std::string& run, Attempt& attempt) {
+  const fs::path picture = fs::path(run) / "story.html";
+  const Finished story = run_apart([&] { return trial.harness({"story", run, "--html", picture.string()}); });
+  if (story.exit_code == 0) attempt.story = story.output;
+  attempt.picture = text_of(picture);
+}
+
 // What `harness fuzz` found first, made small and told.
 Attempt told(const Trial& trial, const checkers::Value& found) {
   std::string folder = found["folder"].string();
@@ -70,10 +80,7 @@ Attempt told(const Trial& trial, const checkers::Value& found) {
     run_apart([&] { return trial.harness({"run", "--sim", "--schedule", schedule, "--store", "../told"}); });
     folder = "../told/latest";
   }
-  const fs::path picture = fs::path(folder) / "story.html";
-  const Finished story = run_apart([&] { return trial.harness({"story", folder, "--html", picture.string()}); });
-  if (story.exit_code == 0) attempt.story = story.output;
-  attempt.picture = text_of(picture);
+  add_story(trial, folder, attempt);
   return attempt;
 }
 
@@ -97,7 +104,52 @@ Attempt try_node(const Trial& trial, const Step& step) {
   return search(trial, step, {"fuzz", "--target", "maelstrom", "--bin", shell_quoted(trial.work.program)});
 }
 
+Attempt try_cost(const Trial& trial, const Step& step) {
+  const Cost& cost = *find_cost(step.cost);
+  const fs::path result = "../cost";  // standard output is the part's, too
+  const Finished finished = run_apart([&] {
+    const Cost::Count count = node::load_mended(trial.work.program).and_then(cost.count);
+    std::ofstream(result) << (count ? fmt::format("{} {}; the limit is {}.", with_commas(*count), cost.unit,
+                                                  with_commas(step.at_most))
+                                    : count.error());
+    return count && *count <= step.at_most ? 0 : 1;
+  });
+  const std::string counted = text_of(result);
+  fs::remove(result);
+  if (counted.empty()) return not_shown(finished);
+  Attempt attempt;
+  attempt.kept = finished.exit_code == 0;
+  attempt.kept ? attempt.cost = counted : attempt.why = fmt::format("{}\n{}", cost.scene, counted);
+  return attempt;
+}
+
+// A few lines seldom give every checker something to judge: only a violation fails them.
+Attempt try_given(const Trial& trial, const std::string& schedule) {
+  const std::string file = "../given.txt", run = "../told/latest";
+  fs::remove(run);  // the link to the one before
+  std::ofstream(file) << schedule;
+  const Finished finished = run_apart([&] {
+    return trial.harness({"run", "--sim", "--schedule", file, "--mend", trial.work.program, "--store", "../told"});
+  });
+  const checkers::Value results = read_json(text_of(fs::path(run) / "results.json"));
+  if (finished.exit_code >= kBadArguments || results["results"].list().empty()) return not_shown(finished);
+  for (const checkers::Value& result : results["results"].list()) {
+    if (result["verdict"].string() != "invalid") continue;
+    const checkers::List& witnesses = result["witnesses"].list();
+    Attempt attempt;
+    attempt.why = (witnesses.empty() ? result["summary"] : witnesses.front()["explanation"]).string();
+    attempt.schedule = text_of(fs::path(run) / "schedule.txt");
+    add_story(trial, run, attempt);
+    return attempt;
+  }
+  return {true, "", "", "", ""};
+}
+
 Attempt try_mended(const Trial& trial, const Step& step) {
+  if (!step.cost.empty()) return try_cost(trial, step);
+  for (const std::string& schedule : step.schedules) {
+    if (Attempt given = try_given(trial, schedule); !given.kept) return given;
+  }
   return search(trial, step, {"fuzz", "--mend", trial.work.program});
 }
 

@@ -30,6 +30,7 @@ struct Attempt {
   std::string story;        // what happened, for the terminal …
   std::string picture;      // … and as a page
   bool unfinished = false;  // the schedule may get smaller: the time for that was up
+  std::string cost = {};    // what was counted, if it is within its limit: "12 ms until …"
 };
 
 // Runs in a process that may be ended by what it tries (sandbox.h), and writes to its working directory.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/lab/costs.h"
 #include "harness/run/shell.h"
 #include "harness/systems/program/toml_fields.h"
 
@@ -17,6 +18,7 @@ namespace {
 constexpr const char* kDescription = "exercise.toml";
 constexpr int kMostPoints = 1000;
 constexpr int kMostRuns = 1'000'000;
+constexpr int kMostCost = 1'000'000'000;
 
 bool is_lab(const fs::path& folder) {
   std::error_code ignored;
@@ -37,6 +39,8 @@ std::string read(const toml::table& table, Exercise& exercise) {
   fields.one_of("kind", {"node", "merge", "placement", "mend", "schedules", "answers"}, exercise.kind);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // what its tests expect of them
+  std::vector<std::string> costs;
+  for (const Cost& cost : all_costs()) costs.emplace_back(cost.name);
   for (const toml::table* each : fields.sections("step")) {
     Fields of_step(*each, "step.");
     Step& step = exercise.steps.emplace_back();
@@ -46,6 +50,11 @@ std::string read(const toml::table& table, Exercise& exercise) {
     of_step.number("runs", 1, kMostRuns, step.runs);
     of_step.text("flags", flags);
     step.flags = words_of(flags);
+    if (exercise.kind == "mend") {
+      of_step.words("schedules", step.schedules);
+      of_step.one_of("cost", costs, step.cost);
+      of_step.number("at-most", 0, kMostCost, step.at_most);
+    }
     if (std::string error = of_step.error(); !error.empty()) return error;
   }
   if (std::string error = fields.error(); !error.empty()) return error;

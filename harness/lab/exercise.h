@@ -15,6 +15,10 @@ struct Step {
   int points = 0;
   int runs = 1;                    // seeds, or histories
   std::vector<std::string> flags;  // of the command that tries it
+  // Of a mended part: played before the search. They show the mistakes that a drawn run seldom meets.
+  std::vector<std::string> schedules;
+  std::string cost;  // in place of both: one of all_costs(), and its limit
+  int at_most = 0;
 };
 
 struct Exercise {

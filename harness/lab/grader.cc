@@ -25,12 +25,13 @@ constexpr std::chrono::milliseconds kListen{100};
 // What a child says: a line of JSON for each step, or of what keeps it from trying any.
 Value said(const Attempt& attempt) {
   return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
-             {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished}};
+             {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
+             {"cost", attempt.cost}};
 }
 
 Attempt heard(const Value& value) {
-  return {value["kept"].boolean(), value["why"].string(),     value["schedule"].string(),
-          value["story"].string(), value["picture"].string(), value["unfinished"].boolean()};
+  return {value["kept"].boolean(),   value["why"].string(),         value["schedule"].string(), value["story"].string(),
+          value["picture"].string(), value["unfinished"].boolean(), value["cost"].string()};
 }
 
 void try_all(const Exercise& exercise, Work work, const std::filesystem::path& room, const GradeSettings& settings,
@@ -46,8 +47,11 @@ void try_all(const Exercise& exercise, Work work, const std::filesystem::path& r
   const std::filesystem::path own = std::exchange(work.folder, *copy);
   if (const std::string problem = build(work); !problem.empty()) return say("problem", problem);
   const Trial trial{exercise, work, settings.harness, settings.seed, settings.practice, jobs};
+  const Attempt not_counted{false, "This is counted once the promises before it are kept.", "", "", ""};
+  bool right = true;  // a wrong part is easily cheap
   for (const Step& step : exercise.steps) {
-    Attempt attempt = lab::attempt(trial, step);
+    Attempt attempt = right || step.cost.empty() ? lab::attempt(trial, step) : not_counted;
+    right = right && attempt.kept;
     for (std::string* text : {&attempt.why, &attempt.schedule, &attempt.story, &attempt.picture}) {
       *text = replaced(std::move(*text), copy->string(), own.string());
     }
@@ -139,7 +143,7 @@ Value to_value(const Grade& grade, const Exercise& exercise) {
                            {"output", grade.prediction}}};
   for (const StepGrade& step : grade.steps) {
     const Attempt& attempt = step.attempt;
-    std::string output = attempt.why;
+    std::string output = attempt.kept ? attempt.cost : attempt.why;
     for (const std::string& more : {attempt.schedule, attempt.story}) {
       if (!more.empty()) output += "\n\n" + more;
     }

@@ -216,7 +216,7 @@ std::vector<RunFlag> make_flags() {
              return s.cluster.program.empty() ? std::nullopt : Written(command_of(s.cluster.program));
            }},
       text({"bug", "NAME", kWhat, "plant a bug in every node; see harness list bugs"}, &Cluster::bug),
-      text({"mend", "FILE", kWhat, "a library that stands in for parts of every node, as in the course (node/mend/)"},
+      text({"mend", "FILE", kWhat, "a library that stands in for a part of every node, as in the course (node/mend/)"},
            &Cluster::mend),
       number({"rare-paths", "N", kWhat,
               "for tests: nodes take their rare code paths often, others for each number (dynamo-node --help)"},

@@ -112,6 +112,13 @@ std::string text_of_fault(const Event& event, size_t all) {
       return fmt::format("some answers of {} to clients are lost", who);
     case Effect::kRepliesHeard:
       return "answers are no longer lost";
+    case Effect::kJoins:
+      return who +
+             (event.fields["done"].boolean() && !event.fields["error"].is_string() ? " has joined" : " asks to join");
+    case Effect::kDiskBad:
+      return fmt::format("the storage of {} is in trouble: {}", who, event.f);
+    case Effect::kDiskGood:
+      return fmt::format("the storage of {} works again", who);
     default:
       return nodes.empty() ? event.f : fmt::format("{}: {}", event.f, who);
   }

@@ -207,17 +207,10 @@ void MerkleSync::compare(Turn& turn, NodeIndex from, const std::vector<std::pair
   const auto start = static_cast<size_t>(
       std::find_if(digests.begin(), digests.end(), [&](const auto& slot) { return slot.first >= resume_[from]; }) -
       digests.begin());
-  std::vector<uint64_t> ours, theirs;
-  for (const auto& [slot, digest] : digests) {
-    ours.push_back(replica_.records.tree().digest(slot));
-    theirs.push_back(digest);
-  }
-  const std::vector<bool> differ = differing(ours, theirs);
   Answer answer{limits_, {}, {}};
   for (size_t i = 0; i < digests.size(); ++i) {
-    const size_t place = (start + i) % digests.size();
-    if (!differ[place]) continue;
-    const Slot slot = digests[place].first;
+    const auto& [slot, digest] = digests[(start + i) % digests.size()];
+    if (replica_.records.tree().digest(slot) == digest) continue;
     if (answer.full()) resume_[from] = slot;
     look_into({slot, 0, 0}, answer);
     if (answer.cut_short) break;
@@ -226,30 +219,13 @@ void MerkleSync::compare(Turn& turn, NodeIndex from, const std::vector<std::pair
   send(turn, from, std::move(answer));
 }
 
-// For each part: do we differ in it?
-std::vector<bool> MerkleSync::differing(const std::vector<uint64_t>& ours, const std::vector<uint64_t>& theirs) const {
-  std::vector<bool> differ(ours.size());
-  if (const auto mended = replica_.hooks.mended().parts_to_look_into; mended != nullptr) {
-    for (const size_t part : mended(ours, theirs)) {
-      if (part < differ.size()) differ[part] = true;
-    }
-    return differ;
-  }
-  for (size_t part = 0; part < ours.size(); ++part) differ[part] = ours[part] != theirs[part];
-  return differ;
-}
-
 void MerkleSync::on_branches(Turn& turn, NodeIndex from, const SyncBranches& message) {
   Answer answer{limits_, {}, {}};
   for (const SyncBranches::Branch& branch : message.branches) {
     if (branch.region.depth >= Region::kDeepest) continue;
-    std::vector<uint64_t> ours;
     for (unsigned nibble = 0; nibble < 16; ++nibble) {
-      ours.push_back(replica_.records.tree().digest(branch.region.child(nibble)));
-    }
-    const std::vector<bool> differ = differing(ours, {branch.digests.begin(), branch.digests.end()});
-    for (unsigned nibble = 0; nibble < 16; ++nibble) {
-      if (differ[nibble]) look_into(branch.region.child(nibble), answer);
+      const Region child = branch.region.child(nibble);
+      if (replica_.records.tree().digest(child) != branch.digests[nibble]) look_into(child, answer);
     }
   }
   send(turn, from, std::move(answer));

@@ -54,7 +54,6 @@ class MerkleSync {
   void count(Slot slot);
   std::vector<uint64_t> group_digests(NodeIndex peer, bool all, Instant now);
   void compare(Turn& turn, NodeIndex from, const std::vector<std::pair<Slot, uint64_t>>& digests);
-  std::vector<bool> differing(const std::vector<uint64_t>& ours, const std::vector<uint64_t>& theirs) const;
   void look_into(const Region& region, Answer& answer) const;
   void send(Turn& turn, NodeIndex to, Answer answer);
   void go_on_with(Turn& turn, NodeIndex peer);

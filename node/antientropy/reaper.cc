@@ -8,6 +8,8 @@ namespace {
 
 constexpr unsigned kTicks = 16;  // until all slots have been looked at
 
+}  // namespace
+
 bool is_tombstone(std::string_view bytes) {
   // Three counts of nothing at the end; a set's last member may look the same.
   if (bytes.size() < 4 || bytes.compare(bytes.size() - 3, 3, std::string(3, '\0')) != 0) return false;
@@ -15,15 +17,10 @@ bool is_tombstone(std::string_view bytes) {
   return Record::decode(bytes, record) && record.siblings.empty() && record.tallies.empty() && record.linear.empty();
 }
 
-}  // namespace
-
 void Reaper::tick(Turn& turn) {
-  if (!round_.tombs.empty() && turn.now >= round_.ends) {
-    if (replica_.hooks.mended().may_be_forgotten != nullptr) finish_round(turn);
-    round_ = Round{};
-  }
-  const bool soon = replica_.hooks.planted(Bug::kReapEarly) || replica_.hooks.mended().may_be_forgotten != nullptr;
-  const unsigned slots = soon ? kSlots : kSlots / kTicks;
+  if (replica_.hooks.mended(mend::Role::kTombstones)) return;
+  if (!round_.tombs.empty() && turn.now >= round_.ends) round_ = Round{};
+  const unsigned slots = replica_.hooks.planted(Bug::kReapEarly) ? kSlots : kSlots / kTicks;
   look(turn.now, next_slot_, next_slot_ + slots);
   next_slot_ = (next_slot_ + slots) % kSlots;
   if (round_.tombs.empty()) begin_round(turn);
@@ -54,12 +51,11 @@ void Reaper::look(Instant now, unsigned first, unsigned end) {
 }
 
 void Reaper::begin_round(Turn& turn) {
-  const bool judged = replica_.hooks.mended().may_be_forgotten != nullptr;  // in the end, whoever has answered by then
   const bool at_once = replica_.hooks.planted(Bug::kReapEarly);
-  if (seen_.empty() || !(everybody_is_up(turn.now) || at_once || judged)) return;
+  if (seen_.empty() || !(everybody_is_up(turn.now) || at_once)) return;
   ReapAsk ask;
   for (const auto& [key, seen] : seen_) {
-    const bool young = turn.now - seen.since < replica_.options().reap_after && !at_once && !judged;
+    const bool young = turn.now - seen.since < replica_.options().reap_after && !at_once;
     if (young || !agrees(key, seen.digest)) continue;
     ask.tombs.emplace_back(key, seen.digest);
     if (ask.tombs.size() == replica_.options().limits.reaped_at_once) break;
@@ -98,12 +94,6 @@ void Reaper::on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapA
 
 void Reaper::on_agree(Turn& turn, NodeIndex from, const RequestId& id, const ReapAgree& message) {
   if (!(id == round_.id) || round_.missing.erase(from) == 0) return;
-  if (replica_.hooks.mended().may_be_forgotten != nullptr) {
-    for (const auto& tomb : message.tombs) round_.agreed[from].insert(tomb.first);
-    round_.agreed[from];  // it has answered, perhaps that it agrees to none
-    if (round_.missing.empty()) finish_round(turn);
-    return;
-  }
   std::map<std::string, uint64_t> both;
   for (const auto& tomb : message.tombs) {
     const auto ours = round_.tombs.find(tomb.first);
@@ -113,24 +103,7 @@ void Reaper::on_agree(Turn& turn, NodeIndex from, const RequestId& id, const Rea
   if (round_.missing.empty()) finish_round(turn);
 }
 
-void Reaper::judge_round(Instant now) {
-  std::erase_if(round_.tombs, [&](const auto& tomb) {
-    std::vector<mend::Witness> others;
-    for (const Member& member : replica_.table().members) {
-      const NodeIndex node = replica_.nodes().index(member.name);
-      if (member.state == Member::State::kLeft || node == replica_.self()) continue;
-      const auto answer = round_.agreed.find(node);
-      const bool answered = answer != round_.agreed.end();
-      others.push_back({member.name, answered, answered && answer->second.contains(tomb.first)});
-    }
-    const auto seen = seen_.find(tomb.first);
-    const Duration age = seen == seen_.end() ? Duration(0) : now - seen->second.since;
-    return !replica_.hooks.mended().may_be_forgotten(age / std::chrono::milliseconds(1), others);
-  });
-}
-
 void Reaper::finish_round(Turn& turn) {
-  if (replica_.hooks.mended().may_be_forgotten != nullptr) judge_round(turn.now);
   std::map<NodeIndex, Reap> by_home;
   for (const auto& tomb : round_.tombs) {
     const Placement& placement = replica_.layout().at(slot_of_storage_key(tomb.first));

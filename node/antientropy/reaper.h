@@ -20,6 +20,8 @@
 
 namespace node {
 
+bool is_tombstone(std::string_view bytes);  // of an encoded record
+
 class Reaper {
  public:
   explicit Reaper(Replica& replica) : replica_(replica) {}
@@ -39,15 +41,13 @@ class Reaper {
   struct Round {  // one at a time
     RequestId id;
     Instant ends{0};
-    std::map<std::string, uint64_t> tombs;              // key → digest: those that all have agreed to so far
-    std::set<NodeIndex> missing;                        // have not answered
-    std::map<NodeIndex, std::set<std::string>> agreed;  // who has, and to which keys; for a mended rule alone
+    std::map<std::string, uint64_t> tombs;  // key → digest: those that all have agreed to so far
+    std::set<NodeIndex> missing;            // have not answered
   };
   void look(Instant now, unsigned first, unsigned end);  // slots
   bool first_home(Slot slot) const;
   void begin_round(Turn& turn);
   void finish_round(Turn& turn);
-  void judge_round(Instant now);  // by a mended rule
   bool agrees(const std::string& key, uint64_t digest) const;
   bool everybody_is_up(Instant now) const;
   void note(Turn& turn);

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -47,6 +48,10 @@ class Coordinator {
   // A record is dropped here, because others own it: what this incarnation did to it must not be forgotten.
   void remember(const std::string& key, const Record& record);
 
+  // A mended read repair (mend/part.h) is told of reads whose answers differ, and says when one may be answered.
+  std::function<void(const Request& request)> repair_elsewhere;
+  void on_repaired(Turn& turn, uint64_t request);
+
   // Bug::kReuseActor: what a record on this node's own disk says of this actor's past.
   void recall(const std::string& key, const Record& record);
 
@@ -67,7 +72,6 @@ class Coordinator {
   void ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes);
   void take_answer(Turn& turn, Request& request, NodeIndex node, std::string record);
   void finish_read(Turn& turn, Request& request);
-  mend::Answer as_told(const Request& request, const Request::Answer& answer) const;
   std::string truth_of(const Request& request) const;
   void repair_before_answer(Turn& turn, Request& request);
   void answer_repaired(Turn& turn, Request& request);

@@ -121,36 +121,22 @@ void Coordinator::write_back(Turn& turn, Request& request) {
   replicate(turn, request);
 }
 
-mend::Answer Coordinator::as_told(const Request& request, const Request::Answer& answer) const {
-  return {replica_.name(answer.node), is_home(request, answer.node), answer.record};
-}
-
 // What homes that showed older state get (Dynamo §5): the merged state with its context, not a fresh write. A new dot
 // for old data would make siblings.
 std::string Coordinator::truth_of(const Request& request) const {
   Record truth = request.merged;
-  const auto mended = replica_.hooks.mended().truth_of;
-  const bool first = replica_.hooks.planted(Bug::kRepairWithFirstReply);
-  if (mended == nullptr && !first) return truth.encode();
-  std::string told = request.answers.front().record;
-  if (mended != nullptr) {
-    std::vector<mend::Answer> answers;
-    for (const Request::Answer& a : request.answers) answers.push_back(as_told(request, a));
-    told = mended(answers);
-  }
+  if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return truth.encode();
   // In place of what all of them hold: merely merged with that, any state would do no harm.
   Record chosen;
-  Record::decode(told, chosen);
+  Record::decode(request.answers.front().record, chosen);
   truth.siblings = chosen.siblings;
   return truth.encode();
 }
 
 std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::string& truth) const {
   std::vector<NodeIndex> homes;
-  const auto is_behind = replica_.hooks.mended().is_behind;
   for (const Request::Answer& a : request.answers) {
-    const bool gets_it = is_behind != nullptr ? is_behind(as_told(request, a), truth) : a.record != truth;
-    if (gets_it && is_home(request, a.node)) homes.push_back(a.node);
+    if (a.record != truth && is_home(request, a.node)) homes.push_back(a.node);
   }
   return homes;
 }
@@ -159,6 +145,8 @@ std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::st
 // next: whoever answered holds it first. Who is slower than a hint would be is not waited for, and may miss it.
 void Coordinator::repair_before_answer(Turn& turn, Request& request) {
   request.state = State::kRepairing;
+  be_patient(turn, request);
+  if (repair_elsewhere) return repair_elsewhere(request);
   turn.cause = {Cause::Kind::kRepair};
   request.delta = truth_of(request);
   for (const NodeIndex home : behind(request, request.delta)) {
@@ -169,8 +157,14 @@ void Coordinator::repair_before_answer(Turn& turn, Request& request) {
       hand_to(turn, request, home, home);
     }
   }
-  be_patient(turn, request);
   if (request.all_acknowledged()) answer_repaired(turn, request);  // nobody was behind but stand-ins
+}
+
+void Coordinator::on_repaired(Turn& turn, uint64_t n) {
+  Request* request = find(n);
+  if (request == nullptr || request->state != State::kRepairing) return;
+  succeed(turn, *request);
+  end_read(turn, *request);
 }
 
 void Coordinator::answer_repaired(Turn& turn, Request& request) {
@@ -183,6 +177,7 @@ void Coordinator::answer_repaired(Turn& turn, Request& request) {
 // Brings the other homes up to date that answered; those that did not are anti-entropy's.
 void Coordinator::repair(Turn& turn, Request& request) {
   if (request.answers.size() < 2 || request.agreed || replica_.hooks.non_expanding()) return;
+  if (repair_elsewhere) return repair_elsewhere(request);
   const std::string truth = truth_of(request);
   turn.cause = {Cause::Kind::kRepair};
   for (const NodeIndex home : behind(request, truth)) {

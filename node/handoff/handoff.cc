@@ -12,8 +12,7 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
-  if (replica_.hints.size() == 0) return;
-  if (replica_.hooks.mended().send_note_to != nullptr) return deliver_as_told(turn);
+  if (replica_.hints.size() == 0 || replica_.hooks.mended(mend::Role::kHints)) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
     if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
     if (replica_.stays(home)) deliver_to(turn, home);  // else see readdress()
@@ -97,30 +96,6 @@ bool Handoff::offer(Turn& turn, const Tree::Item& hint, NodeIndex to) {
   return true;
 }
 
-mend::Note Handoff::note_of(const std::string& hint_key, uint64_t digest) const {
-  return {replica_.name(replica_.home_of_hint(hint_key)), key_of_storage_key(Replica::storage_key_of_hint(hint_key)),
-          digest};
-}
-
-void Handoff::deliver_as_told(Turn& turn) {
-  std::vector<std::string> up;
-  for (NodeIndex node = 0; node < replica_.nodes().size(); ++node) {
-    if (node != replica_.self() && replica_.up(node, turn.now)) up.push_back(replica_.name(node));
-  }
-  replica_.hints.tree().each_from("", [&](const Tree::Item& hint) {
-    const std::string to = replica_.hooks.mended().send_note_to(note_of(std::string(hint.key), hint.digest), up);
-    const NodeIndex node = replica_.nodes().index(to);
-    return node == Directory::kNobody || node == replica_.self() || offer(turn, hint, node);
-  });
-}
-
-bool Handoff::may_drop(const Flight& flight) const {
-  const auto told = replica_.hooks.mended().may_forget;
-  if (told == nullptr) return replica_.hints.unchanged_since(flight.hint_key, flight.digest);
-  const bool unchanged = replica_.hints.unchanged_since(flight.hint_key, flight.digest);
-  return told(note_of(flight.hint_key, unchanged ? flight.digest : flight.digest + 1), flight.digest);
-}
-
 bool Handoff::delivered(Turn& turn, const RequestId& id) {
   auto it = flights_.find(id.n);
   if (it == flights_.end()) return false;
@@ -128,7 +103,7 @@ bool Handoff::delivered(Turn& turn, const RequestId& id) {
   flights_.erase(it);
   by_hint_.erase(flight.hint_key);
   const bool again = replica_.hooks.rare_path("deliver-again", id.n);
-  if (may_drop(flight) && !again) {
+  if (replica_.hints.unchanged_since(flight.hint_key, flight.digest) && !again) {
     replica_.drop_hint(turn, flight.hint_key);
     ++replica_.counters.hints_delivered;
   }

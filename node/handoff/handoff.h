@@ -37,10 +37,7 @@ class Handoff {
     Instant sent{0};
   };
   void deliver_to(Turn& turn, NodeIndex home);
-  void deliver_as_told(Turn& turn);
   bool offer(Turn& turn, const Tree::Item& hint, NodeIndex to);
-  bool may_drop(const Flight& flight) const;
-  mend::Note note_of(const std::string& hint_key, uint64_t digest) const;
   void give_to_heirs(Turn& turn, const std::string& hint_key);
   std::vector<NodeIndex> heirs(Slot slot) const;  // homes that stay
   NodeIndex receiver(NodeIndex home, Instant now) const;

@@ -37,7 +37,7 @@ std::vector<NodeIndex> MisplacedRecords::homes(Slot slot) const {
 void MisplacedRecords::tick(Turn& turn) {
   if (replica_.table().epoch == 0) return;
   if (!replica_.member()) return forget_some(turn);
-  if (replica_.hooks.keeps_what_is_not_its_own()) return;
+  if (replica_.hooks.keeps_what_is_not_its_own() || replica_.hooks.mended(mend::Role::kTables)) return;
   for (auto it = moving_.begin(); it != moving_.end();) {
     // An answer that has not come by now never will: from the start.
     const bool late = turn.now - it->second.since > replica_.options().request_timeout;

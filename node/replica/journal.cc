@@ -16,6 +16,8 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
   if (hooks_.planted(Bug::kPersistLate)) {
     late_.push_back(std::move(persist));
     timers.add(turn.now + kLateness, {Timer::Kind::kLatePersist, number});
+  } else if (hooks_.mended(mend::Role::kJournal)) {
+    late_.push_back(std::move(persist));
   } else {
     turn.effects.emplace_back(std::move(persist));
   }
@@ -42,10 +44,10 @@ void Journal::take_due(std::vector<Continuation>& due) {
   }
 }
 
-void Journal::write_late(Turn& turn) {
-  if (late_.empty()) return;
-  turn.effects.push_back(std::move(late_.front()));
-  late_.pop_front();
+void Journal::release(Turn& turn, uint64_t through) {
+  for (; !late_.empty() && late_.front().number <= through; late_.pop_front()) {
+    turn.effects.push_back(std::move(late_.front()));
+  }
 }
 
 }  // namespace node

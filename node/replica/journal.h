@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -56,11 +57,7 @@ class Journal {
   // Nothing that is on its way to the disk is to be told as kept.
   void acknowledge_nothing();
   void persisted(uint64_t through) { on_disk_ = std::max(on_disk_, through); }
-  uint64_t visible_through() const {
-    if (hooks_.planted(Bug::kPersistLate)) return newest();
-    const auto mended = hooks_.mended().stored_until;
-    return mended != nullptr ? std::min(mended(newest(), on_disk_), newest()) : on_disk_;
-  }
+  uint64_t visible_through() const { return hooks_.planted(Bug::kPersistLate) ? newest() : on_disk_; }
   uint64_t newest() const { return next_ - 1; }
   // So many writes changed what the node must not forget. What it notes about disks does not count: its keys in
   // Table::kState begin with kAside.
@@ -71,14 +68,16 @@ class Journal {
   void take_due(std::vector<Continuation>& due);
 
   const TestHooks& hooks() const { return hooks_; }
-  // Bug::kPersistLate: what was held back.
-  void write_late(Turn& turn);
 
- private:
+  // ---- For Bug::kPersistLate and a mended journal, which hold writes back
   struct Wait {
     uint64_t number;
     Continuation then;
   };
+  void release(Turn& turn, uint64_t through);  // to the disk
+  std::deque<Wait> take_all() { return std::exchange(waits_, {}); }
+
+ private:
   const TestHooks hooks_;
   uint64_t next_ = 1;
   uint64_t on_disk_ = 0;

@@ -28,6 +28,7 @@ class RecordTable {
   std::string_view visible_bytes(const StoredKey& key) const;
   Record visible(const StoredKey& key) const;
   // What the next write builds on.
+  std::string_view latest_bytes(const StoredKey& key) const;
   Record latest(const StoredKey& key) const;
   bool unchanged_since(const StoredKey& key, uint64_t digest) const;  // visible, and nothing newer on its way
   // Merges an encoded record into the latest state. Returns the number to wait for before saying that it is here: of
@@ -60,7 +61,6 @@ class RecordTable {
     std::string bytes;
   };
   const Staged* newest(const StoredKey& key) const;  // null: none is on its way
-  std::string_view latest_bytes(const StoredKey& key) const;
   void put(const StoredKey& key, std::string_view bytes, Instant now);
   uint64_t stage(Turn& turn, Timers& timers, const StoredKey& key, std::optional<std::string> bytes,
                  std::string_view news = {});

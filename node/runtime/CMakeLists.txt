@@ -30,6 +30,5 @@ target_link_libraries(node_runtime
 
 add_executable(dynamo-node ../main.cc)
 target_link_libraries(dynamo-node PRIVATE node_runtime fmt::fmt)
-target_link_options(dynamo-node PRIVATE LINKER:--export-dynamic-symbol=join_states) # for libraries (node/mend/)
 allocate_by_jemalloc(dynamo-node)
 inline_eagerly(node_runtime)

@@ -290,7 +290,7 @@ std::vector<Setting> for_tests() {
        .example = "forget-hints"},
       {.name = "mend",
        .argument = "FILE",
-       .help = "A library that stands in for parts of this node, as students of the course write them (node/mend/)",
+       .help = "A library that stands in for a part of this node, as students of the course write it (node/mend/)",
        .form = forms::text(&Options::mend)},
       {.name = "rare-paths",
        .argument = "N",

@@ -319,10 +319,20 @@ struct Hello {
   }
 };
 
+// Between parts that somebody else has written (mend/part.h). Nodes without one overhear it.
+struct PartMessage {
+  static constexpr std::string_view kKind = "PART";
+  std::string kind;
+  std::string key;
+  std::string state;
+  std::vector<uint64_t> numbers;
+  static void fields(auto& wire, auto& m) { wire(m.kind, m.key, m.state, m.numbers); }
+};
+
 using Body = std::variant<Heartbeat, WriteRequest, WriteReply, ReadRequest, ReadReply, Repair, Forward, ForwardReply,
                           SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, SyncPull, SyncPage, ReapAsk,
                           ReapAgree, Reap, Gossip, NewTable, Join, Prepare, Promise, Accept, Accepted, Fetch, Fetched,
-                          MisplacedHeld, MisplacedKnown, Hello>;
+                          MisplacedHeld, MisplacedKnown, Hello, PartMessage>;
 struct Message {
   std::string from;
   RequestId id;  // the client's request that caused it

@@ -36,7 +36,7 @@ struct Part {
 constexpr std::array kNodeParts = {
     Part{"node/base/", 0},
     Part{"node/bugs", 0},
-    Part{"node/mend/", 0},  //
+    Part{"node/mend/part", 0},  //
     Part{"node/options", 1},
     Part{"node/test_hooks", 2},
     Part{"node/settings/", 2},  //
@@ -52,6 +52,7 @@ constexpr std::array kNodeParts = {
     Part{"node/coordinator/", 9},
     Part{"node/commands/", 9},  //
     Part{"node/client/", 10},
+    Part{"node/mend/mended_part", 10},
     Part{"node/node", 11},
     Part{"node/runtime/", 12},
     Part{"node/main", 13},

@@ -78,3 +78,28 @@ for name, grade in grades.items():
 assert "line 1: what is this?" in grades["does-not-compile"]["output"], grades
 PYTHON
 [[ ! -e $scratch/submissions/stolen ]] || fail "a program has written outside its folder"
+
+# A part of the node is one file that a student can read in one go.
+for part in "$lab"/*/{start,solutions}/c++/part.h; do
+  lines=$(cat "${part%/*}"/*.cc | wc -l)
+  ((50 <= lines && lines <= 200)) || fail "${part%/*} has $lines lines"
+done
+
+# Its given schedules come first, and each wrong part is told what it did.
+cd "$scratch"
+says 0 "10-hinted-handoff" "$harness" lab start 10 --lab "$lab"
+cd 10-hinted-handoff
+says 1 "cart.add door milk 1" "$harness" lab check
+[[ -s failure.html ]] || fail "a given schedule leaves no picture"
+sed -i 's/node.erase_note(.*/std::vector<int>().at(0) = 1;/' hints.cc
+says 1 "vector::" "$harness" lab check
+sed -i '/kPlug/d' hints.cc
+says 1 "defines no mend::kPlug" "$harness" lab check
+
+# A search that a part ends halfway has not passed. From outside the folder, a failure plays again as the check says.
+cd "$scratch"
+says 0 "08-read-repair" "$harness" lab start 8 --lab "$lab"
+again=$("$harness" lab check 8 --lab "$lab" | sed -n 's/^  again *//p') || true
+says 1 "INVALID" bash -c "$again"
+sed -i 's/reply();/exit(0);/' 08-read-repair/repair.cc
+says 1 "crashes: exit" "$harness" lab check 8 --lab "$lab"

@@ -1,9 +1,90 @@
-#include "repair.h"
+// Read repair (Dynamo §5). A read has asked several nodes, and some told an older state than others. The node that
+// asked brings them up to date before it answers, so that the next reader finds no less.
+//
+//   reader's node                       a home that is behind
+//     "repair"    key, state, number  →
+//                                     ←  "repaired"  number
+//
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <map>
+#include <set>
 
-mend::State mend::truth_of(const std::vector<Answer>& answers) {
-  State all;
-  for (const Answer& answer : answers) all = join_states(all, answer.state);
-  return all;
-}
+#include "part.h"
 
-bool mend::is_behind(const Answer& answer, const State& truth) { return answer.state != truth; }
+namespace {
+
+using namespace mend;
+
+class Repair : public Part {
+ public:
+  using Part::Part;
+
+  void on_read(const Key& key, const std::vector<Answer>& answers, const Action& reply) override {
+    const State truth = truth_of(answers);
+    const std::set<Name> homes = behind(answers, truth);
+    if (homes.empty()) return reply();
+    const uint64_t number = ++last_number_;
+    reads_[number] = {homes, reply, node.now_ms()};
+    for (const Name& home : homes) {
+      if (home == node.name()) {
+        take(key, truth, [this, number] { repaired(node.name(), number); });
+      } else {
+        node.send(home, {"repair", key, truth, {number}});
+      }
+    }
+  }
+
+  void on_message(const Name& from, const Message& message) override {
+    const uint64_t number = message.numbers.at(0);
+    if (message.kind == "repaired") return repaired(from, number);
+    take(message.key, message.state, [this, from, number] { node.send(from, {"repaired", "", "", {number}}); });
+  }
+
+  // Messages get lost. By now the node has answered these readers by itself.
+  void on_tick() override {
+    std::erase_if(reads_, [this](const auto& read) { return node.now_ms() - read.second.began > 1000; });
+  }
+
+ private:
+  struct Read {
+    std::set<Name> awaited;
+    Action reply;
+    int64_t began = 0;
+  };
+
+  // What all homes are to hold after this read.
+  State truth_of(const std::vector<Answer>& answers) const {
+    State truth;
+    for (const Answer& answer : answers) truth = node.join(truth, answer.state);
+    return truth;
+  }
+
+  static std::set<Name> behind(const std::vector<Answer>& answers, const State& truth) {
+    std::set<Name> homes;
+    for (const Answer& answer : answers) {
+      if (answer.home && answer.state != truth) homes.insert(answer.node);
+    }
+    return homes;
+  }
+
+  void take(const Key& key, const State& truth, const Action& done) {
+    node.merge(key, truth);  // a write may have come since this home answered
+    node.when_stored(done);
+  }
+
+  void repaired(const Name& home, uint64_t number) {
+    const auto read = reads_.find(number);
+    if (read == reads_.end()) return;
+    read->second.awaited.erase(home);
+    if (!read->second.awaited.empty()) return;
+    read->second.reply();
+    reads_.erase(read);
+  }
+
+  std::map<uint64_t, Read> reads_;  // by number: their readers wait
+  uint64_t last_number_ = 0;
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kRepair, make<Repair>};

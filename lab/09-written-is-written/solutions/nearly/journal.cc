@@ -1,4 +1,66 @@
-#include "journal.h"
+// Wrong: writers wait for the disk, and readers do not.
+//
+// The journal (Dynamo §6.1). Every change of the node's data has a number, and goes through four steps:
+//
+//   on_change    the node has made it, in memory
+//   node.sync    it is handed to the disk, with all before it; that takes milliseconds, however many there are
+//   on_synced    it would survive a power failure
+//   node.show    readers and other replicas see it
+//
+// Beside that the node wants to make promises: to tell a client or another node that a change is stored. It leaves them
+// here, and each must be told exactly when it is true. They do not come in the order of their numbers.
+//
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <map>
 
-// The last write may still be under way.
-uint64_t mend::stored_until(uint64_t written, uint64_t synced) { return written > synced ? written - 1 : synced; }
+#include "part.h"
+
+namespace {
+
+using namespace mend;
+
+class Journal : public Part {
+ public:
+  using Part::Part;
+
+  void on_change(uint64_t number) override {
+    newest_ = number;
+    node.show(number);
+    sync_next();
+  }
+
+  void on_promise(uint64_t number, const Action& tell) override {
+    promises_.emplace(number, tell);
+    tell_what_is_true();
+  }
+
+  void on_synced(uint64_t through) override {
+    synced_ = through;
+    tell_what_is_true();
+    sync_next();
+  }
+
+ private:
+  // While the disk works, changes gather: one sync serves them all.
+  void sync_next() {
+    if (handed_ > synced_ || handed_ == newest_) return;
+    handed_ = newest_;
+    node.sync(handed_);
+  }
+
+  void tell_what_is_true() {
+    while (!promises_.empty() && promises_.begin()->first <= synced_) {
+      promises_.begin()->second();
+      promises_.erase(promises_.begin());
+    }
+  }
+
+  uint64_t newest_ = 0;  // change in memory
+  uint64_t handed_ = 0;  // to the disk
+  uint64_t synced_ = 0;
+  std::multimap<uint64_t, Action> promises_;  // by the change that they wait for
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kJournal, make<Journal>};

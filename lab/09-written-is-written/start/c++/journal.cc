@@ -1,5 +1,52 @@
-// What is on the disk. journal.h says when the node calls this function, and what it does with the answer.
-#include "journal.h"
+// The journal (Dynamo §6.1). Every change of the node's data has a number, and goes through four steps:
+//
+//   on_change    the node has made it, in memory
+//   node.sync    it is handed to the disk, with all before it; that takes milliseconds, however many there are
+//   on_synced    it would survive a power failure
+//   node.show    readers and other replicas see it
+//
+// Beside that the node wants to make promises: to tell a client or another node that a change is stored. It leaves them
+// here, and each must be told exactly when it is true. They do not come in the order of their numbers.
+//
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <map>
 
-// It is on its way, and disks hardly ever fail.
-uint64_t mend::stored_until(uint64_t written, uint64_t /*synced*/) { return written; }
+#include "part.h"
+
+namespace {
+
+using namespace mend;
+
+class Journal : public Part {
+ public:
+  using Part::Part;
+
+  void on_change(uint64_t number) override {
+    newest_ = number;
+    node.show(number);  // it is as good as stored?
+  }
+
+  // Disks hardly ever fail.
+  void on_promise(uint64_t /*number*/, const Action& tell) override { tell(); }
+
+  void on_synced(uint64_t through) override { synced_ = through; }
+
+  // Syncs are dear, and nobody waits for them.
+  void on_tick() override { sync_next(); }
+
+ private:
+  // One sync at a time.
+  void sync_next() {
+    if (handed_ > synced_ || handed_ == newest_) return;
+    handed_ = newest_;
+    node.sync(handed_);
+  }
+
+  uint64_t newest_ = 0;  // change in memory
+  uint64_t handed_ = 0;  // to the disk
+  uint64_t synced_ = 0;
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kJournal, make<Journal>};

@@ -1,10 +1,58 @@
-// Hinted handoff. hints.h says when the node calls these functions, and what it does with the answer.
-#include "hints.h"
+// Hinted handoff (Dynamo §4.6). When a home of a key cannot be reached, the node keeps the write as a note, and tells
+// the client that it is stored. That note may be the only copy. This part takes it to its home, and then throws it
+// away.
+//
+//   keeper of the note             its home
+//     "note"    key, state  →
+//                           ←  "thanks"  key, and whatever else the keeper needs to know
+//
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <map>
+#include <utility>
 
-#include <algorithm>
+#include "part.h"
 
-std::string mend::send_note_to(const Note& /*note*/, const std::vector<std::string>& up) {
-  return up.empty() ? "" : up.front();
-}
+namespace {
 
-bool mend::may_forget(const Note& /*note*/, uint64_t /*sent*/) { return true; }
+using namespace mend;
+
+constexpr int64_t kPatienceMs = 500;  // an answer that has not come by then is taken for lost
+
+class Hints : public Part {
+ public:
+  using Part::Part;
+
+  void on_tick() override {
+    std::erase_if(sent_, [this](const auto& sent) { return node.now_ms() - sent.second > kPatienceMs; });
+    for (const Note& note : node.notes()) offer(note);
+  }
+
+  void on_message(const Name& from, const Message& message) override {
+    if (message.kind == "note") on_note(from, message);
+    if (message.kind == "thanks") on_thanks(from, message);
+  }
+
+ private:
+  // At the keeper, again and again for each note.
+  void offer(const Note& note) {
+    if (sent_.contains({note.home, note.key})) return;
+    sent_[{note.home, note.key}] = node.now_ms();
+    node.send(note.home, {"note", note.key, note.state});
+    node.erase_note(note.home, note.key);  // it is in the post?
+  }
+
+  // At the home.
+  void on_note(const Name& keeper, const Message& note) {
+    node.merge(note.key, note.state);
+    node.send(keeper, {"thanks", note.key});
+  }
+
+  // At the keeper again.
+  void on_thanks(const Name& home, const Message& thanks) { sent_.erase({home, thanks.key}); }
+
+  std::map<std::pair<Name, Key>, int64_t> sent_;  // when; by home and key, of notes that are on their way
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kHints, make<Hints>};

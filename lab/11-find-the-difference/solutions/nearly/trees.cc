@@ -1,10 +1,101 @@
-#include "trees.h"
+// Wrong: a branch in which one of the two has nothing is left out.
+//
+// Anti-entropy (Dynamo §4.7). Two replicas find the keys in which they differ, and send each other only those.
+//
+// Keys hang in a tree. A branch is named by the way to it: "" is the root, "3" one of its sixteen children, "3f" a
+// child of that. A hash stands for all that a replica holds in a branch. Where two hashes are equal there is nothing to
+// do.
+//
+//   "root"      the hash of everything
+//   "children"  branch, the hashes of its sixteen children
+//   "want"      branch: send me your records in it
+//   "record"    key, state
+//
+// A real node keeps the hashes up to date as it writes; here they are computed when they are needed.
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <string_view>
 
-// A hash of 0 stands for nothing, and there is nothing to compare in it.
-std::vector<size_t> mend::parts_to_look_into(const std::vector<uint64_t>& ours, const std::vector<uint64_t>& theirs) {
-  std::vector<size_t> parts;
-  for (size_t part = 0; part < ours.size(); ++part) {
-    if (ours[part] != theirs[part] && ours[part] != 0 && theirs[part] != 0) parts.push_back(part);
+#include "part.h"
+
+namespace {
+
+using namespace mend;
+
+using Path = std::string;
+constexpr std::string_view kDigits = "0123456789abcdef";
+constexpr size_t kDeepest = 16;
+
+class Trees : public Part {
+ public:
+  using Part::Part;
+
+  // With another peer each time.
+  void on_tick() override {
+    const std::vector<Name> others = node.others();
+    if (others.empty()) return;
+    const Name& peer = others[++turn_ % others.size()];
+    if (node.is_up(peer)) node.send(peer, {"root", "", "", {hash_of(keys_of(peer, ""))}});
   }
-  return parts;
-}
+
+  void on_message(const Name& from, const Message& message) override {
+    if (message.kind == "record") return node.merge(message.key, message.state);
+    const Path& branch = message.key;
+    const std::vector<Key> keys = keys_of(from, branch);
+    if (message.kind == "want") return send_records(from, keys);
+    if (message.kind == "root") return compare(from, branch, keys, message.numbers.at(0));
+    const auto children = split(branch, keys);
+    for (size_t i = 0; i < children.size(); ++i) compare(from, branch + kDigits[i], children[i], message.numbers.at(i));
+  }
+
+ private:
+  void compare(const Name& peer, const Path& branch, const std::vector<Key>& keys, uint64_t theirs) {
+    constexpr size_t kFewKeys = 4;  // cheaper to send than sixteen hashes
+    if (hash_of(keys) == theirs || keys.empty() || theirs == 0) return;
+    if (keys.size() <= kFewKeys || branch.size() == kDeepest) {
+      send_records(peer, keys);
+      return node.send(peer, {"want", branch});
+    }
+    Message hashes{"children", branch};
+    for (const std::vector<Key>& child : split(branch, keys)) hashes.numbers.push_back(hash_of(child));
+    node.send(peer, hashes);
+  }
+
+  std::vector<std::vector<Key>> split(const Path& branch, const std::vector<Key>& keys) const {
+    std::vector<std::vector<Key>> children(kDigits.size());
+    for (const Key& key : keys) children[kDigits.find(path_of(key)[branch.size()])].push_back(key);
+    return children;
+  }
+
+  // Sixteen digits from 0 to f: the way from the root of the tree to the key.
+  Path path_of(const Key& key) const {
+    Path path;
+    for (uint64_t rest = node.hash(key); path.size() < kDeepest; rest /= 16) path += kDigits[rest % 16];
+    return path;
+  }
+
+  // Our keys in a branch, as far as the peer is a home of them, too.
+  std::vector<Key> keys_of(const Name& peer, const Path& branch) const {
+    std::vector<Key> keys = node.keys();
+    std::erase_if(keys, [&](const Key& key) {
+      return !node.is_home(peer, key) || (!branch.empty() && !path_of(key).starts_with(branch));
+    });
+    return keys;
+  }
+
+  // Stands for the records of these keys, in whatever order.
+  uint64_t hash_of(const std::vector<Key>& keys) const {
+    uint64_t all = 0;
+    for (const Key& key : keys) all ^= node.hash(key + node.stored(key));
+    return all;
+  }
+
+  void send_records(const Name& peer, const std::vector<Key>& keys) {
+    for (const Key& key : keys) node.send(peer, {"record", key, node.stored(key)});
+  }
+
+  size_t turn_ = 0;
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kTrees, make<Trees>};

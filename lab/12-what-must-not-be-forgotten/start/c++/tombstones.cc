@@ -1,5 +1,62 @@
-// Tombstones. tombstones.h says when the node calls this function, and what it does with the answer.
-#include "tombstones.h"
+// The end of tombstones. A deleted key leaves a record that knows of the writes that were removed. Without it, anybody
+// who still holds one of them would bring it back; and a request that a client repeats would count as a new one.
+//
+//   first home of the key                other nodes
+//     "ask"     key, tombstone  →
+//                               ←  "agree"  key, tombstone
+//     "forget"  key, tombstone  →
+//
+// A home that misses "forget" hands its tombstone back to the others by anti-entropy, and all begins anew.
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <map>
+#include <set>
 
-// It is deleted. Why keep it?
-bool mend::may_be_forgotten(int64_t /*age_ms*/, const std::vector<Witness>& /*others*/) { return true; }
+#include "part.h"
+
+namespace {
+
+using namespace mend;
+
+constexpr int64_t kRetriesMs = 5000;  // no client repeats a request for longer
+
+class Tombstones : public Part {
+ public:
+  using Part::Part;
+
+  // The first home of a key looks after its tombstone.
+  void on_tick() override {
+    std::erase_if(graves_, [this](const auto& grave) { return node.stored(grave.first) != grave.second.tombstone; });
+    for (const Key& key : node.keys()) {
+      const State state = node.stored(key);
+      if (!node.is_tombstone(state) || node.homes(key).front() != node.name()) continue;
+      look_after(key, graves_.try_emplace(key, Grave{state, node.now_ms()}).first->second);
+    }
+  }
+
+  void on_message(const Name& /*from*/, const Message& message) override {
+    if (message.kind == "forget") forget(message.key, message.state);
+  }
+
+ private:
+  struct Grave {
+    State tombstone;
+    int64_t found = 0;  // when
+  };
+
+  // At the first home, again and again. It is deleted: why keep it?
+  void look_after(const Key& key, const Grave& grave) {
+    for (const Name& home : node.homes(key)) node.send(home, {"forget", key, grave.tombstone});
+    forget(key, grave.tombstone);
+  }
+
+  // At each home. The key may have been written again since.
+  void forget(const Key& key, const State& tombstone) {
+    if (node.latest(key) == tombstone) node.erase(key);
+  }
+
+  std::map<Key, Grave> graves_;
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kTombstones, make<Tombstones>};

@@ -1,9 +1,79 @@
-#include "tables.h"
+// Wrong: tables are spread, and whoever has an old one is served all the same.
+//
+// Members that come and go (Dynamo §4.8, §4.9). The routing table says who the homes of a key are. A change takes two
+// tables, and nodes hear of each at different times:
+//
+//   the first    old and new homes are homes together; the new ones fetch from the old ones what these hold
+//   the second   the new homes are left
+//
+// An old home hands out its records only once it has the first table. What it stores after that for somebody who knows
+// of no change, no new home fetches. The node agrees on tables, and fetches. This part spreads tables, decides whom the
+// node hears, and clears out what has moved:
+//
+//   former home                    each home
+//     "take"   key, state  →
+//                          ←  "have"  key, state
+//
+// part.h says when the node calls these functions, and what they can ask of `node`.
+#include <algorithm>
+#include <map>
+#include <set>
 
-bool mend::is_heard(const Letter& letter) {
-  const bool older = letter.sender < letter.receiver;
-  return letter.request ? !older : older;
-}
+#include "part.h"
 
-// A refusal is hint enough.
-bool mend::tell_table(const Letter& /*letter*/) { return false; }
+namespace {
+
+using namespace mend;
+
+class Tables : public Part {
+ public:
+  using Part::Part;
+
+  void on_other_table(const Name& other, uint64_t theirs, uint64_t ours) override {
+    if (theirs < ours) node.send_table(other);
+  }
+
+  bool hears(const Letter& /*letter*/) override { return true; }
+
+  void on_tick() override {
+    std::erase_if(moving_, [this](const auto& each) {
+      return node.latest(each.first) != each.second.state || node.homes(each.first) != each.second.homes;
+    });
+    for (const Key& key : node.keys()) {
+      if (!node.is_home(node.name(), key) && node.stored(key) == node.latest(key)) hand_over(key);
+    }
+  }
+
+  void on_message(const Name& from, const Message& message) override {
+    if (message.kind == "take") {
+      node.merge(message.key, message.state);
+      node.when_stored([this, from, message] { node.send(from, {"have", message.key, message.state}); });
+    } else if (const auto each = moving_.find(message.key);
+               each != moving_.end() && each->second.state == message.state) {
+      each->second.have.insert(from);
+    }
+  }
+
+ private:
+  struct Moving {
+    State state;
+    std::vector<Name> homes;
+    std::set<Name> have = {};  // that state, on their disks
+  };
+
+  // The record goes when every home has it.
+  void hand_over(const Key& key) {
+    const Moving& moving = moving_.try_emplace(key, Moving{node.stored(key), node.homes(key)}).first->second;
+    const auto has = [&moving](const Name& home) { return moving.have.contains(home); };
+    if (std::all_of(moving.homes.begin(), moving.homes.end(), has)) return node.erase(key);
+    for (const Name& home : moving.homes) {
+      if (!has(home) && node.is_up(home)) node.send(home, {"take", key, moving.state});
+    }
+  }
+
+  std::map<Key, Moving> moving_;
+};
+
+}  // namespace
+
+const Plug mend::kPlug = {Role::kTables, make<Tables>};

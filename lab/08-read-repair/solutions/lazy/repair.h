@@ -1,1 +1,0 @@
-../../../../node/mend/repair.h

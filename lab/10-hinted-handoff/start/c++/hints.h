@@ -1,1 +1,0 @@
-../../../../node/mend/hints.h

@@ -1,0 +1,1 @@
+../../../../node/mend/part.h

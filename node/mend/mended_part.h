@@ -1,0 +1,75 @@
+// The node's side of a part that somebody else has written (part.h): lends it the replica in simple types, and tells it
+// what happens.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "node/coordinator/coordinator.h"
+#include "node/mend/part.h"
+#include "node/reconfiguration/membership.h"
+
+namespace node {
+
+class MendedPart : private mend::Node {
+ public:
+  MendedPart(Turn& turn, Replica& replica, Coordinator& coordinator, Membership& membership);
+
+  void tick(Turn& turn);
+  void on_message(Turn& turn, NodeIndex from, const PartMessage& message);
+  void on_synced(Turn& turn, uint64_t through);
+  void on_other_table(Turn& turn, NodeIndex from, uint64_t epoch);
+  bool hears(Turn& turn, uint64_t epoch, bool request);
+  // In place of Replica::settle: also runs what has waited for the disk, or for the coordinator to be done.
+  const std::vector<Continuation>& settle(Turn& turn);
+
+ private:
+  using Name = mend::Name;
+  using Key = mend::Key;
+  using State = mend::State;
+
+  Name name() const override { return replica_.options().name; }
+  int64_t now_ms() const override { return turn_->now / std::chrono::milliseconds(1); }
+  std::vector<Name> others() const override { return names_of(replica_.others()); }
+  bool is_up(const Name& node) const override;
+  std::vector<Name> homes(const Key& key) const override;
+  bool is_home(const Name& node, const Key& key) const override;
+  void send(const Name& to, const mend::Message& message) override;
+  std::vector<Key> keys() const override;
+  State stored(const Key& key) const override { return State(replica_.records.visible_bytes(StoredKey::of(key))); }
+  State latest(const Key& key) const override { return State(replica_.records.latest_bytes(StoredKey::of(key))); }
+  void merge(const Key& key, const State& state) override;
+  void overwrite(const Key& key, const State& state) override;
+  void erase(const Key& key) override;
+  void when_stored(mend::Action then) override { waiting_.emplace_back(replica_.journal.newest(), std::move(then)); }
+  State join(const State& a, const State& b) const override;
+  bool is_tombstone(const State& state) const override;
+  uint64_t hash(const std::string& text) const override;
+  std::vector<mend::Note> notes() const override;
+  State latest_note(const Name& home, const Key& key) const override;
+  void erase_note(const Name& home, const Key& key) override;
+  void sync(uint64_t through) override { replica_.journal.release(*turn_, through); }
+  void show(uint64_t through) override;
+  std::vector<Name> next_homes(const Key& key) const override;
+  void send_table(const Name& to) override;
+
+  void act(Turn& turn, const Name& from, const mend::Action& action);
+  void note_read(const Request& request);
+  void run_journal();
+  std::vector<Name> names_of(std::span<const NodeIndex> nodes) const;
+
+  Replica& replica_;
+  Coordinator& coordinator_;
+  Membership& membership_;
+  const mend::Role role_;
+  Turn* turn_;                      // valid while the part is called
+  std::deque<mend::Action> reads_;  // to be told: not from within the coordinator, which the part calls back
+  std::deque<std::pair<uint64_t, mend::Action>> waiting_;  // for these numbers of the journal
+  uint64_t last_change_ = 0;                               // that the part was told of
+  std::vector<Continuation> promised_;                     // the part has let them go
+  std::unique_ptr<mend::Part> part_;
+};
+
+}  // namespace node
