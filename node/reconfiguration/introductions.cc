@@ -187,8 +187,12 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   const bool outdated = same_disk ? hello.mine.life != one.disk.life && hello.found_age < one.disk.age
                                   : !one.disk.disk.is_null() && hello.found_age > 0;
   if (outdated) return meet(turn, from);  // it hears what is remembered
-  if (hello.mine == one.disk || (same_disk && hello.mine.age < one.disk.age)) return;
-  remember(turn, from, hello.mine);
+  // The name of a first disk counts once it is stored. After a crash before that the node takes another one, which
+  // would pass for an old image, and lose its vote.
+  DiskAge theirs = hello.mine;
+  if (theirs.age == 0 && one.disk.disk.is_null()) theirs.disk = {};
+  if (theirs == one.disk || (same_disk && theirs.age < one.disk.age)) return;
+  remember(turn, from, theirs);
   tell(turn, from);
 }
 
