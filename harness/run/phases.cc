@@ -251,7 +251,8 @@ void Phases::report_stalled_changes() {
   const std::vector<std::string> first = node_names(settings_.nodes);
   const bool reachable =
       std::any_of(first.begin(), first.end(), [this](const auto& node) { return roster_.has(node); });
-  if (!settings_.sim || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
+  const bool audited = settings_.sim && settings_.cluster.mend.empty();
+  if (!audited || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
   for (const std::string& node : members_->stalled()) {
     checkers::NodeExit exit;
     exit.node = node;

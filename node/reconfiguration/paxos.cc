@@ -82,7 +82,7 @@ void Paxos::tell_voters(Turn& turn, const Body& body) {
 }
 
 void Paxos::propose(Turn& turn, RoutingTable table) {
-  if (goal_) return;
+  if (goal_ || voters_.awaits_founders(turn.now)) return;
   goal_ = std::move(table);
   setbacks_ = 0;
   too_short_ = false;

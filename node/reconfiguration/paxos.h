@@ -25,7 +25,7 @@ namespace node {
 
 class Paxos {
  public:
-  Paxos(Replica& replica, const Voters& voters) : replica_(replica), voters_(voters) {}
+  Paxos(Replica& replica, Voters& voters) : replica_(replica), voters_(voters) {}
 
   // From storage. Error: it cannot be read.
   bool load(const std::string& bytes);
@@ -64,7 +64,7 @@ class Paxos {
   bool majority(const std::map<NodeIndex, bool>& of) const;
 
   Replica& replica_;
-  const Voters& voters_;
+  Voters& voters_;
   Vote vote_;
 
   std::optional<RoutingTable> goal_;  // what this node proposes unless it learns of another

@@ -61,14 +61,28 @@ bool Voters::must_be_named() const {
          std::any_of(others_.begin(), others_.end(), [](const Other& other) { return other.votes_without; });
 }
 
+bool Voters::is_given_up(NodeIndex node) const {
+  return std::any_of(given_up_.begin(), given_up_.end(),
+                     [&](const auto& by) { return contains(by.second, replica_.name(node)); });
+}
+
+bool Voters::awaits_founders(Instant now) {
+  constexpr Duration kLongestWait = std::chrono::seconds(10);
+  if (replica_.table().epoch != 1) return false;
+  if (!awaited_since_) awaited_since_ = now;
+  if (now - *awaited_since_ >= kLongestWait) return false;
+  const auto awaited = [this](NodeIndex node) {
+    return !is_given_up(node) && !(node < others_.size() && others_[node].votes);
+  };
+  return !(votes() || must_be_named()) || std::any_of(replica_.others().begin(), replica_.others().end(), awaited);
+}
+
 // Makes this node a founder if it is one.
 void Voters::found(Turn& turn) {
   if (founder_ || replica_.table().epoch != 1) return;
   if (met_us_ < replica_.others().size() && given_up_.empty()) return;
   for (const NodeIndex node : replica_.others()) {
-    const bool dead = std::any_of(given_up_.begin(), given_up_.end(),
-                                  [&](const auto& by) { return contains(by.second, replica_.name(node)); });
-    if (!dead && !(node < others_.size() && others_[node].met_us)) return;
+    if (!is_given_up(node) && !(node < others_.size() && others_[node].met_us)) return;
   }
   founder_ = true;
   std::string bytes;
@@ -78,7 +92,7 @@ void Voters::found(Turn& turn) {
     w.string(replica_.name(node));
     (node < others_.size() ? others_[node].disk : Actor()).encode(w);
   }
-  replica_.journal.write(turn, replica_.timers, Table::kState, kFounderKey, std::move(bytes));
+  founded_by_ = replica_.journal.write(turn, replica_.timers, Table::kState, kFounderKey, std::move(bytes));
 }
 
 void Voters::give_up(Turn& turn, std::vector<std::string> names) {
@@ -102,6 +116,7 @@ void Voters::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat
   Other& other = others_[from];
   if (!founder_) other.disk = heartbeat.disk;
   if (heartbeat.met == disk_ && !std::exchange(other.met_us, true)) ++met_us_;
+  other.votes = heartbeat.votes;
   other.votes_without = heartbeat.votes && heartbeat.met != disk_;
   found(turn);
 }
@@ -110,7 +125,7 @@ void Voters::put_into(Heartbeat& heartbeat, NodeIndex to) const {
   if (name_is_stored()) {
     heartbeat.disk = disk_;
     heartbeat.met = to < others_.size() ? others_[to].disk : Actor();
-    heartbeat.votes = votes();
+    heartbeat.votes = votes() && replica_.journal.visible_through() >= founded_by_;
   }
   const auto given_up = given_up_.find(replica_.self());
   if (given_up != given_up_.end()) heartbeat.given_up = given_up->second;

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,9 @@ class Voters {
   bool votes() const;
   // It has no vote, and others have: they must agree on a table that names its disk.
   bool must_be_named() const;
+  // Should a proposal wait? Who is no founder when the first epoch ends has no vote, as if it had lost its disk. So
+  // members that have not said that they vote are waited for, up to ten seconds from the first call.
+  bool awaits_founders(Instant now);
 
   // These are dead for good, as a human says to this node.
   void give_up(Turn& turn, std::vector<std::string> names);
@@ -50,10 +54,12 @@ class Voters {
 
  private:
   struct Other {
-    Actor disk;                  // that this node met while it had no vote; null: none
-    bool met_us = false;         // it had no vote when it met this disk
+    Actor disk;           // that this node met while it had no vote; null: none
+    bool met_us = false;  // it had no vote when it met this disk
+    bool votes = false;
     bool votes_without = false;  // it has a vote, and had one before it knew this disk
   };
+  bool is_given_up(NodeIndex node) const;
   void found(Turn& turn);
   void name_disk(Turn& turn);
 
@@ -61,6 +67,8 @@ class Voters {
   Actor disk_;
   uint64_t named_by_ = 0;  // this write of the journal
   bool founder_ = false;
+  uint64_t founded_by_ = 0;  // this write of the journal
+  std::optional<Instant> awaited_since_;
   std::map<std::string, Actor> loaded_;                     // disks that it met as a founder
   std::vector<Other> others_;                               // by node
   size_t met_us_ = 0;                                       // so many of them
