@@ -11,9 +11,15 @@ namespace {
 // A node ends so when its disk fails, is full, or memory is limited: it counts as killed.
 constexpr int kDiskFailed = 75;
 
-std::string how(const NodeExit& exit) {
-  if (exit.signal != 0) return fmt::format("ended by signal {}", exit.signal);
-  return fmt::format("exited with code {}", exit.code);
+bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
+
+std::string explained(const NodeExit& exit) {
+  if (breaks_rule(exit)) return exit.report + ".";
+  const std::string how =
+      exit.signal != 0 ? fmt::format("ended by signal {}", exit.signal) : fmt::format("exited with code {}", exit.code);
+  return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
+                     exit.expected ? "when the harness ended it" : "and the harness had not killed it",
+                     exit.report.empty() ? "" : " Its log says: " + exit.report);
 }
 
 }  // namespace
@@ -25,7 +31,7 @@ Result check_crashes(const Trial& trial) {
   int64_t killed = 0, failed_disks = 0;
   for (const NodeExit& exit : history.exits) {
     const bool disk = exit.signal == 0 && exit.code == kDiskFailed;
-    killed += exit.expected;
+    killed += exit.expected && !breaks_rule(exit);
     failed_disks += !exit.expected && disk;
     const bool crashed = !exit.expected && !disk;
     if (!crashed && exit.report.empty()) continue;
@@ -33,10 +39,7 @@ Result check_crashes(const Trial& trial) {
       Witness witness;
       witness.anomaly = exit.report.empty() ? "crash" : "error report";
       witness.replicas = {exit.node};
-      witness.explanation =
-          fmt::format("Node {} {} at {}, {}.", exit.node, how(exit), seconds(exit.time),
-                      exit.expected ? "when the harness ended it" : "and the harness had not killed it");
-      if (!exit.report.empty()) witness.explanation += fmt::format(" Its log says: {}", exit.report);
+      witness.explanation = explained(exit);
       return witness;
     });
   }

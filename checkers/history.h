@@ -146,6 +146,12 @@ struct NodeExit {
   int signal = 0;
   bool expected = false;  // the harness killed it
   std::string report;     // the words of a sanitizer or assertion in its log
+
+  // How a history tells of a node that broke a rule of the simulated world. It has not ended.
+  static constexpr const char* kBrokenRule = "A rule is broken: ";
+  static NodeExit broken_rule(std::string node, const std::string& words) {
+    return {Nanos(0), std::move(node), 0, 0, true, kBrokenRule + words};
+  }
 };
 
 struct History {

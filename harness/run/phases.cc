@@ -254,12 +254,9 @@ void Phases::report_stalled_changes() {
   const bool audited = settings_.sim && settings_.cluster.mend.empty();
   if (!audited || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
   for (const std::string& node : members_->stalled()) {
-    checkers::NodeExit exit;
-    exit.node = node;
-    exit.expected = true;
-    exit.report = fmt::format("A rule is broken: {} is still coming or going, {} s after the last fault or change",
-                              node, Members::kLimit.count());
-    recorder_.add(std::move(exit));
+    recorder_.add(checkers::NodeExit::broken_rule(
+        node, fmt::format("{} is still coming or going, {} s after the last fault or change", node,
+                          Members::kLimit.count())));
   }
 }
 

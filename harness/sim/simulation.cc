@@ -28,11 +28,7 @@ Simulation::Simulation(const WorldSetup& setup, int nodes, const Inhabitants& in
 std::vector<checkers::NodeExit> Simulation::broken_contracts() const {
   std::vector<checkers::NodeExit> exits;
   for (const std::string& violation : world_.violations()) {
-    checkers::NodeExit exit;
-    exit.node = violation.substr(0, violation.find(' '));
-    exit.expected = true;
-    exit.report = "A rule is broken: " + violation;
-    exits.push_back(exit);
+    exits.push_back(checkers::NodeExit::broken_rule(violation.substr(0, violation.find(' ')), violation));
   }
   return exits;
 }
