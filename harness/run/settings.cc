@@ -1,5 +1,6 @@
 #include "harness/run/settings.h"
 
+#include <elf.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -7,6 +8,7 @@
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 
 #include "checkers/effects.h"
@@ -120,9 +122,14 @@ Status check_mended(const RunSettings& s, const System& system) {
   if (!system.can("mended-parts")) {
     return tl::unexpected(fmt::format("--mend {} has no effect: the target is {}", s.cluster.mend, s.target));
   }
-  std::error_code ignored;
-  if (std::filesystem::exists(s.cluster.mend, ignored)) return {};
-  return tl::unexpected(fmt::format("--mend {}: there is no such file", s.cluster.mend));
+  // It is not loaded here: that would run its code.
+  std::ifstream library(s.cluster.mend, std::ios::binary);
+  if (!library)
+    return tl::unexpected(fmt::format("--mend {}: there is no such file, or it cannot be read", s.cluster.mend));
+  std::string magic(SELFMAG, '\0');
+  if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
+  return tl::unexpected(
+      fmt::format("--mend {} is no shared library: `harness lab check` compiles one", s.cluster.mend));
 }
 
 Status check_nemeses(const RunSettings& s, const System& system) {

@@ -114,6 +114,14 @@ TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
   EXPECT_EQ(error(), "--kill one has no effect: kill is not among the nemeses (none)");
 }
 
+TEST_F(SettingsTest, AMendedPartIsALibrary) {
+  system_.abilities.emplace_back("mended-parts");
+  settings_.cluster.mend = "/nowhere/part.so";
+  EXPECT_EQ(error(), "--mend /nowhere/part.so: there is no such file, or it cannot be read");
+  settings_.cluster.mend = "/dev/null";
+  EXPECT_EQ(error(), "--mend /dev/null is no shared library: `harness lab check` compiles one");
+}
+
 TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
   settings_.nemeses = {"upgrade"};
   EXPECT_EQ(error(), "nemesis upgrade needs --upgrade-from PROGRAM: what the nodes run before");
