@@ -398,7 +398,7 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  if (!replica.shows(read.hints)) return;
+  if (!replica.shows(read.hints) || replica.may_revive) return;
   // Of a strict quorum: where others stand in for who is late, they would show what they do not have.
   if (!read.hints && replica.hooks.rare_path("late-answer", id.n)) {
     to_answer_late[++late_answers] = {from, id, read};

@@ -12,6 +12,12 @@ void OldImage::load(const std::string& key, std::string value) {
   aside_[key.substr(std::string_view(kAsideKey).size())] = std::move(value);
 }
 
+// Half the time: clocks differ. While the cluster has no name, its members may be programs that never greet.
+void OldImage::begin(Turn& turn) {
+  const auto safe = std::chrono::duration_cast<WallTime>(replica_.options().reap_after) / 2;
+  replica_.may_revive = !replica_.table().cluster.is_null() && turn.wall > WallTime(written_ms_) + safe;
+}
+
 void OldImage::recognise(Turn& turn) {
   if (written_ms_ < replica_.forgotten_ms) {
     replica_.journal.acknowledge_nothing();

@@ -25,6 +25,7 @@ class OldImage {
   // From storage: what was set aside before.
   void load(const std::string& key, std::string value);
 
+  void begin(Turn& turn);  // of a disk that was not empty
   void recognise(Turn& turn);
 
   static constexpr const char* kAsideKey = "~aside:";  // and a storage key, in Table::kState

@@ -212,6 +212,7 @@ void Coordinator::read_again(Turn& turn, uint64_t n) {
   request.copies.clear();
   request.merged = {};
   request.agreed = true;
+  request.doubtful = false;
   begin_read(turn, request);
 }
 

@@ -72,6 +72,7 @@ class Coordinator {
   void ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes);
   void take_answer(Turn& turn, Request& request, NodeIndex node, std::string record);
   void finish_read(Turn& turn, Request& request);
+  bool repairs(const Request& request) const;
   std::string truth_of(const Request& request) const;
   void repair_before_answer(Turn& turn, Request& request);
   void answer_repaired(Turn& turn, Request& request);

@@ -39,6 +39,7 @@ void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes
   // Last, for it may end the request.
   if (!ourselves || !replica_.shows(sloppy)) return;
   if (!sloppy && replica_.lacks_witnesses(request.key.slot(), request.quorum.r, request.quorum.w)) return;
+  request.doubtful = replica_.may_revive;
   take_answer(turn, request, replica_.self(), replica_.shown(request.key, sloppy));
 }
 
@@ -91,7 +92,7 @@ void Coordinator::finish_read(Turn& turn, Request& request) {
   request.reply = std::move(*reply);
   if (request.quorum.mode == Mode::kLin) {
     write_back(turn, request);
-  } else if (request.agreed || !replica_.options().repair_first || replica_.hooks.non_expanding()) {
+  } else if (!repairs(request) || !replica_.options().repair_first) {
     succeed(turn, request);
   } else {
     repair_before_answer(turn, request);
@@ -119,6 +120,10 @@ void Coordinator::write_back(Turn& turn, Request& request) {
     note_own_copy(request, replica_.self(), *replica_.merge(turn, request.key, request.delta));
   }
   replicate(turn, request);
+}
+
+bool Coordinator::repairs(const Request& request) const {
+  return !request.agreed && !request.doubtful && !replica_.hooks.non_expanding();
 }
 
 // What homes that showed older state get (Dynamo §5): the merged state with its context, not a fresh write. A new dot
@@ -176,7 +181,7 @@ void Coordinator::answer_repaired(Turn& turn, Request& request) {
 
 // Brings the other homes up to date that answered; those that did not are anti-entropy's.
 void Coordinator::repair(Turn& turn, Request& request) {
-  if (request.answers.size() < 2 || request.agreed || replica_.hooks.non_expanding()) return;
+  if (request.answers.size() < 2 || !repairs(request)) return;
   if (repair_elsewhere) return repair_elsewhere(request);
   const std::string truth = truth_of(request);
   turn.cause = {Cause::Kind::kRepair};

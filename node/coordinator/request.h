@@ -68,10 +68,11 @@ struct Request {
 
   std::vector<NodeIndex> asked;  // reading
   std::vector<Answer> answers;
-  Record merged;       // of the answers
-  bool agreed = true;  // they were all equal
-  std::string delta;   // writing, or repairing: encoded
-  std::string reply;   // what the client is told once W have it
+  Record merged;          // of the answers
+  bool agreed = true;     // they were all equal
+  bool doubtful = false;  // our own is among them, and may hold what was deleted (Replica::may_revive)
+  std::string delta;      // writing, or repairing: encoded
+  std::string reply;      // what the client is told once W have it
   std::vector<Copy> copies;
 
   bool asked_node(NodeIndex node) const;

@@ -12,7 +12,7 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
-  if (replica_.hints.size() == 0 || replica_.hooks.mended(mend::Role::kHints)) return;
+  if (replica_.hints.size() == 0 || replica_.may_revive || replica_.hooks.mended(mend::Role::kHints)) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
     if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
     if (replica_.stays(home)) deliver_to(turn, home);  // else see readdress()

@@ -55,7 +55,10 @@ bool Introductions::load(const std::string& key, const std::string& value) {
 void Introductions::begin(Turn& turn) {
   age_ = age_on_disk_ = found_age_;
   found_disk_ = voters_.disk();
-  if (found_age_ > 0) replica_.silent_witnesses = replica_.others();
+  if (found_age_ > 0) {
+    replica_.silent_witnesses = replica_.others();
+    old_image_.begin(turn);
+  }
   grow(turn);  // so that a vote of this life is not forgotten either
 }
 
@@ -162,6 +165,7 @@ void Introductions::remember(Turn& turn, NodeIndex node, const DiskAge& disk) {
 void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   Other& one = other(from);
   one.introduced = true;
+  replica_.may_revive = false;  // if it does, it is set aside below
   if (hello.forgotten_ms > replica_.forgotten_ms) replica_.forget_until(turn, hello.forgotten_ms);
   compare(turn, from, epoch, hello);
 

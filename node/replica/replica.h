@@ -168,6 +168,9 @@ class Replica {
   // (antientropy/reaper.h). Older copies of keys could bring them back.
   uint64_t forgotten_ms = 0;
   void forget_until(Turn& turn, uint64_t time_ms);
+  // The disk was last written so long ago that it may hold such copies, and nobody has said yet whether it is an old
+  // image. Until then only this node's own clients see what it holds.
+  bool may_revive = false;
   static constexpr const char* kForgottenKey = "~forgotten";  // of Table::kState: where it is stored
 
  private:

@@ -99,6 +99,51 @@ void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
 TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten_deletion_holds(false); }
 TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
+// The image has a key, as a record or as a hint, whose deletion all have forgotten. Its node starts while it is cut
+// off, so that the greetings are lost; `then` happens as the network heals.
+void expect_that_nothing_spreads_before_a_greeting(int old, Duration cut,
+                                                   const std::function<void(Cluster&, const std::string&)>& then) {
+  Cluster t({.max_hint_age = 2s, .reap_after = 5s});
+  const std::string key = t.key_with_homes({0, 1, 2});
+  const bool home = old <= 2;
+  if (!home) t.isolate(old), t.let_suspect();
+  ASSERT_EQ(t.set(old, key, "v", {"W", home ? "3" : "1"}), "OK");
+  t.run_for(1100ms);
+  t.copy_disk(old);
+  t.heal();
+  ASSERT_TRUE(t.settle());
+  ASSERT_EQ(t.del(1, key), 1);
+  ASSERT_TRUE(t.await([&] { return t.held(0, key).context.empty() && t.held(1, key).context.empty(); }, 30s));
+  t.crash(old);
+  t.put_back_disk(old);
+  t.isolate(old);
+  t.start(old);
+  t.run_for(cut);
+  t.heal();
+  then(t, key);
+  t.run_for(3s);
+  for (int node = 0; node < t.size(); ++node)
+    EXPECT_TRUE(t.held(node, key).versions.empty()) << t.name(node) << ", " << cut / 1ms << " ms";
+}
+
+TEST(OldDisks, RepairNobodyBeforeTheyAreGreeted) {
+  for (const char* r : {"1", "2"}) {
+    expect_that_nothing_spreads_before_a_greeting(0, 250ms, [r](Cluster& t, const std::string& key) {
+      t.get(0, key, {"R", r});
+    });
+  }
+}
+
+TEST(OldDisks, AnswerNoOtherNodeBeforeTheyAreGreeted) {
+  expect_that_nothing_spreads_before_a_greeting(0, 250ms, [](Cluster& t, const std::string& key) { t.get(1, key); });
+}
+
+TEST(OldDisks, DeliverNoHintBeforeTheyAreGreeted) {
+  for (Duration cut = 50ms; cut < 1s; cut += 200ms) {
+    expect_that_nothing_spreads_before_a_greeting(3, cut, [](Cluster&, const std::string&) {});
+  }
+}
+
 TEST(OldDisks, DoNotVoteASecondTime) {
   Changing t(with_spares(3, 0));
   t.run_for(2s);
