@@ -242,9 +242,10 @@ class Teller {
         const bool now = trace.in(change.record, change.versions);
         const auto had = has.find({change.node, change.home});
         if (now == (had != has.end() && had->second)) continue;
+        const bool first = has.empty();
         has[{change.node, change.home}] = now;
         if (now) {
-          gained(trace, change);
+          gained(trace, change, first);
         } else {
           lost(trace, change, earlier, has);
           story_.moments.back().of_hint = !change.home.empty();
@@ -256,7 +257,7 @@ class Teller {
     if (has.empty()) {
       if (write.argument().is_int() && !write.failed()) uncounted_.push_back(&write);
       if (write.argument().is_int()) return;
-      if (write.ok()) {
+      if (write.ok() && trace.readable()) {
         story_.conclusions.push_back(
             fmt::format("{} was acknowledged, and no node ever wrote it down.", capital(trace.name())));
       }
@@ -265,7 +266,8 @@ class Teller {
     conclude(trace, has, last_loss);
   }
 
-  void gained(const Trace& trace, const Change& change) {
+  // `first`: no node has had it before.
+  void gained(const Trace& trace, const Change& change, bool first) {
     using Why = node::Cause::Kind;
     const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
     const std::string& node = change.node;
@@ -281,6 +283,8 @@ class Teller {
     switch (change.cause.kind) {
       case Why::kWrite:
         text = fmt::format("{} takes {}, and hands it on", node, it);
+        if (!first && trace.write().field("attempts").list().size() > 1)
+          text += ": the client has repeated its request";
         break;
       case Why::kCopy:
         text = fmt::format("{} gets {}{}", node, it, from);
@@ -295,7 +299,7 @@ class Teller {
         text = fmt::format("{} gets {}{}: they compared what they hold", node, it, from);
         break;
       case Why::kRefill:
-        text = fmt::format("{} gets {}{}: it is filling a new disk", node, it, from);
+        text = fmt::format("{} gets {}{}: it began with an empty disk, and fills it", node, it, from);
         break;
       case Why::kTransfer:
         text = fmt::format("{}, a new owner, fetches {}{}", node, it, from);

@@ -117,9 +117,27 @@ TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
 }
 
 TEST_F(Story, SaysWhichWriteHidesAnItemThatIsStillOnDisk) {
-  const std::string story =
-      told({"--sim", "--seed", "7", "--merge", "last-write-wins", "--time-limit", "5s"}, 0, {"--witness", "2"});
-  EXPECT_TRUE(has(story, "is in one version of cart:18, and process 4's 2 x milk in another"));
+  const std::string schedule = workshop.path() / "at-once.txt";
+  std::ofstream(schedule) << "# workload=cart nodes=3 merge=last-write-wins time-limit=1s concurrency=2 seed=1\n"
+                             "@0.500s p0 cart.add door milk 1 via n1\n"
+                             "@0.500s p1 cart.add door soap 1 via n2\n";
+  const std::string story = told({"--sim", "--schedule", schedule}, 0);
+  // Which of the two is the later one depends on the time that messages take.
+  EXPECT_TRUE(has(story, has(verdict, "1 x milk in \"door\"")
+                             ? "0's 1 x milk is in one version of door, and process 1's 1 x soap in another"
+                             : "1's 1 x soap is in one version of door, and process 0's 1 x milk in another"));
+}
+
+TEST_F(Story, SaysThatARequestWasRepeated) {
+  const std::string schedule = workshop.path() / "twice.txt";
+  std::ofstream(schedule) << "# workload=set nodes=4 time-limit=5s seed=1 bug=reap-early\n"
+                             "@2.000s partition some n1>n4 n2>n4 n3>n4\n"
+                             "@2.010s p0 set.add door milk via n4\n"
+                             "@2.100s heal\n"
+                             "@2.200s p1 set.remove door milk unseen via n2\n";
+  const std::string story = told({"--sim", "--schedule", schedule}, 2, {"--key", "door"});
+  EXPECT_TRUE(has(story, "takes milk, and hands it on: the client has repeated its request"));
+  EXPECT_FALSE(has(story, "no node ever wrote it down")) << "this removal names nothing, so nobody can tell";
 }
 
 TEST_F(Story, TellsOfRealNodesToo) {
