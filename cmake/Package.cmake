@@ -14,11 +14,12 @@ set(CPACK_PRE_BUILD_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/tidy_package.cmake)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION database)
-# What the harness calls: ip and iptables in every run; redis-server for --target redis, redis-cli by hand.
+# What the harness calls: ip and iptables in every run; redis-server for --target redis, redis-cli by hand;
+# unzip for what students hand in.
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME dynamocs)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "iproute2, iptables")
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_RECOMMENDS redis-tools)
-set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SUGGESTS redis-server)
+set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SUGGESTS "redis-server, unzip")
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_SHLIBDEPS ON)
 set(CPACK_COMPONENT_PROGRAMS_DESCRIPTION
   "harness starts a cluster, cuts its network and kills its nodes while clients

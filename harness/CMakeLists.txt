@@ -29,11 +29,13 @@ add_library(harness_lib STATIC
   fuzz/children.cc
   lab/answers.cc
   lab/attempt.cc
+  lab/cgroups.cc
   lab/costs.cc
   lab/exercise.cc
   lab/grader.cc
   lab/run_apart.cc
   lab/sandbox.cc
+  lab/submission.cc
   lab/work.cc
   report/operations_table.cc
   report/progress.cc

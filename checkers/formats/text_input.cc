@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <istream>
+#include <sstream>
 
 #include "checkers/formats/characters.h"
 #include "checkers/utf8.h"
@@ -119,6 +120,14 @@ bool TextInput::next(std::string& block) {
 
 void TextInput::fetch_ahead() {
   if (size() > 0) fill(kBlock);
+}
+
+std::string as_utf8(const std::string& bytes) {
+  std::istringstream in(bytes);
+  TextInput input(in);
+  std::string text;
+  for (std::string block; input.next(block);) text += block;
+  return text;
 }
 
 }  // namespace checkers

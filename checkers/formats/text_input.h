@@ -40,4 +40,7 @@ class TextInput {
   bool begun_ = false;
 };
 
+// The same for a short text that is there already.
+std::string as_utf8(const std::string& bytes);
+
 }  // namespace checkers

@@ -4,6 +4,8 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
+#include <map>
+#include <random>
 #include <sstream>
 #include <thread>
 
@@ -11,6 +13,7 @@
 #include "harness/cli/results.h"
 #include "harness/lab/grader.h"
 #include "harness/report/terminal.h"
+#include "harness/run/duration.h"
 #include "harness/run/run.h"
 #include "harness/run/shell.h"
 #include "harness/run/signals.h"
@@ -29,6 +32,8 @@ using lab::Work;
 constexpr int kIndent = 4;
 constexpr int kWidth = Terminal::kTextColumns + kIndent;  // of what is broken into lines already
 
+constexpr std::chrono::minutes kUsualLabTime{20};  // for a submission: ample on a busy machine, too
+
 struct LabFlags {
   std::string lab;
   int number = 0;
@@ -36,7 +41,8 @@ struct LabFlags {
   std::string student;
   std::string to = ".";
   std::string work;
-  std::vector<std::string> works;
+  std::vector<std::string> submissions;
+  std::string time = to_flag(kUsualLabTime);
   int hint = 1;
   uint64_t seed = 1;
   int jobs = 0;
@@ -77,7 +83,7 @@ int list_exercises(const LabFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   checkers::List values;
   for (const Exercise& each : *all) {
-    terminal.print_line(fmt::format("{:>4}  {}  {} points, {} h, Dynamo {}", each.number,
+    terminal.print_line(fmt::format("{:>4}  {}  {} points, {} h, Dynamo paper: {}", each.number,
                                     terminal.paint(Colour::kBold, each.title), each.points(), each.hours, each.paper));
     terminal.print_line("      " + wrap(each.promise, 6));
     values.push_back(checkers::Map{{"number", each.number},
@@ -92,14 +98,20 @@ int list_exercises(const LabFlags& flags) {
   return 0;
 }
 
+// In a container all are root, and would all get the same task.
+std::string usual_student() {
+  const char* user = std::getenv("USER");
+  if (user != nullptr && *user != '\0' && std::string_view(user) != "root") return user;
+  return fmt::format("student-{:06}", std::random_device()() % 1'000'000);
+}
+
 int start_exercise(const LabFlags& flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
   // Where there is no choice, none is asked for.
   const std::vector<std::string> languages = exercise->languages();
   const std::string language = languages.size() == 1 ? languages.front() : flags.language;
-  const char* user = std::getenv("USER");
-  const std::string student = !flags.student.empty() ? flags.student : user != nullptr ? user : "student";
+  const std::string student = flags.student.empty() ? usual_student() : flags.student;
   const auto work = lab::start_work(*exercise, language, student, flags.to);
   if (!work) return complain(kBadArguments, work.error());
   Terminal terminal(stdout);
@@ -128,7 +140,7 @@ int show_hint(const LabFlags& flags) {
 // The header of a schedule is for programs.
 void print_text(Terminal& terminal, const std::string& text) {
   constexpr int kMostLines = 60;
-  std::istringstream lines(text);
+  std::istringstream lines(defused(text));
   int printed = 0;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("#")) continue;
@@ -175,8 +187,9 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
                                   schedule.filename().string()));
   if (attempt.unfinished) {
-    terminal.print_line(fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (the time for it was up)",
-                                    before, program_name(), schedule.filename().string()));
+    terminal.print_line(
+        fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (check had no more time for that)", before,
+                    program_name(), schedule.filename().string()));
   }
   if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
   return 0;
@@ -212,10 +225,11 @@ int check_work(LabFlags flags) {
   if (!exercise) return complain(kBadArguments, exercise.error());
   const Signals signals;
   Terminal terminal(stdout);
-  const auto grades = lab::grade(*exercise, {*work}, {flags.seed, true, processors(flags), this_harness()},
-                                 [&terminal](const Grade&, const StepGrade* step) {
-                                   if (step != nullptr) print_step(terminal, *step);
-                                 });
+  const auto grades =
+      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kUsualLabTime, this_harness()},
+                 [&terminal](const Grade&, const StepGrade* step) {
+                   if (step != nullptr) print_step(terminal, *step);
+                 });
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   const Grade& grade = grades->front();
@@ -231,48 +245,67 @@ int check_work(LabFlags flags) {
   return last.kept ? 0 : 1;
 }
 
+// Those that were named, or the student's own folder.
+tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags& flags) {
+  if (flags.submissions.empty()) return find_work(flags).map([](const Work& work) { return std::vector{work.folder}; });
+  for (const std::string& each : flags.submissions) {
+    if (std::error_code ignored; !fs::exists(each, ignored))
+      return tl::unexpected(defused(each) + ": there is no such folder or file");
+  }
+  return std::vector<fs::path>(flags.submissions.begin(), flags.submissions.end());
+}
+
+std::string line_of(const Grade& grade, const Exercise& exercise) {
+  std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
+  for (const StepGrade& each : grade.steps) steps += fmt::format(" {}/{}", each.earned(), each.points);
+  if (!grade.problem.empty()) steps = clip(grade.problem.substr(0, grade.problem.find('\n')), 70);
+  return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
+}
+
+// Whoever copies the answers to a personal task has to copy the name, too.
+void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
+  std::map<std::string, std::string> first;
+  for (const Grade& grade : grades) {
+    const auto [twin, fresh] = first.emplace(grade.student, grade.name);
+    if (fresh || grade.student.empty()) continue;
+    print_text(terminal,
+               fmt::format("{} and {} have both solved the task of {}", twin->second, grade.name, grade.student));
+  }
+}
+
 int grade_works(LabFlags flags) {
   // Before what the work names: nobody chooses by whose exercises he is graded.
   if (const auto usual = lab::find_lab(flags.lab)) flags.lab = *usual;
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
-  std::vector<Work> works;
-  for (const std::string& folder : flags.works) {
-    auto work = lab::read_work(folder);
-    if (!work) return complain(kBadArguments, work.error());
-    works.push_back(std::move(*work));
-  }
-  if (works.empty()) {
-    auto work = find_work(flags);
-    if (!work) return complain(kBadArguments, work.error());
-    works.push_back(std::move(*work));
-  }
+  const auto submissions = find_submissions(flags);
+  if (!submissions) return complain(kBadArguments, submissions.error());
+  const auto time = parse_duration(flags.time);
+  if (!time || time->count() == 0)
+    return complain(kBadArguments, "--time: " + (time ? "it must be more than 0" : time.error()));
   const Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
   size_t done = 0;
   const auto grades = lab::grade(
-      *exercise, works, {flags.seed, false, processors(flags), this_harness()},
+      *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
       [&](const Grade& grade, const StepGrade* step) {
         if (step != nullptr) return;
-        ++done;
-        std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
-        for (const StepGrade& each : grade.steps) steps += fmt::format(" {}/{}", each.earned(), each.points);
-        terminal.print_line(fmt::format(
-            "  {:>3} of {}  {:<24} {:>3}/{}  {}", done, works.size(), grade.name, grade.earned(), exercise->points(),
-            grade.problem.empty() ? steps : clip(grade.problem.substr(0, grade.problem.find('\n')), 60)));
+        terminal.print_line(fmt::format("  {:>3} of {}  {}", ++done, submissions->size(), line_of(grade, *exercise)));
       });
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
-  if (works.size() == 1) {
+  print_twins(terminal, *grades);
+  if (grades->size() == 1) {
     for (const StepGrade& step : grades->front().steps) {
       print_step(terminal, step);
       if (!step.attempt.kept) print_failure(terminal, step.attempt);
     }
+    print_text(terminal, grades->front().problem);
   }
   if (!flags.json) return 0;
   checkers::List all;
   for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise));
-  print_json(works.size() == 1 ? all.front() : checkers::Value(std::move(all)));
+  print_json(all.size() == 1 ? all.front() : checkers::Value(std::move(all)));
   return 0;
 }
 
@@ -320,11 +353,12 @@ CarryOut add_lab(CLI::App& app) {
   list->add_flag("--json", f.json, "for programs");
 
   CLI::App* start = add("start", "begin an exercise in a new folder", start_exercise);
-  number(start)->required();
+  number(start)->required()->description("its number");
   start->add_option("--language", f.language, "of the skeleton: python, javascript, go or c++")
       ->type_name("NAME")
       ->capture_default_str();
-  start->add_option("--student", f.student, "who works on it (default: the user's name)")->type_name("NAME");
+  start->add_option("--student", f.student, "who works on it (default: the user's name; for root, a drawn one)")
+      ->type_name("NAME");
   start->add_option("--to", f.to, "where the new folder goes")->type_name("DIR")->capture_default_str();
 
   CLI::App* check = add("check", "try what you have, and show the first promise that it breaks",
@@ -336,11 +370,14 @@ CarryOut add_lab(CLI::App& app) {
   CLI::App* grade =
       add("grade", "points for each promise that is kept", [](const LabFlags& typed) { return grade_works(typed); });
   number(grade);
-  grade->add_option("FOLDER", f.works, "what was handed in, a folder each (default: the working directory)")
+  grade
+      ->add_option("SUBMISSION", f.submissions,
+                   "a folder or an archive of each student (default: the working directory)")
       ->type_name("");
   grade->add_option("--seed", f.seed, "the first seed: the same for all, and known to you alone")
       ->type_name("NUMBER")
       ->capture_default_str();
+  grade->add_option("--time", f.time, "by the clock, for each submission")->type_name("TIME")->capture_default_str();
   add_jobs(grade);
   grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
 

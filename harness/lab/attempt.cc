@@ -1,7 +1,6 @@
 #include "harness/lab/attempt.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
@@ -16,6 +15,7 @@
 #include "harness/run/run.h"
 #include "harness/run/schedule_file.h"
 #include "harness/run/shell.h"
+#include "harness/systems/program/replaced.h"
 #include "node/runtime/mended_library.h"
 
 namespace harness::lab {
@@ -27,8 +27,14 @@ namespace {
 
 constexpr size_t kQuoted = 2000;  // characters of what a program writes
 constexpr int kPracticed = 5;     // one of so many runs
-// A check takes 20 s at most. Mostly less is enough, and then the same program gets the same smallest case every time.
-constexpr const char* kShrinkTime = "12s";
+
+// Mostly less is enough, and then the same program gets the same smallest case every time. A check takes 20 s at most,
+// of which this step's search and the story need some.
+std::string shrink_time(const Trial& trial) {
+  using std::chrono::seconds;
+  const auto left = seconds(13) - std::chrono::duration_cast<seconds>(std::chrono::steady_clock::now() - trial.began);
+  return to_flag(trial.practice ? std::clamp(left, seconds(2), seconds(12)) : seconds(12));
+}
 
 std::string without_last_newline(std::string text) {
   text.erase(text.find_last_not_of('\n') + 1);
@@ -88,13 +94,13 @@ Attempt search(const Trial& trial, const Step& step, const Words& command) {
   const Words words = with_flags(
       command, step,
       {"--runs", runs_of(trial, step), "--seed", std::to_string(trial.seed), "--jobs", std::to_string(trial.jobs),
-       "--first-only", "--shrink-time", kShrinkTime, "--store", "../store", "--json"});
+       "--first-only", "--shrink-time", shrink_time(trial), "--store", "../store", "--json"});
   const Finished finished = run_apart([&] { return trial.harness(words); });
   const checkers::Value results = read_json(finished.output);
   const std::string& difference = results["not_repeatable"].string();
   if (!difference.empty())
     return {false, fmt::format("it does not do the same again: {}. {}.", difference, kHowToRepeat), "", "", ""};
-  if (finished.exit_code == 0) return {true, "", "", "", ""};
+  if (finished.exit_code == 0 && results.is_map()) return {true, "", "", "", ""};
   const checkers::List& found = results["found"].list();
   if (found.empty()) return not_shown(finished);
   return told(trial, found.front());
@@ -216,6 +222,15 @@ Attempt try_schedule(const Trial& trial, size_t number) {
   return {true, "", "", "", ""};
 }
 
+// Who packs a folder may lose the right to execute; and after an editor of Windows, Linux finds no interpreter.
+void make_runnable(const fs::path& program) {
+  std::error_code ignored;
+  fs::permissions(program, fs::perms::owner_exec | fs::perms::owner_write, fs::perm_options::add, ignored);
+  const std::string text = text_of(program);
+  const bool whole = fs::file_size(program, ignored) <= kMostText;
+  if (whole && text.starts_with("#!")) std::ofstream(program) << replaced(text, "\r\n", "\n");
+}
+
 }  // namespace
 
 Attempt attempt(const Trial& trial, const Step& step) {
@@ -228,16 +243,8 @@ Attempt attempt(const Trial& trial, const Step& step) {
 }
 
 std::string build(const Work& work) {
-  std::error_code ignored;  // who packs a folder may lose that
-  if (!work.program.empty()) fs::permissions(work.program, fs::perms::owner_exec, fs::perm_options::add, ignored);
-  if (work.build.empty()) return "";
-  const Finished finished = run_apart([&] {
-    ::dup2(STDERR_FILENO, STDOUT_FILENO);
-    ::execl("/bin/sh", "sh", "-c", work.build.c_str(), nullptr);
-    return 127;
-  });
-  if (finished.exit_code == 0) return "";
-  return finished.errors.empty() ? fmt::format("it ended with exit code {}", finished.exit_code) : finished.errors;
+  if (!work.program.empty()) make_runnable(work.program);
+  return work.build.empty() ? "" : run_in_shell(work.build);
 }
 
 }  // namespace harness::lab

@@ -1,6 +1,7 @@
 // How a step of an exercise is tried: by commands of this program, on the work that was handed in.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -21,6 +22,7 @@ struct Trial {
   uint64_t seed = 1;      // the first of each step
   bool practice = false;  // fewer runs: an answer within seconds
   int jobs = 1;
+  std::chrono::steady_clock::time_point began;  // before the work was built
 };
 
 struct Attempt {

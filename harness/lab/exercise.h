@@ -34,6 +34,7 @@ struct Exercise {
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }
+  bool personal() const { return kind == "answers" || kind == "schedules"; }  // another task for each student
   int points() const;                          // of all steps, and one for the prediction
   std::vector<std::string> languages() const;  // in which there is a skeleton
 };

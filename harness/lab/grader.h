@@ -1,6 +1,8 @@
 // Grades what was handed in: each folder in a sandbox of its own, some side by side, all by the same seeds.
 #pragma once
 
+#include <chrono>
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <tl/expected.hpp>
@@ -19,8 +21,9 @@ struct StepGrade {
 };
 
 struct Grade {
-  std::string name;     // of the folder
-  std::string problem;  // why nothing could be tried: it does not compile, …
+  std::string name;     // of the folder or archive; with its path where others have the same
+  std::string problem;  // why not all could be tried: it does not compile, …
+  std::string student;  // whose task it solves, if the exercise is personal
   std::string prediction;
   std::vector<StepGrade> steps;  // those that were tried
   int earned() const;
@@ -28,16 +31,19 @@ struct Grade {
 
 struct GradeSettings {
   uint64_t seed = 1;
-  bool practice = false;  // few runs, and no further than the first step that fails
-  int jobs = 1;           // processors to be used
+  bool practice = false;              // few runs, and no further than the first step that fails
+  int jobs = 1;                       // processors to be used
+  std::chrono::milliseconds time{0};  // for each submission, by the clock
   Harness harness;
 };
 
 // What has happened since the last call: a step of a folder was tried, or (null) nothing.
 using GradeProgress = std::function<void(const Grade& grade, const StepGrade* step)>;
 
-// In the order of `works`. Error: there can be no sandbox.
-tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise, const std::vector<Work>& works,
+// In the order of `submissions` (submission.h), which must exist. Whatever is wrong with one costs its own points
+// alone. Error: there can be no sandbox.
+tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
+                                                    const std::vector<std::filesystem::path>& submissions,
                                                     const GradeSettings& settings, const GradeProgress& progress);
 
 // As Gradescope reads results.json.

@@ -9,17 +9,22 @@
 
 namespace harness::lab {
 
+constexpr size_t kMostText = 1u << 20;  // bytes that are read of an output or a file
+
 struct Finished {
   int exit_code = 0;
   std::string output;  // standard output
   std::string errors;  // standard error, or what ended it
 };
 
-// `act` in a process of its own, which is given up after two minutes of a processor, or ten by the clock. Keeps its
-// words beside the working directory, and waits for whatever has lost its parent, too.
+// `act` in a process of its own, which is given up after two minutes of a processor. It has none of our files open, and
+// nothing to read. Waits for whatever has lost its parent, too.
 Finished run_apart(const std::function<int()>& act);
 
-// The beginning of a file, up to a megabyte; empty if it cannot be read.
+// A command for the shell, run apart. Empty if it went well; else what it said.
+std::string run_in_shell(const std::string& command);
+
+// The beginning of a text file, as UTF-8; empty if it cannot be read, or is a device or a pipe.
 std::string text_of(const std::filesystem::path& file);
 
 // Null where it is no JSON.

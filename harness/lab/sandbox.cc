@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <grp.h>
 #include <linux/audit.h>
+#include <linux/capability.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -13,6 +14,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -63,7 +65,8 @@ Status arrange_files(const fs::path& room, const Limits& limits) {
 
 Status hide(const std::vector<fs::path>& folders, const fs::path& room) {
   for (const fs::path& folder : folders) {
-    if (room.string().starts_with(folder.string() + "/")) continue;  // it would hide that, too
+    if (room.string().starts_with((folder / "").string())) continue;            // it would hide that, too
+    if (std::error_code ignored; !fs::is_directory(folder, ignored)) continue;  // it lies in one that is hidden
     if (::mount("tmpfs", folder.c_str(), "tmpfs", MS_RDONLY, "size=4k") != 0) return errno_error(folder.string());
   }
   return {};
@@ -113,31 +116,62 @@ void end_orphans() {
       ::kill(child, SIGKILL);
     }
     if (!any) return;
-    while (::waitpid(-1, nullptr, 0) > 0) {
-    }
+    ::waitpid(-1, nullptr, 0);  // one: its children are ours now, and may wait for ever
   }
 }
 
-// Waits for the process in the sandbox, and ends as it did.
-[[noreturn]] void stand_by(pid_t inside) {
+// Waits for the process in the sandbox, and ends as it did, or by SIGALRM. From here, where no program can stop the
+// clock.
+[[noreturn]] void stand_by(pid_t inside, std::chrono::milliseconds time) {
+  sigset_t awaited;
+  sigemptyset(&awaited);
+  for (const int signal : {SIGCHLD, SIGALRM}) sigaddset(&awaited, signal);
+  ::sigprocmask(SIG_BLOCK, &awaited, nullptr);
+  const itimerval once{{}, {time.count() / 1000, time.count() % 1000 * 1000}};
+  ::setitimer(ITIMER_REAL, &once, nullptr);
   int status = 0;
-  while (::waitpid(inside, &status, 0) < 0 && errno == EINTR) {
-  }
+  bool late = false;
+  while (!late && ::waitpid(inside, &status, WNOHANG) != inside) late = ::sigwaitinfo(&awaited, nullptr) == SIGALRM;
+  if (late) ::kill(inside, SIGKILL);
   end_orphans();
-  if (WIFSIGNALED(status)) {
+  if (late || WIFSIGNALED(status)) {
+    const int signal = late ? SIGALRM : WTERMSIG(status);
     limit(RLIMIT_CORE, 0);
-    ::signal(WTERMSIG(status), SIG_DFL);
-    ::kill(::getpid(), WTERMSIG(status));
+    reset_signals();
+    ::kill(::getpid(), signal);
   }
   ::_exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
 }
 
-tl::expected<fs::path, std::string> copy_of(const fs::path& folder, const fs::path& room) {
-  fs::path copy = room / folder.filename();
+// Links are copied as links: here we can still read what programs must not.
+Sandbox copy_of(const fs::path& original, const fs::path& room, const Limits& limits) {
+  Sandbox sandbox{room / "work", ""};
   std::error_code error;
-  fs::copy(folder, copy, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
-  if (error) return tl::unexpected(fmt::format("{} cannot be copied: {}", folder.string(), error.message()));
-  return copy;
+  fs::create_directory(sandbox.copy, error);
+  fs::copy(original, sandbox.copy, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  if (error) {
+    sandbox.problem = fmt::format("it cannot be copied ({}): it may have files, folders and links, {} MiB in all",
+                                  error.message(), limits.disk >> 20);
+  }
+  return sandbox;
+}
+
+// A user namespace gives them to its first process, and a part of the node runs in such a one.
+Status drop_capabilities() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {};
+  if (::syscall(SYS_capset, &header, none) != 0) return errno_error("capset");
+  return {};
+}
+
+// The grader's may hold secrets, and must not change what a program does.
+void replace_environment(const fs::path& room) {
+  const char* found = std::getenv("PATH");
+  const std::string path = found != nullptr ? found : "/usr/bin:/bin";
+  ::clearenv();
+  ::setenv("PATH", path.c_str(), 1);
+  ::setenv("LANG", "C.UTF-8", 1);
+  for (const char* variable : {"HOME", "TMPDIR"}) ::setenv(variable, room.c_str(), 1);
 }
 
 Status become(uid_t user, const fs::path& room) {
@@ -151,22 +185,21 @@ Status become(uid_t user, const fs::path& room) {
 
 }  // namespace
 
-tl::expected<fs::path, std::string> enter_sandbox(const fs::path& folder, const fs::path& room,
-                                                  const std::vector<fs::path>& hidden, const Limits& limits) {
+tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const fs::path& room,
+                                                 const std::vector<fs::path>& hidden, const Limits& limits) {
   const bool root = ::geteuid() == 0;
   const uid_t user = root ? unused_user() : ::getuid();
   const bool namespaces = unshare_namespaces(root);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t inside = ::fork();
   if (inside < 0) return errno_error("fork");
-  if (inside > 0) stand_by(inside);
+  if (inside > 0) stand_by(inside, limits.time);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
 
   if (namespaces) {
     if (auto done = arrange_files(room, limits); !done) return tl::unexpected(done.error());
   }
-  auto copy = copy_of(folder, room);
-  if (!copy) return copy;
+  const Sandbox sandbox = copy_of(original, room, limits);
   if (namespaces) {
     if (auto done = hide(hidden, room); !done) return tl::unexpected(done.error());
   }
@@ -174,6 +207,7 @@ tl::expected<fs::path, std::string> enter_sandbox(const fs::path& folder, const 
     if (auto done = become(user, room); !done) return tl::unexpected(done.error());
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // which setuid has undone
   }
+  if (auto done = drop_capabilities(); !done) return tl::unexpected(done.error());
   limit(RLIMIT_DATA, limits.memory);  // not RLIMIT_AS: Node.js and Go reserve much more than they use
   limit(RLIMIT_NPROC, limits.processes);
   limit(RLIMIT_FSIZE, limits.disk);
@@ -181,11 +215,11 @@ tl::expected<fs::path, std::string> enter_sandbox(const fs::path& folder, const 
   ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   ::prctl(PR_SET_DUMPABLE, 0);  // what it starts cannot change what it finds
   if (auto done = deny_network(); !done) return tl::unexpected(done.error());
-  for (const char* variable : {"HOME", "TMPDIR"}) ::setenv(variable, room.c_str(), 1);
+  replace_environment(room);
   std::error_code error;
-  fs::current_path(*copy, error);
-  if (error) return tl::unexpected(fmt::format("{}: {}", copy->string(), error.message()));
-  return copy;
+  fs::current_path(sandbox.copy, error);
+  if (error) return tl::unexpected(fmt::format("{}: {}", sandbox.copy.string(), error.message()));
+  return sandbox;
 }
 
 }  // namespace harness::lab

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <fstream>
+#include <sstream>
 
 #include "checkers/value.h"
 #include "harness/lab/answers.h"
+#include "harness/lab/run_apart.h"
 #include "harness/report/terminal.h"
 #include "harness/run/store.h"
 #include "harness/systems/program/toml_fields.h"
@@ -18,7 +20,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr const char* kWork = "lab.toml";
 constexpr const char* kPrediction = "prediction.txt";
 constexpr const char* kForTeachers[] = {"solutions", "teacher.md", "Containerfile"};
 
@@ -71,11 +72,11 @@ tl::expected<Work, std::string> read_work(const fs::path& folder) {
   Work work;
   std::error_code ignored;
   work.folder = fs::canonical(folder, ignored);
-  if (!fs::exists(folder / kWork, ignored)) {
+  if (!fs::exists(folder / Work::kFile, ignored)) {
     return tl::unexpected(
-        fmt::format("{}: there is no {}: harness lab start makes a folder with one", folder.string(), kWork));
+        fmt::format("{}: there is no {}: harness lab start makes a folder with one", folder.string(), Work::kFile));
   }
-  const auto done = read_toml(folder / kWork, [&work](const toml::table& table) { return read(table, work); });
+  const auto done = read_toml(folder / Work::kFile, [&work](const toml::table& table) { return read(table, work); });
   if (!done) return tl::unexpected(done.error());
   return work;
 }
@@ -100,7 +101,7 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
     fs::remove_all(to, error);
     return failed(to, first);
   }
-  std::ofstream work(to / kWork, std::ios::app);
+  std::ofstream work(to / Work::kFile, std::ios::app);
   work << "lab = " << checkers::to_json(exercise.folder.parent_path().string()) << '\n';
   work << "student = " << checkers::to_json(student) << '\n';
   if (exercise.kind == "answers") work << "seed = " << seed_of(student) << '\n';
@@ -111,11 +112,12 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
 }
 
 std::string read_prediction(const fs::path& folder) {
-  std::ifstream in(folder / kPrediction);
+  std::istringstream in(text_of(folder / kPrediction));
   std::string answer;
   for (std::string line; std::getline(in, line);) {
     const size_t begin = line.find_first_not_of(" \t\r");
-    if (begin != std::string::npos && line[begin] != '#') answer += (answer.empty() ? "" : " ") + line.substr(begin);
+    if (begin == std::string::npos || line[begin] == '#') continue;
+    answer += (answer.empty() ? "" : " ") + line.substr(begin, line.find_last_not_of(" \t\r") + 1 - begin);
   }
   return answer;
 }

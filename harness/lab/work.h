@@ -10,6 +10,8 @@
 namespace harness::lab {
 
 struct Work {
+  static constexpr const char* kFile = "lab.toml";
+
   std::filesystem::path folder;
   int exercise = 0;
   std::string build;    // a command for the shell, run in the folder; empty: nothing is built

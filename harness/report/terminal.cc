@@ -105,6 +105,20 @@ std::string Terminal::paint(Colour colour, std::string_view text) const {
   return std::string(code_of(colour)) + std::string(text) + "\x1b[0m";
 }
 
+std::string defused(std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(text[i]);
+    const auto next = static_cast<unsigned char>(i + 1 < text.size() ? text[i + 1] : '\0');
+    if (byte == '\r' && next == '\n') continue;
+    const bool two = byte == 0xC2 && next >= 0x80 && next < 0xA0;  // U+0080 to U+009F
+    const bool control = two || byte == 0x7F || (byte < 0x20 && byte != '\n' && byte != '\t');
+    out += control ? std::string_view("�") : text.substr(i, 1);
+    i += two;
+  }
+  return out;
+}
+
 int width_of(std::string_view text) {
   int width = 0;
   while (!text.empty()) {

@@ -33,6 +33,8 @@ class Terminal {
   bool colours_;
 };
 
+// Text that others wrote, without what a terminal would obey: control characters but line ends and tabs become "�".
+std::string defused(std::string_view text);
 // Columns that a text takes: UTF-8 characters, colours not counted.
 int width_of(std::string_view text);
 // Filled with spaces on the right (left) to `width` columns.

@@ -26,6 +26,10 @@ add_test(NAME Lab.AsAStudentAndAsATeacher
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
 set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 
+add_test(NAME Lab.NoSubmissionCostsTheGrader
+  COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
+set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+
 set(name "Lab.TheStepsOfItsContainerfileWorkOnANewDebian (long)")
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/image_test.sh bookworm ${CMAKE_SOURCE_DIR})
 set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77)

@@ -1,23 +1,7 @@
 #!/usr/bin/env bash
 # harness lab as students and teachers meet it: lab_test.sh HARNESS LAB
-set -euo pipefail
-harness=$(readlink -f "$1") lab=$(readlink -f "$2")
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-cd "$scratch"
-
-fail() {
-  printf '%s\n' "$*" >&2
-  exit 1
-}
-# says EXIT_CODE TEXT COMMAND…: the command ends so, and its output has the text.
-says() {
-  local expected=$1 text=$2 status=0 output
-  shift 2
-  output=$("$@" 2>&1) || status=$?
-  [[ $status == "$expected" && $output == *"$text"* ]] ||
-    fail "$*: exit code $status, not $expected, or no \"$text\" in:" "$output"
-}
+# shellcheck source=tests/lab/says.sh
+. "${BASH_SOURCE[0]%/*}/says.sh"
 
 # What students get has no solution in it, and is a lab.
 "$harness" lab export students --lab "$lab" >/dev/null
@@ -49,35 +33,11 @@ sed -i '1a this is no Python' node.py
 says 1 "SyntaxError: " "$harness" lab check
 says 0 "SyntaxError: " "$harness" lab grade
 
-# Programs that misbehave cost their own points, and nothing else.
-submit() {
-  mkdir -p "$scratch/submissions/$1"
-  printf 'exercise = 2\nprogram = "./node.py"\n%s\n' "${3:-}" >"$scratch/submissions/$1/lab.toml"
-  printf '#!/usr/bin/env python3\n%s\n' "$2" >"$scratch/submissions/$1/node.py"
-}
-submit ends 'import sys; sys.exit(3)'
-submit garbage 'print("hello", flush=True); input()'
-submit forks 'import os, time
-while True: os.fork() or time.sleep(100)'
-submit fills 'for n in range(10**6): open(f"../{n}", "wb").write(b"x" * 10**8)'
-submit kills 'import os, signal; os.kill(-1, signal.SIGKILL)'
-submit connects "import socket; socket.socket(socket.AF_INET)"
-submit does-not-compile '' 'build = "echo line 1: what is this? >&2; exit 1"'
-submit writes-elsewhere "open('$scratch/submissions/stolen', 'w').write('x')"
-cp -r "$lab/02-unique-names/solutions/python" "$scratch/submissions/right"
-"$harness" lab grade 2 "$scratch"/submissions/* --lab "$lab" --json >"$scratch/grades.json"
-python3 - "$scratch/grades.json" <<'PYTHON'
-import json
-import sys
-
-grades = {each["submission"]: each for each in json.load(open(sys.argv[1]))}
-right = grades.pop("right")
-assert right["score"] == right["max_score"] - 1, right  # no prediction
-for name, grade in grades.items():
-    assert grade["score"] == 0, grade
-assert "line 1: what is this?" in grades["does-not-compile"]["output"], grades
-PYTHON
-[[ ! -e $scratch/submissions/stolen ]] || fail "a program has written outside its folder"
+# In a container all are root, and each has a task of his own all the same.
+for folder in one two three; do USER=root "$harness" lab start 14 --lab "$lab" --to "$scratch/$folder" >/dev/null; done
+(($(grep -h ^student "$scratch"/{one,two,three}/*/lab.toml | sort -u | wc -l) > 1)) || fail "all students have one name"
+cp -r "$scratch/one" "$scratch/copied"
+says 0 "one and copied have both solved" "$harness" lab grade 14 "$scratch"/{one,copied} --lab "$lab"
 
 # A part of the node is one file that a student can read in one go.
 for part in "$lab"/*/{start,solutions}/c++/part.h; do

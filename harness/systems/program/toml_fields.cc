@@ -9,6 +9,8 @@
 #include <sstream>
 #include <system_error>
 
+#include "checkers/formats/text_input.h"
+
 namespace harness {
 
 const toml::node* Fields::find(std::string_view name) {
@@ -99,7 +101,7 @@ tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
   std::ostringstream text;
   text << in.rdbuf();
   try {
-    if (const std::string error = read(toml::parse(text.str())); !error.empty()) return bad(error);
+    if (const std::string error = read(toml::parse(checkers::as_utf8(text.str()))); !error.empty()) return bad(error);
   } catch (const toml::parse_error& error) {
     return bad(fmt::format("line {}: {}", error.source().begin.line, error.description()));
   }

@@ -22,6 +22,11 @@ TEST(Text, ClippingKeepsWholeCharacters) {
   EXPECT_EQ(clip("µµµµµ", 4), "µµµ…");
 }
 
+TEST(Text, OfOthersGivesNoOrdersToTheTerminal) {
+  EXPECT_EQ(defused("a\x1b[2Jb\rc\u009Bd"), "a�[2Jb�c�d");
+  EXPECT_EQ(defused("µ\tone\r\ntwo\n"), "µ\tone\ntwo\n");
+}
+
 TEST(Text, WrapsWordsAndIndentsWhatFollows) {
   EXPECT_EQ(wrap("one two three", 2, 9), "one two\n  three");
   EXPECT_EQ(wrap("one\n  two three", 2, 10), "one\n    two\n    three");
