@@ -1,0 +1,188 @@
+// A node that keeps a copy of every key.
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"os"
+)
+
+const (
+	retryMs = 100
+	tries   = 10
+)
+
+// One of several that keep the same. Any of them may be asked to read and to write.
+type node struct {
+	name    string
+	others  []string
+	number  float64         // the highest of all versions that it has heard of
+	values  map[string]body // by key: number and author of the version, and its value
+	asked   int
+	waiting map[int]func(body)
+}
+
+// ---- What is asked of the node.
+
+// The first message: who am I, and who are the others?
+func (n *node) init(m message) {
+	n.name = m.Body["node_id"].(string)
+	for _, other := range m.Body["node_ids"].([]any) {
+		if other != n.name {
+			n.others = append(n.others, other.(string))
+		}
+	}
+	n.reply(m, body{"type": "init_ok"})
+}
+
+// A majority says which versions there are, and a majority keeps a newer one.
+func (n *node) write(m message) {
+	question := body{"type": "get", "key": m.Body["key"]}
+	n.askMajority(question, n.held(question), func(answers []body) {
+		// No two versions are equal: each node counts its own, and adds its name.
+		if seen := newest(answers)["number"].(float64); seen > n.number {
+			n.number = seen
+		}
+		n.number++
+		put := body{"type": "put", "key": m.Body["key"], "number": n.number, "author": n.name, "value": m.Body["value"]}
+		n.askMajority(put, n.keep(put), func([]body) { n.reply(m, body{"type": "write_ok"}) })
+	})
+}
+
+// Any majority has a node in common with the one that kept the last write.
+func (n *node) read(m message) {
+	question := body{"type": "get", "key": m.Body["key"]}
+	n.askMajority(question, n.held(question), func(answers []body) {
+		n.reply(m, body{"type": "read_ok", "value": newest(answers)["value"]})
+	})
+}
+
+// Another node wants the version that is here.
+func (n *node) get(m message) {
+	n.reply(m, n.held(m.Body))
+}
+
+// Another node has a version to be kept.
+func (n *node) put(m message) {
+	n.reply(m, n.keep(m.Body))
+}
+
+// What this node has of a key: a version and its value.
+func (n *node) held(b body) body {
+	kept, found := n.values[b["key"].(string)]
+	if !found {
+		kept = body{"number": 0.0, "author": ""}
+	}
+	return body{"type": "get_ok", "number": kept["number"], "author": kept["author"], "value": kept["value"]}
+}
+
+// Keeps it, unless there is a newer one. Old messages do no harm.
+func (n *node) keep(b body) body {
+	n.values[b["key"].(string)] = newest([]body{n.held(b), b})
+	return body{"type": "put_ok"}
+}
+
+func newest(versions []body) body {
+	best := versions[0]
+	for _, other := range versions {
+		ahead := other["number"].(float64) - best["number"].(float64)
+		if ahead > 0 || (ahead == 0 && other["author"].(string) > best["author"].(string)) {
+			best = other
+		}
+	}
+	return best
+}
+
+// Asks all others until most nodes have answered. `own`: the answer of this one.
+func (n *node) askMajority(question body, own body, then func([]body)) {
+	answers, answered := []body{own}, map[string]bool{}
+	majority := (len(n.others)+1)/2 + 1
+	var again func(left int)
+	again = func(left int) {
+		if len(answers) == majority || left == 0 {
+			return
+		}
+		for _, other := range n.others {
+			other := other
+			if answered[other] {
+				continue
+			}
+			n.ask(other, question, func(answer body) {
+				if len(answers) == majority || answered[other] {
+					return // it comes too late to be needed
+				}
+				answers, answered[other] = append(answers, answer), true
+				if len(answers) == majority {
+					then(answers)
+				}
+			})
+		}
+		n.sleep(retryMs, func(body) { again(left - 1) })
+	}
+	again(tries)
+}
+
+// Calls `then` after that time. No other clock runs in the simulated world.
+func (n *node) sleep(milliseconds int, then func(body)) {
+	n.ask("clock", body{"type": "sleep", "ms": milliseconds}, then)
+}
+
+// ---- Lines of JSON: this part is done.
+
+type body map[string]any // its numbers are float64
+
+type message struct {
+	Src  string `json:"src"`
+	Dest string `json:"dest"`
+	Body body   `json:"body"`
+}
+
+// To a node or a service. Nobody says whether it arrives.
+func (n *node) send(dest string, b body) {
+	line, err := json.Marshal(message{n.name, dest, b})
+	if err != nil {
+		panic(err)
+	}
+	os.Stdout.Write(append(line, '\n'))
+}
+
+// The answer to a message.
+func (n *node) reply(m message, b body) {
+	b["in_reply_to"] = m.Body["msg_id"]
+	n.send(m.Src, b)
+}
+
+// Sends a question, and calls `then` with the body of the first answer, if one comes.
+func (n *node) ask(dest string, b body, then func(body)) {
+	n.asked++
+	n.waiting[n.asked] = then
+	question := body{"msg_id": n.asked}
+	for name, value := range b {
+		question[name] = value
+	}
+	n.send(dest, question)
+}
+
+// Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
+func main() {
+	n := &node{waiting: map[int]func(body){}, values: map[string]body{}}
+	handlers := map[string]func(message){"init": n.init, "write": n.write, "read": n.read, "get": n.get, "put": n.put}
+	lines := bufio.NewReader(os.Stdin)
+	for {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			return
+		}
+		var m message
+		if err := json.Unmarshal(line, &m); err != nil {
+			panic(err)
+		}
+		number, answers := m.Body["in_reply_to"].(float64)
+		if !answers {
+			handlers[m.Body["type"].(string)](m)
+		} else if then := n.waiting[int(number)]; then != nil {
+			delete(n.waiting, int(number))
+			then(m.Body)
+		}
+	}
+}
