@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # tests/fuzz/run.sh SECONDS [TARGET…]: builds the fuzz targets (preset fuzz: clang, libFuzzer, sanitizers) and lets each
 # search for so long, beginning with its seeds. What it finds is kept in build/fuzz/found/TARGET. Exits 1 if anything broke.
-# Where FUZZ_SEED is set, the search goes the same way each time, and forgets it; else another way, from where the last
-# one came to.
+# Where FUZZ_SEED is set, the search tries the same inputs each time, about as many as fit into the time, and forgets them;
+# else it goes another way, from where the last one came to.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
@@ -16,11 +16,20 @@ cmake --build --preset fuzz --target "${targets[@]/#/fuzz_}"
 
 search() { # TARGET
   local target=$1 corpus=build/fuzz/corpus/$1 found=build/fuzz/found/$1
-  [[ -z ${FUZZ_SEED:-} ]] || rm -rf "$corpus"
+  local program=("build/fuzz/bin/fuzz_$target") per_second=8000
+  local options=(-max_len=4096 -timeout=10 -rss_limit_mb=2048 -artifact_prefix="$found/" -print_final_stats=1)
+  if [[ ${FUZZ_SEED:-} ]]; then
+    # A seed is not enough: libFuzzer also goes by the clock, and by addresses.
+    [[ $target != history_* ]] || per_second=600
+    options+=(-seed="$FUZZ_SEED" -runs=$((seconds * per_second)) -reload=0 -use_cmp=0)
+    setarch -R true 2>/dev/null && program=(setarch -R env -i PATH=/usr/bin "${program[@]}")
+    rm -rf "$corpus"
+  else
+    options+=(-max_total_time="$seconds")
+  fi
   mkdir -p "$corpus" "$found"
-  local options=(-max_total_time="$seconds" -max_len=4096 -timeout=10 -rss_limit_mb=2048 -artifact_prefix="$found/" -print_final_stats=1 -seed="${FUZZ_SEED:-0}")
   [[ -f tests/fuzz/$target.dict ]] && options+=(-dict="tests/fuzz/$target.dict")
-  if build/fuzz/bin/fuzz_"$target" "${options[@]}" "$corpus" "tests/fuzz/seeds/$target" >"$found/log" 2>&1; then
+  if "${program[@]}" "${options[@]}" "$corpus" "tests/fuzz/seeds/$target" >"$found/log" 2>&1; then
     printf '%s: %s\n' "$target" "$(grep number_of_executed_units "$found/log")"
   else
     printf '%s: broken\n%s\n' "$target" "$(tail -40 "$found/log")"
