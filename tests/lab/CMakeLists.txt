@@ -5,7 +5,7 @@ endif()
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 # Solutions and skeletons of each exercise. In every run of the tests one exercise of each kind, in one language.
-set(always 2 4 6 8 14)
+set(always 1 2 4 6 8 14)
 set(grades ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/grades.py)
 file(GLOB exercises CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/lab/*/solutions/points.toml)
 foreach(points ${exercises})

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Grades what lab/ itself has for some exercises: grades.py [--one-language] HARNESS LAB EXERCISE...
 
-Each solution must get the points that solutions/points.toml expects, and each skeleton none: it runs, and breaks every
-promise, or there would be nothing to do.
+Each solution must get the points that solutions/points.toml expects, and each skeleton none: it runs, breaks every
+promise, and the first in the way that `skeleton-shows` there says.
 """
 
 import json
@@ -26,7 +26,8 @@ def grade(harness: str, lab: pathlib.Path, number: int, folders: list[pathlib.Pa
 def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: bool) -> list[str]:
     """What is otherwise than expected."""
     folder = next(lab.glob(f"{number:02}-*"))
-    expected: dict[str, int] = tomllib.loads((folder / "solutions" / "points.toml").read_text())
+    expected = tomllib.loads((folder / "solutions" / "points.toml").read_text())
+    shows = expected.pop("skeleton-shows")
     starts = sorted((folder / "start").iterdir(), key=lambda start: start.name != "python")
     if one_language:  # python, where there is a choice
         others = {start.name for start in starts[1:]}
@@ -49,6 +50,10 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
     for name, points in expected.items():
         if grades[name]["score"] != points:
             wrong.append(f"exercise {number}, {name}: {points} points expected, not {json.dumps(grades[name], indent=2)}")
+    for start in starts:
+        skeleton = grades[f"start-{start.name}"]
+        if not any(shows in " ".join(step["output"].split()) for step in skeleton["tests"][1:2]):  # after the prediction
+            wrong.append(f'exercise {number}, skeleton in {start.name}: no "{shows}" in {json.dumps(skeleton, indent=2)}')
     return wrong
 
 
