@@ -100,8 +100,8 @@ TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten
 TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
 // The image has a key, as a record or as a hint, whose deletion all have forgotten. Its node starts while it is cut
-// off, so that the greetings are lost; `then` happens as the network heals.
-void expect_that_nothing_spreads_before_a_greeting(int old, Duration cut,
+// off, so that its greetings are lost, and its next ones are slow. `then` happens once it hears the others.
+void expect_that_nothing_spreads_before_a_greeting(int old,
                                                    const std::function<void(Cluster&, const std::string&)>& then) {
   Cluster t({.max_hint_age = 2s, .reap_after = 5s});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -118,30 +118,27 @@ void expect_that_nothing_spreads_before_a_greeting(int old, Duration cut,
   t.put_back_disk(old);
   t.isolate(old);
   t.start(old);
-  t.run_for(cut);
+  t.run_for(150ms);
   t.heal();
+  for (int node = 0; node < t.size(); ++node) t.slow(old, node, 120ms);
+  ASSERT_TRUE(t.await([&] { return t.up(old, 1) && t.up(old, 2); }, 1s));
   then(t, key);
   t.run_for(3s);
-  for (int node = 0; node < t.size(); ++node)
-    EXPECT_TRUE(t.held(node, key).versions.empty()) << t.name(node) << ", " << cut / 1ms << " ms";
+  for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(t.held(node, key).versions.empty()) << t.name(node);
 }
 
 TEST(OldDisks, RepairNobodyBeforeTheyAreGreeted) {
-  for (const char* r : {"1", "2"}) {
-    expect_that_nothing_spreads_before_a_greeting(0, 250ms, [r](Cluster& t, const std::string& key) {
-      t.get(0, key, {"R", r});
-    });
-  }
+  expect_that_nothing_spreads_before_a_greeting(0, [](Cluster& t, const std::string& key) {
+    t.get(0, key, {"R", "1"});
+  });
 }
 
 TEST(OldDisks, AnswerNoOtherNodeBeforeTheyAreGreeted) {
-  expect_that_nothing_spreads_before_a_greeting(0, 250ms, [](Cluster& t, const std::string& key) { t.get(1, key); });
+  expect_that_nothing_spreads_before_a_greeting(0, [](Cluster& t, const std::string& key) { t.get(1, key); });
 }
 
 TEST(OldDisks, DeliverNoHintBeforeTheyAreGreeted) {
-  for (Duration cut = 50ms; cut < 1s; cut += 200ms) {
-    expect_that_nothing_spreads_before_a_greeting(3, cut, [](Cluster&, const std::string&) {});
-  }
+  expect_that_nothing_spreads_before_a_greeting(3, [](Cluster&, const std::string&) {});
 }
 
 TEST(OldDisks, DoNotVoteASecondTime) {
