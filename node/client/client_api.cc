@@ -268,6 +268,11 @@ void ClientApi::on_forward(Turn& turn, NodeIndex from, const RequestId& id, cons
   asker.peer = from;
   asker.peer_request = id;
   asker.meta = message.meta;
+  // Before the words are looked at: with other settings this node may take them for wrong, too.
+  if (const std::string why = membership_.introductions.unfit(turn.now); !why.empty()) {
+    const Error refusal{Error::Kind::kUnavailable, std::string(kUnfitHome) + why};
+    return Coordinator::answer(turn, replica_, asker, error_reply(refusal));
+  }
   Session nobodys;
   data(turn, asker, nobodys, 0, message.words);
 }

@@ -1,4 +1,5 @@
-// Which home coordinates a write that came to a node that may not, and what becomes of it when that home is lost.
+// Which home coordinates a write that came to a node that may not, and what becomes of it when that home is lost or
+// refuses to serve.
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
@@ -37,6 +38,7 @@ NodeIndex Coordinator::home_to_forward_to(const Request& request, Instant now) c
   for (size_t i = 0; i < placement.homes; ++i) {
     const NodeIndex home = placement.walk[i];
     if (!may_coordinate(request, home) || !replica_.up(home, now) || !replica_.liveness.linked(home)) continue;
+    if (contains(request.unfit_homes, home)) continue;
     const uint64_t delay = replica_.delay_of(home);
     if (delay >= least) continue;
     least = delay;
@@ -59,7 +61,6 @@ void Coordinator::forward(Turn& turn, Request& request, NodeIndex home, const Wo
     message.words.push_back(word);
   }
   replica_.send(turn, home, request.id, std::move(message));
-  if (!repeatable(request)) return;
   if (request.words.empty()) request.words = words;
   if (request.command.repeatable() && replica_.hooks.rare_path("forward-again", request.id.n)) {
     forward_again(turn, request.id.n);
@@ -97,6 +98,13 @@ void Coordinator::on_forward_reply(Turn& turn, const RequestId& id, std::string 
   if (id.incarnation != replica_.request_incarnation()) return;
   Request* request = find(id.n);
   if (request == nullptr || request->state != State::kForwarded) return;
+  if (resp.starts_with('-') && resp.starts_with("-" + to_line({Error::Kind::kUnavailable, std::string(kUnfitHome)}))) {
+    request->unfit_homes.push_back(request->coordinator);
+    if (home_to_forward_to(*request, turn.now) != Ring::kNobody || fallbacks_count(*request)) {
+      const Words words = request->words;
+      return begin_write(turn, renumber(id.n), words);
+    }
+  }
   finish(turn, *request, std::move(resp));
   done(*request);
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "node/replica/replica.h"
@@ -26,6 +27,10 @@ struct Asker {
 };
 // The reply as this client is to have it.
 std::string in_form_for(const Asker& asker, std::string reply);
+
+// How the error begins that a home answers to a forwarded write when it serves no clients (Introductions::unfit).
+// Nothing has happened, and another home may take the write.
+inline constexpr std::string_view kUnfitHome = "a home of the key serves no clients: ";
 
 // How many must take part, and who counts.
 struct Quorum {
@@ -63,7 +68,8 @@ struct Request {
   Instant patience{0};  // until then, those who are silent are only waited for
   State state = State::kReading;
   NodeIndex coordinator = Ring::kNobody;  // forwarded: to this node …
-  Words words;                            // … in these words, if they may be repeated
+  Words words;                            // … in these words
+  std::vector<NodeIndex> unfit_homes;     // that refused to coordinate it
   bool may_have_happened = false;         // an earlier coordinator was lost
 
   std::vector<NodeIndex> asked;  // reading

@@ -33,6 +33,7 @@ constexpr const char* kEnd =
     "Exit codes: 0 stopped by SIGTERM or SIGINT, 75 storage failed or too little memory, 254 bad arguments, "
     "255 could not start.\n"
     "Commands and errors: node/commands.md";
+constexpr const char* kEmptyValue = "the value is empty; give one, or leave the setting out";
 
 using Wrong = tl::unexpected<std::string>;
 
@@ -103,6 +104,17 @@ CLI::Option* declare(CLI::App& app, const Setting& setting, Options& options) {
   return app.add_option_function<std::string>(flag, take_text);
 }
 
+// An empty value is what a template leaves whose variable was not set. To take it for "none" would, for example, start
+// a node without its disk. Only a setting that the example file shows as "" may be given so.
+void refuse_empty(CLI::Option& option, const Setting& setting) {
+  if (setting.in_files && setting.example.empty() && default_of(setting).empty()) return;
+  const auto why_not = [](const std::string& value) -> std::string {
+    const bool empty = value.find_first_not_of(" \t") == std::string::npos;
+    return empty ? kEmptyValue : "";
+  };
+  option.transform(CLI::Validator(why_not, ""));  // as a transformation it comes before the other checks
+}
+
 // Of all settings. `app` writes into `options` when it parses, and must not outlive them.
 void declare_all(CLI::App& app, Options& options) {
   app.footer(kEnd);
@@ -110,8 +122,9 @@ void declare_all(CLI::App& app, Options& options) {
   app.add_flag("--example-config")->description("Print every setting with its default, as a file for --config");
   for (const Setting& setting : all_settings()) {
     if (setting.help.empty()) continue;
-    declare(app, setting, options)
-        ->type_name(setting.argument)
+    CLI::Option* option = declare(app, setting, options);
+    refuse_empty(*option, setting);
+    option->type_name(setting.argument)
         ->description(wrapped(setting.help))
         ->default_str(setting.form.kind == Form::Kind::kSwitch ? "" : default_of(setting))
         ->group(setting.group)
@@ -150,7 +163,7 @@ tl::expected<void, std::string> take_addresses(const CLI::App& app, CommandLine&
 
 tl::expected<void, std::string> take_storage(const CLI::App& app, CommandLine& line) {
   Process& process = line.options.process;
-  if (!given(app, "--storage") || process.storage.empty()) process.storage = process.data.empty() ? "memory" : "lmdb";
+  if (!given(app, "--storage")) process.storage = process.data.empty() ? "memory" : "lmdb";
   if (process.storage == "memory") return {};
   if (process.storage == "lmdb") {
     line.storage = StorageKind::kLmdb;
@@ -219,6 +232,11 @@ std::string one_line(std::string text) {
 
 tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
                                                                                    const Environment& environment) {
+  for (int i = 1; i < argc; ++i) {  // after "--data=" the parser would take the next flag for the value
+    const std::string_view word = argv[i];
+    if (!word.starts_with("--") || word.find('=') != word.size() - 1) continue;
+    return Wrong(fmt::format("{}: {}", word.substr(0, word.size() - 1), kEmptyValue));
+  }
   CommandLine line;
   CLI::App app(kDescription, "dynamo-node");
   declare_all(app, line.options);

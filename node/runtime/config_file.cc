@@ -142,9 +142,9 @@ tl::expected<void, std::string> take_config_file(CLI::App& app, const std::strin
   for (const Entry& setting : *settings) {
     CLI::Option* option = option_of(app, setting.name);
     if (option == nullptr) return at_line(setting.line, fmt::format("there is no setting {}", setting.name));
-    if (option->count() > 0 || setting.values.empty()) continue;
+    if (option->count() > 0) continue;
     try {
-      option->add_result(setting.values);
+      option->add_result(setting.values.empty() ? std::vector<std::string>{""} : setting.values);
       option->run_callback();
     } catch (const CLI::ParseError& error) {
       return at_line(setting.line, error.what());

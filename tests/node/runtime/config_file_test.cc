@@ -160,6 +160,32 @@ TEST_F(ConfigFile, WhatIsWrongInItIsNamedWithItsLine) {
   EXPECT_EQ(parse_command_line(3, directory).error(), "--config /: cannot be read: Is a directory");
 }
 
+// What a template leaves whose variable was not set.
+TEST_F(ConfigFile, AnEmptyValueIsRefusedWhereverItStands) {
+  const auto is_refused = [](const auto& result, const std::string& flag) {
+    return !result && result.error().find(flag + ": the value is empty") != std::string::npos;
+  };
+  for (const Setting& setting : all_settings()) {
+    if (setting.help.empty() || setting.name == "mend" || setting.form.kind == Form::Kind::kSwitch) continue;
+    const std::string flag = "--" + setting.name, joined = flag + "=";
+    const char* apart[] = {"dynamo-node", flag.c_str(), ""};
+    EXPECT_TRUE(is_refused(parse_command_line(3, apart), flag)) << flag;
+    const char* together[] = {"dynamo-node", joined.c_str(), "--debug-commands"};
+    EXPECT_TRUE(is_refused(parse_command_line(3, together), flag)) << joined;
+    if (!setting.in_files) continue;
+    for (const char* empty : {"\"\"", "' '", "[]", ""}) {
+      EXPECT_TRUE(is_refused(parse(setting.name + " = " + empty + "\n"), flag)) << setting.name << " = " << empty;
+    }
+  }
+  const Environment unset = [](const char* name) {
+    return std::string_view(name) == "DYNAMO_NODE_DATA" ? "" : nullptr;
+  };
+  const char* bare[] = {"dynamo-node"};
+  EXPECT_TRUE(is_refused(parse_command_line(1, bare, unset), "DYNAMO_NODE_DATA: --data"));
+  EXPECT_EQ(parsed("data = \"\"\n", {"--data", "given"}).options.process.data, "given")
+      << "the flag goes before the file";
+}
+
 TEST_F(ConfigFile, TheExampleIsWhatANodePrints) {
   std::ifstream example(EXAMPLE_CONFIG);
   std::ostringstream text;
