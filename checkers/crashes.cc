@@ -1,8 +1,11 @@
 // Nodes that died by themselves, and what their logs say.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "checkers/explain.h"
 #include "checkers/members.h"
+#include "checkers/over_budget.h"
 #include "checkers/trial.h"
 
 namespace checkers {
@@ -12,6 +15,15 @@ namespace {
 constexpr int kDiskFailed = 75;
 
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
+
+bool passed_budget(const NodeExit& exit) {
+  return exit.report.starts_with(std::string(NodeExit::kBrokenRule).append(kOverBudget));
+}
+
+std::string anomaly_of(const NodeExit& exit) {
+  if (passed_budget(exit)) return "over budget";
+  return exit.report.empty() ? "crash" : "error report";
+}
 
 std::string explained(const NodeExit& exit) {
   if (breaks_rule(exit)) return exit.report + ".";
@@ -37,7 +49,7 @@ Result check_crashes(const Trial& trial) {
     if (!crashed && exit.report.empty()) continue;
     findings.add([&] {
       Witness witness;
-      witness.anomaly = exit.report.empty() ? "crash" : "error report";
+      witness.anomaly = anomaly_of(exit);
       witness.replicas = {exit.node};
       witness.explanation = explained(exit);
       return witness;
@@ -54,6 +66,9 @@ Result check_crashes(const Trial& trial) {
                         fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
       : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
                   : "no node was watched";
+  if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
+    result.summary = "the nodes did not come to rest within the budget of a simulated run";
+  }
   return result;
 }
 

@@ -81,11 +81,12 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   if (!made) return tl::unexpected(made.error());
   Recorder& recorder = **made;
   Phases::Watcher watcher;
-  watcher.interrupted = [&options, programs] {
+  const auto called_off = [&options, programs] {
     if (Signals::interrupted()) return true;
     return programs != nullptr &&
            (!programs->refusal().empty() || (options.enough && options.enough(programs->said())));
   };
+  watcher.interrupted = [&] { return simulation.over_budget() || called_off(); };
   Phases phases(settings, system, simulation.environment(), recorder, *schedule, settings.schedule.has_value(),
                 watcher);
   simulation.on_exit([&phases, programs](const ProcessEnd& end) {
@@ -99,7 +100,8 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   phases.heal();
   phases.look_and_read();
   phases.power_cycle();
-  if (phases.ended()) return failed("interrupted");
+  if (!phases.ended()) simulation.finish_long_exchanges();
+  if (called_off() || (phases.ended() && !simulation.over_budget())) return failed("interrupted");
   for (checkers::NodeExit& broken : simulation.broken_contracts()) recorder.add(std::move(broken));
   recorder.phase("end");
   auto history = recorder.finish();
@@ -109,11 +111,13 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   played.history = std::move(*history);
   checkers::Judging how;
   if (!options.only.empty()) how.only = {options.only};
+  if (simulation.over_budget()) how.only = {"crashes"};  // what else is amiss may follow from the early end
   played.judgement = checkers::judge(played.history, how);
   played.failures = classes_of(played.judgement, programs != nullptr);
   played.schedule = executed_schedule(settings, played.history, phases.faults().executed());
   played.trace_hash = simulation.world().hash();
   played.events = simulation.world().events();
+  if (const auto& budget = simulation.world().budget()) played.budget_used = budget->most_used();
   played.virtual_time = simulation.world().now();
   if (programs != nullptr) played.said = programs->said();
   return played;

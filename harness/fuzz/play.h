@@ -40,6 +40,7 @@ struct Played {
   uint64_t trace_hash = 0;
   uint64_t events = 0;                       // steps of nodes
   std::chrono::nanoseconds virtual_time{0};  // of the whole run
+  double budget_used = 0;                    // Budget::most_used()
   std::vector<maelstrom::Said> said;         // where nodes are programs: what they wrote (maelstrom/cluster.h)
 };
 
@@ -50,8 +51,8 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
 };
 
-// `settings` are valid and simulated. The error is the harness's own, or that the run was ended early, or that a
-// program has no place on virtual time.
+// `settings` are valid and simulated. A run that passes its budget has failed, and is judged by `crashes` alone. The
+// error is the harness's own, or that the run was ended early, or that a program has no place on virtual time.
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
                                        const PlayOptions& options = {});
 

@@ -24,6 +24,7 @@ constexpr std::chrono::seconds kLongestStep{10};
 constexpr std::chrono::microseconds kWayToService{500};
 constexpr const char* kHarness = "c0";       // as a client: who initialises nodes
 constexpr size_t kMostRemembered = 100'000;  // lines: those in which two runs differ come early
+constexpr size_t kMostRememberedBytes = 64u << 20;
 
 // A line travels as a message of the world.
 node::Packet packet_of(const std::string& from, const std::string& line) {
@@ -91,7 +92,9 @@ Service* Cluster::service(const std::string& name) {
 }
 
 void Cluster::hear(Instant now, const std::string& node, const std::string& line) {
-  if (setup_.virtual_time && said_.size() < kMostRemembered) said_.push_back({now, node, line});
+  if (!setup_.virtual_time || said_.size() >= kMostRemembered || said_bytes_ >= kMostRememberedBytes) return;
+  said_.push_back({now, node, line});
+  said_bytes_ += line.size();
 }
 
 sim::Inhabitants Cluster::inhabitants() {
@@ -264,7 +267,10 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   const std::vector<std::string>& names = cluster_.setup().names;
   if (std::find(names.begin(), names.end(), dest) != names.end()) {
     effects.push_back(node::Send{dest, packet_of(name(), line)});
-  } else if (dest == "clock" || cluster_.service(dest) != nullptr) {
+    return;
+  }
+  ++unseen_messages_;
+  if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
   } else if (dest.starts_with("c")) {
     answer(dest, message["body"], effects);

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/maelstrom/dialect.h"
@@ -69,6 +70,7 @@ class Cluster {
   std::map<int, Node*> running_;
   uint64_t messages_ = 0;
   std::vector<Said> said_;
+  size_t said_bytes_ = 0;
   std::string refusal_;
   std::map<std::string, std::string> last_words_;
 };
@@ -81,6 +83,7 @@ class Node : public sim::Program {
 
   node::Effects step(node::Instant now, node::WallTime wall, node::Input&& input) override;
   void pause(bool paused) override;
+  uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
   // In real time: what follows from what the program has written since.
   node::Effects collect(node::Instant now);
   const LineProcess* process() const { return process_.get(); }
@@ -118,6 +121,7 @@ class Node : public sim::Program {
   bool given_up_ = false;
   std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // what services do
   uint64_t served_ = 0;
+  uint64_t unseen_messages_ = 0;  // to services and clients
 };
 
 }  // namespace harness::maelstrom

@@ -7,7 +7,9 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   const int nodes = settings.nodes + settings.cluster.spares;
   Simulated made;
   sim::Inhabitants inhabitants;
-  if (system.can("standard-streams")) {
+  const bool programs = system.can("standard-streams");
+  if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
+  if (programs) {
     setup.audited = false;  // those rules are of the built-in store
     made.cluster = std::make_unique<maelstrom::Cluster>(
         maelstrom::Cluster::Setup{.names = node_names(nodes),

@@ -1,4 +1,4 @@
 # The simulated world: node cores, network, disks and clocks on virtual time. (What makes it the environment of a run is part of
 # harness_lib.)
-add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc)
+add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc)
 target_link_libraries(harness_world PUBLIC node_core)

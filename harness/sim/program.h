@@ -10,6 +10,8 @@ class Program {
  public:
   virtual ~Program() = default;
   virtual node::Effects step(node::Instant now, node::WallTime wall, node::Input&& input) = 0;
+  // How many messages it has sent since the last call that are no effects, because the world does not carry them.
+  virtual uint64_t take_unseen_messages() { return 0; }
   // While it is paused it gets no inputs. What has a life of its own must be stopped, too.
   virtual void pause(bool /*paused*/) {}
 };

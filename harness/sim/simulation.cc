@@ -1,5 +1,7 @@
 #include "harness/sim/simulation.h"
 
+#include "checkers/over_budget.h"
+
 namespace harness::sim {
 
 namespace {
@@ -25,10 +27,20 @@ Simulation::Simulation(const WorldSetup& setup, int nodes, const Inhabitants& in
       connector_(world_, hosts_, setup.seed),
       worker_(hosts_, *loop_) {}
 
+void Simulation::finish_long_exchanges() {
+  const std::optional<Budget>& budget = world_.budget();
+  if (!budget || !budget->has_long_exchange()) return;
+  loop_->run_until([&] { return over_budget() || !budget->has_long_exchange(); }, loop_->now() + std::chrono::hours(1));
+}
+
 std::vector<checkers::NodeExit> Simulation::broken_contracts() const {
   std::vector<checkers::NodeExit> exits;
   for (const std::string& violation : world_.violations()) {
     exits.push_back(checkers::NodeExit::broken_rule(violation.substr(0, violation.find(' ')), violation));
+  }
+  if (const auto& over = world_.over_budget()) {
+    exits.push_back(
+        checkers::NodeExit::broken_rule(World::name(over->node), std::string(checkers::kOverBudget) + over->what));
   }
   return exits;
 }

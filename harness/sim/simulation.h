@@ -30,7 +30,14 @@ class Simulation {
   Environment environment() { return {*loop_, connector_, hosts_, worker_}; }
   World& world() { return world_; }
 
-  // What nodes did that their contract forbids (node/wire/effects.h), as last words of theirs.
+  // The run has passed its budget (budget.h), and has to end.
+  bool over_budget() const { return world_.over_budget().has_value(); }
+  // After the last phase: if nodes are in a long exchange, lets them go on until it ends or passes the budget. Without
+  // this a slow livelock would pass in a short run.
+  void finish_long_exchanges();
+
+  // What nodes did that their contract forbids (node/wire/effects.h), and a budget that was passed, as exits with
+  // reports.
   std::vector<checkers::NodeExit> broken_contracts() const;
 
  private:

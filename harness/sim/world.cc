@@ -60,6 +60,7 @@ World::World(const WorldSetup& setup, std::vector<node::Options> nodes)
       audit_(disk_of(), on_broken(), names_of(nodes)),
       quorums_(disk_of(), on_broken(), names_of(nodes)) {
   network_.resize(size());
+  if (setup.budget) budget_.emplace(*setup.budget, size());
   for (int node = 0; node < size(); ++node) {
     configure(node, std::move(nodes[static_cast<size_t>(node)]));
   }
@@ -93,6 +94,7 @@ World::Ticket World::submit(int node, Words words, ClientId client, OnReply repl
     reply(nullptr);  // connection refused
     return ticket;
   }
+  if (budget_) budget_->on_request();
   questions_[ticket] = Question{node, client, std::move(reply), words};
   input(node, node::ClientRequest{client, ticket, std::move(words)}, cause);
   return ticket;
@@ -296,6 +298,7 @@ void World::run_next() {
   now_ = due.at;
   Event event = std::move(events_[due.event]);
   free_events_.push_back(due.event);
+  if (budget_ && event.kind == Event::Kind::kDeliver) budget_->on_arrival(event.packet.size(), event.depth);
   happen(event);
 }
 
@@ -316,7 +319,10 @@ void World::happen(Event& event) {
         ++cut_messages_;
         return;
       }
-      return input(event.node, node::PeerMessage{std::move(event.packet)}, event.cause);
+      arriving_ = &event;
+      input(event.node, node::PeerMessage{std::move(event.packet)}, event.cause);
+      arriving_ = nullptr;
+      return;
     }
     case Event::Kind::kLinkBroken:
       if (network_.is_cut(event.from, event.node)) return;  // nobody hears of it
@@ -359,7 +365,7 @@ uint64_t World::draw_now(uint64_t purpose, int node) const {
 
 void World::input(int node, Input input, uint64_t cause) {
   Machine& m = machine(node);
-  if (m.core == nullptr) return;
+  if (m.core == nullptr || over_budget_) return;
   if (m.paused) {
     m.sockets.emplace_back(std::move(input), cause);
   } else {
@@ -378,9 +384,21 @@ void World::step(int node, Input input, uint64_t cause) {
     if (!m.changes->bytes().empty()) write_changes_(node, m.changes->bytes());
     m.changes->bytes().clear();
   }
+  if (budget_) budget_->on_events(1 + m.core->take_unseen_messages());
   const uint64_t before = std::exchange(cause_, cause);
   carry_out(node, std::move(effects));
   cause_ = before;
+  check_budget(node);
+}
+
+void World::check_budget(int node) {
+  if (!budget_ || over_budget_) return;
+  std::string what = budget_->check(now_);
+  if (what.empty()) return;
+  what += ". That was " + std::to_string(now_ / std::chrono::milliseconds(1)) + " ms after the nodes were started";
+  what += arriving_ == nullptr ? ", in a step of " + name(node)
+                               : ", when " + name(node) + " received a message from " + name(arriving_->from);
+  over_budget_ = OverBudget{node, std::move(what)};
 }
 
 void World::take(int node, node::Effects effects) {
@@ -491,6 +509,8 @@ void World::send(int node, node::Send send) {
     event.from = node;
     event.from_starts = machine(node).starts;
     event.cause = cause;
+    event.depth = arriving_ == nullptr ? 1 : arriving_->depth + 1;
+    if (budget_) budget_->on_departure(send.packet.size(), event.depth);
     if (copy + 1 == arrivals.count) {
       event.packet = std::move(send.packet);
     } else {

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "harness/sim/audit.h"
+#include "harness/sim/budget.h"
 #include "harness/sim/clock.h"
 #include "harness/sim/disk.h"
 #include "harness/sim/network.h"
@@ -43,7 +44,8 @@ struct WorldSetup {
   NetworkSetup network = {};
   Duration shortest_sync = std::chrono::microseconds(100);
   Duration longest_sync = std::chrono::milliseconds(2);
-  bool audited = false;  // the rules of audit.h and quorums.h are watched, too
+  bool audited = false;                              // the rules of audit.h and quorums.h are watched, too
+  std::optional<BudgetSetup> budget = std::nullopt;  // none: nodes may go on without end
 };
 
 // What a node stores in, where that is more than a disk (redis_host.h).
@@ -150,6 +152,15 @@ class World {
   void drop_timer(TimerId timer);
   static constexpr uint16_t kLastRank = 0xfffe;
 
+  // ---- The budget
+  // Once it is passed, nodes take no more inputs. Time and timers go on, so that the run can come to its end.
+  struct OverBudget {
+    int node = 0;      // whose step passed it
+    std::string what;  // Budget::check(), and when and where
+  };
+  const std::optional<OverBudget>& over_budget() const { return over_budget_; }
+  const std::optional<Budget>& budget() const { return budget_; }
+
   // ---- Watching
   struct Traffic {
     uint64_t messages = 0;
@@ -198,6 +209,7 @@ class World {
     int from = 0;
     uint64_t from_starts = 0;
     uint64_t cause = 0;
+    uint32_t depth = 0;  // of a message in its exchange (budget.h)
     node::Packet packet;
   };
   // The queue holds small things; the events themselves lie still.
@@ -228,6 +240,7 @@ class World {
   void happen(Event& event);
   void input(int node, node::Input input, uint64_t cause = 0);
   void step(int node, node::Input input, uint64_t cause);
+  void check_budget(int node);
   void carry_out(int node, node::Effects effects);
   void set_links(int node, const node::Links& links);
   void link_changes(int node, int peer, bool up);
@@ -264,6 +277,10 @@ class World {
   // Of those that no operation caused, at one moment: few.
   std::vector<std::pair<uint64_t, uint32_t>> occurrences_now_;
   Instant moment_{-1};
+
+  std::optional<Budget> budget_;
+  std::optional<OverBudget> over_budget_;
+  const Event* arriving_ = nullptr;  // the message that a node takes in just now
 
   uint64_t hash_ = 0;
   uint64_t cut_messages_ = 0;

@@ -1,0 +1,113 @@
+#include "harness/sim/budget.h"
+
+#include <malloc.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cassert>
+#include <fstream>
+
+// Of jemalloc; null where the program is not linked with it.
+extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, size_t* old_size, void* new_value,
+                                     size_t new_size);
+
+namespace harness::sim {
+
+namespace {
+
+// What a second of virtual time pays for: a timer of 1 ms at each node, and 200 messages over each link.
+constexpr double kEventsPerNodeSecond = 4'000, kEventsPerLinkSecond = 400;
+// What a request pays for: every node may tell every other about it, with an answer, twice.
+constexpr double kEventsPerRequest = 100, kEventsPerRequestAndPair = 8;
+// A leader that sends its next batch when the last is acknowledged has long exchanges while clients keep it busy.
+constexpr double kLateMessagesPerRequestAndNode = 4;
+// By how much each request raises the limits: after a fault, nodes may catch up on all requests at once or one by one.
+constexpr double kBacklogEvents = 20, kBacklogEventsPerNode = 4, kBacklogLateMessages = 10;
+constexpr double kBacklogMessageBytes = 4 << 10, kProcessBytesPerRequest = 32 << 10;
+
+constexpr uint64_t kBytesPerEvent = 64 << 10;   // a large message counts as several events
+constexpr uint64_t kBytesBesideMessage = 128;   // its entry in the queue of events
+constexpr uint64_t kChecksPerMemoryLook = 256;  // a look is a system call
+
+std::string whole(double number) { return std::to_string(static_cast<uint64_t>(number)); }
+std::string in_mib(double bytes) { return whole(bytes / BudgetSetup::kMib) + " MiB"; }
+
+double largest_resident_bytes() {
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return 1024.0 * static_cast<double>(usage.ru_maxrss);
+}
+
+double resident_bytes() {
+  double all_pages = 0, resident_pages = 0;
+  std::ifstream("/proc/self/statm") >> all_pages >> resident_pages;
+  return resident_pages * static_cast<double>(sysconf(_SC_PAGESIZE));
+}
+
+// Earlier runs of this process leave free memory behind, which is not this run's fault.
+void return_free_memory() {
+  if (mallctl != nullptr) mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);  // 4096: all arenas
+  malloc_trim(0);
+}
+
+}  // namespace
+
+Budget::Budget(const BudgetSetup& setup, int nodes) : setup_(setup), nodes_(nodes) {}
+
+void Budget::on_request() {
+  ++requests_;
+  unpaid_events_ = std::max(0.0, unpaid_events_ - kEventsPerRequest - kEventsPerRequestAndPair * nodes_ * nodes_);
+  unpaid_late_messages_ = std::max(0.0, unpaid_late_messages_ - kLateMessagesPerRequestAndNode * nodes_);
+}
+
+void Budget::on_departure(uint64_t bytes, uint32_t depth) {
+  on_events(1 + bytes / kBytesPerEvent);
+  bytes_under_way_ += bytes + kBytesBesideMessage;
+  if (depth <= kLongExchange) return;
+  ++late_under_way_;
+  ++unpaid_late_messages_;
+}
+
+void Budget::on_arrival(uint64_t bytes, uint32_t depth) {
+  assert(bytes_under_way_ >= bytes + kBytesBesideMessage);
+  bytes_under_way_ -= bytes + kBytesBesideMessage;
+  if (depth > kLongExchange) --late_under_way_;
+}
+
+std::string Budget::check(node::Instant now) {
+  const double seconds = 1e-9 * static_cast<double>(std::chrono::nanoseconds(now - paid_until_).count());
+  paid_until_ = now;
+  const double paid = seconds * nodes_ * (kEventsPerNodeSecond + kEventsPerLinkSecond * (nodes_ - 1));
+  unpaid_events_ = std::max(0.0, unpaid_events_ - paid);
+
+  const auto passes = [this](double used, double limit) {
+    if (used > most_used_ * limit) most_used_ = std::min(1.0, used / limit);
+    return used > limit;
+  };
+  const double events =
+      static_cast<double>(setup_.events) + requests_ * (kBacklogEvents + kBacklogEventsPerNode * nodes_);
+  if (passes(unpaid_events_, events)) {
+    return "events: the nodes took over " + whole(events) +
+           " steps and messages more than time and requests account for";
+  }
+  const double late = static_cast<double>(setup_.late_messages) + requests_ * kBacklogLateMessages;
+  if (passes(unpaid_late_messages_, late)) {
+    return "events: the nodes answer each other without end, " + std::to_string(kLongExchange) +
+           " messages in a row and then over " + whole(late) + " more than requests account for";
+  }
+  const double bytes = static_cast<double>(setup_.message_bytes) + requests_ * kBacklogMessageBytes;
+  if (passes(static_cast<double>(bytes_under_way_), bytes)) {
+    return "memory: messages of over " + in_mib(bytes) + " are under way";
+  }
+  return ++checks_ % kChecksPerMemoryLook == 0 ? check_process() : "";
+}
+
+std::string Budget::check_process() const {
+  const double limit = static_cast<double>(setup_.process_bytes) + requests_ * kProcessBytesPerRequest;
+  if (largest_resident_bytes() <= limit || resident_bytes() <= limit) return "";
+  return_free_memory();
+  return resident_bytes() <= limit ? "" : "memory: the process that plays it holds over " + in_mib(limit);
+}
+
+}  // namespace harness::sim

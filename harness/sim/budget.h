@@ -1,0 +1,64 @@
+// What a simulated run may use up (docs/fuzzing.md, "The budget of a run"). Nodes that never come to rest would keep
+// virtual time from passing, or fill the memory; with a budget their run ends, and is a finding.
+//
+// Virtual time and the requests of clients pay for events, so the length of a run does not matter. What they have paid
+// for and was not used is not saved up: a livelock is found as soon in the last second of a run as in its first, except
+// that a run with many requests may have a larger backlog to work off.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "node/base/time.h"
+
+namespace harness::sim {
+
+struct BudgetSetup {
+  static constexpr uint64_t kMib = uint64_t{1} << 20;
+
+  // The limits of a run without requests. An event is a step of a node, or a message that it sends.
+  uint64_t events = 2'000'000;           // that nothing has paid for
+  uint64_t late_messages = 5'000;        // in exchanges that are longer than Budget::kLongExchange
+  uint64_t message_bytes = 256 * kMib;   // under way at one time
+  uint64_t process_bytes = 2048 * kMib;  // resident memory of this process
+
+  // For nodes that are programs: each of their steps wakes a process, and takes a hundred times as long.
+  static BudgetSetup of_programs() { return {.events = 100'000, .message_bytes = 64 * kMib}; }
+};
+
+class Budget {
+ public:
+  // An exchange is a chain of messages, each sent on receiving the one before. A message's depth is its place in it.
+  static constexpr uint32_t kLongExchange = 1'000;
+
+  Budget(const BudgetSetup& setup, int nodes);
+
+  void on_request();
+  void on_events(uint64_t count) { unpaid_events_ += static_cast<double>(count); }
+  // A message begins to be under way, or has arrived or is lost.
+  void on_departure(uint64_t bytes, uint32_t depth);
+  void on_arrival(uint64_t bytes, uint32_t depth);
+
+  // Called after each step of a node. Returns which limit is passed, as in "events: …"; empty: none.
+  std::string check(node::Instant now);
+
+  bool has_long_exchange() const { return late_under_way_ > 0; }
+  // The largest part of a limit that was used at any time, from 0 to 1; the memory of the process is left out.
+  double most_used() const { return most_used_; }
+
+ private:
+  std::string check_process() const;
+
+  const BudgetSetup setup_;
+  const double nodes_;
+  double requests_ = 0;
+  double unpaid_events_ = 0;
+  double unpaid_late_messages_ = 0;
+  uint64_t late_under_way_ = 0;
+  uint64_t bytes_under_way_ = 0;
+  node::Instant paid_until_{0};
+  uint64_t checks_ = 0;
+  double most_used_ = 0;
+};
+
+}  // namespace harness::sim
