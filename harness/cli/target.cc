@@ -19,13 +19,12 @@
 #include "harness/run/scratch.h"
 #include "harness/run/shell.h"
 #include "harness/run/signals.h"
+#include "harness/run/store.h"
 #include "harness/systems/client.h"
 
 namespace harness {
 
 namespace {
-
-constexpr size_t kLogLines = 15;
 
 // What is wrong, and whose fault it is.
 struct Trouble {
@@ -102,17 +101,21 @@ class TargetCheck {
   Tried start() {
     const auto started = phases_->start_nodes();
     if (started) return {};
-    const std::vector<std::string>& silent = phases_->silent();
-    const auto host = std::find_if(hosts_.hosts().begin(), hosts_.hosts().end(), [&silent](const Host& each) {
-      return !silent.empty() && each.name == silent.front();
-    });
-    if (host == hosts_.hosts().end()) return trouble(kHarnessFailed, started.error());
-    const std::string address = fmt::format("{}:{}", host->ip, host->port);
-    if (!accepts_connections(*host)) {
-      return trouble(kHarnessFailed,
-                     fmt::format("{}. Nothing listens at {}, its {{ip}}:{{port}}", started.error(), address));
+    silent_ = phases_->silent();
+    std::string listening;  // the address of the first silent node
+    for (const Host& host : hosts_.hosts()) {
+      if (std::find(silent_.begin(), silent_.end(), host.name) == silent_.end()) continue;
+      const std::string address = fmt::format("{}:{}", host.ip, host.port);
+      if (listening.empty()) listening = address;
+      if (accepts_connections(host)) continue;
+      silent_ = {host.name};  // the others may only wait for this one
+      return trouble(kHarnessFailed, fmt::format("{}. Nothing listens at {}, the {{ip}}:{{port}} of {}",
+                                                 started.error(), address, host.name));
     }
-    return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), address));
+    // [initialise] and [ready] fail for reasons of their own, before any client has asked.
+    const bool by_command = started.error().starts_with("the command ");
+    if (listening.empty() || by_command) return trouble(kHarnessFailed, started.error());
+    return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), listening));
   }
 
   // Prints a line for each workload that works.
@@ -130,8 +133,11 @@ class TargetCheck {
     return trouble(kHarnessFailed, fmt::format("node {} ended by itself: it must run until it is stopped", ended_));
   }
 
-  // The node that what went wrong is about; empty: none more than others.
-  const std::string& ended() const { return ended_; }
+  // The nodes whose logs may tell what went wrong: the first that exited, else those that did not get ready, else n1.
+  std::vector<std::string> suspects() const {
+    if (!ended_.empty()) return {ended_};
+    return silent_.empty() ? std::vector{hosts_.hosts().front().name} : silent_;
+  }
 
  private:
   struct Trial {
@@ -227,7 +233,8 @@ class TargetCheck {
   const System& system_;
   const std::vector<RunSettings> workloads_;
   LocalHosts& hosts_;
-  std::string ended_;  // the first node that ended by itself
+  std::string ended_;                // the first node that ended by itself
+  std::vector<std::string> silent_;  // nodes that did not get ready
   EventLoop loop_;
   const std::unique_ptr<Connector> connector_;
   std::unique_ptr<Phases> phases_;
@@ -249,25 +256,22 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
   return all;
 }
 
-// Those of nodes are alike, and one of them is enough: that of `node`, if it has one.
-void print_logs(const std::filesystem::path& directory, const std::string& node) {
-  std::vector<std::filesystem::path> logs;
-  for (const auto& entry : std::filesystem::directory_iterator(directory)) {
-    if (entry.path().extension() == ".log" && entry.file_size() > 0) logs.push_back(entry.path());
+// Copies the logs to a folder of the store, as a run leaves them. Returns a sentence that says where they are.
+std::string keep_logs(const std::filesystem::path& scratch, const std::filesystem::path& store) {
+  const auto run = create_run_directory(store, "target-check", std::chrono::system_clock::now());
+  if (!run) return "the logs are not kept: " + run.error();
+  const std::filesystem::path kept = *run / "nodes";
+  std::error_code error;
+  std::filesystem::create_directory(kept, error);
+  for (const auto& entry : std::filesystem::directory_iterator(scratch)) {
+    if (error || entry.path().extension() != ".log") continue;
+    std::filesystem::copy_file(entry.path(), kept / entry.path().filename(), error);
   }
-  std::sort(logs.begin(), logs.end(), [&node](const auto& a, const auto& b) {
-    return std::pair(a.stem() != node, a) < std::pair(b.stem() != node, b);
-  });
-  std::set<std::string> kinds;
-  for (const std::filesystem::path& log : logs) {
-    std::string kind = log.stem().string();
-    std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
-    if (!kinds.insert(kind).second) continue;
-    complain(0, fmt::format("the end of {}:\n{}", log.filename().string(), log_tail(log, kLogLines)));
-  }
+  if (error) return fmt::format("the logs are not kept: {}: {}", shown(kept), error.message());
+  return "all logs: see " + shown(kept);
 }
 
-int check_target(const std::string& file, bool json) {
+int check_target(const std::string& file, const std::filesystem::path& store, bool json) {
   const auto system = make_system(file, node_program());
   if (!system) return complain(kBadArguments, system.error());
   if ((*system)->can("standard-streams")) {
@@ -292,9 +296,9 @@ int check_target(const std::string& file, bool json) {
         checkers::Map{{"target", (*system)->name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
   }
   if (!tried) {
-    complain(tried.error().exit_code, tried.error().sentence);
-    print_logs(scratch.path(), check.ended());
-    return tried.error().exit_code;
+    return complain(tried.error().exit_code,
+                    fmt::format("{}{}\n{}", tried.error().sentence, log_ends(scratch.path(), check.suspects()),
+                                keep_logs(scratch.path(), store)));
   }
   const std::string_view fault = (*hosts)->hosts().size() > 1 ? "partition" : "kill";  // one node cannot be cut off
   terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}", (*system)->name(),
@@ -306,6 +310,7 @@ int check_target(const std::string& file, bool json) {
 
 CarryOut add_target(CLI::App& app) {
   auto file = std::make_shared<std::string>();
+  auto store = std::make_shared<std::string>("store");
   app.require_subcommand(1);
   CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and say what is wrong");
   check->footer(R"(Examples
@@ -315,9 +320,12 @@ Exit codes
   0 works    254 the file, or a program that it names    255 the nodes
 )");
   check->add_option("FILE", *file, "a target file")->required()->type_name("");
+  check->add_option("--store", *store, "folder for the logs of a check that fails")
+      ->type_name("DIR")
+      ->capture_default_str();
   const CLI::Option* json =
       check->add_flag("--json")->description("results on standard output, everything else on standard error");
-  return [file, json] { return check_target(*file, json->count() > 0); };
+  return [file, store, json] { return check_target(*file, *store, json->count() > 0); };
 }
 
 }  // namespace harness

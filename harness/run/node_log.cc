@@ -6,13 +6,24 @@
 #include <sstream>
 #include <string_view>
 
+#include "harness/hosts/hosts.h"
+
 namespace harness {
 
 namespace {
 
-constexpr std::string_view kLastWords[] = {
-    "ERROR: AddressSanitizer", "ERROR: LeakSanitizer",      "WARNING: ThreadSanitizer", "runtime error:", "Assertion",
-    "terminate called",        "=== REDIS BUG REPORT START"};
+// Not the word "Assertion" alone: some databases call every error that they answer to a client so.
+constexpr std::string_view kLastWords[] = {"ERROR: AddressSanitizer",
+                                           "ERROR: LeakSanitizer",
+                                           "WARNING: ThreadSanitizer",
+                                           "runtime error:",
+                                           "Assertion `",
+                                           "Assertion '",
+                                           "Assertion failed",
+                                           "Assertion failure",
+                                           "AssertionError",
+                                           "terminate called",
+                                           "=== REDIS BUG REPORT START"};
 
 // Enough for the stack of a sanitizer's report.
 constexpr int kReportLines = 25;
@@ -47,6 +58,23 @@ std::string log_tail(const std::filesystem::path& log, size_t lines) {
   std::string tail;
   for (const std::string& each : last) tail += (tail.empty() ? "" : "\n") + each;
   return tail;
+}
+
+std::string log_ends(const std::filesystem::path& folder, const std::vector<std::string>& nodes) {
+  constexpr size_t kMostNodes = 3, kLines = 15;
+  std::string text;
+  const auto add = [&](const std::string& name, bool also_empty) {
+    const std::filesystem::path log = folder / (name + ".log");
+    const std::string tail = log_tail(log, kLines);
+    if (!tail.empty()) text += "\nthe end of " + name + ".log:\n" + tail;
+    if (tail.empty() && also_empty) text += "\n" + name + ".log is empty";
+  };
+  for (size_t i = 0; i < std::min(nodes.size(), kMostNodes); ++i) {
+    add(nodes[i], true);
+    add(storage_of(nodes[i]), false);
+  }
+  add("clients", false);
+  return text;
 }
 
 std::vector<checkers::NodeLog> read_logs(const std::filesystem::path& run) {

@@ -16,6 +16,10 @@ std::string crash_report(const std::filesystem::path& log);
 // The last `lines` lines, for a node that did not start.
 std::string log_tail(const std::filesystem::path& log, size_t lines);
 
+// The ends of the logs in `folder` that tell why these nodes failed: their own, their sidecars', and that of the client
+// programs. Of many nodes the first few are shown. Each log begins with a line break and its name.
+std::string log_ends(const std::filesystem::path& folder, const std::vector<std::string>& nodes);
+
 // The logs that a run left in its directory (nodes/n1.log …), by name.
 std::vector<checkers::NodeLog> read_logs(const std::filesystem::path& run);
 

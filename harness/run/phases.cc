@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <signal.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -22,6 +21,8 @@ namespace {
 constexpr std::chrono::seconds kUsualStart{5};
 // Between two attempts to make a cluster of the nodes.
 constexpr std::chrono::milliseconds kInitialInterval{250};
+// After the last such attempt has failed, nodes have so long to show that they answer.
+constexpr std::chrono::seconds kLastLook{2};
 // Read repairs and late acknowledgements of the final reads end within it, before the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
 
@@ -161,6 +162,10 @@ Phases::Status Phases::start_nodes() {
     if (auto ready = await_ready(); !ready || ended()) return ready;
   }
   if (auto made = repeat_until_success(system_.initial_command(hosts), "initialises the cluster"); !made || ended()) {
+    if (!made && !ended()) {  // the command does not tell which nodes it waited for
+      silent_ = replicas_->wait_for(Replicas::Need::kAnswering, healed_, environment_.loop.now() + kLastLook,
+                                    [this] { return ended(); });
+    }
     return made;
   }
   if (auto ready = await_ready(); !ready || ended()) return ready;
@@ -173,7 +178,10 @@ Phases::Status Phases::await_ready() {
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!roster_.has(hosts[i].name)) continue;
     const std::string purpose = fmt::format("tells whether {} is ready", hosts[i].name);
-    if (auto ready = repeat_until_success(system_.ready_command(hosts, i), purpose); !ready) return ready;
+    if (auto ready = repeat_until_success(system_.ready_command(hosts, i), purpose); !ready) {
+      if (start_failure_.empty()) silent_ = {hosts[i].name};
+      return ready;
+    }
   }
   std::vector<std::string> silent = wait_for(Replicas::Need::kReady);
   if (!start_failure_.empty()) return tl::unexpected(start_failure_);
@@ -328,19 +336,19 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   exit.node = end.host;
   exit.code = end.code;
   exit.signal = end.signal;
-  const bool clean = (end.signal == 0 && end.code == 0) || end.signal == SIGTERM || end.signal == SIGKILL;
-  exit.expected = end.expected && (!stopping_ || clean);
+  // How a node takes the harness' own SIGTERM is its own affair. What a sanitizer or an assertion reports still counts.
+  exit.expected = end.expected || stopping_;
   exit.report = std::move(report);
-  if (stopping_ && exit.expected && exit.report.empty()) return;  // nothing to tell
+  if (stopping_ && exit.report.empty()) return;  // nothing to tell
   if (!exit.expected) {
     std::string how = end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
-    if (!started_) {
+    if (started_) {
+      note(fmt::format("node {} ended by itself: {}", end.host, how));
+      faults_->ended_by_itself(end.host);
+    } else if (start_failure_.empty()) {  // nodes that end after the first may do so because of it
       start_failure_ = fmt::format("node {} ended while it started, {}", end.host, how);
       if (!exit.report.empty()) start_failure_ += ". Its last words:\n" + exit.report;
       failed_ = true;
-    } else {
-      note(fmt::format("node {} ended by itself: {}", end.host, how));
-      faults_->ended_by_itself(end.host);
     }
   }
   recorder_.add(std::move(exit));

@@ -79,6 +79,7 @@ class Run {
   std::string write_report(const checkers::History& history, const checkers::Judgement& judgement,
                            const std::vector<WitnessStory>& stories) const;
   std::vector<std::string> notes() const;
+  bool over_budget() const { return simulation_ && simulation_->over_budget(); }
   void keep_running();
   void open_dashboard();
   Phases::Watcher watcher();
@@ -125,7 +126,8 @@ tl::expected<RunResult, RunError> Run::execute() {
   auto result = go_through();
   if (cluster_ == nullptr) return result;
   if (!cluster_->refusal().empty()) return tl::unexpected(RunError{kBadArguments, cluster_->refusal()});
-  if (result) result->said = cluster_->said();
+  // A run that passed its budget is not repeated, least of all in real time, where nothing would end it.
+  if (result && !over_budget()) result->said = cluster_->said();
   return result;
 }
 
@@ -136,6 +138,7 @@ tl::expected<RunResult, RunError> Run::go_through() {
   phases_->heal();
   phases_->look_and_read();
   phases_->power_cycle();
+  if (simulation_ && !phases_->ended()) simulation_->finish_long_exchanges();
   complete_ = !phases_->ended() && !phases_->stopped_early();
   if (cluster_ != nullptr && !cluster_->refusal().empty()) return {};  // as execute() says
   const bool stay = settings_.keep_running && complete_;
@@ -255,7 +258,7 @@ Status Run::make_real_hosts() {
     logs_[storage_of(host.name)] = host.storage_log;
   }
   event_loop_ = std::make_unique<EventLoop>();
-  connector_ = system_.connector(event_loop_->base());
+  connector_ = system_.connector(event_loop_->base(), settings_.cluster.request_timeout);
   hosts_thread_ =
       std::make_unique<HostsThread>(*hosts_, *event_loop_, [this](const ProcessEnd& end) { node_ended(end); });
   environment_.emplace(Environment{*event_loop_, *connector_, *hosts_, *hosts_thread_});
@@ -322,15 +325,17 @@ Phases::Watcher Run::watcher() {
     progress_.note(fmt::format("{:>6.1f} s  {}", std::chrono::duration<double>(recorder_->now()).count(), text));
   };
   watcher.interrupted = [this] {
-    return Signals::interrupted() || (cluster_ != nullptr && !cluster_->refusal().empty());
+    return Signals::interrupted() || over_budget() || (cluster_ != nullptr && !cluster_->refusal().empty());
   };
   return watcher;
 }
 
 Status Run::start_nodes() {
   if (auto started = phases_->start_nodes(); !started) {
+    if (logs_.empty()) return tl::unexpected(failure(started.error()));
+    const std::filesystem::path logs = directory_ / "nodes";
     return tl::unexpected(failure(
-        settings_.sim ? started.error() : fmt::format("{}; see {}", started.error(), shown(directory_ / "nodes"))));
+        fmt::format("{}{}\nall logs: see {}", started.error(), log_ends(logs, phases_->silent()), shown(logs))));
   }
   if (Signals::interrupted()) {
     return tl::unexpected(RunError{checkers::exit_code(Verdict::kUnknown), "interrupted before the nodes answered"});
@@ -339,6 +344,8 @@ Status Run::start_nodes() {
 }
 
 void Run::stop_nodes() {
+  // The worker tells of the nodes that have ended so far. They crashed; those that end from now on were told to.
+  if (hosts_thread_) hosts_thread_->run_and_wait([](Hosts& /*hosts*/) {});
   phases_->stopping();
   phases_->show("stopping the nodes");
   if (dashboard_) dashboard_->rest();
@@ -361,7 +368,9 @@ tl::expected<RunResult, RunError> Run::conclude() {
   judging.phase = "judging";
   progress_.update(judging);
   if (dashboard_) dashboard_->show_now(judging);
-  checkers::Judgement judgement = checkers::judge(*history);
+  checkers::Judging how;
+  if (over_budget()) how.only = {"crashes"};  // what else is amiss may follow from the early end
+  checkers::Judgement judgement = checkers::judge(*history, how);
   // What was not seen to its end may be invalid, but not valid.
   if (!complete_ && judgement.verdict == Verdict::kValid) judgement.verdict = Verdict::kUnknown;
 
@@ -438,6 +447,9 @@ std::vector<std::string> Run::notes() const {
   if (Signals::interrupted()) {
     notes.push_back(
         fmt::format("Interrupted by {}: the run was not seen to its end, so it cannot be valid.", Signals::name()));
+  }
+  if (over_budget()) {
+    notes.emplace_back("The run was ended at its budget (docs/fuzzing.md), so nothing else is judged.");
   }
   if (settings_.live) notes.push_back(live_note(live_, phases_->stopped_early()));
   for (const std::string& failed : phases_->faults().failures())

@@ -285,7 +285,8 @@ std::vector<RunFlag> make_flags() {
       text({"experiment", "NAME", kCluster,
             "non-expanding: requests reach R or W random homes only; strict, no hints, no anti-entropy"},
            &Cluster::experiment),
-      duration({"request-timeout", "TIME", kCluster, "a node answers a request within this time (default 1s)"},
+      duration({"request-timeout", "TIME", kCluster,
+                "a node answers a request within this time (default 1s, or the target file's)"},
                &Cluster::request_timeout),
       // ---- Operations and faults
       duration({"time-limit", "TIME", kLoad, "length of the main phase (default 20s)"}, &RunSettings::time_limit),
@@ -396,6 +397,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   // What follows from some flags where others were not typed.
   const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
   if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;
+  if (system.can("one-copy") && s.cluster.mode == "strict") s.cluster.mode = "lin";
   if (s.cluster.mode == "lin") s.cluster.plain = false;  // implied, and a schedule that names both is refused
   if (system.can("standard-streams") && !is_typed("replicas")) s.cluster.replicas = s.nodes;
   if (by_majorities(s)) {

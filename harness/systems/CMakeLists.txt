@@ -22,7 +22,8 @@ add_library(harness_systems STATIC
   resp.cc
   segregated_cart.cc
   systems.cc
-  dynamo_inspector.cc)
+  dynamo_inspector.cc
+  definite_errors.cc)
 target_link_libraries(harness_systems
   PUBLIC workloads checkers
   PRIVATE harness_hosts node_core

@@ -16,12 +16,12 @@ class Redis : public System {
   explicit Redis(std::filesystem::path redis_server) : redis_server_(std::move(redis_server)) {}
 
   std::string_view name() const override { return "redis"; }
-  std::vector<std::string> capabilities() const override { return {"restart"}; }
+  std::vector<std::string> capabilities() const override { return {"restart", "black-box", "one-copy"}; }
 
   ClusterSettings default_settings() const override {
     ClusterSettings settings;
     settings.replicas = settings.read_quorum = settings.write_quorum = 1;
-    settings.mode = "strict";
+    settings.mode = "lin";
     settings.storage = "aof";
     return settings;
   }
@@ -38,9 +38,8 @@ class Redis : public System {
           fmt::format("replicas {}, read_quorum {}, write_quorum {}: one redis-server has one copy, all are 1",
                       settings.replicas, settings.read_quorum, settings.write_quorum));
     }
-    if (settings.mode != "strict") {
-      return refuse(
-          fmt::format("mode {}: redis has no quorums to choose from, --target redis takes --strict", settings.mode));
+    if (settings.mode == "sloppy") {
+      return refuse("mode sloppy: one redis-server has no other nodes to stand in for it, and is linearizable");
     }
     if (settings.storage != "aof" && settings.storage != "memory") {
       return refuse(fmt::format("unknown storage \"{}\": with redis it is aof (synced before each reply) or memory",

@@ -1,5 +1,5 @@
-// One redis-server as a system under test: a store that the project did not write, under the same faults. It has no
-// dump, no siblings, no operation identities; the judge says what it cannot see.
+// One redis-server as a system under test: a store that the project did not write, under the same faults. It is judged
+// like a target file that promises to be linearizable.
 #pragma once
 
 #include <filesystem>

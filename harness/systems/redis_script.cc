@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/systems/attempts.h"
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/dynamo_reply.h"
 
 namespace harness {
@@ -61,9 +62,10 @@ class RedisCommand : public Script {
 
   std::optional<Completion> on_reply(const Reply& reply) override {
     under_way_ = false;
-    // One thread executes a command whole: whatever it answers with an error (-ERR, -LOADING, -MISCONF …) it did not
-    // do.
-    if (reply.kind == Reply::Kind::kError) return closed(attempts_.refused(reply.text, false));
+    if (reply.kind == Reply::Kind::kError) {
+      const bool definite = names_redis_error(definite_redis_errors(), reply.text);
+      return closed(definite ? attempts_.refused(reply.text, false) : attempts_.unanswered(reply.text));
+    }
     Parsed<Value> value = read_(reply);
     if (!value) return closed(attempts_.unanswered("unexpected reply: " + value.error()));
     return Completion{EventType::kOk, writes_ ? operation_.value : std::move(*value), Value()};

@@ -120,6 +120,8 @@ class System {
   //   mended-parts   takes a library that stands in for parts of its nodes
   //   membership     nodes join and leave
   //   simulation     its nodes run in the simulated world too
+  //   black-box      is known by its promises alone: quorums and siblings say nothing about it
+  //   one-copy       keeps one copy of the data, so that strict quorums are linearizable
   //   standard-streams  its nodes speak there, and the harness carries what they say to each other
   virtual std::vector<std::string> capabilities() const = 0;
   bool can(std::string_view capability) const {
@@ -158,10 +160,14 @@ class System {
   virtual bool starts_one_by_one() const { return false; }
   // So long may nodes take to get ready, after a restart too.
   virtual std::chrono::milliseconds starts_within() const { return std::chrono::seconds(30); }
+  // The limit of each node's memory, in MiB. 0: the harness' default.
+  virtual int memory_mb() const { return 0; }
   // Its nodes serve the socket behind Host::outside_port, too: one can look inside with redis-cli from any terminal.
   virtual bool serves_outside() const { return false; }
-  // How its clients reach the nodes; RESP over TCP unless it has a way of its own.
-  virtual std::unique_ptr<Connector> connector(event_base* base) const;
+  // How its clients reach the nodes; RESP over TCP unless it has a way of its own. `timeout`: the time that a client
+  // has for a request; without it, that of default_settings().
+  virtual std::unique_ptr<Connector> connector(event_base* base, std::chrono::milliseconds timeout) const;
+  std::unique_ptr<Connector> connector(event_base* base) const;
   // First requests of every connection (none of their replies is an error).
   virtual std::vector<Request> greeting() const = 0;
   virtual std::unique_ptr<Script> script(const workloads::Operation& operation) const = 0;

@@ -36,7 +36,13 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
 
 }  // namespace
 
-std::unique_ptr<Connector> System::connector(event_base* base) const { return std::make_unique<SocketConnector>(base); }
+std::unique_ptr<Connector> System::connector(event_base* base, std::chrono::milliseconds /*timeout*/) const {
+  return std::make_unique<SocketConnector>(base);
+}
+
+std::unique_ptr<Connector> System::connector(event_base* base) const {
+  return connector(base, default_settings().request_timeout);
+}
 
 tl::expected<void, std::string> System::takes(const std::string& data, const std::vector<std::string>& known) const {
   if (std::find(known.begin(), known.end(), data) != known.end()) return {};
@@ -49,7 +55,7 @@ const std::vector<SystemInfo>& all_systems() {
       {"maelstrom",
        "a program that speaks Maelstrom's protocol, with --bin: echo, unique-ids, broadcast, g-set, g-counter, "
        "pn-counter, lin-kv, txn-list-append, txn-rw-register"},
-      {"redis", "one redis-server: register, counter and set; it shows no replicas, so convergence stays unknown"},
+      {"redis", "one redis-server, which must be linearizable: register, counter and set"},
   };
   return kAll;
 }

@@ -8,6 +8,7 @@ import base64
 import http.client
 import json
 import sys
+import time
 from typing import Any
 
 Json = dict[str, Any]
@@ -15,8 +16,9 @@ Json = dict[str, Any]
 parser = argparse.ArgumentParser()
 parser.add_argument("--serializable", action="store_true", help="reads are answered by the node that is asked, without the others")
 parser.add_argument("--lease", type=int, default=3600, help="seconds after which etcd takes a lock away from its holder")
+parser.add_argument("--timeout", type=float, default=1, help="seconds for an operation, with all of its requests")
 flags = parser.parse_args()
-TIMEOUT_S = 0.9
+deadline = 0.0  # of the operation under way, by time.monotonic()
 connections: dict[str, http.client.HTTPConnection] = {}
 
 
@@ -29,6 +31,9 @@ def ask(address: str, path: str, body: Json) -> Json:
     """What the node answers, over a connection that stays open."""
     connection = connections[address]
     try:
+        connection.timeout = max(deadline - time.monotonic(), 0.001)
+        if connection.sock is not None:
+            connection.sock.settimeout(connection.timeout)
         connection.request("POST", path, json.dumps(body))
         response = connection.getresponse()
         answer: Json = json.loads(response.read())
@@ -92,8 +97,9 @@ def answer_to(operation: Json) -> Json:
 def carry_out(operation: Json) -> Json:
     """At the node that the operation names."""
     address = operation["address"]
-    connection = connections.setdefault(address, http.client.HTTPConnection(address, timeout=TIMEOUT_S))
+    connection = connections.setdefault(address, http.client.HTTPConnection(address))
     try:
+        connection.timeout = flags.timeout
         if connection.sock is None:
             connection.connect()
     except OSError as error:
@@ -105,4 +111,5 @@ def carry_out(operation: Json) -> Json:
 
 
 for line in sys.stdin:
+    deadline = time.monotonic() + flags.timeout
     print(json.dumps(carry_out(json.loads(line))), flush=True)

@@ -1,16 +1,21 @@
 """The client of the store one-leader: an operation a line in, its outcome a line out (docs/targets.md)."""
 
+import argparse
 import json
 import socket
 import sys
 from typing import Any
+
+parser = argparse.ArgumentParser()
+parser.add_argument("--timeout", type=float, default=1, help="seconds for an operation: half to connect, half for the answer")
+flags = parser.parse_args()
 
 
 def carry_out(operation: dict[str, Any]) -> dict[str, Any]:
     """Asks the node that the operation names."""
     host, port = operation["address"].split(":")
     try:
-        connection = socket.create_connection((host, int(port)), timeout=0.5)
+        connection = socket.create_connection((host, int(port)), timeout=flags.timeout / 2)
     except OSError as error:
         return {"type": "fail", "error": f"not connected: {error}"}  # it surely did nothing
     with connection:

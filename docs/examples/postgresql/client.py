@@ -11,6 +11,7 @@ Json = dict[str, Any]
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--isolation", default="repeatable read", help="or serializable, read committed")
+parser.add_argument("--timeout", type=float, default=3, help="seconds for an operation; less than 3 cannot be kept")
 flags = parser.parse_args()
 connections: dict[str, Any] = {}
 
@@ -23,7 +24,10 @@ ROLLED_BACK = "40"  # class of errors: somebody else's transaction was in the wa
 def connect(address: str) -> Any:
     """A connection that stays open. What somebody else has locked is not waited for long."""
     host, port = address.split(":")
-    connection = psycopg2.connect(host=host, port=port, user="postgres", connect_timeout=2, options="-c lock_timeout=500")
+    lock_ms = int(1000 * flags.timeout / 6)  # each step of a transaction may wait so long
+    connect_s = max(2, int(flags.timeout) - 1)
+    options = f"-c lock_timeout={lock_ms}"
+    connection = psycopg2.connect(host=host, port=port, user="postgres", connect_timeout=connect_s, options=options)
     connection.set_session(isolation_level=flags.isolation)
     return connection
 

@@ -1,16 +1,20 @@
 """Registers in ZooKeeper, by its own protocol. An operation a line in, its outcome a line out (docs/targets.md)."""
 
+import argparse
 import json
 import socket
 import struct
 import sys
+import time
 from typing import Any
 
 Json = dict[str, Any]
 
-SYNC = "--sync" in sys.argv  # before a read, the node catches up with the leader
-TIMEOUT_S = 0.9
-LOGIN_S = 3.0  # a session begins with a write, which is slow where ZooKeeper has just started
+parser = argparse.ArgumentParser()
+parser.add_argument("--sync", action="store_true", help="before a read the node catches up with whom it takes for the leader")
+parser.add_argument("--write-first", action="store_true", help="before a read a write goes through a majority")
+parser.add_argument("--timeout", type=float, default=3, help="seconds for an operation: two thirds to log in, one for the rest")
+flags = parser.parse_args()
 SESSION_MS = 10_000
 CREATE, GET, SET, SYNC_UP = 1, 4, 5, 9  # kinds of requests
 OK, NO_NODE, NODE_EXISTS = 0, -101, -110  # errors
@@ -27,11 +31,10 @@ class Session:
 
     def __init__(self, address: str) -> None:
         host, port = address.split(":")
-        self.socket = socket.create_connection((host, int(port)), timeout=TIMEOUT_S)
-        self.socket.settimeout(LOGIN_S)
+        self.deadline = time.monotonic() + flags.timeout * 2 / 3  # for what is under way
+        self.socket = socket.create_connection((host, int(port)), timeout=flags.timeout / 3)
         self.send(struct.pack(">iqiqi16s", 0, 0, SESSION_MS, 0, 16, b""))
         self.receive()
-        self.socket.settimeout(TIMEOUT_S)
 
     def send(self, packet: bytes) -> None:
         """With its length in front."""
@@ -45,6 +48,7 @@ class Session:
         """So many bytes."""
         data = b""
         while len(data) < size:
+            self.socket.settimeout(max(self.deadline - time.monotonic(), 0.001))
             more = self.socket.recv(size - len(data))
             if not more:
                 raise ConnectionError("closed by the node")
@@ -60,10 +64,13 @@ class Session:
 
 def read(session: Session, path: bytes) -> Json:
     """Null if there is no such node."""
-    if SYNC:
+    error = OK
+    if flags.write_first:
+        error, _ = session.ask(SET, text("/") + text("") + struct.pack(">i", -1))
+    elif flags.sync:
         error, _ = session.ask(SYNC_UP, path)
-        if error != OK:
-            return {"type": "fail", "error": f"sync: error {error}"}
+    if error != OK:
+        return {"type": "fail", "error": f"before the read: error {error}"}
     error, answer = session.ask(GET, path + b"\0")
     if error == NO_NODE:
         return {"type": "ok", "value": None}
@@ -95,6 +102,7 @@ def carry_out(operation: Json) -> Json:
     except (OSError, struct.error) as error:
         return {"type": "fail", "error": f"not connected: {error}"}  # it surely did nothing
     sessions[place] = session
+    session.deadline = time.monotonic() + flags.timeout / 3
     path = text("/" + operation["key"])
     try:
         return read(session, path) if reads else write(session, path, text(operation["value"]))

@@ -38,6 +38,46 @@ tl::expected<Words, std::string> become_user(const std::string& user) {
                fmt::format("--map-group={}", entry->pw_gid), "--"};
 }
 
+// What the command of a client program may refer to.
+Placeholders client_placeholders(const TargetFile& target, std::chrono::milliseconds timeout) {
+  return {{{"folder", target.file.parent_path().string()},
+           {"timeout", fmt::format("{:g}", std::chrono::duration<double>(timeout).count())}}};
+}
+
+// The harness asks whether a node is there by an operation of the store. A store that is given a long time for the
+// operations of clients is given as long for these.
+class PatientConnector : public Connector {
+ public:
+  PatientConnector(std::unique_ptr<Connector> inner, std::chrono::milliseconds timeout)
+      : inner_(std::move(inner)), timeout_(timeout) {}
+
+  std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
+                                      uint64_t client) override {
+    std::unique_ptr<Connection> connection = inner_->connect(host, greeting, client);
+    if (client != 0) return connection;
+    return std::make_unique<Patient>(std::move(connection), timeout_);
+  }
+  void expect(uint64_t client, const Host& host) override { inner_->expect(client, host); }
+
+ private:
+  class Patient : public Connection {
+   public:
+    Patient(std::unique_ptr<Connection> inner, std::chrono::milliseconds least)
+        : inner_(std::move(inner)), least_(least) {}
+    void send(const Request& request, std::chrono::milliseconds timeout, Done done) override {
+      inner_->send(request, std::max(timeout, least_), std::move(done));
+    }
+    void cancel() override { inner_->cancel(); }
+
+   private:
+    const std::unique_ptr<Connection> inner_;
+    const std::chrono::milliseconds least_;
+  };
+
+  const std::unique_ptr<Connector> inner_;
+  const std::chrono::milliseconds timeout_;
+};
+
 class ProgramTarget : public System {
  public:
   ProgramTarget(TargetFile target, Words become) : target_(std::move(target)), become_(std::move(become)) {}
@@ -58,6 +98,7 @@ class ProgramTarget : public System {
     settings.plain = !target_.linearizable;
     settings.isolation = target_.isolation;
     settings.storage = target_.survives_kill ? "disk" : "memory";
+    settings.request_timeout = target_.timeout;
     return settings;
   }
   int default_nodes() const override { return target_.nodes; }
@@ -79,6 +120,7 @@ class ProgramTarget : public System {
     return *fill_in(target_.ready, placeholders(target_, hosts, index));
   }
   std::chrono::milliseconds stops_within() const override { return std::chrono::seconds(target_.stop_seconds); }
+  int memory_mb() const override { return target_.memory_mb; }
   bool starts_one_by_one() const override { return target_.one_by_one; }
   std::chrono::milliseconds starts_within() const override { return std::chrono::seconds(target_.start_seconds); }
 
@@ -93,10 +135,15 @@ class ProgramTarget : public System {
     return known;
   }
 
-  std::unique_ptr<Connector> connector(event_base* base) const override {
+  std::unique_ptr<Connector> connector(event_base* base, std::chrono::milliseconds timeout) const override {
     const Protocol protocol = target_.requests.protocol;
-    if (protocol == Protocol::kNone) return std::make_unique<ProgramConnector>(base, target_.client);
-    return std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
+    std::unique_ptr<Connector> plain;
+    if (protocol == Protocol::kNone) {
+      plain = std::make_unique<ProgramConnector>(base, *fill_in(target_.client, client_placeholders(target_, timeout)));
+    } else {
+      plain = std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
+    }
+    return std::make_unique<PatientConnector>(std::move(plain), timeout);
   }
   std::vector<Request> greeting() const override { return {}; }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
@@ -110,9 +157,13 @@ class ProgramTarget : public System {
     const Request ping = json_ping(data);
     return target_.requests.protocol == Protocol::kNone ? ping : filled_request(target_.requests, data, ping);
   }
+  // By a protocol the node itself answers: it is there, whatever it says.
   bool answers_ping(const Reply& reply) const override {
+    return target_.requests.protocol != Protocol::kNone || is_alive(reply);
+  }
+  bool is_ready(const Reply& reply, std::chrono::milliseconds /*calm*/) const override {
     if (target_.requests.protocol == Protocol::kNone) return is_alive(reply);
-    return is_alive(read_answer(target_.requests, target_.workloads.front(), true, reply));
+    return is_ready_answer(target_.requests, target_.workloads.front(), reply);
   }
 
   Request dump_request(const std::string& /*cursor*/) const override { return ping_request(); }
@@ -141,21 +192,21 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
   const auto bad = [&](const std::string& field, const std::string& why) {
     return tl::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
   };
-  // Tried before anything starts: of a host that is nowhere, of which the client knows the folder alone.
+  // Tried before anything starts: with a host that is nowhere.
   const Placeholders host = ProgramTarget::placeholders(*target, {Host{}}, 0);
   const Placeholders folder = {{host.values.back()}};
+  const Placeholders client = client_placeholders(*target, target->timeout);
   for (const auto& [section, command] : {std::pair("node", &target->node), std::pair("sidecar", &target->sidecar),
                                          std::pair("initialise", &target->initialise),
                                          std::pair("ready", &target->ready), std::pair("client", &target->client)}) {
     if (command->empty()) continue;
     const std::string field = fmt::format("{}.command", section);
     const bool is_client = command == &target->client;
-    if (auto filled = fill_in(*command, is_client ? folder : host); !filled) return bad(field, filled.error());
+    if (auto filled = fill_in(*command, is_client ? client : host); !filled) return bad(field, filled.error());
     const auto name = fill_in({command->front()}, folder);
     auto program = find_program_of(target->file.parent_path(), name ? name->front() : command->front());
     if (!program) return bad(field, program.error());
     command->front() = *program;
-    if (is_client) *command = *fill_in(*command, folder);
   }
   auto become = become_user(target->user);
   if (!become) return bad("user", become.error());

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "checkers/formats/json.h"
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
 
 namespace harness {
@@ -90,7 +91,12 @@ Value value_of(const Reply& reply) {
   }
 }
 
-Value refusal(std::string why) { return Map{{"type", "fail"}, {"refused", true}, {"error", std::move(why)}}; }
+constexpr int64_t kFine = 200, kElsewhere = 300, kNotFound = 404, kBroken = 500;  // statuses of HTTP
+
+Value error_line(bool definite, std::string why) {
+  if (definite) return Map{{"type", "fail"}, {"refused", true}, {"error", std::move(why)}};
+  return Map{{"type", "info"}, {"error", std::move(why)}};
+}
 
 class TemplateScript : public Script {
  public:
@@ -155,14 +161,15 @@ Request filled_request(const Requests& requests, std::string_view data, const Re
 
 Reply read_answer(const Requests& requests, std::string_view data, bool reads, const Reply& answer) {
   constexpr size_t kShown = 200;
-  constexpr int64_t kFine = 200, kElsewhere = 300, kNotFound = 404, kBroken = 500;
   const std::string& path = requests.data.at(std::string(data)).value;
   const auto ok = [&](const Value& value) {
     return Map{{"type", "ok"}, {"value", reads ? in_words_of(data, found_at(value, path)) : Value()}};
   };
   Value line;
   if (requests.protocol != Protocol::kHttp) {
-    line = answer.kind == Reply::Kind::kError ? refusal(answer.text) : Value(ok(value_of(answer)));
+    line = answer.kind == Reply::Kind::kError
+               ? error_line(names_redis_error(requests.definite_errors, answer.text), answer.text)
+               : Value(ok(value_of(answer)));
   } else if (answer.integer >= kFine && answer.integer < kElsewhere) {
     const std::optional<Value> json = answer.text.empty() ? Value() : json_of(answer.text);
     if (json || !reads || path.empty()) {
@@ -175,14 +182,21 @@ Reply read_answer(const Requests& requests, std::string_view data, bool reads, c
   } else if (answer.integer == kNotFound && reads) {
     line = Map{{"type", "ok"}, {"value", in_words_of(data, Value())}};
   } else {
-    const std::string why = fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown));
-    line = answer.integer >= kElsewhere && answer.integer < kBroken ? refusal(why)
-                                                                    : Value(Map{{"type", "info"}, {"error", why}});
+    line = error_line(names_http_error(requests.definite_errors, answer.integer, answer.text),
+                      fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown)));
   }
   Reply reply;
   reply.kind = Reply::Kind::kString;
   reply.text = to_json(line);
   return reply;
+}
+
+bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer) {
+  if (requests.protocol != Protocol::kHttp) {
+    return answer.kind != Reply::Kind::kError || !names_redis_error({"LOADING"}, answer.text);
+  }
+  if (answer.integer >= kElsewhere) return answer.integer < kBroken;
+  return parsed(read_answer(requests, data, true, answer).text)["type"].string() == "ok";
 }
 
 std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,

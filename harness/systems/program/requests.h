@@ -18,7 +18,8 @@ struct Requests {
     std::map<std::string, std::string> templates;  // by operation: "GET /{key}"
     std::string value;                             // path in an answer of JSON: "node.value"; empty: all of it
   };
-  std::map<std::string, Data> data = {};  // by what a key holds: counter, register, set
+  std::map<std::string, Data> data = {};          // by what a key holds: counter, register, set
+  std::vector<std::string> definite_errors = {};  // after any other error a write may have happened (definite_errors.h)
 };
 
 // The operations on a kind of data, each with the request that stores with Redis' protocol take. None: it needs a
@@ -36,6 +37,9 @@ std::string template_error(Requests::Protocol protocol, std::string_view operati
 Request filled_request(const Requests& requests, std::string_view data, const Request& line);
 // What a client program would answer.
 Reply read_answer(const Requests& requests, std::string_view data, bool reads, const Reply& answer);
+
+// Does this answer to a read come from a node that has finished starting? One that refuses the read may have.
+bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer);
 
 // A script for a client program, spoken to the store itself. `requests` outlives it.
 std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,

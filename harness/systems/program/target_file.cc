@@ -8,6 +8,7 @@
 
 #include "checkers/transactions/models.h"
 #include "harness/hosts/command.h"
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/systems/program/toml_fields.h"
 
@@ -19,6 +20,7 @@ using Words = std::vector<std::string>;
 using Problem = tl::unexpected<std::string>;
 
 constexpr int kMostNodes = 50;
+constexpr int kMostMemoryMb = 1 << 20;
 constexpr std::string_view kData[] = {"counter",    "register", "set",    "queue",        "lock",
                                       "unique-ids", "echo",     "append", "txn-register", "bank"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual";
@@ -81,6 +83,25 @@ std::string read_requests(Fields& client, const std::string& data, Requests& req
   return client.error_so_far();
 }
 
+// The errors that say "nothing happened": those of the file, else the safe ones of the protocol.
+void read_definite_errors(Fields& client, Requests& requests) {
+  constexpr std::string_view kField = "definite_errors";
+  const bool http = requests.protocol == Requests::Protocol::kHttp;
+  requests.definite_errors = http ? definite_http_errors() : definite_redis_errors();
+  client.codes(kField, requests.definite_errors);
+  if (!client.has(kField)) return;
+  if (requests.protocol == Requests::Protocol::kNone) {
+    return client.refuse(kField, "it is for a protocol: a client program says by itself which operations failed");
+  }
+  for (const std::string& error : requests.definite_errors) {
+    if (http ? is_http_error(error) : is_redis_error(error)) continue;
+    client.refuse(kField, fmt::format("expected {}, not \"{}\"",
+                                      http ? "a status from 300 to 599, as in 409 or \"503 no leader\""
+                                           : "the first words of an error without its \"-\", as in \"NOLEADER\"",
+                                      error));
+  }
+}
+
 // A program, or a protocol and requests.
 std::string read_client(Fields& top, TargetFile& target) {
   const toml::table* section = top.section("client");
@@ -92,8 +113,12 @@ std::string read_client(Fields& top, TargetFile& target) {
   std::string protocol;
   client.one_of("protocol", {"http", "redis"}, protocol);
   if (!protocol.empty() && !target.client.empty()) client.refuse("protocol", "there is a command, which does without");
-  if (!protocol.empty() && client.error().empty()) {
+  if (!protocol.empty()) {
     target.requests.protocol = protocol == "http" ? Requests::Protocol::kHttp : Requests::Protocol::kRedis;
+  }
+  client.seconds("timeout_seconds", std::chrono::milliseconds(10), std::chrono::seconds(60), target.timeout);
+  read_definite_errors(client, target.requests);
+  if (!protocol.empty() && client.error().empty()) {
     for (const std::string& data : target.workloads) {
       if (known_requests(data).empty()) {
         client.refuse("protocol", fmt::format("{} needs a client program: a command instead", data));
@@ -156,6 +181,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
+  top.number("memory_mb", 0, kMostMemoryMb, target.memory_mb);
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
   for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client"})

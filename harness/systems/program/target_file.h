@@ -2,6 +2,7 @@
 // them, and what it promises.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <string>
@@ -23,6 +24,7 @@ struct TargetFile {
   bool survives_kill = true;           // an acknowledged write outlives kill -9 of all nodes
   int start_seconds = 30;              // within which the nodes get ready
   int stop_seconds = 2;                // from SIGTERM to SIGKILL
+  int memory_mb = 0;                   // the limit of each node; 0: the harness' default
   bool one_by_one = false;             // each node starts when the one before it is ready
   std::string user;                    // whom the nodes take themselves for; empty: whoever runs the harness
   // Command lines, with placeholders. Optional: sidecar, initialise, ready, and the client's, if there are requests.
@@ -31,8 +33,9 @@ struct TargetFile {
   std::vector<std::string> initialise;  // makes a cluster of the nodes once they run
   std::vector<std::string> ready;       // succeeds once a node is
   std::vector<std::string> client;
-  Requests requests;                 // for a store that speaks a protocol which the harness knows
-  std::map<std::string, int> lines;  // of "node.command" and the like, and of "user"; for who finds them wrong
+  std::chrono::milliseconds timeout{1000};  // that a client has for an operation
+  Requests requests;                        // for a store that speaks a protocol which the harness knows
+  std::map<std::string, int> lines;         // of "node.command" and the like, and of "user"; for who finds them wrong
 };
 
 // The error names the file, the line and the field, and what was expected. What the file says it needs is there.

@@ -47,6 +47,30 @@ void Fields::number(std::string_view name, int least, int most, int& out) {
   out = static_cast<int>(value->get());
 }
 
+void Fields::seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
+                     std::chrono::milliseconds& out) {
+  using Seconds = std::chrono::duration<double>;
+  const toml::node* node = find(name);
+  if (node == nullptr) return;
+  const double from = Seconds(least).count(), to = Seconds(most).count();
+  const double value = node->is_number() ? node->value_or(-1.0) : -1.0;
+  const bool in_range = value >= from && value <= to;  // NaN is not
+  if (!in_range) return wrong(*node, name, fmt::format("a number of seconds from {:g} to {:g}", from, to));
+  out = std::chrono::round<std::chrono::milliseconds>(Seconds(value));
+}
+
+void Fields::codes(std::string_view name, std::vector<std::string>& out) {
+  const toml::node* node = find(name);
+  if (node == nullptr) return;
+  const toml::array* list = node->as_array();
+  if (list == nullptr) return wrong(*node, name, "a list, as in [\"a\", 404]");
+  out.clear();
+  for (const toml::node& each : *list) {
+    if (!each.is_string() && !each.is_integer()) return wrong(each, name, "a text in quotes, or a whole number");
+    out.push_back(each.is_string() ? each.as_string()->get() : std::to_string(each.as_integer()->get()));
+  }
+}
+
 void Fields::words(std::string_view name, std::vector<std::string>& out) {
   const toml::node* node = find(name);
   if (node == nullptr) return;

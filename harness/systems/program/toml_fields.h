@@ -3,6 +3,7 @@
 
 #include <toml++/toml.h>
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -22,7 +23,12 @@ class Fields {
   void text(std::string_view name, std::string& out);
   void one_of(std::string_view name, const std::vector<std::string>& words, std::string& out);
   void number(std::string_view name, int least, int most, int& out);
+  // Written in seconds, whole or not.
+  void seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
+               std::chrono::milliseconds& out);
   void words(std::string_view name, std::vector<std::string>& out);
+  // A list of texts and whole numbers, all as texts. It may be empty, and replaces `out`.
+  void codes(std::string_view name, std::vector<std::string>& out);
   const toml::table* section(std::string_view name);                // null: it is missing
   std::vector<const toml::table*> sections(std::string_view name);  // [[name]], as often as it stands there
 

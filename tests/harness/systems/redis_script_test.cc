@@ -79,10 +79,17 @@ TEST(RedisScript, NothingIsRepeatedOnceItMayHaveHappened) {
   }
 }
 
-TEST(RedisScript, WhatNeverLeftOrWasAnsweredWithAnErrorFails) {
+TEST(RedisScript, WhatNeverLeftOrWasRefusedFails) {
   EXPECT_EQ(redis_script(add())->on_loss(Loss::kNotSent, "refused")->outcome, EventType::kFail);
-  for (const char* refusal : {"LOADING Redis is loading the dataset in memory", "ERR no", "MISCONF no"}) {
+  for (const char* refusal :
+       {"LOADING Redis is loading the dataset in memory", "ERR unknown command 'X'", "MISCONF no"}) {
     EXPECT_EQ(redis_script(add())->on_reply(error(refusal))->outcome, EventType::kFail) << refusal;
+  }
+}
+
+TEST(RedisScript, AnErrorThatIsNotKnownToBeDefiniteLeavesAWriteOpen) {
+  for (const char* text : {"TIMEOUT no majority", "ERR no", "BUSYGROUP exists"}) {
+    EXPECT_EQ(redis_script(add())->on_reply(error(text))->outcome, EventType::kInfo) << text;
   }
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/value.h"
+#include "harness/systems/definite_errors.h"
 #include "harness/systems/program/json_script.h"
 
 namespace harness {
@@ -14,7 +15,7 @@ using workloads::Operation;
 using Protocol = Requests::Protocol;
 
 Requests http_requests() {
-  Requests requests{.protocol = Protocol::kHttp};
+  Requests requests{.protocol = Protocol::kHttp, .definite_errors = definite_http_errors()};
   requests.data["register"] = {{{"read", "GET /kv/{key}"}, {"write", R"(PUT /kv/{key}?by={value} {"value": {value}})"}},
                                "node.values.1"};
   requests.data["counter"] = {{{"read", "GET /{key}"}, {"add", "POST /{key} {value}"}}, ""};
@@ -22,7 +23,7 @@ Requests http_requests() {
 }
 
 Requests redis_requests() {
-  Requests requests{.protocol = Protocol::kRedis};
+  Requests requests{.protocol = Protocol::kRedis, .definite_errors = definite_redis_errors()};
   for (const std::string data : {"counter", "register", "set"}) {
     for (const KnownRequest& known : known_requests(data)) {
       requests.data[data].templates[std::string(known.operation)] = known.redis;
@@ -81,7 +82,48 @@ TEST(Requests, AStatusTellsWhetherAWriteMayHaveHappened) {
   EXPECT_EQ(outcome(204), EventType::kOk);
   EXPECT_EQ(outcome(307), EventType::kFail) << "it was sent elsewhere";
   EXPECT_EQ(outcome(404), EventType::kFail);
-  EXPECT_EQ(outcome(500), EventType::kInfo);
+  for (const int open : {302, 303, 408, 409, 499, 500, 503, 504}) EXPECT_EQ(outcome(open), EventType::kInfo) << open;
+}
+
+Reply redis_error(std::string text) {
+  Reply reply;
+  reply.kind = Reply::Kind::kError;
+  reply.text = std::move(text);
+  return reply;
+}
+
+EventType outcome_of_write(Requests requests, const Reply& answer) {
+  return Asked(std::move(requests), asking(Operation::Kind::kRegister, "write", "a")).answered(answer).outcome;
+}
+
+TEST(Requests, OnlyKnownErrorsOfRedisSayThatNothingHappened) {
+  for (const char* text :
+       {"MOVED 7 10.0.0.2:7001", "LOADING", "WRONGTYPE no", "CLUSTERDOWN down", "ERR syntax error"}) {
+    EXPECT_EQ(outcome_of_write(redis_requests(), redis_error(text)), EventType::kFail) << text;
+  }
+  for (const char* text : {"TIMEOUT no reply", "ERR timeout", "TRYAGAIN", "ASKEW", "ERR it has MOVED", ""}) {
+    EXPECT_EQ(outcome_of_write(redis_requests(), redis_error(text)), EventType::kInfo) << text;
+  }
+}
+
+TEST(Requests, ATargetFileSaysWhichErrorsAreDefinite) {
+  Requests redis = redis_requests(), http = http_requests();
+  redis.definite_errors = {"ERR not the leader"};
+  EXPECT_EQ(outcome_of_write(redis, redis_error("ERR not the leader: n2 is")), EventType::kFail);
+  EXPECT_EQ(outcome_of_write(redis, redis_error("READONLY")), EventType::kInfo);
+  http.definite_errors = {"409", "503 no leader"};
+  EXPECT_EQ(outcome_of_write(http, http_answer(409, "")), EventType::kFail);
+  EXPECT_EQ(outcome_of_write(http, http_answer(503, R"({"error":"no leader"})")), EventType::kFail);
+  EXPECT_EQ(outcome_of_write(http, http_answer(503, "timed out")), EventType::kInfo);
+  EXPECT_EQ(outcome_of_write(http, http_answer(400, "no leader")), EventType::kInfo);
+}
+
+TEST(Requests, ANodeThatAnswersWithAnErrorIsReadyUnlessItStillStarts) {
+  EXPECT_TRUE(is_ready_answer(redis_requests(), "register", redis_error("TIMEOUT")));
+  EXPECT_FALSE(is_ready_answer(redis_requests(), "register", redis_error("LOADING the dataset")));
+  EXPECT_TRUE(is_ready_answer(http_requests(), "register", http_answer(408, "")));
+  EXPECT_TRUE(is_ready_answer(http_requests(), "register", http_answer(200, "{}")));
+  EXPECT_FALSE(is_ready_answer(http_requests(), "register", http_answer(503, "")));
 }
 
 TEST(Requests, AReadFindsItsValueInTheAnswer) {

@@ -140,7 +140,7 @@ TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
   bad = good;
   bad.mode = "sloppy";
   EXPECT_EQ(refusal(*redis(), bad, "register", 1),
-            "mode sloppy: redis has no quorums to choose from, --target redis takes --strict");
+            "mode sloppy: one redis-server has no other nodes to stand in for it, and is linearizable");
   bad = good;
   bad.storage = "lmdb";
   EXPECT_EQ(refusal(*redis(), bad, "register", 1),

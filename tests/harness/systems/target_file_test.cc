@@ -87,6 +87,42 @@ TEST_F(TargetFileTest, SaysWhichRequestIsWrongOrMissing) {
             "line 5: client.protocol: there is a command, which does without");
 }
 
+TEST_F(TargetFileTest, SaysWhichErrorsAreDefinite) {
+  const std::string redis = kWithoutClient + std::string("protocol = 'redis'\n");
+  EXPECT_FALSE(read(redis)->requests.definite_errors.empty());
+  EXPECT_TRUE(read(redis + "definite_errors = []")->requests.definite_errors.empty());
+  EXPECT_EQ(read(redis + "definite_errors = ['NOLEADER']")->requests.definite_errors,
+            std::vector<std::string>{"NOLEADER"});
+  EXPECT_EQ(error_of(redis + "definite_errors = ['-MOVED']"),
+            "line 5: client.definite_errors: expected the first words of an error without its \"-\", as in "
+            "\"NOLEADER\", not \"-MOVED\"");
+  EXPECT_EQ(error_of(kWithoutClient + std::string("protocol = 'http'\ndefinite_errors = [409, 200]")),
+            "line 5: client.definite_errors: expected a status from 300 to 599, as in 409 or \"503 no leader\", not "
+            "\"200\"");
+  EXPECT_EQ(
+      error_of(kWhole + std::string("definite_errors = []")),
+      "line 7: client.definite_errors: it is for a protocol: a client program says by itself which operations failed");
+}
+
+TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
+  using std::chrono::milliseconds;
+  const auto system = [this](const std::string& first, const std::string& last) {
+    std::ofstream(file_) << first << "workloads = ['set']\nnode = {command = ['true']}\n[client]\nprotocol = 'redis'\n"
+                         << last;
+    return std::move(make_system(file_.string(), "").value());
+  };
+  EXPECT_EQ(system("", "")->default_settings().request_timeout, milliseconds(1000));
+  EXPECT_EQ(system("", "timeout_seconds = 3")->default_settings().request_timeout, milliseconds(3000));
+  EXPECT_EQ(system("", "timeout_seconds = 0.25")->default_settings().request_timeout, milliseconds(250));
+  for (const char* wrong : {"0", "61", "nan", "'1s'", "true"}) {
+    EXPECT_EQ(error_of(kWhole + std::string("timeout_seconds = ") + wrong),
+              "line 7: client.timeout_seconds: expected a number of seconds from 0.01 to 60");
+  }
+  EXPECT_EQ(system("", "")->memory_mb(), 0);
+  EXPECT_EQ(system("memory_mb = 512\n", "")->memory_mb(), 512);
+  EXPECT_EQ(error_of("memory_mb = -1"), "line 1: memory_mb: expected a whole number from 0 to 1048576");
+}
+
 TEST_F(TargetFileTest, IsReadAsEditorsSaveIt) {
   std::string with_returns = "\xEF\xBB\xBF";
   for (const char c : std::string(kWhole)) with_returns += c == '\n' ? std::string("\r\n") : std::string(1, c);
