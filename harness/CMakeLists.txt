@@ -1,11 +1,14 @@
 # Hosts, systems under test, the runner, and the program `harness`.
+add_subdirectory(base)
 add_subdirectory(hosts)
 add_subdirectory(sim)
 add_subdirectory(systems)
 add_subdirectory(web)
 
+target_sources(checkers PRIVATE ${PROJECT_SOURCE_DIR}/checkers/fault_effects.cc)
+
 add_library(harness_maelstrom_process STATIC maelstrom/line_process.cc)
-target_link_libraries(harness_maelstrom_process PRIVATE harness_hosts fmt::fmt)
+target_link_libraries(harness_maelstrom_process PUBLIC harness_base PRIVATE fmt::fmt)
 
 add_library(harness_lib STATIC
   cli/check_flags.cc
@@ -103,7 +106,7 @@ add_library(harness_reconcile STATIC
   reconcile/program_reconciler.cc
   reconcile/replay.cc
   reconcile/search.cc)
-target_link_libraries(harness_reconcile PUBLIC node_core PRIVATE rapidcheck nlohmann_json::nlohmann_json fmt::fmt)
+target_link_libraries(harness_reconcile PUBLIC harness_base node_core PRIVATE rapidcheck nlohmann_json::nlohmann_json fmt::fmt)
 
 add_library(harness_explore STATIC explore/explore.cc explore/tiny_world.cc)
 target_link_libraries(harness_explore PUBLIC harness_world PRIVATE nlohmann_json::nlohmann_json fmt::fmt)

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -36,6 +37,13 @@ class FaultTarget {
   // Packets dropped by cuts since the target was made, counted by whoever drops them.
   virtual tl::expected<uint64_t, std::string> dropped_packets() = 0;
 
+  // What the calls since the last take_measurements() did, under the names that histories use
+  // (checkers/fault_effects.h):
+  // {"stopped_processes", 7}. A call that found nothing to do measures 0; one that cannot be measured adds no name.
+  using Measurements = std::map<std::string, uint64_t>;
+  virtual Measurements take_measurements() { return {}; }
+
+  // These reach every process of a node.
   virtual Status pause(const std::string& node) = 0;  // SIGSTOP: keeps its connections, answers nothing
   virtual Status resume(const std::string& node) = 0;
   virtual Status kill(const std::string& node) = 0;  // SIGKILL: loses its memory, keeps its disk

@@ -1,14 +1,12 @@
 #include "harness/cli/child.h"
 
 #include <arpa/inet.h>
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <thread>
@@ -19,20 +17,15 @@ namespace harness {
 
 namespace {
 
-std::vector<char*> pointers(const std::vector<std::string>& argv) {
-  std::vector<char*> out;
-  for (const std::string& word : argv) out.push_back(const_cast<char*>(word.c_str()));
-  out.push_back(nullptr);
-  return out;
-}
-
-// In the child: standard output and error as given; dies with its parent.
-[[noreturn]] void become(const std::vector<char*>& argv, int output, int errors) {
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  dup2(output, STDOUT_FILENO);
-  dup2(errors, STDERR_FILENO);
-  execvp(argv[0], argv.data());
-  _exit(127);
+// `output`: a descriptor; -1: standard output goes to the log, too.
+tl::expected<Subprocess, std::string> start_with_log(const std::vector<std::string>& argv, int output,
+                                                     const std::filesystem::path& log_path) {
+  const Fd log = open_to_append(log_path.c_str());
+  if (!log) return errno_error("cannot write " + log_path.string());
+  const Fd nothing = open_to_read("/dev/null");
+  return Subprocess::start(
+      argv,
+      {.input = nothing.get(), .output = output < 0 ? log.get() : output, .errors = log.get(), .search_path = true});
 }
 
 sockaddr_in loopback(int port) {
@@ -47,61 +40,41 @@ sockaddr_in loopback(int port) {
 
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors) {
-  int pipe_fds[2];
-  if (pipe2(pipe_fds, O_CLOEXEC) != 0) return tl::unexpected(fmt::format("pipe: {}", strerror(errno)));
-  int log = open(errors.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (log < 0) {
-    std::string why = strerror(errno);
-    close(pipe_fds[0]);
-    close(pipe_fds[1]);
-    return tl::unexpected(fmt::format("cannot write {}: {}", errors.string(), why));
-  }
+  constexpr int kLookForSignalsMs = 100;  // a signal may go to another thread
+  auto pipe = open_pipe();
+  if (!pipe) return tl::unexpected(pipe.error());
   Finished finished;
-  std::vector<char*> words = pointers(argv);
   finished.began = std::chrono::steady_clock::now();
-  pid_t pid = fork();
-  if (pid == 0) become(words, pipe_fds[1], log);
-  close(pipe_fds[1]);
-  close(log);
-  if (pid < 0) {
-    close(pipe_fds[0]);
-    return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], strerror(errno)));
-  }
-  char buffer[64 * 1024];
+  auto program = start_with_log(argv, pipe->writer.get(), errors);
+  if (!program) return tl::unexpected(program.error());
+  pipe->writer.close();
+  bool told_to_end = false;
   while (true) {
-    ssize_t got = read(pipe_fds[0], buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) {
-      if (Signals::interrupted()) kill(pid, SIGTERM);  // it cleans up, and closes the pipe when it has
-      continue;
+    if (Signals::interrupted() && !program->has_ended() && !std::exchange(told_to_end, true)) {
+      // The program alone: it ends its children in its own order, and cleans up.
+      if (const auto pid = program->started()) kill(*pid, SIGTERM);
     }
+    if (program->has_ended()) program->kill();  // what it has left behind would keep the pipe open
+    pollfd readable{pipe->reader.get(), POLLIN, 0};
+    if (poll(&readable, 1, kLookForSignalsMs) <= 0) continue;
+    char buffer[64 * 1024];
+    const ssize_t got = read(pipe->reader.get(), buffer, sizeof buffer);
     if (got <= 0) break;
     finished.output.append(buffer, static_cast<size_t>(got));
   }
-  close(pipe_fds[0]);
-  int status = 0;
-  while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
+  const Subprocess::End end = program->wait();
   if (Signals::interrupted()) return tl::unexpected("interrupted by " + Signals::name());
-  finished.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  finished.exit_code = end.signal == 0 ? end.code : 128 + end.signal;
   return finished;
 }
 
 tl::expected<Server, std::string> Server::start(const std::vector<std::string>& argv,
-                                                const std::filesystem::path& log_path) {
-  int log = open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (log < 0) return tl::unexpected(fmt::format("cannot write {}: {}", log_path.string(), strerror(errno)));
-  std::vector<char*> words = pointers(argv);
-  pid_t pid = fork();
-  if (pid == 0) become(words, log, log);
-  close(log);
-  if (pid < 0) return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], strerror(errno)));
-  return Server(pid);
-}
-
-Server::~Server() {
-  if (pid_ < 0) return;
-  kill(pid_, SIGKILL);
-  waitpid(pid_, nullptr, 0);
+                                                const std::filesystem::path& log) {
+  auto program = start_with_log(argv, -1, log);
+  if (!program) return tl::unexpected(program.error());
+  const auto pid = program->started();
+  if (!pid) return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], strerror(pid.error().number)));
+  return Server(std::move(*program), *pid);
 }
 
 tl::expected<int, std::string> free_port() {

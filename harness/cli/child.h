@@ -9,6 +9,8 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/subprocess.h"
+
 namespace harness {
 
 struct Finished {
@@ -21,18 +23,16 @@ struct Finished {
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors);
 
-// A server in the background: killed when this object ends, or this process.
+// A server in the background: killed with its descendants when this object ends, or this process.
 class Server {
  public:
   static tl::expected<Server, std::string> start(const std::vector<std::string>& argv,
                                                  const std::filesystem::path& log);
-  Server(Server&& other) noexcept : pid_(other.pid_) { other.pid_ = -1; }
-  Server& operator=(Server&&) = delete;
-  ~Server();
   pid_t pid() const { return pid_; }
 
  private:
-  explicit Server(pid_t pid) : pid_(pid) {}
+  Server(Subprocess program, pid_t pid) : program_(std::move(program)), pid_(pid) {}
+  Subprocess program_;
   pid_t pid_;
 };
 

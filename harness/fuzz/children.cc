@@ -1,14 +1,12 @@
 #include "harness/fuzz/children.h"
 
 #include <poll.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <cstdio>
-#include <system_error>
+#include <algorithm>
+#include <cerrno>
+#include <stdexcept>
 
 namespace harness {
 
@@ -21,40 +19,31 @@ void Voice::say(const std::string& line) const {
   }
 }
 
-Children::~Children() { kill_all(); }
-
 size_t Children::start(const std::function<void(const Voice&)>& work) {
-  int ends[2];
-  std::fflush(nullptr);
-  if (pipe(ends) != 0) throw std::system_error(errno, std::generic_category(), "cannot make a pipe");
-  const pid_t parent = getpid();
-  const pid_t pid = fork();
-  if (pid < 0) throw std::system_error(errno, std::generic_category(), "cannot fork");
-  if (pid == 0) {
-    close(ends[0]);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (getppid() != parent) _exit(1);
-    work(Voice(ends[1]));
-    _exit(0);
-  }
-  close(ends[1]);
-  children_.push_back({pid, ends[0], ""});
+  auto pipe = open_pipe();
+  if (!pipe) throw std::runtime_error(pipe.error());
+  const auto in_child = [&] {
+    pipe->reader.close();
+    work(Voice(pipe->writer.get()));
+    return 0;
+  };
+  auto process = Subprocess::start_copy(in_child, {});
+  if (!process) throw std::runtime_error(process.error());
+  if (const auto started = process->started(); !started) throw std::runtime_error(started.error().text);
+  children_.emplace_back(Child{std::move(*process), LineReader(std::move(pipe->reader))});
   return children_.size() - 1;
 }
 
 bool Children::working() const {
-  for (const Child& child : children_) {
-    if (child.fd >= 0) return true;
-  }
-  return false;
+  return std::any_of(children_.begin(), children_.end(), [](const auto& child) { return child.has_value(); });
 }
 
 std::vector<Children::News> Children::listen(std::chrono::milliseconds patience) {
   std::vector<pollfd> waited;
   std::vector<size_t> whose;
   for (size_t i = 0; i < children_.size(); ++i) {
-    if (children_[i].fd < 0) continue;
-    waited.push_back({children_[i].fd, POLLIN, 0});
+    if (!children_[i]) continue;
+    waited.push_back({children_[i]->lines.fd(), POLLIN, 0});
     whose.push_back(i);
   }
   std::vector<News> news;
@@ -66,33 +55,17 @@ std::vector<Children::News> Children::listen(std::chrono::milliseconds patience)
 }
 
 void Children::hear(size_t worker, std::vector<News>& news) {
-  Child& child = children_[worker];
-  char bytes[1 << 16];
-  const ssize_t got = read(child.fd, bytes, sizeof bytes);
-  if (got < 0) return;
-  child.rest.append(bytes, static_cast<size_t>(got));
-  size_t begin = 0;
-  for (size_t end = child.rest.find('\n'); end != std::string::npos; end = child.rest.find('\n', begin)) {
-    news.push_back({worker, child.rest.substr(begin, end - begin), false, 0});
-    begin = end + 1;
-  }
-  child.rest.erase(0, begin);
-  if (got > 0) return;
-  close(child.fd);
-  child.fd = -1;
-  int status = 0;
-  waitpid(child.pid, &status, 0);
-  news.push_back({worker, "", true, WIFSIGNALED(status) ? WTERMSIG(status) : 0});
+  std::optional<Child>& child = children_[worker];
+  std::vector<std::string> lines;
+  child->lines.read(lines);
+  for (std::string& line : lines) news.push_back({worker, std::move(line), false, 0});
+  if (!child->lines.closed()) return;
+  news.push_back({worker, "", true, child->process.wait().signal});
+  child.reset();
 }
 
 void Children::kill_all() {
-  for (Child& child : children_) {
-    if (child.fd < 0) continue;
-    kill(child.pid, SIGKILL);
-    close(child.fd);
-    child.fd = -1;
-    waitpid(child.pid, nullptr, 0);
-  }
+  for (std::optional<Child>& child : children_) child.reset();
 }
 
 std::string signal_name(int signal) {

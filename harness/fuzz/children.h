@@ -2,12 +2,14 @@
 // assertion in a node) ends a child, and is seen as what it is.
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "harness/base/line_reader.h"
+#include "harness/base/subprocess.h"
 
 namespace harness {
 
@@ -21,13 +23,9 @@ class Voice {
   int fd_;
 };
 
+// Children that are left are killed with the object, and so are their descendants.
 class Children {
  public:
-  Children() = default;
-  ~Children();  // kills those that are left
-  Children(const Children&) = delete;
-  Children& operator=(const Children&) = delete;
-
   // Forks a child that does `work` and ends; returns its number. The calling process must have one thread.
   size_t start(const std::function<void(const Voice&)>& work);
 
@@ -44,12 +42,11 @@ class Children {
 
  private:
   struct Child {
-    pid_t pid = 0;
-    int fd = -1;  // -1: it has ended
-    std::string rest;
+    Subprocess process;
+    LineReader lines;
   };
   void hear(size_t worker, std::vector<News>& news);
-  std::vector<Child> children_;
+  std::vector<std::optional<Child>> children_;  // empty: it has ended
 };
 
 // "SIGABRT"

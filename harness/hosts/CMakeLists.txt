@@ -8,4 +8,4 @@ add_library(harness_hosts STATIC
   posix.cc
   star.cc
   warden.cc)
-target_link_libraries(harness_hosts PUBLIC nemesis fmt::fmt)
+target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt)

@@ -1,19 +1,15 @@
 // A helper program (ip, iptables-restore) run to its end with a text as its input. Started and finished apart, so that
-// several run at once. It dies with the thread that started it.
+// several run at once. What it has started ends with it.
 #pragma once
-
-#include <sys/types.h>
 
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/posix.h"
 
 namespace harness {
-
-// Full path of a program out of PATH, or out of /usr/sbin and /sbin, which ordinary users lack in theirs; or empty.
-std::string find_program(const std::string& name);
 
 class Command {
  public:
@@ -25,15 +21,18 @@ class Command {
   };
   static tl::expected<Command, std::string> start(const Options& options);
 
-  bool has_ended() const;  // without waiting
-  void kill() const;       // with all that it started
+  bool has_ended() { return process_.has_ended(); }  // without waiting
+  void kill() { process_.kill(); }
 
   // Waits for the end. What it wrote to standard output, or an error with its exit status and what it wrote.
   tl::expected<std::string, std::string> finish();
 
  private:
+  Command(std::string name, Subprocess process, Fd output)
+      : name_(std::move(name)), process_(std::move(process)), output_(std::move(output)) {}
+
   std::string name_;
-  pid_t pid_ = -1;
+  Subprocess process_;
   Fd output_;
 };
 

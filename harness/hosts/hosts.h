@@ -35,7 +35,8 @@ struct ProcessEnd {
   std::string host;  // or storage_of() it
   int code = 0;
   int signal = 0;
-  bool expected = false;  // killed by us, or ended by stop_all() without an error
+  bool expected = false;  // killed by us, or ended by the SIGTERM of stop_all()
+  std::string why = {};   // if we ended it for a limit that it passed: a sentence for the history
 };
 
 class Hosts : public nemesis::FaultTarget {

@@ -2,17 +2,39 @@
 
 #include <fmt/format.h>
 #include <signal.h>
-#include <sys/wait.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 
-namespace harness {
+#include "checkers/fault_effects.h"
 
-HostsClient::HostsClient(Way way, std::vector<Host> hosts, Warden warden, std::string why_not_better)
+namespace harness {
+namespace {
+
+// Of the files below a folder, without their holes.
+uint64_t bytes_below(const std::filesystem::path& folder) {
+  constexpr off_t kBlock = 512;
+  uint64_t bytes = 0;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator entry(folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    struct stat file {};
+    if (lstat(entry->path().c_str(), &file) != 0 || !S_ISREG(file.st_mode)) continue;
+    // Some file systems give a small or new file no block of its own.
+    bytes += static_cast<uint64_t>(std::min(file.st_size, std::max<off_t>(file.st_blocks, 1) * kBlock));
+  }
+  return bytes;
+}
+
+}  // namespace
+
+HostsClient::HostsClient(Way way, std::vector<Host> hosts, Warden warden, uint64_t memory_mb,
+                         std::string why_not_better)
     : way_(way),
       hosts_(std::move(hosts)),
+      memory_mb_(memory_mb),
       why_not_better_(std::move(why_not_better)),
       warden_(std::move(warden)),
       pids_(2 * hosts_.size(), 0) {}
@@ -71,9 +93,21 @@ tl::expected<uint64_t, std::string> HostsClient::dropped_packets() {
   return std::stoull(*answer);
 }
 
+nemesis::FaultTarget::Measurements HostsClient::take_measurements() {
+  const std::lock_guard lock(state_);
+  return std::exchange(measurements_, {});
+}
+
+void HostsClient::measured(std::string_view name, uint64_t count) {
+  const std::lock_guard lock(state_);
+  measurements_[std::string(name)] += count;
+}
+
 nemesis::FaultTarget::Status HostsClient::pause(const std::string& node) {
   paused_.insert(node);
-  return request_for("pause", node);
+  return ask_about("pause", node).map([this](const std::string& count) {
+    measured(checkers::kStoppedProcesses, std::stoull(count));
+  });
 }
 nemesis::FaultTarget::Status HostsClient::resume(const std::string& node) {
   paused_.erase(node);
@@ -94,8 +128,8 @@ nemesis::FaultTarget::Status HostsClient::kill_at_once(const std::vector<std::st
     if (!index) return tl::make_unexpected(index.error());
     message.push_back(std::to_string(*index));
   }
-  if (const Answer answer = request(message); !answer) return tl::make_unexpected(answer.error());
-  return {};
+  return request(message).map(
+      [this](const std::string& count) { measured(checkers::kKilledProcesses, std::stoull(count)); });
 }
 
 nemesis::FaultTarget::Status HostsClient::cut_power() {
@@ -168,6 +202,7 @@ nemesis::FaultTarget::Status HostsClient::restart_storage(const std::string& nod
 nemesis::FaultTarget::Status HostsClient::wipe(const std::string& node) {
   const auto index = index_of(node);
   if (!index) return tl::make_unexpected(index.error());
+  measured(checkers::kLostBytes, bytes_below(hosts_[*index].directory));
   std::error_code error;
   for (std::filesystem::directory_iterator entry(hosts_[*index].directory, error), end; !error && entry != end;
        entry.increment(error)) {
@@ -256,15 +291,18 @@ HostsClient::Answer HostsClient::request(const Message& message) {
   return answer->at(1);
 }
 
-nemesis::FaultTarget::Status HostsClient::request_for(const char* verb, const std::string& node,
-                                                      const std::vector<std::string>& arguments) {
+HostsClient::Answer HostsClient::ask_about(const char* verb, const std::string& node,
+                                           const std::vector<std::string>& arguments) {
   const auto index = process_index_of(node);
   if (!index) return tl::make_unexpected(index.error());
   Message message{verb, std::to_string(*index)};
   message.insert(message.end(), arguments.begin(), arguments.end());
-  const Answer answer = request(message);
-  if (!answer) return tl::make_unexpected(answer.error());
-  return {};
+  return request(message);
+}
+
+nemesis::FaultTarget::Status HostsClient::request_for(const char* verb, const std::string& node,
+                                                      const std::vector<std::string>& arguments) {
+  return ask_about(verb, node, arguments).map([](const std::string&) {});
 }
 
 void HostsClient::take_news() {
@@ -283,9 +321,10 @@ void HostsClient::took(const NodeNews& news) {
   }
   pids_[index] = 0;
   ends_.push_back({.host = process_name(index),
-                   .code = WIFEXITED(news.status) ? WEXITSTATUS(news.status) : 0,
-                   .signal = WIFSIGNALED(news.status) ? WTERMSIG(news.status) : 0,
-                   .expected = news.expected != 0});
+                   .code = news.code,
+                   .signal = news.signal,
+                   .expected = news.expected != 0,
+                   .why = news.used_mb > 0 ? memory_limit_text(news.used_mb, memory_mb_) : ""});
 }
 
 void HostsClient::all_ended() {

@@ -17,7 +17,7 @@ namespace harness {
 class HostsClient final : public LocalHosts {
  public:
   // `why_not_better`: why preferred ways failed; empty if none was tried.
-  HostsClient(Way way, std::vector<Host> hosts, Warden warden, std::string why_not_better);
+  HostsClient(Way way, std::vector<Host> hosts, Warden warden, uint64_t memory_mb, std::string why_not_better);
   ~HostsClient() override;
 
   Way way() const override { return way_; }
@@ -28,6 +28,7 @@ class HostsClient final : public LocalHosts {
 
   Status set_cuts(const std::vector<nemesis::Cut>& cuts) override;
   tl::expected<uint64_t, std::string> dropped_packets() override;
+  Measurements take_measurements() override;
   Status pause(const std::string& node) override;
   Status resume(const std::string& node) override;
   Status kill(const std::string& node) override;
@@ -57,7 +58,9 @@ class HostsClient final : public LocalHosts {
   tl::expected<size_t, std::string> process_index_of(const std::string& name) const;  // of a host or storage server
   std::string process_name(size_t index) const;
   Answer request(const Message& message);
+  Answer ask_about(const char* verb, const std::string& node, const std::vector<std::string>& arguments = {});
   Status request_for(const char* verb, const std::string& node, const std::vector<std::string>& arguments = {});
+  void measured(std::string_view name, uint64_t count);
   Status wipe(const std::string& node);
   Status kill_with_storage(const std::vector<std::string>& nodes);
   std::filesystem::path copy_of(size_t host) const;  // of its disk
@@ -67,6 +70,7 @@ class HostsClient final : public LocalHosts {
 
   const Way way_;
   const std::vector<Host> hosts_;
+  const uint64_t memory_mb_;
   const std::string why_not_better_;
   std::map<std::string, std::vector<std::string>> upgrades_;  // by host
   std::set<std::string> paused_;                              // by who asked for it, not for a copy
@@ -75,6 +79,7 @@ class HostsClient final : public LocalHosts {
   mutable std::mutex state_;  // over what follows and reading warden_.news: who only looks waits for no request
   std::vector<pid_t> pids_;   // by process; 0: none
   std::vector<ProcessEnd> ends_;
+  Measurements measurements_;
 };
 
 }  // namespace harness

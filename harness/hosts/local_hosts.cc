@@ -106,9 +106,9 @@ Status give_addresses(Way way, std::vector<Host>& hosts) {
   return {};
 }
 
-tl::expected<Warden, std::string> make_this_way(Way way, std::vector<Host>& hosts) {
+tl::expected<Warden, std::string> make_this_way(Way way, std::vector<Host>& hosts, uint64_t memory_mb) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
-  auto warden = spawn_warden(way, hosts);
+  auto warden = spawn_warden(way, hosts, memory_mb);
   if (!warden) return warden;
   if (const Status entered = enter_hub(way, *warden); !entered) {
     end_warden(*warden);
@@ -132,10 +132,11 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const 
   std::vector<Fd> listeners;  // the warden keeps them; ours close at the end
   auto hosts = prepare_hosts(options, listeners);
   if (!hosts) return tl::make_unexpected(hosts.error());
+  const uint64_t memory_mb = node_memory_mb(options.memory_mb);
   std::string refused;
   for (const Way way : ways_to_try(options)) {
-    auto warden = make_this_way(way, *hosts);
-    if (warden) return std::make_unique<HostsClient>(way, std::move(*hosts), std::move(*warden), refused);
+    auto warden = make_this_way(way, *hosts, memory_mb);
+    if (warden) return std::make_unique<HostsClient>(way, std::move(*hosts), std::move(*warden), memory_mb, refused);
     refused += fmt::format("{}{} is impossible: {}", refused.empty() ? "" : "; ", name_of(way), warden.error());
   }
   return tl::make_unexpected(refused);

@@ -10,8 +10,8 @@
 // root of its own user namespace: it reaches every node at its address. People outside reach node i at
 // 127.0.0.1:outside_port through a listening socket that was opened before and that the node inherits (`--listen-fd`).
 //
-// Nothing is left behind on any way out: nodes are children of a warden process (warden.h) that dies with this one; the
-// kernel then kills all nodes, paused ones too; the namespaces go with their last process, the rules with the hub's.
+// Nothing is left behind on any way out: nodes are subprocesses of a warden process (warden.h) that dies with this one,
+// and they die with it, paused ones too; the namespaces go with their last process, the rules with the hub's.
 //
 // All methods may be called from any thread.
 #pragma once
@@ -34,13 +34,16 @@ class LocalHosts : public Hosts {
     bool allow_loopback = true;       // else an error where neither kind of namespace is possible
     // This way or an error. None: the first that works of root (only as root), rootless, loopback.
     std::optional<Way> way = std::nullopt;
+    // In MiB, for all processes of a node together, and the same for its storage server; 0: kDefaultNodeMemoryMb. A
+    // node that uses more is killed: its end is not expected, and ProcessEnd::why and its log say so.
+    int memory_mb = 0;
   };
   // The error says what was tried and why each way failed.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
   virtual Way way() const = 0;
   // A process that start() makes has this one's working directory, a process group of its own, /dev/null as input, and
-  // no other descriptors; start() returns after exec.
+  // no other descriptors; start() returns after exec. Faults reach all its descendants, and those end when it does.
   //
   // Processes that ended since the last call, except by the destructor. Never blocks.
   virtual std::vector<ProcessEnd> reap() = 0;

@@ -1,16 +1,18 @@
-// The processes of the hosts, one each, as their parent sees them. Lives in the warden, which has one thread and blocks
-// SIGCHLD: every change of a child's state is read from one descriptor, and waiting for one is waiting there.
+// What runs on the hosts: one Subprocess for each node and for each storage server. Lives in the warden.
 #pragma once
 
+#include <poll.h>
 #include <sys/types.h>
 
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/subprocess.h"
 #include "harness/hosts/posix.h"
 
 namespace harness {
@@ -20,10 +22,13 @@ namespace harness {
 struct NodeNews {
   enum Kind : int32_t { kStarted, kEnded };
   Kind kind = kStarted;
-  int32_t host = 0;      // index
-  int32_t pid = 0;       // as the harness knows it
-  int32_t status = 0;    // kEnded: as waitpid(2) reports it
-  int32_t expected = 0;  // kEnded: 1 if it ended as we told it to
+  int32_t host = 0;  // index
+  int32_t pid = 0;   // as the harness knows it
+  // The rest is of kEnded.
+  int32_t code = 0;
+  int32_t signal = 0;
+  int32_t expected = 0;  // 1 if it ended as we told it to
+  uint64_t used_mb = 0;  // not 0: it was killed because it used so much memory
 };
 
 class NodeProcesses {
@@ -36,9 +41,14 @@ class NodeProcesses {
     bool outlives_nodes = false;  // a storage server: ends after all that may still write to it
     std::string log;              // its output is appended here
   };
+  struct Options {
+    uint64_t memory_mb = 0;                   // of each place; 0: no limit
+    int news = -1;                            // the write end of a pipe that does not block; it stays the caller's
+    std::function<pid_t(pid_t)> outside_pid;  // the id under which the harness knows a process
+  };
+  using Count = tl::expected<size_t, std::string>;  // of processes
 
-  // Blocks SIGCHLD. `news` is the write end of a pipe and does not block; it stays the caller's.
-  static tl::expected<NodeProcesses, std::string> create(std::vector<Place> places, int news);
+  NodeProcesses(std::vector<Place> places, Options options);
 
   // Returns after exec.
   Status start(size_t host, const std::vector<std::string>& argv);
@@ -47,43 +57,37 @@ class NodeProcesses {
   Status restart(size_t host);
   void replace(size_t host, std::vector<std::string> argv) { processes_[host].argv = std::move(argv); }
 
-  // The next three return when the effect is there, and do nothing to a host without a process.
-  Status kill(const std::vector<size_t>& hosts);  // signals all before it waits for any
-  Status pause(size_t host);
-  Status resume(size_t host);
+  // The next three act on all descendants, return when the effect is there, and do nothing to a host without a process.
+  Count kill(const std::vector<size_t>& hosts);  // signals all before it waits for any
+  Count pause(size_t host);
+  void resume(size_t host);
 
   // Resumes all, asks them to end (SIGTERM), and kills those that still run after `grace`; then the same with those
   // that outlive nodes.
   Status stop_all(std::chrono::milliseconds grace);
 
-  // Readable when a child changed its state: call collect() then.
-  int changes() const { return changes_.get(); }
+  // For poll(2): call collect() when one of them is readable.
+  std::vector<pollfd> changes() const;
+  // Reports the programs that have ended, and kills what they have left behind.
   void collect();
 
  private:
-  enum class State { kNone, kRunning, kStopped };
   struct Process {
     Place place;
     std::vector<std::string> argv;
-    State state = State::kNone;
-    pid_t pid = 0;          // here; also its process group, so that what it forks shares its fate
-    pid_t outside_pid = 0;  // in the harness's process namespace
+    std::optional<Subprocess> running;
+    pid_t outside_pid = 0;
     bool told_to_die = false;
     bool told_to_stop = false;
   };
 
-  NodeProcesses() = default;
   Status stop(const std::vector<size_t>& hosts, std::chrono::milliseconds grace);
-  void signal_group(const Process& process, int number);
-  void ended(Process& process, int status);
-  void tell(const NodeNews& news);
+  Status finish(Process& process);
+  void tell(const NodeNews& news) const;
   int32_t index_of(const Process& process) const { return static_cast<int32_t>(&process - processes_.data()); }
-  bool wait_until(const std::function<bool()>& condition, std::chrono::milliseconds limit);
-  [[noreturn]] void become(const Process& process, const std::vector<std::string>& argv, int report, pid_t parent);
 
+  const Options options_;
   std::vector<Process> processes_;
-  Fd changes_;
-  int news_ = -1;
 };
 
 }  // namespace harness

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <cstring>
 #include <optional>
 
 #include "harness/hosts/channel.h"
@@ -29,9 +31,9 @@ using Way = LocalHosts::Way;
 uint64_t namespaces_of(Way way) {
   switch (way) {
     case Way::kRootless:
-      return CLONE_NEWUSER | CLONE_NEWNET | CLONE_NEWPID;
+      return CLONE_NEWUSER | CLONE_NEWNET;
     case Way::kRoot:
-      return CLONE_NEWNET | CLONE_NEWPID;
+      return CLONE_NEWNET;
     case Way::kLoopback:
       return 0;
   }
@@ -68,10 +70,40 @@ Status become_root_inside(uid_t user, gid_t group) {
   return {};
 }
 
+constexpr const char* kNoProc = "/proc cannot be mounted";
+
+// For the process namespace of the caller, in mounts of its own. Later mounts of the machine still arrive there.
+bool mount_own_proc() {
+  return unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
+         mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+}
+
+// The id of a process in the namespace that the folder `proc` shows; 0 if it has ended.
+pid_t pid_in(const Fd& proc, pid_t pid) {
+  const Fd handle(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
+  const Fd about(openat(proc.get(), fmt::format("self/fdinfo/{}", handle.get()).c_str(), O_RDONLY | O_CLOEXEC));
+  char text[512] = {};
+  (void)!read(about.get(), text, sizeof text - 1);
+  const char* line = std::strstr(text, "\nPid:");
+  return line == nullptr ? 0 : std::max(0, std::atoi(line + std::strlen("\nPid:")));
+}
+
+struct WardenSetup {
+  Way way;
+  const std::vector<Host>& hosts;
+  uint64_t memory_mb;
+  bool process_namespace;
+};
+
 class WardenProcess {
  public:
-  WardenProcess(Way way, const std::vector<Host>& hosts, int control, int news)
-      : way_(way), hosts_(hosts), control_(control), news_(news) {}
+  WardenProcess(const WardenSetup& setup, int control, int news)
+      : way_(setup.way),
+        hosts_(setup.hosts),
+        memory_mb_(setup.memory_mb),
+        process_namespace_(setup.process_namespace),
+        control_(control),
+        news_(news) {}
 
   [[noreturn]] void run(uid_t user, gid_t group) {
     const Status ready = settle_down(user, group);
@@ -89,6 +121,10 @@ class WardenProcess {
     if (way_ == Way::kRootless) {
       if (Status s = become_root_inside(user, group); !s) return s;
     }
+    if (process_namespace_) {
+      outside_proc_ = open_to_read("/proc");
+      if (!mount_own_proc()) return tl::make_unexpected(kNoProc);
+    }
     std::vector<NodeProcesses::Place> places;
     for (const Host& host : hosts_) {
       places.push_back({.name = host.name, .listen_fd = host.listen_fd, .log = host.log.string()});
@@ -99,9 +135,8 @@ class WardenProcess {
     if (way_ != Way::kLoopback) {
       if (Status s = build_network(places); !s) return s;
     }
-    auto processes = NodeProcesses::create(std::move(places), news_);
-    if (!processes) return tl::make_unexpected(processes.error());
-    processes_.emplace(std::move(*processes));
+    const auto outside_pid = [this](pid_t pid) { return process_namespace_ ? pid_in(outside_proc_, pid) : pid; };
+    processes_.emplace(std::move(places), NodeProcesses::Options{memory_mb_, news_, outside_pid});
     return {};
   }
 
@@ -143,11 +178,11 @@ class WardenProcess {
 
   void serve() {
     while (true) {
-      pollfd events[] = {{.fd = control_, .events = POLLIN, .revents = 0},
-                         {.fd = processes_->changes(), .events = POLLIN, .revents = 0}};
-      if (poll(events, 2, -1) < 0 && errno != EINTR) return;
-      if (events[1].revents != 0) processes_->collect();
-      if (events[0].revents == 0) continue;
+      std::vector<pollfd> events = processes_->changes();
+      events.push_back({.fd = control_, .events = POLLIN, .revents = 0});
+      if (poll(events.data(), events.size(), -1) < 0 && errno != EINTR) return;
+      processes_->collect();
+      if (events.back().revents == 0) continue;
       const std::optional<Message> request = receive_message(control_);
       if (!request) return;  // the harness is gone, or done
       const auto answer = execute(*request);
@@ -166,13 +201,16 @@ class WardenProcess {
       processes_->replace(host(1), {request.begin() + 2, request.end()});
       return nothing();
     }
-    if (verb == "pause") return processes_->pause(host(1)).map(nothing);
-    if (verb == "resume") return processes_->resume(host(1)).map(nothing);
+    if (verb == "pause") return processes_->pause(host(1)).map(to_text);
+    if (verb == "resume") {
+      processes_->resume(host(1));
+      return nothing();
+    }
     if (verb == "stop") return processes_->stop_all(std::chrono::milliseconds(std::stoll(request.at(1)))).map(nothing);
     if (verb == "kill") {
       std::vector<size_t> hosts;
       for (size_t i = 1; i < request.size(); ++i) hosts.push_back(host(i));
-      return processes_->kill(hosts).map(nothing);
+      return processes_->kill(hosts).map(to_text);
     }
     if (verb == "cut") {
       std::vector<AddressPair> pairs;
@@ -196,16 +234,17 @@ class WardenProcess {
 
   const Way way_;
   const std::vector<Host>& hosts_;
+  const uint64_t memory_mb_;
+  const bool process_namespace_;
   const int control_;
   const int news_;
+  Fd outside_proc_;
   std::vector<Fd> namespaces_;
   std::optional<Firewall> firewall_;
   std::optional<NodeProcesses> processes_;
 };
 
-}  // namespace
-
-tl::expected<Warden, std::string> spawn_warden(Way way, const std::vector<Host>& hosts) {
+tl::expected<Warden, std::string> fork_warden(const WardenSetup& setup) {
   int sockets[2];
   int pipe_ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
@@ -218,9 +257,9 @@ tl::expected<Warden, std::string> spawn_warden(Way way, const std::vector<Host>&
 
   const uid_t user = geteuid();
   const gid_t group = getegid();
-  warden.pid = fork_into(namespaces_of(way));
+  warden.pid = fork_into(namespaces_of(setup.way) | (setup.process_namespace ? CLONE_NEWPID : 0));
   if (warden.pid < 0) return tl::make_unexpected(why_refused());
-  if (warden.pid == 0) WardenProcess(way, hosts, control.get(), news.get()).run(user, group);
+  if (warden.pid == 0) WardenProcess(setup, control.get(), news.get()).run(user, group);
   control.close();
   news.close();
 
@@ -231,6 +270,14 @@ tl::expected<Warden, std::string> spawn_warden(Way way, const std::vector<Host>&
   }
   end_warden(warden);
   return tl::make_unexpected(ready ? ready->at(1) : "the process that makes the hosts ended before it was ready");
+}
+
+}  // namespace
+
+tl::expected<Warden, std::string> spawn_warden(Way way, const std::vector<Host>& hosts, uint64_t memory_mb) {
+  auto warden = fork_warden({way, hosts, memory_mb, way != Way::kLoopback});
+  if (warden || warden.error() != kNoProc) return warden;
+  return fork_warden({way, hosts, memory_mb, false});
 }
 
 void end_warden(Warden& warden) {

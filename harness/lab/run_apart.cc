@@ -3,20 +3,18 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <new>
 
 #include "checkers/formats/json.h"
 #include "checkers/formats/text_input.h"
+#include "harness/base/subprocess.h"
 #include "harness/fuzz/children.h"
-#include "harness/hosts/posix.h"
 #include "harness/run/run.h"
 
 namespace harness::lab {
@@ -34,6 +32,21 @@ std::string beginning_of(const Fd& file) {
   return text;
 }
 
+// In the copy of this process.
+int act_with_limits(const std::function<int()>& act) {
+  const rlimit work{kMostWork, kMostWork + 1};
+  ::setrlimit(RLIMIT_CPU, &work);
+  ::closefrom(STDERR_FILENO + 1);  // among them the pipe on which grades are told
+  int code = kHarnessFailed;
+  try {
+    code = act();
+  } catch (const std::bad_alloc&) {
+    std::fputs("there is too little memory\n", stderr);
+  }
+  std::fflush(nullptr);
+  return code;
+}
+
 }  // namespace
 
 std::string text_of(const fs::path& file) {
@@ -45,33 +58,16 @@ std::string text_of(const fs::path& file) {
 Finished run_apart(const std::function<int()>& act) {
   // Files without a name: no program can put others in their place.
   const Fd output(::memfd_create("output", MFD_CLOEXEC)), errors(::memfd_create("errors", MFD_CLOEXEC));
-  std::fflush(nullptr);
-  const pid_t child = ::fork();
-  if (child == 0) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    const rlimit work{kMostWork, kMostWork + 1};
-    ::setrlimit(RLIMIT_CPU, &work);
-    const int streams[] = {::open("/dev/null", O_RDONLY | O_CLOEXEC), output.get(), errors.get()};
-    for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; ++stream) {
-      if (::dup2(streams[stream], stream) < 0) ::_exit(kHarnessFailed);
-    }
-    ::closefrom(STDERR_FILENO + 1);  // among them the pipe on which grades are told
-    const int code = act();
-    std::fflush(nullptr);
-    ::_exit(code);
-  }
-  if (child < 0) return {kHarnessFailed, "", fmt::format("there are too many processes already")};
-  int status = 0;
-  while (true) {  // whatever has lost its parent is ours, too
-    const pid_t ended = ::waitpid(-1, &status, 0);
-    if (ended == child || (ended < 0 && errno != EINTR)) break;
-  }
-  Finished finished{WIFEXITED(status) ? WEXITSTATUS(status) : kHarnessFailed, beginning_of(output),
-                    beginning_of(errors)};
-  if (WIFSIGNALED(status)) {
-    const int signal = WTERMSIG(status);
-    finished.errors = signal == SIGXCPU ? fmt::format("it was not done after {} s of a processor", kMostWork)
-                                        : fmt::format("it was ended by {}", signal_name(signal));
+  const Fd nothing = open_to_read("/dev/null");
+  if (!output || !errors || !nothing) return {kHarnessFailed, "", errno_text("its standard streams")};
+  auto child = Subprocess::start_copy([&act] { return act_with_limits(act); },
+                                      {.input = nothing.get(), .output = output.get(), .errors = errors.get()});
+  if (!child || !child->started()) return {kHarnessFailed, "", "there are too many processes already"};
+  const Subprocess::End end = child->wait();
+  Finished finished{end.signal == 0 ? end.code : kHarnessFailed, beginning_of(output), beginning_of(errors)};
+  if (end.signal != 0) {
+    finished.errors = end.signal == SIGXCPU ? fmt::format("it was not done after {} s of a processor", kMostWork)
+                                            : fmt::format("it was ended by {}", signal_name(end.signal));
   }
   return finished;
 }

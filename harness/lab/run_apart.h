@@ -18,7 +18,7 @@ struct Finished {
 };
 
 // `act` in a process of its own, which is given up after two minutes of a processor. It has none of our files open, and
-// nothing to read. Waits for whatever has lost its parent, too.
+// nothing to read. What it has started ends with it.
 Finished run_apart(const std::function<int()>& act);
 
 // A command for the shell, run apart. Empty if it went well; else what it said.

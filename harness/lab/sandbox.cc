@@ -22,7 +22,6 @@
 #include <csignal>
 #include <cstddef>
 #include <cstdlib>
-#include <fstream>
 
 #include "harness/hosts/posix.h"
 
@@ -105,21 +104,6 @@ Status deny_network() {
 #endif
 }
 
-// Ends all that has lost its parent, and so has us for one.
-void end_orphans() {
-  while (true) {
-    std::ifstream children("/proc/thread-self/children");
-    pid_t child = 0;
-    bool any = false;
-    while (children >> child) {
-      any = true;
-      ::kill(child, SIGKILL);
-    }
-    if (!any) return;
-    ::waitpid(-1, nullptr, 0);  // one: its children are ours now, and may wait for ever
-  }
-}
-
 // Waits for the process in the sandbox, and ends as it did, or by SIGALRM. From here, where no program can stop the
 // clock.
 [[noreturn]] void stand_by(pid_t inside, std::chrono::milliseconds time) {
@@ -133,7 +117,6 @@ void end_orphans() {
   bool late = false;
   while (!late && ::waitpid(inside, &status, WNOHANG) != inside) late = ::sigwaitinfo(&awaited, nullptr) == SIGALRM;
   if (late) ::kill(inside, SIGKILL);
-  end_orphans();
   if (late || WIFSIGNALED(status)) {
     const int signal = late ? SIGALRM : WTERMSIG(status);
     limit(RLIMIT_CORE, 0);
@@ -190,7 +173,6 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   const bool root = ::geteuid() == 0;
   const uid_t user = root ? unused_user() : ::getuid();
   const bool namespaces = unshare_namespaces(root);
-  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t inside = ::fork();
   if (inside < 0) return errno_error("fork");
   if (inside > 0) stand_by(inside, limits.time);

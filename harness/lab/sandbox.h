@@ -28,7 +28,8 @@ struct Sandbox {
 
 // Puts the calling process, which must have one thread, into a sandbox with a copy of `original`: a folder, or one
 // file. The copy lies in `room`, an empty folder that whoever calls this removes in the end. `hidden` are folders that
-// the process sees empty. When it ends, whatever it has started ends too. Error: this machine allows no sandbox.
+// the process sees empty. The process must be a Subprocess, whose owner ends whatever it has started. Error: this
+// machine allows no sandbox.
 tl::expected<Sandbox, std::string> enter_sandbox(const std::filesystem::path& original,
                                                  const std::filesystem::path& room,
                                                  const std::vector<std::filesystem::path>& hidden,

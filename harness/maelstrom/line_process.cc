@@ -6,26 +6,19 @@
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstdlib>
 #include <utility>
-
-#include "harness/hosts/posix.h"
 
 namespace harness::maelstrom {
 
 namespace {
 
-constexpr size_t kKeptOpen = 16;  // files of each program: those of a whole cluster must not use up ours
-
-Fd open_to_read(const std::string& path) { return Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC)); }
+constexpr size_t kKeptOpen = 16;  // threads of each program: the files of a whole cluster must not use up ours
 
 Fd open_errors(const std::filesystem::path& log) {
   if (log.empty()) return Fd(::memfd_create("errors", MFD_CLOEXEC));
@@ -35,84 +28,87 @@ Fd open_errors(const std::filesystem::path& log) {
 constexpr std::string_view kNotExecuted =
     "It cannot be executed: a script names its interpreter in its first line, as #!/usr/bin/env python3 does.\n";
 
+using ProcText = std::array<char, 4096>;
+
+// A file of /proc that may have been kept open. Empty if its thread has ended.
+std::string_view read_again(const Fd& kept, const std::string& folder, const char* name, ProcText& buffer) {
+  const Fd opened = kept ? Fd() : open_to_read((folder + name).c_str());
+  const ssize_t got = ::pread(kept ? kept.get() : opened.get(), buffer.data(), buffer.size(), 0);
+  return {buffer.data(), static_cast<size_t>(std::max<ssize_t>(got, 0))};
+}
+
 }  // namespace
 
 struct LineProcess::Thread {
-  std::string path;
-  Fd status;  // kept open, since it is read twice for each message; none: there are too many
+  std::string folder;  // in /proc, with a slash at its end
+  bool first = false;  // of its process
+  // Kept open, since they are read for each message; none: there are too many, or the thread is not the first.
+  Fd status;
+  Fd children;
+  size_t child_count = 0;
+  long counted_at = -1;  // the thread's turns on a processor by then
 };
 
-LineProcess::LineProcess(pid_t pid, int input, int output, int errors)
-    : pid_(pid), input_(input), output_(output), errors_(errors), errors_begin_(::lseek(errors_, 0, SEEK_END)) {}
+LineProcess::LineProcess(Subprocess program, uint64_t memory_mb, Fd input, Fd output, Fd errors, off_t errors_begin)
+    : program_(std::move(program)),
+      memory_mb_(memory_mb),
+      input_(std::move(input)),
+      output_(std::move(output)),
+      errors_(std::move(errors)),
+      errors_begin_(errors_begin),
+      adopted_(open_to_read(fmt::format("/proc/{0}/task/{0}/children", program_.keeper()).c_str())) {
+  ::fcntl(input_.get(), F_SETFL, O_NONBLOCK);
+}
 
 tl::expected<std::unique_ptr<LineProcess>, std::string> LineProcess::start(const std::vector<std::string>& command,
                                                                            const std::vector<std::string>& environment,
-                                                                           const std::filesystem::path& log) {
-  int in[2], out[2];
-  if (::pipe2(in, O_CLOEXEC) != 0) return errno_error("pipe");
-  Fd their_input(in[0]), input(in[1]);
-  if (::pipe2(out, O_CLOEXEC) != 0) return errno_error("pipe");
-  Fd output(out[0]), their_output(out[1]);
+                                                                           const std::filesystem::path& log,
+                                                                           int memory_mb) {
+  const uint64_t limit = node_memory_mb(memory_mb);
+  auto input = open_pipe();
+  if (!input) return tl::make_unexpected(input.error());
+  auto output = open_pipe();
+  if (!output) return tl::make_unexpected(output.error());
   Fd errors = open_errors(log);
   if (!errors) return errno_error(log.empty() ? "memory for its standard error" : log.string());
-  std::vector<char*> argv, variables;
-  for (const std::string& word : command) argv.push_back(const_cast<char*>(word.c_str()));
-  argv.push_back(nullptr);
-  for (const std::string& variable : environment) variables.push_back(const_cast<char*>(variable.c_str()));
-  const pid_t pid = ::fork();
-  if (pid < 0) return errno_error("fork");
-  if (pid == 0) {  // nothing here may allocate: other threads of ours held locks when it was forked
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::setpgid(0, 0);
-    reset_signals();
-    for (char* variable : variables) ::putenv(variable);
-    ::dup2(their_input.get(), STDIN_FILENO);
-    ::dup2(their_output.get(), STDOUT_FILENO);
-    ::dup2(errors.get(), STDERR_FILENO);
-    ::execv(argv[0], argv.data());
-    [[maybe_unused]] const ssize_t told = ::write(STDERR_FILENO, kNotExecuted.data(), kNotExecuted.size());
-    ::_exit(127);
-  }
-  ::setpgid(pid, pid);  // whoever of us is first
-  ::fcntl(input.get(), F_SETFL, O_NONBLOCK);
-  ::fcntl(output.get(), F_SETFL, O_NONBLOCK);
-  return std::unique_ptr<LineProcess>(new LineProcess(pid, input.release(), output.release(), errors.release()));
+  const off_t errors_begin = ::lseek(errors.get(), 0, SEEK_END);
+  auto program = Subprocess::start(command, {.input = input->reader.get(),
+                                             .output = output->writer.get(),
+                                             .errors = errors.get(),
+                                             .environment = environment,
+                                             .memory_mb = limit});
+  if (!program) return tl::make_unexpected(program.error());
+  return std::unique_ptr<LineProcess>(new LineProcess(std::move(*program), limit, std::move(input->writer),
+                                                      std::move(output->reader), std::move(errors), errors_begin));
 }
 
-LineProcess::~LineProcess() {
-  ending();
-  ::close(input_);
-  ::close(output_);
-  ::close(errors_);
-}
+LineProcess::~LineProcess() = default;
 
 LineProcess::Ending LineProcess::ending() {
-  if (pid_ < 0) return {};
-  int status = 0;
-  const bool ended = ::waitpid(pid_, &status, WNOHANG) == pid_;
-  ::kill(-pid_, SIGKILL);
-  while (!ended && ::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
-  }
-  pid_ = -1;
-  if (WIFEXITED(status)) return {WEXITSTATUS(status), ""};
+  const Subprocess::End end = program_.kill();
+  if (!program_.started()) (void)!::write(errors_.get(), kNotExecuted.data(), kNotExecuted.size());
+  if (end.signal == 0) return {end.code, ""};
   constexpr int kSignals = 128;
-  const int signal = WTERMSIG(status);
-  const bool ours = !ended && signal == SIGKILL;
-  return {kSignals + signal, ours ? "it closed its standard output" : fmt::format("it was ended by signal {}", signal)};
+  return {kSignals + end.signal, end.used_mb > 0 ? memory_limit_text(end.used_mb, memory_mb_)
+                                 : end.killed    ? "it closed its standard output"
+                                                 : fmt::format("it was ended by signal {}", end.signal)};
 }
 
 std::string LineProcess::last_words() const {
   constexpr off_t kMost = 2000;
-  const off_t end = ::lseek(errors_, 0, SEEK_END);
+  const off_t end = ::lseek(errors_.get(), 0, SEEK_END);
   const off_t begin = std::max(errors_begin_, end - kMost);
   std::string text(static_cast<size_t>(end - begin), '\0');
-  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(errors_, text.data(), text.size(), begin))));
+  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(errors_.get(), text.data(), text.size(), begin))));
   text.erase(text.find_last_not_of(" \n") + 1);
   if (begin > errors_begin_) text.erase(0, text.find('\n') + 1);  // of the first line only the end is there
   return text;
 }
 
-void LineProcess::stop(bool stopped) { ::kill(-pid_, stopped ? SIGSTOP : SIGCONT); }
+void LineProcess::stop(bool stopped) {
+  if (!stopped) return program_.resume();
+  (void)program_.pause();  // a process that does not stop still gets no input, and is not heard
+}
 
 void LineProcess::write(std::string_view line) {
   unsent_ += line;
@@ -123,7 +119,7 @@ void LineProcess::write(std::string_view line) {
 
 void LineProcess::flush() {
   while (!unsent_.empty()) {
-    const ssize_t sent = ::write(input_, unsent_.data(), unsent_.size());
+    const ssize_t sent = ::write(input_.get(), unsent_.data(), unsent_.size());
     if (sent < 0 && errno == EINTR) continue;
     if (sent < 0 && errno != EAGAIN) unsent_.clear();  // it is gone, as its output will tell
     if (sent <= 0) return;
@@ -132,57 +128,64 @@ void LineProcess::flush() {
 }
 
 void LineProcess::read(std::vector<std::string>& lines) {
-  static thread_local std::array<char, 256 * 1024> buffer;
-  while (!closed_) {
-    const ssize_t got = ::read(output_, buffer.data(), buffer.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0 && errno == EAGAIN) return;
-    if (got <= 0) {
-      closed_ = true;
-      return;
-    }
-    std::string_view text(buffer.data(), static_cast<size_t>(got));
-    for (size_t end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-      partial_ += text.substr(0, end);
-      lines.push_back(std::exchange(partial_, {}));
-      text.remove_prefix(end + 1);
-    }
-    partial_ += text;
+  while (output_.read(lines)) {
   }
 }
 
 void LineProcess::list_threads() {
   threads_.clear();
-  const std::string folder = fmt::format("/proc/{}/task", pid_);
-  DIR* tasks = ::opendir(folder.c_str());
-  if (tasks == nullptr) return;
-  for (const dirent* task = ::readdir(tasks); task != nullptr; task = ::readdir(tasks)) {
-    if (task->d_name[0] == '.') continue;
-    Thread& thread = threads_.emplace_back();
-    thread.path = fmt::format("{}/{}/status", folder, task->d_name);
-    if (threads_.size() <= kKeptOpen) thread.status = open_to_read(thread.path);
+  const std::vector<pid_t> processes = program_.processes();
+  processes_ = processes.size();
+  for (const pid_t process : processes) {
+    const std::string folder = fmt::format("/proc/{}/task", process);
+    DIR* tasks = ::opendir(folder.c_str());
+    if (tasks == nullptr) continue;
+    const size_t first = threads_.size();
+    for (const dirent* task = ::readdir(tasks); task != nullptr; task = ::readdir(tasks)) {
+      if (task->d_name[0] == '.') continue;
+      Thread& thread = threads_.emplace_back();
+      thread.folder = fmt::format("{}/{}/", folder, task->d_name);
+      thread.first = threads_.size() == first + 1;
+      if (threads_.size() > kKeptOpen) continue;
+      thread.status = open_to_read((thread.folder + "status").c_str());
+      if (thread.first) thread.children = open_to_read((thread.folder + "children").c_str());
+    }
+    ::closedir(tasks);
   }
-  ::closedir(tasks);
+}
+
+// Each process is a child of one thread, or of the keeper. A thread that has not run has not forked.
+bool LineProcess::has_new_processes(const std::vector<long>& turns) {
+  ProcText buffer;
+  const auto count = [](std::string_view ids) { return static_cast<size_t>(std::count(ids.begin(), ids.end(), ' ')); };
+  size_t children = adopted_ ? count(read_again(adopted_, "", "", buffer)) : 0;
+  for (size_t i = 0; i < threads_.size(); ++i) {
+    Thread& thread = threads_[i];
+    if (std::exchange(thread.counted_at, turns[i]) != turns[i]) {
+      thread.child_count = count(read_again(thread.children, thread.folder, "children", buffer));
+    }
+    children += thread.child_count;
+  }
+  return children > processes_;
 }
 
 std::vector<long> LineProcess::turns() {
   std::vector<long> all;
   long there = 0;
   for (const Thread& thread : threads_) {
-    const Fd opened = thread.status ? Fd() : open_to_read(thread.path);
-    std::array<char, 4096> buffer;
-    const ssize_t got = ::pread(thread.status ? thread.status.get() : opened.get(), buffer.data(), buffer.size(), 0);
-    if (got <= 0) {  // this thread has ended
+    ProcText buffer;
+    const std::string_view status = read_again(thread.status, thread.folder, "status", buffer);
+    if (status.empty()) {  // this thread has ended
       there = 0;
       break;
     }
-    const std::string_view status(buffer.data(), static_cast<size_t>(got));
     const auto field = [&status](std::string_view name) {
       const size_t at = status.find(name);
       return at == std::string_view::npos ? "?" : status.data() + at + name.size();
     };
-    if (*field("\nState:\t") != 'S') return {};
-    there = std::strtol(field("\nThreads:\t"), nullptr, 10);
+    // A zombie rests, too: its parent need not ever wait for it.
+    if (const char state = *field("\nState:\t"); state != 'S' && state != 'Z') return {};
+    if (thread.first) there += std::strtol(field("\nThreads:\t"), nullptr, 10);
     all.push_back(std::strtol(field("\nvoluntary_ctxt_switches:\t"), nullptr, 10) +
                   std::strtol(field("\nnonvoluntary_ctxt_switches:\t"), nullptr, 10));
   }
@@ -196,20 +199,24 @@ bool LineProcess::settle(std::vector<std::string>& lines, std::chrono::milliseco
   constexpr std::chrono::microseconds kSoon{50}, kLater{800};
   std::chrono::nanoseconds patience = kSoon;
   std::vector<long> before;
-  while (!closed_) {
+  while (!closed()) {
     flush();
     const size_t known = lines.size();
     read(lines);
     int unread = 0;
-    ::ioctl(input_, FIONREAD, &unread);
+    ::ioctl(input_.get(), FIONREAD, &unread);
     std::vector<long> now;
     if (lines.size() == known && unsent_.empty() && unread == 0) now = turns();
     if (!now.empty() && now == before) return true;
+    if (!now.empty() && has_new_processes(now)) {  // between two looks: a later fork shows as a turn of its parent
+      list_threads();
+      now.clear();
+    }
     before = std::move(now);
     if (!before.empty()) continue;
     if (std::chrono::steady_clock::now() > deadline) return false;
     // Wakes when it writes, and looks again soon if it does not: less and less soon, for it needs the processor itself.
-    pollfd output{output_, POLLIN, 0};
+    pollfd output{output_.fd(), POLLIN, 0};
     patience = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * patience, kLater);
     const timespec time{0, patience.count()};
     ::ppoll(&output, 1, &time, nullptr);

@@ -61,6 +61,14 @@ Value history_value(const FaultEvent& fault) {
   return value;
 }
 
+// Calls `act`, and adds to `value` what the hosts measured meanwhile.
+template <typename Act>
+void measure(Hosts& hosts, Value& value, const Act& act) {
+  hosts.take_measurements();  // of what was no fault
+  act();
+  for (const auto& [name, count] : hosts.take_measurements()) value.set(name, static_cast<int64_t>(count));
+}
+
 }  // namespace
 
 Faults::Faults(Loop& loop, HostsWorker& hosts, Recorder& recorder, nemesis::Schedule schedule,
@@ -188,12 +196,13 @@ void Faults::change_members(FaultEvent fault, const Value& about) {
     }
     if (action == Action::kJoin) removed_.erase(node);
     auto error = std::make_shared<std::string>();
-    const auto done = [this, one, node, action](const std::string& failed) {
+    auto measured = std::make_shared<Value>();
+    const auto done = [this, one, node, action, measured](const std::string& failed) {
       --open_;
       changing_.erase(node);
       if (action == Action::kJoin && failed.empty()) membership_.roster->enter(node);
       if (action == Action::kLeave && failed.empty()) membership_.roster->leave(node);
-      Value more;
+      Value more = *measured;
       if (!failed.empty()) {
         failures_.push_back(fmt::format("{}: {}", to_text(one), failed));
         note_(failures_.back());
@@ -203,9 +212,9 @@ void Faults::change_members(FaultEvent fault, const Value& about) {
       begin_waiting_changes();
     };
     hosts_.run(
-        [commands = membership_.commands[node], node, action, error](Hosts& hosts) {
+        [commands = membership_.commands[node], node, action, error, measured](Hosts& hosts) {
           nemesis::FaultTarget::Status status;
-          if (action == Action::kRemove) status = hosts.kill(node);
+          if (action == Action::kRemove) measure(hosts, *measured, [&] { status = hosts.kill(node); });
           for (const auto& [process, argv] : commands) {
             if (action == Action::kJoin && status) status = hosts.start(process, argv);
           }
@@ -238,20 +247,25 @@ void Faults::execute(FaultEvent fault, const Value& about) {
   ++open_;
   remember(fault);
   auto applied = std::make_shared<nemesis::Action::Applied>();
-  hosts_.run([fault, applied](Hosts& hosts) { *applied = nemesis::info(fault.action).apply(hosts, fault); },
-             [this, fault, applied, about] {
-               --open_;
-               Value more = about;
-               const std::string counts(nemesis::info(fault.action).counts);
-               if (!*applied) {
-                 failures_.push_back(fmt::format("{}: {}", to_text(fault), applied->error()));
-                 note_(failures_.back());
-                 more.set("error", applied->error());
-               } else if (!counts.empty()) {
-                 more.set(counts, static_cast<int64_t>(**applied - std::exchange(counted_[counts], **applied)));
-               }
-               record(fault, true, more);
-             });
+  auto measured = std::make_shared<Value>();
+  hosts_.run(
+      [fault, applied, measured](Hosts& hosts) {
+        measure(hosts, *measured, [&] { *applied = nemesis::info(fault.action).apply(hosts, fault); });
+      },
+      [this, fault, applied, measured, about] {
+        --open_;
+        Value more = about;
+        for (const auto& [name, count] : measured->map()) more.set(name, count);
+        const std::string counts(nemesis::info(fault.action).counts);
+        if (!*applied) {
+          failures_.push_back(fmt::format("{}: {}", to_text(fault), applied->error()));
+          note_(failures_.back());
+          more.set("error", applied->error());
+        } else if (!counts.empty()) {
+          more.set(counts, static_cast<int64_t>(**applied - std::exchange(counted_[counts], **applied)));
+        }
+        record(fault, true, more);
+      });
 }
 
 void Faults::record(const FaultEvent& fault, bool done, const Value& more) {

@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "checkers/fault_effects.h"
 #include "harness/sim/redis_host.h"
 #include "node/runtime/command_line.h"
 
@@ -100,7 +101,9 @@ SimHosts::Status SimHosts::set_cuts(const std::vector<nemesis::Cut>& cuts) {
 
 SimHosts::Status SimHosts::pause(const std::string& node) {
   const int i = number(node);
-  if (i >= 0 && world_.running(i)) world_.pause(i);
+  const bool running = i >= 0 && world_.running(i);
+  measured(checkers::kStoppedProcesses, running && !world_.paused(i) ? 1 : 0);
+  if (running) world_.pause(i);
   return {};
 }
 
@@ -113,6 +116,7 @@ SimHosts::Status SimHosts::resume(const std::string& node) {
 SimHosts::Status SimHosts::kill(const std::string& node) {
   const int i = number(node);
   if (i < 0) return {};
+  measured(checkers::kKilledProcesses, world_.running(i) ? 1 : 0);
   if (world_.running(i)) on_exit_({node, 0, SIGKILL, true});
   RedisHost* redis = redis_of(node);
   redis != nullptr ? redis->kill_node() : world_.crash(i);
@@ -124,16 +128,22 @@ SimHosts::Status SimHosts::restart(const std::string& node) {
   const int i = number(node);
   if (i < 0) return {};
   RedisHost* redis = redis_of(node);
+  without_redis_.erase(node);
   redis != nullptr ? redis->start_node() : world_.start(i);
   return {};
 }
 
 SimHosts::Status SimHosts::kill_storage(const std::string& node, bool lose_data) {
-  if (RedisHost* redis = redis_of(node)) redis->kill_redis(lose_data);
+  RedisHost* redis = redis_of(node);
+  measured(checkers::kKilledProcesses, redis != nullptr && without_redis_.insert(node).second ? 1 : 0);
+  if (redis == nullptr) return {};
+  if (lose_data) measure_loss_of_disk(number(node));
+  redis->kill_redis(lose_data);
   return {};
 }
 
 SimHosts::Status SimHosts::restart_storage(const std::string& node) {
+  without_redis_.erase(node);
   if (RedisHost* redis = redis_of(node)) redis->start_redis();
   return {};
 }
@@ -143,9 +153,18 @@ SimHosts::Status SimHosts::set_storage(const std::string& node, Storage storage)
   return storage == Storage::kUnplugged ? kill(node) : Status();
 }
 
+void SimHosts::measure_loss_of_disk(int node) {
+  uint64_t bytes = 0;
+  if (node >= 0) {
+    for (const StoredItem& item : world_.disk(node).image()) bytes += item.key.size() + item.value.size();
+  }
+  measured(checkers::kLostBytes, bytes);
+}
+
 SimHosts::Status SimHosts::lose_disks(const std::vector<std::string>& nodes) {
   for (const std::string& node : nodes) (void)kill(node);
   for (const std::string& node : nodes) {
+    measure_loss_of_disk(number(node));
     if (const int i = number(node); i >= 0) world_.lose_disk(i);
     if (RedisHost* redis = redis_of(node)) redis->take_disk();
   }
@@ -162,6 +181,7 @@ SimHosts::Status SimHosts::copy_disks(const std::vector<std::string>& nodes) {
 SimHosts::Status SimHosts::put_back_disks(const std::vector<std::string>& nodes) {
   for (const std::string& node : nodes) (void)kill(node);
   for (const std::string& node : nodes) {
+    measure_loss_of_disk(number(node));
     if (const int i = number(node); i >= 0) world_.put_back_disk(i);
     if (RedisHost* redis = redis_of(node)) redis->take_disk();
   }
@@ -200,6 +220,9 @@ SimHosts::Status SimHosts::slow_links(const std::vector<nemesis::Cut>& links, in
 SimHosts::Status SimHosts::set_clock(const std::string& node, int skew_milliseconds, int drift_millionths) {
   const int i = number(node);
   if (i < 0) return {};
+  const std::pair clock(skew_milliseconds, drift_millionths);
+  const bool changed = std::exchange(clocks_[i], clock) != clock;
+  if (clock != std::pair(0, 0)) measured(checkers::kChangedClocks, changed ? 1 : 0);  // a true clock is no fault
   world_.set_wall_skew(i, std::chrono::milliseconds(skew_milliseconds));
   world_.set_drift(i, drift_millionths);
   return {};

@@ -5,6 +5,7 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/hosts/hosts.h"
@@ -35,6 +36,8 @@ class SimHosts : public Hosts {
   std::string why_no_partitions() const override { return ""; }
   Status set_cuts(const std::vector<nemesis::Cut>& cuts) override;
   tl::expected<uint64_t, std::string> dropped_packets() override { return world_.cut_messages(); }
+  // A node counts as one process, and so does its Redis.
+  Measurements take_measurements() override { return std::exchange(measurements_, {}); }
   Status pause(const std::string& node) override;
   Status resume(const std::string& node) override;
   Status kill(const std::string& node) override;
@@ -61,6 +64,8 @@ class SimHosts : public Hosts {
 
  private:
   RedisHost* redis_of(const std::string& node) const;  // null: it stores in none
+  void measured(std::string_view name, uint64_t count) { measurements_[std::string(name)] += count; }
+  void measure_loss_of_disk(int node);
 
   World& world_;
   const MakeProgram program_;
@@ -72,6 +77,9 @@ class SimHosts : public Hosts {
   std::set<int> silenced_;
   std::vector<nemesis::Cut> slow_;
   uint64_t lost_replies_ = 0;
+  std::set<std::string> without_redis_;        // nodes whose Redis was killed, and has not been started since
+  std::map<int, std::pair<int, int>> clocks_;  // by node: skew and drift
+  Measurements measurements_;
 };
 
 }  // namespace harness::sim

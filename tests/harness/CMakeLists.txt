@@ -1,3 +1,4 @@
+add_subdirectory(base)
 add_subdirectory(explore)
 add_subdirectory(hosts)
 add_subdirectory(maelstrom)

@@ -1,19 +1,15 @@
 #include "harness/systems/program/program_client.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstring>
+#include <optional>
 #include <utility>
 
-#include "harness/hosts/posix.h"
+#include "harness/base/line_reader.h"
+#include "harness/base/subprocess.h"
 #include "harness/systems/event_ptr.h"
 
 namespace harness {
@@ -40,13 +36,13 @@ class ProgramConnector::Process {
     done_ = std::move(done);
     result_ = {};
     timeout_ = timeout;
-    if (pid_ < 0) {
+    if (!program_) {
       if (std::string error = start(host); !error.empty()) return lose(error, Script::Loss::kNotSent);
     }
     // The operation with the node that is to be asked, in one line.
     const std::string line = fmt::format("{{\"node\":\"{}\",\"address\":\"{}:{}\",{}\n", host.name, host.ip, host.port,
                                          request.front().substr(1));
-    const ssize_t sent = ::send(fd_.get(), line.data(), line.size(), MSG_NOSIGNAL);
+    const ssize_t sent = ::send(channel_.fd(), line.data(), line.size(), MSG_NOSIGNAL);
     if (sent != static_cast<ssize_t>(line.size())) {
       const std::string why = sent < 0 ? std::strerror(errno) : "it does not read its standard input";
       end();
@@ -58,7 +54,7 @@ class ProgramConnector::Process {
 
   // Starts it. If that fails, the first operation says so.
   void prepare(const Host& host) {
-    if (pid_ < 0) start(host);
+    if (!program_) start(host);
   }
 
   void cancel() {
@@ -72,30 +68,18 @@ class ProgramConnector::Process {
   std::string start(const Host& host) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("client program");
-    fd_ = Fd(ends[0]);
+    channel_ = LineReader(Fd(ends[0]));
     const Fd theirs(ends[1]);
-    const std::string log = (host.log.parent_path() / "clients.log").string();
-    const Fd errors(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-    std::vector<char*> argv;
-    for (const std::string& word : command_) argv.push_back(const_cast<char*>(word.c_str()));
-    argv.push_back(nullptr);
-    pid_ = ::fork();
-    if (pid_ < 0) return errno_text("client program");
-    if (pid_ == 0) {  // nothing here may allocate: other threads of ours held locks when it was forked
-      ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-      reset_signals();
-      ::dup2(theirs.get(), STDIN_FILENO);
-      ::dup2(theirs.get(), STDOUT_FILENO);
-      if (errors) ::dup2(errors.get(), STDERR_FILENO);
-      ::execvp(argv[0], argv.data());
-      ::_exit(127);
-    }
+    const Fd errors = open_to_append((host.log.parent_path() / "clients.log").c_str());
+    auto program = Subprocess::start(
+        command_, {.input = theirs.get(), .output = theirs.get(), .errors = errors.get(), .search_path = true});
+    if (!program) return "client program: " + program.error();
+    program_.emplace(std::move(*program));
     started_ = std::chrono::steady_clock::now();
     has_answered_ = false;
     to_drop_ = 0;
-    ::fcntl(fd_.get(), F_SETFL, O_NONBLOCK);
     readable_.reset(event_new(
-        base_, fd_.get(), EV_READ | EV_PERSIST,
+        base_, channel_.fd(), EV_READ | EV_PERSIST,
         [](evutil_socket_t, short, void* self) { static_cast<Process*>(self)->on_readable(); }, this));
     event_add(readable_.get(), nullptr);
     return "";
@@ -104,48 +88,33 @@ class ProgramConnector::Process {
   // What the process ended with, if it did by itself.
   std::string end() {
     readable_.reset();
-    fd_.close();
-    line_.clear();
-    if (pid_ < 0) return "";
-    int status = 0;
-    const bool ended = ::waitpid(pid_, &status, WNOHANG) == pid_;
-    if (!ended) {
-      ::kill(pid_, SIGKILL);
-      while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
-      }
-    }
-    pid_ = -1;
-    if (WIFEXITED(status)) return fmt::format("it ended with exit code {}", WEXITSTATUS(status));
-    return ended ? fmt::format("it ended by signal {}", WTERMSIG(status)) : "it closed its standard output";
+    channel_ = {};
+    if (!program_) return "";
+    const Subprocess::End end = program_->kill();
+    program_.reset();
+    if (end.signal == 0) return fmt::format("it ended with exit code {}", end.code);
+    return end.killed ? "it closed its standard output" : fmt::format("it ended by signal {}", end.signal);
   }
 
   void on_readable() {
-    static thread_local std::array<char, 64 * 1024> buffer;
-    const ssize_t got = ::recv(fd_.get(), buffer.data(), buffer.size(), 0);
-    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    if (got <= 0 || line_.size() > kLongestLine) {
-      const std::string how = got <= 0 ? end() : "its line is longer than 16 MiB";
+    std::vector<std::string> lines;
+    has_answered_ |= channel_.read(lines);
+    if (channel_.closed() || channel_.unfinished() > kLongestLine) {
+      const std::string how = channel_.closed() ? end() : "its line is longer than 16 MiB";
       end();
       if (done_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
       return;
     }
-    line_.append(buffer.data(), static_cast<size_t>(got));
-    has_answered_ = true;
-    size_t newline = line_.find('\n');
-    for (; newline != std::string::npos && to_drop_ > 0; newline = line_.find('\n')) {
-      line_.erase(0, newline + 1);
-      --to_drop_;
-    }
-    if (newline == std::string::npos) return;
-    if (!done_ || newline + 1 != line_.size()) {
+    for (; !lines.empty() && to_drop_ > 0; --to_drop_) lines.erase(lines.begin());
+    if (lines.empty()) return;
+    if (!done_ || lines.size() > 1 || channel_.unfinished() > 0) {
       end();
       if (done_) lose("the client program wrote more than one line");
       return;
     }
     result_.answered = true;
     result_.reply.kind = Reply::Kind::kString;
-    result_.reply.text = line_.substr(0, newline);
-    line_.clear();
+    result_.reply.text = std::move(lines.front());
     event_del(deadline_.get());
     deliver();
   }
@@ -179,12 +148,11 @@ class ProgramConnector::Process {
   const std::vector<std::string>& command_;
   const bool waits_;
   event_base* base_;
-  pid_t pid_ = -1;
-  Fd fd_;
+  std::optional<Subprocess> program_;
+  LineReader channel_;  // a socket: requests go the other way
   EventPtr readable_;
   EventPtr deadline_;
   EventPtr deferred_;
-  std::string line_;
   std::chrono::steady_clock::time_point started_;
   bool has_answered_ = false;  // since it was started
   int to_drop_ = 0;            // answers that come too late

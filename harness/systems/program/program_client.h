@@ -1,6 +1,6 @@
 // Client programs: for each client of a run a process of its own, which is given an operation as a line of JSON on its
-// standard input, and answers with another one. One that does not answer in time is killed, and the next operation
-// starts a new one: a late answer would be taken for the next.
+// standard input, and answers with another one. One that does not answer in time is killed with all that it started,
+// and the next operation starts a new one: a late answer would be taken for the next.
 #pragma once
 
 #include <map>

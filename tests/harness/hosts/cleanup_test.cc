@@ -129,7 +129,7 @@ TEST_P(Cleanup, ADeadWardenTakesTheNodesAlongAndTheHarnessHearsOfIt) {
     Parrots t(GetParam(), 2, directory.path());
     const pid_t nodes[] = {t.hosts().pid("n1"), t.hosts().pid("n2")};
     ASSERT_TRUE(t.hosts().pause("n2"));
-    ASSERT_EQ(::kill(parent_of(nodes[0]), SIGKILL), 0);
+    ASSERT_EQ(::kill(parent_of(parent_of(nodes[0])), SIGKILL), 0);  // a keeper stands between them
     std::vector<ProcessEnd> ends;
     ASSERT_TRUE(eventually([&] { return !(ends = t.hosts().reap()).empty(); }));
     ASSERT_EQ(ends.size(), 2U);

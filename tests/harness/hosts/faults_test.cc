@@ -51,6 +51,82 @@ TEST_P(Faults, APausedNodeAnswersOnlyAfterItResumes) {
   });
 }
 
+using Measurements = nemesis::FaultTarget::Measurements;
+
+// The node is a script, and its parrot an orphan in a session of its own.
+void start_behind_a_script(Parrots& t, const std::string& name) {
+  ASSERT_TRUE(t.hosts().kill(name));
+  std::vector<std::string> command = {"/bin/sh", "-c", "(setsid \"$@\" &); exec sleep 100", "sh"};
+  for (const std::string& word : t.command_of(t.host(name))) command.push_back(word);
+  ASSERT_TRUE(t.hosts().start(name, command));
+  ASSERT_TRUE(eventually([&] {
+    const bool script_rests = content_of("/proc/" + std::to_string(t.hosts().pid(name)) + "/comm") == "sleep\n";
+    return script_rests && t.ask(name, "hello", milliseconds(20)) != "";
+  }));
+  t.hosts().take_measurements();
+}
+
+TEST_P(Faults, PauseAndKillReachAllDescendantsAndCountThem) {
+  scenario(1, [](Parrots& t) {
+    start_behind_a_script(t, "n1");
+    ASSERT_TRUE(t.hosts().pause("n1"));
+    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"stopped_processes", 2}}));
+    EXPECT_EQ(t.ask("n1", "hello", milliseconds(100)), "");
+    ASSERT_TRUE(t.hosts().resume("n1"));
+    EXPECT_TRUE(t.answers("n1"));
+    ASSERT_TRUE(t.hosts().kill("n1"));
+    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"killed_processes", 2}}));
+    EXPECT_EQ(t.ask("n1", "hello", milliseconds(100)), "");
+    ASSERT_TRUE(t.hosts().pause("n1"));
+    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"stopped_processes", 0}}));
+  });
+}
+
+TEST_P(Faults, ANodeThatEndsByItselfTakesItsDescendantsAlong) {
+  scenario(1, [](Parrots& t) {
+    start_behind_a_script(t, "n1");
+    t.hosts().reap();
+    ASSERT_EQ(::kill(t.hosts().pid("n1"), SIGTERM), 0);
+    ASSERT_TRUE(eventually([&] { return !t.hosts().reap().empty(); }));
+    EXPECT_EQ(t.ask("n1", "hello", milliseconds(100)), "");
+  });
+}
+
+TEST_P(Faults, ALostDiskIsMeasuredInBytes) {
+  scenario(1, [](Parrots& t) {
+    std::ofstream(t.host("n1").directory / "data") << "12345";
+    ASSERT_TRUE(t.hosts().lose_disks({"n1"}));
+    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"killed_processes", 1}, {"lost_bytes", 5}}));
+  });
+}
+
+TEST_P(Faults, ANodeFindsItselfInProc) {
+  scenario(1, [](Parrots& t) {
+    ASSERT_TRUE(t.hosts().kill("n1"));
+    t.hosts().reap();
+    ASSERT_TRUE(t.hosts().start("n1", {"/bin/sh", "-c", "grep -q this-very-script /proc/$$/cmdline && exit 7"}));
+    std::vector<ProcessEnd> ends;
+    ASSERT_TRUE(eventually([&] { return !(ends = t.hosts().reap()).empty(); }));
+    EXPECT_EQ(ends[0].code, 7);
+  });
+}
+
+TEST_P(Faults, ANodeThatPassesItsLimitOfMemoryIsEndedAndToldSo) {
+  in_child_process([&] {
+    const ScratchDirectory directory;
+    const auto hosts =
+        LocalHosts::create({.count = 1, .directory = directory.path(), .way = GetParam(), .memory_mb = 20});
+    ASSERT_TRUE(hosts) << hosts.error();
+    // tail keeps the unfinished line.
+    ASSERT_TRUE((*hosts)->start("n1", {"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 100) | setsid tail"}));
+    std::vector<ProcessEnd> ends;
+    ASSERT_TRUE(eventually([&] { return !(ends = (*hosts)->reap()).empty(); }));
+    EXPECT_FALSE(ends[0].expected);
+    EXPECT_TRUE(ends[0].why.ends_with("the limit is 20 MB (memory_mb)")) << ends[0].why;
+    EXPECT_EQ(content_of((*hosts)->hosts()[0].log), ends[0].why + "\n");
+  });
+}
+
 TEST_P(Faults, AKilledNodeIsGoneWhenTheCallReturnsAndItsEndWasExpected) {
   scenario(2, [](Parrots& t) {
     const pid_t pid = t.hosts().pid("n2");

@@ -1,6 +1,7 @@
 #include "harness/maelstrom/line_process.h"
 
 #include <gtest/gtest.h>
+#include <poll.h>
 
 namespace harness::maelstrom {
 namespace {
@@ -51,6 +52,49 @@ for line in sys.stdin:
     queues[0].put(line)
 )");
   expect_answers(*process, 20);
+}
+
+// The script sleeps all the time; its grandchild works.
+TEST(LineProcess, IsWaitedForBehindAWrapperScript) {
+  const std::string program = "import sys\nfor line in sys.stdin: sum(range(100_000)); sys.stdout.write(line)";
+  for (const char* script : {"python3 -u -c \"$0\"; exit", "setsid --fork python3 -u -c \"$0\""}) {
+    const auto process = LineProcess::start({"/bin/sh", "-c", script, program}, {}, "/dev/null");
+    expect_answers(**process, 20);
+  }
+}
+
+TEST(LineProcess, IsWaitedForWhileChildrenComeAndGo) {
+  const auto process = python(R"(
+import os, sys
+for line in sys.stdin:
+    if os.fork() == 0:
+        sum(range(100_000))
+        sys.stdout.write(line)
+        os._exit(0)
+)");
+  expect_answers(*process, 30);
+}
+
+TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
+  const auto process = LineProcess::start({"/bin/sh", "-c", "setsid cat; exit"}, {}, "/dev/null").value();
+  expect_answers(*process, 1);
+  process->stop(true);
+  process->write("later");
+  std::vector<std::string> lines;
+  EXPECT_FALSE(process->settle(lines, 100ms));
+  EXPECT_TRUE(lines.empty());
+  process->stop(false);
+  EXPECT_TRUE(process->settle(lines, 60s));
+  EXPECT_EQ(lines, std::vector<std::string>{"later"});
+}
+
+TEST(LineProcess, IsEndedWhenItPassesItsLimitOfMemory) {
+  const auto process =
+      LineProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {}, "/dev/null", 20).value();
+  pollfd closed{process->output(), POLLIN, 0};
+  ASSERT_EQ(poll(&closed, 1, 60'000), 1);
+  const std::string how = process->ending().how;
+  EXPECT_TRUE(how.ends_with("the limit is 20 MB (memory_mb)")) << how;
 }
 
 }  // namespace

@@ -131,6 +131,7 @@ workloads::Operation FakeWorkload::final_read(const std::string& key) const {
 }
 
 FakeHosts::Status FakeHosts::note(std::string what) {
+  for (const auto& [name, count] : measures[what]) measured_[name] += count;
   log.push_back(std::move(what));
   if (!failure.empty()) return tl::unexpected(failure);
   return {};

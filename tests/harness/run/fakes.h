@@ -91,6 +91,7 @@ class FakeHosts : public LocalHosts {
   std::vector<std::string> log;  // "kill n2", "cuts 4", …
   std::string failure;           // not empty: every fault fails with it
   uint64_t dropped = 0;
+  std::map<std::string, Measurements> measures;  // what a call measures, by its line in `log`
 
   std::vector<std::string> nodes() const override { return {"n1", "n2", "n3"}; }
   std::string why_no_partitions() const override { return ""; }
@@ -98,6 +99,7 @@ class FakeHosts : public LocalHosts {
     return note("cuts " + std::to_string(cuts.size()));
   }
   tl::expected<uint64_t, std::string> dropped_packets() override { return dropped; }
+  Measurements take_measurements() override { return std::exchange(measured_, {}); }
   Status pause(const std::string& node) override { return note("pause " + node); }
   Status resume(const std::string& node) override { return note("resume " + node); }
   Status kill(const std::string& node) override { return note("kill " + node); }
@@ -122,6 +124,7 @@ class FakeHosts : public LocalHosts {
 
  private:
   Status note(std::string what);
+  Measurements measured_;
   std::vector<Host> hosts_;
 };
 

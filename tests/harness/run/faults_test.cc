@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/fault_effects.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_loop.h"
 #include "tests/harness/run/fakes.h"
@@ -85,6 +86,38 @@ TEST_F(FaultsTest, EachFaultIsRecordedWhenItIsCommandedAndWhenItIsInForce) {
   EXPECT_EQ(events()[2].f, "stop-partition");
   EXPECT_EQ(events()[3].value["dropped_packets"].integer(), 17);
   EXPECT_GE(executed_[0].at, 10ms);
+}
+
+TEST_F(FaultsTest, TheSecondRecordOfAFaultHasWhatWasMeasured) {
+  hosts_.measures = {{"kill n1", {{"killed_processes", 9}}},
+                     {"pause n2", {{"stopped_processes", 3}}},
+                     {"pause n3", {{"stopped_processes", 4}}}};
+  ASSERT_TRUE(hosts_.kill("n1"));  // not by a fault
+  run({fault(5ms, Action::kPause, {"n2", "n3"})}, true);
+  EXPECT_EQ(to_json(events()[0].value), R"({"nodes":["n2","n3"]})");
+  EXPECT_EQ(to_json(events()[1].value), R"({"nodes":["n2","n3"],"stopped_processes":7})");
+  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
+  EXPECT_EQ(effects.measured, 1);
+  EXPECT_TRUE(effects.idle.empty());
+  EXPECT_FALSE(effects.none_had_any());
+}
+
+TEST_F(FaultsTest, FaultsThatDidNothingAreNamed) {
+  hosts_.measures = {{"lose disk n1", {{"killed_processes", 1}, {"lost_bytes", 0}}}};
+  run({fault(1ms, Action::kHeal), partition(5ms), partition(10ms), fault(15ms, Action::kLoseDisk, {"n1"})}, true);
+  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
+  ASSERT_EQ(effects.idle.size(), 2U);
+  EXPECT_EQ(effects.idle[0].text, "lose-disk of n1 at 0.015 s: no bytes of disk lost");
+  EXPECT_EQ(effects.idle[1].text, "partition at 0.005 s: no packets dropped");
+  EXPECT_TRUE(effects.none_had_any());
+}
+
+TEST_F(FaultsTest, AFaultWithoutAMeasurementIsNotSaidToHaveDoneNothing) {
+  run({partition(5ms), fault(10ms, Action::kKill, {"n1"})}, true);
+  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
+  EXPECT_EQ(effects.idle.size(), 1U);
+  EXPECT_EQ(effects.unmeasured, 1);
+  EXPECT_FALSE(effects.none_had_any());
 }
 
 TEST_F(FaultsTest, HealingUndoesEverythingThatIsInForce) {

@@ -1,0 +1,195 @@
+#include "harness/base/keeper.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+
+#include "harness/base/process_tree.h"
+
+namespace harness {
+namespace {
+
+constexpr std::chrono::milliseconds kMemoryInterval{100};
+constexpr int kKillIntervalMs = 10;
+constexpr int kNotStarted = 127;  // as shells have it
+
+// ---- In the program's process
+
+// `failures` is a pipe to the keeper.
+[[noreturn]] void fail_to_start(int failures, KeeperReport::Step step) {
+  const KeeperReport report{.error = errno, .step = step};
+  (void)!write(failures, &report, sizeof report);
+  _exit(kNotStarted);
+}
+
+void take_place(const Subprocess::Options& options, pid_t keeper, int failures) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != keeper) _exit(kNotStarted);
+  if (options.network_namespace >= 0 && setns(options.network_namespace, CLONE_NEWNET) != 0) {
+    fail_to_start(failures, KeeperReport::Step::kNamespace);
+  }
+  const int streams[] = {options.input, options.output, options.errors};
+  for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; ++stream) {
+    if (streams[stream] < 0) continue;
+    dup2(streams[stream], stream);
+    fcntl(stream, F_SETFD, 0);  // dup2 leaves the flag as it is if both numbers are the same
+  }
+  for (const int fd : options.inherited_fds) fcntl(fd, F_SETFD, 0);
+}
+
+[[noreturn, gnu::noinline]] void execute_program(const KeeperOrders& orders, pid_t keeper, int failures) {
+  setpgid(0, 0);
+  take_place(orders.options, keeper, failures);
+  reset_signals();
+  (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
+  fail_to_start(failures, KeeperReport::Step::kExec);
+}
+
+// vfork spares a second copy of the owner's page tables.
+[[gnu::noinline]] pid_t spawn_program(const KeeperOrders& orders, pid_t keeper, int failures) {
+  const pid_t program = vfork();
+  if (program == 0) execute_program(orders, keeper, failures);
+  return program;
+}
+
+pid_t spawn_function(const KeeperOrders& orders, pid_t keeper, const int (&failures)[2]) {
+  const pid_t program = fork();
+  if (program != 0) return program;
+  take_place(orders.options, keeper, failures[1]);
+  for (const int fd : {failures[0], failures[1], orders.socket}) close(fd);
+  sigprocmask(SIG_SETMASK, &orders.signal_mask, nullptr);
+  _exit((*orders.function)());
+}
+
+// ---- In the keeper
+
+class Keeper {
+ public:
+  explicit Keeper(const KeeperOrders& orders) : orders_(orders) {}
+
+  [[noreturn]] void run() {
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    prctl(PR_SET_PDEATHSIG, SIGCHLD);  // only to wake us: it also comes when a thread of the owner ends
+    signal(SIGCHLD, SIG_DFL);
+    // A function stays in the owner's process group, so that ctrl-C and ctrl-Z reach it.
+    if (orders_.function == nullptr) setpgid(0, 0);
+    start_program();
+    setpgid(0, 0);
+    prctl(PR_SET_NAME, "keeper");
+    close_other_descriptors();
+    send_report();
+    watch();
+    _exit(kill_tree() ? 0 : 1);
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  void start_program() {
+    int failures[2];
+    const pid_t program = pipe2(failures, O_CLOEXEC) != 0 ? -1
+                          : orders_.function != nullptr   ? spawn_function(orders_, getpid(), failures)
+                                                          : spawn_program(orders_, getpid(), failures[1]);
+    if (program < 0) {
+      report_ = {.error = errno, .status = W_EXITCODE(kNotStarted, 0)};
+      send_report();
+      send_report();
+      _exit(0);
+    }
+    close(failures[1]);
+    (void)!read(failures[0], &report_, sizeof report_);  // a successful start closes the pipe instead
+    report_.program = program;
+  }
+
+  // Our copies would keep the owner's pipes and sockets open.
+  void close_other_descriptors() {
+    dup2(orders_.socket, kSocket);
+    closefrom(kSocket + 1);
+    sigset_t child;
+    sigemptyset(&child);
+    sigaddset(&child, SIGCHLD);
+    signals_ = signalfd(-1, &child, SFD_NONBLOCK);
+    socket_ = kSocket;
+  }
+
+  void send_report() const { send(socket_, &report_, sizeof report_, MSG_NOSIGNAL); }
+
+  // Returns when the tree is empty, or has to be killed.
+  void watch() {
+    const uint64_t limit = orders_.options.memory_mb << 20;
+    Clock::time_point next_look = Clock::now() + kMemoryInterval;
+    while (reap() && getppid() == orders_.owner) {
+      pollfd events[] = {{socket_, POLLIN, 0}, {signals_, POLLIN, 0}};
+      poll(events, 2, limit > 0 ? static_cast<int>(kMemoryInterval.count()) : -1);
+      if (events[0].revents != 0) return;
+      if (limit == 0 || Clock::now() < next_look) continue;
+      report_.used_bytes = memory_above(list_descendants(getpid(), room_), limit);
+      if (report_.used_bytes > 0) return report_for_orphans();
+      next_look = Clock::now() + kMemoryInterval;
+    }
+  }
+
+  // A program may have left its work to a child and ended. The owner must still hear why that child is killed.
+  void report_for_orphans() {
+    if (!program_ended_) return;
+    report_.status = W_EXITCODE(0, SIGKILL);
+    report_.killed = 1;
+    send_report();
+  }
+
+  // Collects the children that have ended. False if no child is left, and so no descendant.
+  bool reap() {
+    signalfd_siginfo drained;
+    while (read(signals_, &drained, sizeof drained) > 0) {
+    }
+    int status = 0;
+    pid_t child = 0;
+    while ((child = waitpid(-1, &status, WNOHANG | __WALL)) > 0) {
+      if (program_ended_ || child != report_.program) continue;
+      program_ended_ = true;
+      report_.status = status;
+      send_report();
+    }
+    return child == 0;
+  }
+
+  // In rounds, since a process may fork between the look and the signal. Parents die first, so that none of them reacts
+  // to the death of its child.
+  bool kill_tree() {
+    const Clock::time_point deadline = Clock::now() + Subprocess::kSignalLimit;
+    while (reap()) {
+      if (Clock::now() > deadline) return false;
+      report_.killed = 1;
+      const auto processes = list_descendants(getpid(), room_);
+      if (!program_ended_) kill(-report_.program, SIGKILL);  // works without /proc, too
+      if (!program_ended_) kill(report_.program, SIGKILL);
+      for (const pid_t process : processes) kill(process, SIGKILL);
+      pollfd ended{signals_, POLLIN, 0};
+      poll(&ended, 1, kKillIntervalMs);
+    }
+    return true;
+  }
+
+  static constexpr int kSocket = 0;
+  static inline pid_t room_[kMostDescendants];
+
+  const KeeperOrders& orders_;
+  int socket_ = orders_.socket;
+  int signals_ = -1;
+  KeeperReport report_;
+  bool program_ended_ = false;
+};
+
+}  // namespace
+
+void run_keeper(const KeeperOrders& orders) noexcept { Keeper(orders).run(); }
+
+}  // namespace harness

@@ -1,0 +1,50 @@
+// The keeper: the process between the owner of a Subprocess (subprocess.h) and its program.
+//
+//   owner ── keeper ─┬─ program ── its children …
+//                    └─ orphans of the program's descendants
+//
+// The keeper is a subreaper (PR_SET_CHILD_SUBREAPER), so no descendant of the program can leave its tree, not by a new
+// session and not by a double fork. It kills the whole tree when the owner shuts their socket down, when the owner
+// dies, and when the tree uses too much memory. It ends when the tree is empty.
+//
+// It is a fork of a process that may have threads, so it neither allocates memory nor takes locks. It blocks all
+// signals and has a process group of its own: what ends the owner's group leaves it time to clean up.
+#pragma once
+
+#include <signal.h>
+#include <sys/types.h>
+
+#include <cstdint>
+#include <functional>
+
+#include "harness/base/subprocess.h"
+
+namespace harness {
+
+// The keeper sends one when the program has started or failed to, and one when it has ended. A third one replaces the
+// second if what the program has left behind is killed for its memory.
+struct KeeperReport {
+  enum class Step : int32_t { kFork, kNamespace, kExec };
+  pid_t program = 0;
+  int32_t error = 0;  // errno of the step that failed; 0: the program has started
+  Step step = Step::kFork;
+  int32_t status = 0;       // of the ended program, as waitpid(2) reports it
+  uint64_t killed = 0;      // 1: the keeper had begun to kill the tree by then
+  uint64_t used_bytes = 0;  // of memory, if that was why
+};
+
+// All that the keeper needs, prepared before the fork.
+struct KeeperOrders {
+  const Subprocess::Options& options;
+  char* const* argv = nullptr;  // with `environment`: the program to execute
+  char* const* environment = nullptr;
+  const std::function<int()>* function = nullptr;  // or what to call instead
+  sigset_t signal_mask = {};                       // for the function
+  pid_t owner = 0;
+  int socket = -1;
+};
+
+// Call it right after fork(), with all signals blocked. Exits with 0 if no process is left, else with 1.
+[[noreturn]] void run_keeper(const KeeperOrders& orders) noexcept;
+
+}  // namespace harness

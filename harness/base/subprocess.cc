@@ -1,0 +1,211 @@
+#include "harness/base/subprocess.h"
+
+#include <fmt/format.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <memory>
+#include <set>
+#include <thread>
+
+#include "harness/base/keeper.h"
+#include "harness/base/process_tree.h"
+
+namespace harness {
+namespace {
+
+// How long pause() waits for a blocked parent, before it takes it for a caller of vfork() whose child it has stopped.
+constexpr std::chrono::milliseconds kBlockedParentPatience{100};
+
+std::vector<char*> pointers_to(const std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  for (const std::string& word : words) pointers.push_back(const_cast<char*>(word.c_str()));
+  return pointers;
+}
+
+std::vector<char*> environment_with(const std::vector<std::string>& added) {
+  std::vector<char*> all = pointers_to(added);
+  for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {
+    const std::string_view name(*variable, std::strcspn(*variable, "=") + 1);
+    const auto replaces = [name](const std::string& other) { return other.starts_with(name); };
+    if (std::none_of(added.begin(), added.end(), replaces)) all.push_back(*variable);
+  }
+  return all;
+}
+
+Subprocess::StartError start_error(const KeeperReport& report, const std::string& name) {
+  const char* step = report.step == KeeperReport::Step::kExec        ? "executing"
+                     : report.step == KeeperReport::Step::kNamespace ? "entering the network namespace for"
+                                                                     : "making a process for";
+  return {report.error, fmt::format("{} {}: {}", step, name, std::strerror(report.error))};
+}
+
+Subprocess::End end_in(const KeeperReport& report) {
+  const int signal = WIFSIGNALED(report.status) ? WTERMSIG(report.status) : 0;
+  const bool killed = report.killed != 0 && signal == SIGKILL;
+  constexpr uint64_t kMebibyte = 1 << 20;
+  return {.code = WIFEXITED(report.status) ? WEXITSTATUS(report.status) : 0,
+          .signal = signal,
+          .killed = killed,
+          .used_mb = killed ? (report.used_bytes + kMebibyte - 1) / kMebibyte : 0};
+}
+
+}  // namespace
+
+std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb) {
+  return fmt::format(
+      "The harness ended this node: its processes used {} MB of memory, and the limit is {} MB (memory_mb)", used_mb,
+      limit_mb);
+}
+
+tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::string>& argv, const Options& options) {
+  if (argv.empty()) return tl::make_unexpected("no command to start");
+  std::vector<char*> words = pointers_to(argv), environment = environment_with(options.environment);
+  words.push_back(nullptr);
+  environment.push_back(nullptr);
+  return start_keeper(argv.front(), {.options = options, .argv = words.data(), .environment = environment.data()});
+}
+
+tl::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
+                                                             const Options& options) {
+  std::fflush(nullptr);  // or the copy would write the same again
+  return start_keeper("a copy of the harness", {.options = options, .function = &function});
+}
+
+tl::expected<Subprocess, std::string> Subprocess::start_keeper(std::string name, KeeperOrders orders) {
+  int ends[2];
+  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair for " + name);
+  Fd ours(ends[0]);
+  const Fd theirs(ends[1]);
+  orders.owner = getpid();
+  orders.socket = theirs.get();
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &orders.signal_mask);
+  const pid_t keeper = fork();
+  if (keeper == 0) {
+    ours.close();
+    run_keeper(orders);
+  }
+  const int error = errno;
+  pthread_sigmask(SIG_SETMASK, &orders.signal_mask, nullptr);
+  if (keeper < 0) return tl::make_unexpected(start_error({.error = error}, name).text);
+  return Subprocess(std::move(name), keeper, std::move(ours));
+}
+
+Subprocess::Subprocess(std::string name, pid_t keeper, Fd socket)
+    : name_(std::move(name)), keeper_(keeper), socket_(std::move(socket)) {}
+
+Subprocess::Subprocess(Subprocess&& other) noexcept
+    : name_(std::move(other.name_)),
+      keeper_(std::exchange(other.keeper_, -1)),
+      socket_(std::move(other.socket_)),
+      started_(std::move(other.started_)),
+      end_(std::exchange(other.end_, End{})) {}
+
+// False if there is none yet.
+bool Subprocess::receive_report(int flags) {
+  KeeperReport report;
+  const ssize_t got = recv(socket_.get(), &report, sizeof report, flags);
+  if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
+  // Somebody has killed the keeper, and the program dies with it.
+  if (got != sizeof report) report = {.error = ESRCH, .status = W_EXITCODE(0, SIGKILL)};
+  if (started_) {
+    end_ = end_in(report);
+  } else if (report.error != 0) {
+    started_.emplace(tl::make_unexpected(start_error(report, name_)));
+  } else {
+    started_.emplace(report.program);
+  }
+  return true;
+}
+
+tl::expected<pid_t, Subprocess::StartError> Subprocess::started() {
+  while (!started_) receive_report(0);
+  return *started_;
+}
+
+bool Subprocess::has_ended() {
+  while (!end_ && receive_report(MSG_DONTWAIT)) {
+  }
+  return end_.has_value();
+}
+
+Subprocess::End Subprocess::wait() {
+  while (!end_) receive_report(0);
+  return kill();
+}
+
+Subprocess::End Subprocess::kill() {
+  if (keeper_ < 0) return *end_;
+  shutdown(socket_.get(), SHUT_WR);  // not close(): a copy of this process may hold the socket, too
+  while (!end_) receive_report(0);
+  int status = 0;
+  while (waitpid(keeper_, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (KeeperReport last; recv(socket_.get(), &last, sizeof last, MSG_DONTWAIT) == sizeof last) end_ = end_in(last);
+  end_->survivors = WIFEXITED(status) && WEXITSTATUS(status) != 0;
+  keeper_ = -1;
+  socket_.close();
+  return *end_;
+}
+
+std::vector<pid_t> Subprocess::processes() const {
+  if (keeper_ < 0) return {};
+  const std::unique_ptr<pid_t[]> room(new pid_t[kMostDescendants]);
+  const auto found = list_descendants(keeper_, {room.get(), kMostDescendants});
+  return {found.begin(), found.end()};
+}
+
+size_t Subprocess::signal(int number) {
+  (void)started();
+  std::vector<pid_t> alive = processes();
+  std::erase_if(alive, [](pid_t process) { return state_of_process(process) == ProcessState::kEnded; });
+  for (const pid_t process : alive) ::kill(process, number);
+  return alive.size();
+}
+
+// A process may fork until it has stopped, and a look at running processes may miss some. So the pause is complete only
+// when two looks in a row find the same processes, all stopped.
+tl::expected<size_t, std::string> Subprocess::pause() {
+  (void)started();
+  const auto began = std::chrono::steady_clock::now();
+  std::set<pid_t> signalled;
+  std::optional<std::vector<pid_t>> stopped_before;
+  while (true) {
+    const auto waited = std::chrono::steady_clock::now() - began;
+    std::vector<pid_t> all = processes();
+    pid_t running = 0;
+    for (const pid_t process : all) {
+      const ProcessState state = stop_threads(process);
+      if (state == ProcessState::kEnded || state == ProcessState::kStopped) continue;
+      signalled.insert(process);
+      if (state == ProcessState::kRunning || waited < kBlockedParentPatience) running = process;
+    }
+    // An empty tree is one whose end the keeper is about to report, or one that /proc does not show.
+    const bool still = running == 0 && (!all.empty() || has_ended());
+    if (still && all == stopped_before) {
+      return static_cast<size_t>(std::count_if(all.begin(), all.end(), [&](pid_t p) { return signalled.contains(p); }));
+    }
+    if (!still && waited > kSignalLimit) {
+      return tl::make_unexpected(
+          all.empty() ? fmt::format("/proc/{0}/task/{0}/children does not list the processes of {1}", keeper_, name_)
+                      : fmt::format("process {} still runs {} s after SIGSTOP", running, kSignalLimit.count()));
+    }
+    stopped_before = still ? std::optional(std::move(all)) : std::nullopt;
+    if (!still) std::this_thread::sleep_for(std::chrono::microseconds(100) + waited / 8);  // no event tells us
+  }
+}
+
+// Children first: a parent that finds its child stopped may act on it, as shells and sudo do.
+void Subprocess::resume() {
+  const std::vector<pid_t> all = processes();
+  for (auto process = all.rbegin(); process != all.rend(); ++process) ::kill(*process, SIGCONT);
+}
+
+}  // namespace harness

@@ -1,0 +1,62 @@
+#include "harness/base/system_calls.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <sstream>
+
+namespace harness {
+
+Fd& Fd::operator=(Fd&& other) noexcept {
+  if (this != &other) {
+    if (fd_ >= 0) ::close(fd_);
+    fd_ = std::exchange(other.fd_, -1);
+  }
+  return *this;
+}
+
+Fd::~Fd() {
+  if (fd_ >= 0) ::close(fd_);
+}
+
+std::string errno_text(std::string_view what) { return fmt::format("{}: {}", what, std::strerror(errno)); }
+
+tl::unexpected<std::string> errno_error(std::string_view what) { return tl::make_unexpected(errno_text(what)); }
+
+tl::expected<PipeEnds, std::string> open_pipe() {
+  int ends[2];
+  if (pipe2(ends, O_CLOEXEC) != 0) return errno_error("pipe");
+  return PipeEnds{Fd(ends[0]), Fd(ends[1])};
+}
+
+Fd open_to_read(const char* path) { return Fd(open(path, O_RDONLY | O_CLOEXEC)); }
+
+Fd open_to_append(const char* path) { return Fd(open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644)); }
+
+std::string find_program(const std::string& name) {
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(fmt::format("{}:/usr/sbin:/sbin", path != nullptr ? path : "/usr/bin:/bin"));
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    std::string candidate = folder + "/" + name;
+    struct stat file {};
+    if (folder.empty() || stat(candidate.c_str(), &file) != 0 || S_ISDIR(file.st_mode)) continue;
+    if (access(candidate.c_str(), X_OK) == 0) return candidate;
+  }
+  return "";
+}
+
+void reset_signals() {
+  for (int number = 1; number < NSIG; ++number)
+    signal(number, SIG_DFL);  // fails for SIGKILL and SIGSTOP: nothing to undo
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+}  // namespace harness

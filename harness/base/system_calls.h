@@ -1,0 +1,48 @@
+// Small helpers around system calls.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <utility>
+
+namespace harness {
+
+// Owns a file descriptor; -1 is none.
+class Fd {
+ public:
+  Fd() = default;
+  explicit Fd(int fd) : fd_(fd) {}
+  Fd(Fd&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
+  Fd& operator=(Fd&& other) noexcept;
+  ~Fd();
+
+  int get() const { return fd_; }
+  explicit operator bool() const { return fd_ >= 0; }
+  void close() { *this = Fd(); }
+  int release() { return std::exchange(fd_, -1); }  // whoever calls this closes it
+
+ private:
+  int fd_ = -1;
+};
+
+// "what: No such file or directory", from errno.
+std::string errno_text(std::string_view what);
+tl::unexpected<std::string> errno_error(std::string_view what);
+
+// The descriptors below are closed by exec.
+struct PipeEnds {
+  Fd reader;
+  Fd writer;
+};
+tl::expected<PipeEnds, std::string> open_pipe();
+Fd open_to_read(const char* path);
+Fd open_to_append(const char* path);  // creates the file if it is missing
+
+// Full path of a program out of PATH, or out of /usr/sbin and /sbin, which ordinary users lack in theirs; or empty.
+std::string find_program(const std::string& name);
+
+// Undoes in a child what a parent set up for itself: no signal blocked, none ignored (which exec alone would keep).
+void reset_signals();
+
+}  // namespace harness

@@ -1,0 +1,35 @@
+// The harness starts programs in one way (harness/base/subprocess.h).
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+
+namespace architecture {
+namespace {
+
+bool makes_a_process(const std::string& line) {
+  const std::string code = line.substr(0, line.find("//"));
+  for (const char* call :
+       {" fork(", ":fork(", "(fork(", "vfork(", "posix_spawn", "popen(", "std::system(", "SYS_clone"}) {
+    if (code.find(call) != std::string::npos) return true;
+  }
+  return false;
+}
+
+TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrForNewNamespaces) {
+  std::set<std::string> files;
+  const std::filesystem::path root = std::filesystem::path(SOURCE_ROOT) / "harness";
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
+    if (entry.path().extension() != ".cc" && entry.path().extension() != ".h") continue;
+    std::ifstream file(entry.path());
+    for (std::string line; std::getline(file, line);) {
+      if (makes_a_process(line)) files.insert(entry.path().lexically_relative(root));
+    }
+  }
+  EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "hosts/warden.cc", "lab/sandbox.cc"));
+}
+
+}  // namespace
+}  // namespace architecture
