@@ -70,19 +70,22 @@ add_library(checkers STATIC
   subject.cc
   sweep.cc
   transactions/account.cc
+  transactions/chains.cc
   transactions/check.cc
-  transactions/clocks.cc
-  transactions/closure.cc
   transactions/cycles.cc
+  transactions/decide.cc
+  transactions/decision.cc
   transactions/graph.cc
-  transactions/infer.cc
-  transactions/inferred_orders.cc
   transactions/lists.cc
   transactions/models.cc
   transactions/order.cc
+  transactions/order_search.cc
+  transactions/ordering.cc
+  transactions/points.cc
   transactions/proofs.cc
   transactions/registers.cc
   transactions/steps.cc
+  transactions/weak_levels.cc
   verdict.cc
   holders.cc
   routing.cc)

@@ -3,17 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
+#include "checkers/transactions/decide.h"
 #include "checkers/transactions/proofs.h"
 
 namespace checkers::transactions {
 namespace {
-
-bool rules_out(Anomaly anomaly, Order order, const Model& model) {
-  Standing alone;
-  alone.rule_out(anomaly, order);
-  return !alone.holds(model);
-}
 
 std::string names_of(const std::vector<Model>& models) {
   std::string names;
@@ -30,81 +26,159 @@ Value list_of(const std::vector<Model>& models) {
   return names;
 }
 
+// Does a read of a list lack an element of that writer?
+bool lacks_append(const Steps& steps, uint32_t reader, uint32_t writer) {
+  for (const Step& write : steps.of(writer)) {
+    if (!write.write) continue;
+    const uint32_t place = steps.versions[write.what].place;
+    for (const Step& step : steps.of(reader)) {
+      if (step.key != write.key) continue;
+      if (step.write) break;
+      if (step.what < kOdd && (place == 0 || place > step.what)) return true;
+    }
+  }
+  return false;
+}
+
+// The edge of a read leads to the next element of the list, which may have been appended long after the read. If the
+// read also lacks an append further along the cycle, the proof leaves out the transactions between.
+std::vector<Hop> without_latecomers(const Steps& steps, std::vector<Hop> hops) {
+  for (size_t turn = 0, turns = hops.size(); steps.on_lists && turn < turns; ++turn) {
+    std::rotate(hops.begin(), hops.begin() + 1, hops.end());
+    const uint32_t reader = hops[0].from;
+    if (hops[0].edge != Edge::kRw || !steps.began_after(hops[1].from, reader)) continue;
+    for (size_t i = hops.size() - 1; i > 1; --i) {
+      if (!lacks_append(steps, reader, hops[i].from)) continue;
+      std::vector<Hop> shorter = hops;
+      shorter.erase(shorter.begin() + 1, shorter.begin() + static_cast<ptrdiff_t>(i));
+      const Cycle before = named(hops), after = named(shorter);
+      if (after.anomaly != before.anomaly || after.order != before.order) continue;
+      return without_latecomers(steps, std::move(shorter));
+    }
+  }
+  return hops;
+}
+
+// Does a cycle hold it against a read that it misses a write that began after the read was over?
+bool blames_latecomer(const Steps& steps, const Refutation& refutation) {
+  for (const Case& one : refutation.cases) {
+    for (size_t i = 0; i < one.cycle.size(); ++i) {
+      const uint32_t next = one.cycle[(i + 1) % one.cycle.size()].from;
+      if (one.cycle[i].edge == Edge::kRw && steps.began_after(next, one.cycle[i].from)) return true;
+    }
+  }
+  return false;
+}
+
+// How many steps the proof takes. A ww takes two: the writes, and what shows their order.
+size_t length_of(const Refutation& refutation) {
+  size_t length = 0;
+  for (const Case& one : refutation.cases) {
+    for (const Hop& hop : one.cycle) length += hop.edge == Edge::kWw ? 2 : 1;
+  }
+  return length;
+}
+
 }  // namespace
 
 Account::Account(const Steps& steps, const Model& asked)
-    : steps_(steps), asked_(asked), told_(steps.all.size(), false) {}
+    : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), accused_(named_) {}
 
 void Account::add(const Oddity& oddity) {
   standing_.rule_out(oddity.anomaly, Order::kFree);
-  if (oddity.anomaly == Anomaly::kLostUpdate) told_[oddity.transaction] = told_[oddity.second] = true;
   ++counts_[name_of(oddity.anomaly)];
-  if (rules_out(oddity.anomaly, Order::kFree, asked_)) findings_.add([&] { return prove(steps_, oddity); });
+  const uint32_t cause = oddity.second == kNone ? oddity.transaction : oddity.second;
+  if (oddity.anomaly == Anomaly::kLostUpdate) named_[oddity.transaction] = named_[cause] = true;
+  if (!rules_out(oddity.anomaly, Order::kFree, asked_)) return;
+  // The longest read of a list stands for all: each odd element in it is a fault of its own.
+  const bool of_element = oddity.anomaly == Anomaly::kGarbageRead || oddity.anomaly == Anomaly::kDuplicateElements;
+  if (!accused_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
+  accused_[oddity.transaction] = accused_[cause] = named_[oddity.transaction] = named_[cause] = true;
 }
 
 void Account::add(const Cycle& cycle) {
-  standing_.rule_out(cycle.anomaly, cycle.order);
-  tell(cycle, rules_out(cycle.anomaly, cycle.order, asked_), nullptr);
+  // Every cycle rules out the model that stands here.
+  Refutation refutation{cycle.anomaly, cycle.order, Model{}, {}, {{cycle.hops}}};
+  for (const Hop& hop : cycle.hops) refutation.transactions.push_back(hop.from);
+  std::sort(refutation.transactions.begin(), refutation.transactions.end());
+  add(std::move(refutation), false);
 }
 
-void Account::add(const Cycle& cycle, const Inference& inference) {
-  if (std::none_of(cycle.hops.begin(), cycle.hops.end(), [&](const Hop& hop) { return told_[hop.from]; }))
-    tell(cycle, breaks_what_was_asked(), &inference);
+void Account::add(const Model& model, Decision decision) {
+  if (decision.refutations.empty() && decision.cut_short.empty() && standing_.is_open(model))
+    standing_.establish(model);
+  if (!decision.cut_short.empty() && (model == asked_ || !can_be_decided(asked_))) cut_short_ = decision.cut_short;
+  for (Refutation& refutation : decision.refutations) add(std::move(refutation), true);
 }
 
-void Account::add_without_proof(const std::vector<uint32_t>& transactions) {
-  standing_.rule_out(Model{Level::kSerializable, Order::kTime});
-  ++counts_["no order"];
-  if (!breaks_what_was_asked()) return;
-  findings_.add([&] {
-    std::vector<const Operation*> operations;
-    for (const uint32_t transaction : transactions) {
-      const Operation* source = steps_.all[transaction].source;
-      if (std::find(operations.begin(), operations.end(), source) == operations.end()) operations.push_back(source);
+void Account::add(Refutation refutation, bool searched) {
+  standing_.rule_out(refutation.anomaly, refutation.order);
+  standing_.rule_out(refutation.model);
+  const bool violation = rules_out(refutation.anomaly, refutation.order, asked_) || implies(asked_, refutation.model);
+  for (Case& one : refutation.cases) one.cycle = without_latecomers(steps_, std::move(one.cycle));
+  entries_.push_back({std::move(refutation), searched, violation});
+}
+
+// Of entries that share transactions the first is counted: so those come first whose proofs say most with least.
+void Account::count_entries() {
+  const auto rank = [&](const Entry& entry) {
+    const Refutation& one = entry.refutation;
+    const int order = one.order == Order::kFree ? 0 : one.order == asked_.order ? 1 : 2;
+    // Searches for several models find the same transactions under several names, of which the worst says most.
+    return std::tuple(!entry.violation, order == 2, blames_latecomer(steps_, one), order, entry.searched,
+                      entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
+  };
+  std::stable_sort(entries_.begin(), entries_.end(), [&](const Entry& a, const Entry& b) { return rank(a) < rank(b); });
+  for (const Entry& entry : entries_) {
+    const Refutation& one = entry.refutation;
+    const auto touches = [&](const std::vector<bool>& marks) {
+      return std::any_of(one.transactions.begin(), one.transactions.end(), [&](uint32_t each) { return marks[each]; });
+    };
+    const bool counts = entry.violation && !touches(accused_);
+    const bool of_interest = one.order == Order::kFree || one.order == asked_.order;
+    if (counts || (of_interest && (!entry.searched || !touches(named_)))) {
+      ++counts_[name_of(one.anomaly, one.order)];
+      for (const uint32_t each : one.transactions) named_[each] = true;
     }
-    std::string cast;
-    for (const Operation* source : operations) (cast += cast.empty() ? "Let these be " : ", ") += describe(*source);
-    return make_witness(
-        "no order", operations,
-        cast +
-            ". What is known of the order of all transactions leaves no place for them. The proof takes "
-            "too many others to be told here.");
-  });
+    if (!counts) continue;
+    findings_.add([&] { return prove(steps_, one); });
+    for (const uint32_t each : one.transactions) accused_[each] = true;
+  }
 }
 
-void Account::tell(const Cycle& cycle, bool against, const Inference* inference) {
-  if (cycle.order != Order::kFree && cycle.order != asked_.order) return;  // the order that was asked for has it, too
-  constexpr size_t kKept = 20;
-  std::vector<uint32_t>* kept = cycles_.size() < kKept ? &cycles_.emplace_back() : nullptr;
-  for (const Hop& hop : cycle.hops) {
-    told_[hop.from] = true;
-    if (kept != nullptr) kept->push_back(hop.from);
+std::string Account::summary() const {
+  std::vector<std::string> found;
+  for (const auto& [name, count] : counts_) found.push_back(count == 1 ? name : fmt::format("{} ({})", name, count));
+  const std::vector<Model> left = standing_.strongest(), open = standing_.open();
+  std::string text;
+  if (!found.empty()) {
+    text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
+    if (!left.empty()) text += "; what still holds is " + names_of(left);
+    if (left.empty() && open.empty()) text += "; no model is left";
+  } else if (!left.empty()) {
+    text = ": nothing speaks against " + names_of(left);
   }
-  ++counts_[name_of(cycle.anomaly, cycle.order)];
-  if (against) findings_.add([&] { return prove(steps_, cycle, inference); });
+  if (standing_.is_open(asked_)) {
+    text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),
+                        cut_short_.empty() ? "it is judged only by stronger and weaker models" : cut_short_);
+  } else if (!open.empty()) {
+    text += "; not decided: " + names_of(open);
+  }
+  return text;
 }
 
 void Account::move_into(Result& result) {
-  result.details.set("model", name_of(asked_));
+  count_entries();
   Value anomalies{Map()};
-  std::vector<std::string> told;
-  for (const auto& [name, count] : counts_) {
-    anomalies.set(name, count);
-    told.push_back(count == 1 ? name : fmt::format("{} ({})", name, count));
-  }
+  for (const auto& [name, count] : counts_) anomalies.set(name, count);
+  result.details.set("model", name_of(asked_));
   result.details.set("anomalies", std::move(anomalies));
   result.details.set("rules_out", list_of(standing_.weakest_broken()));
   result.details.set("strongest_that_holds", list_of(standing_.strongest()));
-  if (told.empty()) {
-    // Of registers, contradictions are inferred only as far as the model goes that was asked for.
-    result.summary += ": nothing speaks against ";
-    result.summary += steps_.on_lists ? names_of(standing_.strongest()) : std::string(name_of(asked_));
-  } else {
-    const std::vector<Model> left = standing_.strongest();
-    result.summary += fmt::format(": {}. That rules out {}; {}", join(told), names_of(standing_.weakest_broken()),
-                                  left.empty() ? "no model is left" : "what still holds is " + names_of(left));
-  }
-  findings_.move_into(result);
+  result.details.set("undecided", list_of(standing_.open()));
+  result.summary += summary();
+  result.verdict = standing_.holds(asked_) ? Verdict::kValid : Verdict::kUnknown;
+  findings_.move_into(result);  // what rules out the model that was asked for is a violation, and the first one counts
 }
 
 }  // namespace checkers::transactions

@@ -7,41 +7,45 @@
 
 #include "checkers/explain.h"
 #include "checkers/transactions/cycles.h"
-#include "checkers/transactions/infer.h"
+#include "checkers/transactions/decision.h"
 #include "checkers/transactions/models.h"
 #include "checkers/transactions/oddities.h"
 
 namespace checkers::transactions {
 
+// One fault often shows in several ways. So what shares a transaction with a violation is not counted as another one.
 class Account {
  public:
-  // `asked`: what counts as a violation. Anything else is only told.
+  // `asked`: what counts as a violation. Anything else is only named.
   Account(const Steps& steps, const Model& asked);
 
   void add(const Oddity& oddity);
   void add(const Cycle& cycle);
-  // A cycle that follows from inferred orders. It speaks only against the models for which they were inferred, which
-  // the caller rules out. One that touches what is told already is not told again.
-  void add(const Cycle& cycle, const Inference& inference);
-  // Transactions that surely have no order, although no short proof was found.
-  void add_without_proof(const std::vector<uint32_t>& transactions);
+  void add(const Model& model, Decision decision);
 
-  Standing& standing() { return standing_; }
-  bool breaks_what_was_asked() const { return !standing_.holds(asked_); }
-  const std::vector<bool>& told() const { return told_; }  // by transaction: is it part of a cycle or a lost update?
-  const std::vector<std::vector<uint32_t>>& cycles() const { return cycles_; }  // the first few that were told
+  const Standing& standing() const { return standing_; }
 
+  // The verdict is what is known of the model that was asked for: it holds, it is broken, or neither is known.
   void move_into(Result& result);
 
  private:
-  void tell(const Cycle& cycle, bool against, const Inference* inference);
+  struct Entry {
+    Refutation refutation;
+    bool searched;  // else its edges are certain
+    bool violation;
+  };
+
+  void add(Refutation refutation, bool searched);
+  void count_entries();
+  std::string summary() const;
 
   const Steps& steps_;
   const Model asked_;
   Standing standing_;
+  std::vector<Entry> entries_;
+  std::string cut_short_;  // the search that could have given the verdict, by what
   std::map<std::string, int64_t> counts_;
-  std::vector<bool> told_;
-  std::vector<std::vector<uint32_t>> cycles_;
+  std::vector<bool> named_, accused_;  // by transaction: it is part of an anomaly that is counted; of a violation
   Findings findings_;
 };
 

@@ -3,13 +3,11 @@
 
 #include <algorithm>
 #include <iterator>
-#include <numeric>
 
 #include "checkers/explain.h"
 #include "checkers/transactions/account.h"
 #include "checkers/transactions/cycles.h"
-#include "checkers/transactions/inferred_orders.h"
-#include "checkers/transactions/oddities.h"
+#include "checkers/transactions/decide.h"
 #include "checkers/trial.h"
 
 namespace checkers {
@@ -17,7 +15,8 @@ namespace {
 
 using transactions::Account;
 using transactions::Cycle;
-using transactions::Graph;
+using transactions::Facts;
+using transactions::Level;
 using transactions::Model;
 using transactions::Oddity;
 using transactions::Order;
@@ -30,7 +29,7 @@ Model asked_for(const Trial& trial) {
   }
   const auto& names = trial.operations.names();
   const bool old = std::all_of(names.begin(), names.end(), [](auto name) { return name == "read" || name == "write"; });
-  return {transactions::Level::kSerializable, old ? Order::kFree : Order::kTime};
+  return {Level::kSerializable, old ? Order::kFree : Order::kTime};
 }
 
 // The verdict of a search for an order, which is that of strict serializability.
@@ -56,6 +55,27 @@ std::string hint_at_first_value(const Trial& trial, const Steps& steps, const st
   return fmt::format("; if keys held {0} at first, --initial {1}{0}{1} says so", excerpt(to_json(*first)), quote);
 }
 
+// Decides the models that the result reports on, and those that tell about the one that was asked for. The strongest
+// come first: they leave the fewest orders to try, and if one holds, so do all that it implies.
+void decide_models(const Trial& trial, const Steps& steps, const Facts& facts, const Model& asked, Account& account) {
+  for (const Model& model : transactions::all_models()) {
+    const bool related = implies(model, asked) || implies(asked, model);
+    if (!can_be_decided(model) || !(is_common(model) || (related && !is_common(asked)))) continue;
+    // Most violations on registers show only in the search: they are looked for even if the verdict is known.
+    const bool open = account.standing().is_open(model);
+    if (!open && (model != asked || steps.on_lists || account.standing().holds(model))) continue;
+    // Appends that no read shows fit into any serial order: on lists there is one if the certain edges have no cycle.
+    if (steps.on_lists && (model.level == Level::kSerializable || model.level == Level::kRepeatableRead)) {
+      account.add(model, {});
+      continue;
+    }
+    const bool decides_verdict = can_be_decided(asked) ? model == asked : related;
+    transactions::Budget budget(trial.judging, steps.steps.size(),
+                                decides_verdict && account.standing().is_open(asked));
+    account.add(model, decide(steps, facts, model, budget));
+  }
+}
+
 Result judge_transactions(const Trial& trial, bool on_lists) {
   const Model asked = asked_for(trial);
   Result result = result_of(on_lists ? "list-append" : "rw-register",
@@ -71,40 +91,22 @@ Result judge_transactions(const Trial& trial, bool on_lists) {
     result.summary = "not judged: " + steps.refused;
     return result;
   }
-  Graph graph(static_cast<uint32_t>(steps.all.size()), steps.steps.size() + 5 * steps.all.size());
-  std::vector<Oddity> oddities;
-  on_lists ? look_at_lists(steps, graph, oddities) : look_at_registers(steps, graph, oddities);
-  {
-    std::vector<uint32_t> all(steps.all.size());
-    std::iota(all.begin(), all.end(), 0);
-    add_time(steps, all, graph);
-  }
-  graph.finish();
-
+  const Facts facts = transactions::facts_of(steps);
   Account account(steps, asked);
-  for (const Oddity& oddity : oddities) account.add(oddity);
-  for (const Cycle& cycle : find_cycles(graph)) account.add(cycle);
-  std::string missed;  // what was not looked at, and why
-  if (!on_lists) missed = infer_orders(trial, steps, asked, account);
+  for (const Oddity& oddity : facts.oddities) account.add(oddity);
+  for (const Cycle& cycle : find_cycles(facts.graph)) account.add(cycle);
+  decide_models(trial, steps, facts, asked, account);
   result.evidence = {{"transactions", static_cast<int64_t>(steps.all.size())},
                      {"keys", static_cast<int64_t>(steps.keys.size())},
                      {"answered reads", steps.reads}};
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
-  result.verdict = steps.reads > 0 ? Verdict::kValid : Verdict::kUnknown;
   account.move_into(result);
-  if (result.verdict == Verdict::kUnknown) result.summary += ", for nobody read anything";
-  result.summary += hint_at_first_value(trial, steps, oddities);
-  if (!missed.empty()) {
-    if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
-    result.summary += "; orders of writes were not inferred: " + missed;
+  if (result.verdict == Verdict::kValid && steps.reads == 0) {
+    result.verdict = Verdict::kUnknown;
+    result.summary += ", for nobody read anything";
   }
-  // The rules are not complete. A search is, but takes long where there is much.
-  constexpr size_t kSearched = 200;
-  if (can_be_searched && result.verdict == Verdict::kValid && steps.all.size() <= kSearched) {
-    Result search = searched(trial, result);
-    if (search.verdict == Verdict::kInvalid) return search;
-  }
+  result.summary += hint_at_first_value(trial, steps, facts.oddities);
   return result;
 }
 

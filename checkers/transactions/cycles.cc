@@ -13,9 +13,9 @@ constexpr size_t kStarts = 8;
 // Looks for the worst cycles in a set of transactions that all come before each other.
 class Search {
  public:
-  // `names`: of the vertices of `part`, in the whole graph. `alone`: nobody looks for cycles without the order.
-  Search(const Graph& part, const std::vector<uint32_t>& names, Order order, bool alone, std::vector<Cycle>& found)
-      : part_(part), names_(names), order_(order), more_(edges_of(order)), alone_(alone), found_(found) {}
+  // `names`: of the vertices of `part`, in the whole graph.
+  Search(const Graph& part, const std::vector<uint32_t>& names, Order order, std::vector<Cycle>& found)
+      : part_(part), names_(names), order_(order), more_(edges_of(order)), found_(found) {}
 
   void search() {
     bool any = add(shortest_in(part_, kWrites | more_));
@@ -29,7 +29,7 @@ class Search {
   bool add(const std::vector<Hop>& hops) {
     if (hops.empty()) return false;
     Cycle cycle = named(with_plainest_edges(hops));
-    if (cycle.order != order_ && !alone_) return true;
+    if (cycle.order != order_) return true;
     const auto same = [&](Anomaly other) { return other == cycle.anomaly; };
     if (std::any_of(anomalies_.begin(), anomalies_.end(), same)) return true;
     anomalies_.push_back(cycle.anomaly);
@@ -95,7 +95,6 @@ class Search {
   const std::vector<uint32_t>& names_;
   const Order order_;
   const Edges more_;
-  const bool alone_;
   std::vector<Cycle>& found_;
   std::vector<Anomaly> anomalies_;  // found in here
 };
@@ -147,24 +146,20 @@ Cycle named(std::vector<Hop> hops) {
   return {anomaly, order, std::move(hops)};
 }
 
-std::vector<Cycle> find_cycles(const Graph& graph, const std::vector<Order>& orders) {
-  const Order last = *std::max_element(orders.begin(), orders.end());
-  auto all = circles(graph, kData | edges_of(last));  // the others are parts of these
+std::vector<Cycle> find_cycles(const Graph& graph) {
+  auto all = circles(graph, kData | edges_of(Order::kTime));  // those of the other orders are parts of these
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
   std::vector<Cycle> found;
   for (const auto& circle : all) {
     const Graph part = part_of(graph, circle);
-    for (const Order order : orders) {
-      if (order == last) {
-        Search(part, circle, order, orders.size() == 1, found).search();
-        continue;
-      }
+    for (const Order order : {Order::kFree, Order::kProcess}) {
       for (std::vector<uint32_t>& vertices : circles(part, kData | edges_of(order))) {
         const Graph within = part_of(part, vertices);
         for (uint32_t& vertex : vertices) vertex = circle[vertex];
-        Search(within, vertices, order, orders.size() == 1, found).search();
+        Search(within, vertices, order, found).search();
       }
     }
+    Search(part, circle, Order::kTime, found).search();
   }
   return found;
 }

@@ -22,8 +22,7 @@ Cycle named(std::vector<Hop> hops);
 
 // For each set of transactions that are in each other's way, and for each order, the worst cycles in it; those in small
 // sets first. Some names may be milder than need be where a search would take long; none is worse.
-std::vector<Cycle> find_cycles(const Graph& graph,
-                               const std::vector<Order>& orders = {Order::kFree, Order::kProcess, Order::kTime});
+std::vector<Cycle> find_cycles(const Graph& graph);
 
 // Each transaction as two points, 2n its start and 2n + 1 its commit. Under snapshot isolation a transaction reads what
 // was committed when it started, so that what it missed was committed after that. A cycle of points has no two rw in a

@@ -81,8 +81,9 @@ class ListLook {
       } else if (steps_.versions[version].place != place) {
         odd(Anomaly::kDuplicateElements, kNone);
       } else if (!is_committed(version, place)) {
-        odd(Anomaly::kG1a, writer(version));
-        failed = version;
+        const uint32_t step = step_of(longest.reader, key, length);
+        found_.push_back(forbidden_read(steps_, Anomaly::kG1a, step, longest.reader, version));
+        if (found_.back().anomaly == Anomaly::kG1a) failed = version;
       } else {
         if (failed != kNone) odd(Anomaly::kDirtyUpdate, writer(std::exchange(failed, kNone)), writer(version));
         if (installed != kNone && writer(installed) != writer(version))
@@ -164,7 +165,7 @@ class ListLook {
       if (writer(version) != transaction) {
         graph_.add(writer(version), transaction, Edge::kWr);
         if (!steps_.versions[version].last)
-          found_.push_back({Anomaly::kG1b, step, transaction, writer(version), kNone, version});
+          found_.push_back(forbidden_read(steps_, Anomaly::kG1b, step, transaction, version));
       }
     }
     const uint32_t next = next_[first + length];

@@ -25,6 +25,8 @@ enum class Anomaly : uint8_t {
   kGSingle,
   kGNonadjacent,
   kG2,
+  kFracturedRead,
+  kNoOrder,  // whichever source its reads had, something is amiss
 };
 
 // What transactions are held to beside what they read and wrote. Each includes those before it.
@@ -33,10 +35,29 @@ enum class Order : uint8_t { kFree, kProcess, kTime };
 enum class Level : uint8_t {
   kReadUncommitted,
   kReadCommitted,
-  kConsistentView,  // with no order
-  kRepeatableRead,  // likewise
+  kCursorStability,
+  kMonotonicView,
+  kMonotonicSnapshotRead,
+  kMonotonicAtomicView,
+  kReadAtomic,
+  kUpdateAtomic,
+  kCausalCerone,
+  kPrefix,
+  kConsistentView,
+  kForwardConsistentView,
+  kParallelSnapshotIsolation,
+  kUpdateSerializable,
+  kRepeatableRead,
   kSnapshotIsolation,
   kSerializable,
+  // Of single operations, not of transactions.
+  kReadYourWrites,
+  kMonotonicReads,
+  kMonotonicWrites,
+  kWritesFollowReads,
+  kPram,
+  kCausal,
+  kSequential,
 };
 
 struct Model {
@@ -48,24 +69,37 @@ struct Model {
 // "G-single-item-realtime"
 std::string name_of(Anomaly anomaly, Order order = Order::kFree);
 std::string_view name_of(const Model& model);
+// By any of Elle's names.
 std::optional<Model> model_named(std::string_view name);
-const std::vector<std::string_view>& model_names();  // the strongest first
+const std::vector<std::string_view>& model_names();  // of the common models, the strongest first
+// Each comes before those that it implies.
+const std::vector<Model>& all_models();
+// The models that every result reports on, whichever was asked for.
+bool is_common(const Model& model);
 
 bool implies(const Model& stronger, const Model& weaker);
+bool rules_out(Anomaly anomaly, Order order, const Model& model);
 
-// Which models are left after all that was found.
+// Which models are known to hold, and which are known not to.
 class Standing {
  public:
-  Standing();
+  explicit Standing(const Model& asked);
   void rule_out(Anomaly anomaly, Order order);
-  void rule_out(const Model& model);  // and all that imply it
+  void rule_out(const Model& model);   // and all that imply it
+  void establish(const Model& model);  // and all that it implies
 
   bool holds(const Model& model) const;
-  std::vector<Model> strongest() const;       // that hold, where none implies another; empty: none holds
+  bool is_broken(const Model& model) const;
+  bool is_open(const Model& model) const { return !holds(model) && !is_broken(model); }
+
+  // Of the common models and the one that was asked for.
+  std::vector<Model> strongest() const;       // that hold, where none implies another
   std::vector<Model> weakest_broken() const;  // likewise
+  std::vector<Model> open() const;
 
  private:
-  std::vector<bool> out_;  // by position in the table of models
+  std::vector<Model> reported_;
+  std::vector<Model> established_, broken_;
 };
 
 }  // namespace checkers::transactions

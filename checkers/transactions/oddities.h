@@ -17,8 +17,16 @@ struct Oddity {
   uint32_t transaction = 0;  // the first
   uint32_t second = kNone;   // the others that it takes, if any
   uint32_t third = kNone;
-  uint32_t version = kNone;  // the one that it is about, if any
+  uint32_t version = kNone;  // the one that it is about, if any; of a garbage read of a list: the place
 };
+
+// A read shows a version that nobody may see. If its writer began only after the read was over, the read did not get it
+// from there: then it is a garbage read.
+inline Oddity forbidden_read(const Steps& steps, Anomaly anomaly, uint32_t step, uint32_t reader, uint32_t version) {
+  const Version& shown = steps.versions[version];
+  if (steps.began_after(shown.writer, reader)) return {Anomaly::kGarbageRead, step, reader, kNone, kNone, shown.place};
+  return {anomaly, step, reader, shown.writer, kNone, version};
+}
 
 // Lists: the longest that was read of a key tells the order of its versions, so that all edges are certain.
 void look_at_lists(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
@@ -26,9 +34,8 @@ void look_at_lists(const Steps& steps, Graph& graph, std::vector<Oddity>& found)
 // Registers: certain is only who read whose write, and that all writes follow the initial state.
 void look_at_registers(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
 
-// What was over before what began, by process and by time, as positions in the history. Vertex i of the graph is
-// transactions[i], which ascend.
-void add_time(const Steps& steps, std::span<const uint32_t> transactions, Graph& graph);
+// What was over before what began, by process and by time, as positions in the history.
+void add_time(const Steps& steps, Graph& graph);
 
 // Who wrote a key, key by key; each ascends. Without those that never happened.
 class Writers {

@@ -5,11 +5,11 @@
 
 namespace checkers::transactions {
 
-void add_time(const Steps& steps, std::span<const uint32_t> transactions, Graph& graph) {
+void add_time(const Steps& steps, Graph& graph) {
   std::vector<std::pair<int64_t, uint32_t>> returns;
   uint32_t processes = 0;
-  for (uint32_t i = 0; i < transactions.size(); ++i) {
-    const Transaction& one = steps.all[transactions[i]];
+  for (uint32_t i = 0; i < steps.all.size(); ++i) {
+    const Transaction& one = steps.all[i];
     if (one.ok()) returns.emplace_back(one.returned(), i);
     processes = std::max(processes, one.source->client + 1);
   }
@@ -18,8 +18,8 @@ void add_time(const Steps& steps, std::span<const uint32_t> transactions, Graph&
   // One joint for the answers between two calls, and a chain of them.
   uint32_t joint = kNone;
   size_t next = 0;
-  for (uint32_t i = 0; i < transactions.size(); ++i) {
-    const Transaction& one = steps.all[transactions[i]];
+  for (uint32_t i = 0; i < steps.all.size(); ++i) {
+    const Transaction& one = steps.all[i];
     if (next < returns.size() && returns[next].first < one.called()) {
       const uint32_t before = std::exchange(joint, graph.add_joint());
       if (before != kNone) graph.add(before, joint, Edge::kOn);
@@ -27,7 +27,7 @@ void add_time(const Steps& steps, std::span<const uint32_t> transactions, Graph&
     for (; next < returns.size() && returns[next].first < one.called(); ++next) {
       const uint32_t answered = returns[next].second;
       graph.add(answered, joint, Edge::kTime);
-      last[steps.all[transactions[answered]].source->client] = answered;
+      last[steps.all[answered].source->client] = answered;
     }
     if (one.failed()) continue;
     if (joint != kNone) graph.add(joint, i, Edge::kOn);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/explain.h"
+#include "checkers/transactions/cycles.h"
 
 namespace checkers::transactions {
 namespace {
@@ -121,21 +122,20 @@ class Proof {
 // Why one transaction is before the next.
 class Reason {
  public:
-  Reason(const Steps& steps, Proof& proof, const Inference* inference, Order order)
-      : steps_(steps), proof_(proof), inference_(inference), order_(order) {}
+  Reason(const Steps& steps, Proof& proof) : steps_(steps), proof_(proof) {}
 
-  // Sentences that the last reason stands on; each is told once.
-  std::string premises() { return std::exchange(premises_, {}); }
+  // One version is taken to be before another, until that is forgotten.
+  void suppose(uint32_t earlier, uint32_t later) { supposed_.emplace_back(earlier, later); }
+  void forget() { supposed_.pop_back(); }
 
   std::string because(uint32_t from, uint32_t to, Edge edge) {
-    if (const Inferred* one = inferred(from, to, edge)) return follows(*one);
     switch (edge) {
       case Edge::kWw:
         return overwritten(from, to);
       case Edge::kWr:
         return shown(from, to);
       case Edge::kRw:
-        return missed(from, to);
+        return steps_.on_lists ? missed(from, to) : replaced(from, to);
       default:
         return fmt::format("{} was answered at event {}, before {} began at event {}{}", proof_.letter(from),
                            steps_.all[from].returned(), proof_.letter(to), steps_.all[to].called(),
@@ -147,6 +147,18 @@ class Reason {
   template <typename Fits>
   static uint32_t find(std::span<const Step> steps, Fits fits) {
     return static_cast<uint32_t>(std::find_if(steps.begin(), steps.end(), fits) - steps.begin());
+  }
+
+  static bool follows_own_write(std::span<const Step> steps, const Step& read) {
+    return std::any_of(steps.data(), &read, [&](const Step& step) { return step.write && step.key == read.key; });
+  }
+  // The step in which a transaction read a version of a register; kNone: it did not.
+  uint32_t read_of(uint32_t transaction, uint32_t version) const {
+    const auto steps = steps_.of(transaction);
+    const uint32_t read = find(steps, [&](const Step& step) {
+      return !step.write && step.what == version && !follows_own_write(steps, step);
+    });
+    return read == steps.size() ? kNone : read;
   }
 
   std::string shown(uint32_t writer, uint32_t reader) {
@@ -173,7 +185,7 @@ class Reason {
     const auto steps = steps_.of(reader);
     uint32_t version = kNone;
     const uint32_t read = find(steps, [&](const Step& step) {
-      if (step.write || step.what == kOdd || step.what == kUntold) return false;
+      if (step.write || step.what == kOdd || step.what == kUntold || follows_own_write(steps, step)) return false;
       for (const Step& other : steps_.of(writer)) {
         if (!other.write || other.key != step.key) continue;
         const uint32_t place = steps_.versions[other.what].place;
@@ -187,6 +199,10 @@ class Reason {
   }
 
   std::string overwritten(uint32_t first, uint32_t second) {
+    for (const auto& [earlier, later] : supposed_) {
+      if (steps_.versions[earlier].writer == first && steps_.versions[later].writer == second)
+        return fmt::format("{} precedes {}", proof_.write(earlier), proof_.write(later));
+    }
     for (const Step& one : steps_.of(first)) {
       for (const Step& other : steps_.of(second)) {
         if (!one.write || !other.write || one.key != other.key || !steps_.on_lists) continue;
@@ -204,53 +220,32 @@ class Reason {
     return "of what was written";
   }
 
-  const Inferred* inferred(uint32_t from, uint32_t to, Edge edge) const {
-    if (inference_ == nullptr || (edge == Edge::kRw && !missed(from, to).empty())) return nullptr;
-    const auto& all = inference_->inferred();
-    const auto found = std::find_if(all.begin(), all.end(), [&](const Inferred& one) {
-      return one.from == from && one.to == to && one.edge == edge;
-    });
-    return found == all.end() ? nullptr : &*found;
-  }
-
-  // "B is before A, because C's read of x = 1 shows A's write, and not B's, which was there before C."
-  std::string follows(const Inferred& one) {
-    const bool first_rule = one.edge == Edge::kWw;
-    const uint32_t other = first_rule ? one.from : one.to;
-    first_rule ? lead(other, one.reader, one.round) : lead(one.writer, other, one.round);
-    const auto writes = [&](uint32_t transaction) {
-      uint32_t version = kNone;
-      for (const Step& step : steps_.of(transaction)) {
-        if (step.write && step.key == one.key) version = step.what;
-      }
-      return version;
-    };
-    const uint32_t version = writes(one.writer);
-    const uint32_t read = find(steps_.of(one.reader), [&](const Step& step) {
-      return !step.write && step.key == one.key && step.what == version;
-    });
-    return fmt::format("{} shows {}, not {}, and {} is before {}", proof_.read(one.reader, read), proof_.write(version),
-                       proof_.write(writes(other)), proof_.letter(first_rule ? other : one.writer),
-                       proof_.letter(first_rule ? one.reader : other));
-  }
-
-  // Tells why one is before the other, step by step, by what was known before that round.
-  void lead(uint32_t from, uint32_t to, uint32_t round) {
-    const std::vector<Hop> way = inference_->way(from, to, order_, round);
-    for (size_t i = 0; i < way.size(); ++i) {
-      const uint32_t next = i + 1 < way.size() ? way[i + 1].from : to;
-      if (!told_.emplace(way[i].from, next).second) continue;
-      const std::string why = because(way[i].from, next, way[i].edge);
-      premises_ += fmt::format("{} is before {}, because {}. ", proof_.letter(way[i].from), proof_.letter(next), why);
+  // Of registers: the writer replaced what the reader was shown.
+  std::string replaced(uint32_t reader, uint32_t writer) {
+    if (std::string initial = missed(reader, writer); !initial.empty()) return initial;
+    for (const auto& [earlier, later] : supposed_) {
+      const uint32_t read = read_of(reader, earlier);
+      if (read == kNone || steps_.versions[later].writer != writer) continue;
+      const std::string shows = proof_.read(reader, read);
+      return fmt::format("{} misses {}, which came later", shows, proof_.write(later));
     }
+    for (const Step& step : steps_.of(reader)) {
+      if (step.write || step.what >= kOdd) continue;
+      const uint32_t read = read_of(reader, step.what), same = read_of(writer, step.what);
+      for (const Step& write : steps_.of(writer)) {
+        if (read == kNone || same == kNone || !write.write || write.key != step.key) continue;
+        const std::string shows = proof_.read(reader, read);
+        proof_.step(writer, same);
+        return fmt::format("{} misses {}, and {} had read the same value before it wrote", shows,
+                           proof_.write(write.what), proof_.letter(writer));
+      }
+    }
+    return "of what was read";
   }
 
   const Steps& steps_;
   Proof& proof_;
-  const Inference* inference_;
-  const Order order_;
-  std::string premises_;
-  std::set<std::pair<uint32_t, uint32_t>> told_;
+  std::vector<std::pair<uint32_t, uint32_t>> supposed_;
 };
 
 const char* word_for(Edge edge) {
@@ -269,6 +264,99 @@ const char* word_for(Edge edge) {
 }
 
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
+
+// Tells a refutation case by case. Of two cases the one with the milder cycles comes last, as it gives the name.
+class Argument {
+ public:
+  Argument(const Steps& steps, const Refutation& refutation)
+      : steps_(steps), refutation_(refutation), proof_(steps), reason_(steps, proof_) {
+    for (const Case& one : refutation.cases) {
+      if (!one.cycle.empty()) {
+        sizes_.push_back({named(one.cycle).anomaly, 1});
+        continue;
+      }
+      const Size a = sizes_[one.if_first[0]], b = sizes_[one.if_first[1]];
+      sizes_.push_back({std::max(a.mildest, b.mildest), std::min(a.cycles + b.cycles, kMostCycles + 1)});
+    }
+  }
+
+  Witness witness() {
+    const std::string name = name_of(refutation_.anomaly, refutation_.order);
+    if (sizes_.empty() || sizes_.back().cycles > kMostCycles) return proof_.witness(name, "", without_cases());
+    const auto whole = static_cast<uint32_t>(sizes_.size() - 1);
+    const Case* last = &refutation_.cases[whole];
+    while (last->cycle.empty()) last = &refutation_.cases[last->if_first[last_side(*last)]];
+    for (const Hop& hop : last->cycle) proof_.letter(hop.from);
+    const std::string because = tell(whole);
+    Witness witness = proof_.witness(name, "", because + "No order has both.");
+    for (const Hop& hop : last->cycle)
+      witness.cycle.push_back({proof_.letter(hop.from), steps_.all[hop.from].source->invoked, word_for(hop.edge)});
+    return witness;
+  }
+
+ private:
+  static constexpr size_t kMostCycles = 8;
+  struct Size {
+    Anomaly mildest;
+    size_t cycles;
+    auto operator<=>(const Size&) const = default;
+  };
+
+  int last_side(const Case& one) const { return sizes_[one.if_first[0]] < sizes_[one.if_first[1]] ? 1 : 0; }
+
+  std::string tell(uint32_t number) {
+    const Case& one = refutation_.cases[number];
+    if (!one.cycle.empty()) return tell_cycle(one.cycle);
+    std::string text;
+    for (const Chain& chain : one.chains) {
+      if (chain.first == chain.last) continue;
+      const std::string first = proof_.write(chain.first);
+      text += fmt::format("From {} to {} each writer had read the value that it replaced: no other write is between. ",
+                          first, proof_.write(chain.last));
+    }
+    const int last = last_side(one);
+    for (const int side : {1 - last, last}) {
+      const uint32_t earlier = one.chains[side].last, later = one.chains[1 - side].first;
+      const std::string first = proof_.write(earlier);
+      text += fmt::format("{} {} precedes {}. ", side == last ? "That cannot be, so" : "Suppose that", first,
+                          proof_.write(later));
+      reason_.suppose(earlier, later);
+      text += tell(one.if_first[side]);
+      reason_.forget();
+    }
+    return text;
+  }
+
+  std::string tell_cycle(const std::vector<Hop>& hops) {
+    std::string text;
+    for (size_t i = 0; i < hops.size(); ++i) {
+      const uint32_t from = hops[i].from, to = hops[(i + 1) % hops.size()].from;
+      const std::string why = reason_.because(from, to, hops[i].edge);
+      const char* opening = i + 1 == hops.size() ? "Yet " : i == 0 ? "Then " : "";
+      text += fmt::format("{}{} is before {}, because {}. ", opening, proof_.letter(from), proof_.letter(to), why);
+    }
+    return text;
+  }
+
+  std::string without_cases() {
+    constexpr size_t kMostNamed = 26;
+    const std::vector<uint32_t>& all = refutation_.transactions;
+    for (size_t i = 0; i < std::min(all.size(), kMostNamed); ++i) {
+      for (uint32_t step = 0; step < steps_.of(all[i]).size(); ++step) proof_.step(all[i], step);
+    }
+    return fmt::format("These transactions{} break {} in every order of their writes{}.",
+                       all.size() > kMostNamed ? fmt::format(" and {} more", all.size() - kMostNamed) : "",
+                       name_of(refutation_.model),
+                       sizes_.empty() ? ", whether reads of the initial value show the initial state or a write of it"
+                                      : "; the cases are too many to be listed here");
+  }
+
+  const Steps& steps_;
+  const Refutation& refutation_;
+  Proof proof_;
+  Reason reason_;
+  std::vector<Size> sizes_;  // by case
+};
 
 }  // namespace
 
@@ -290,7 +378,7 @@ Witness prove(const Steps& steps, const Oddity& oddity) {
                             proof.read(a, oddity.step), proof.write(oddity.version), proof.letter(oddity.second));
       break;
     case Anomaly::kGarbageRead:
-      because = fmt::format("{} shows {}, which nobody wrote.", proof.read(a, oddity.step),
+      because = fmt::format("{} shows {}, which nobody had written.", proof.read(a, oddity.step),
                             text_of(steps.on_lists ? steps.words(a, oddity.step)[2].list()[oddity.version - 1]
                                                    : steps.words(a, oddity.step)[2]));
       break;
@@ -337,26 +425,6 @@ Witness prove(const Steps& steps, const Oddity& oddity) {
   return proof.witness(name_of(oddity.anomaly), key_of(steps, key), because);
 }
 
-Witness prove(const Steps& steps, const Cycle& cycle, const Inference* inference) {
-  Proof proof(steps);
-  for (const Hop& hop : cycle.hops) proof.letter(hop.from);
-  Reason reason(steps, proof, inference, cycle.order);
-  std::string because;
-  for (size_t i = 0; i < cycle.hops.size(); ++i) {
-    const uint32_t from = cycle.hops[i].from, to = cycle.hops[(i + 1) % cycle.hops.size()].from;
-    const bool last = i + 1 == cycle.hops.size();
-    const std::string why = reason.because(from, to, cycle.hops[i].edge);
-    because += reason.premises() + fmt::format("{}{} is before {}, because {}. ",
-                                               last     ? "Yet "
-                                               : i == 0 ? "Then "
-                                                        : "",
-                                               proof.letter(from), proof.letter(to), why);
-  }
-  Witness witness = proof.witness(name_of(cycle.anomaly, cycle.order), "", because + "No order has both.");
-  for (const Hop& hop : cycle.hops) {
-    witness.cycle.push_back({proof.letter(hop.from), steps.all[hop.from].source->invoked, word_for(hop.edge)});
-  }
-  return witness;
-}
+Witness prove(const Steps& steps, const Refutation& refutation) { return Argument(steps, refutation).witness(); }
 
 }  // namespace checkers::transactions

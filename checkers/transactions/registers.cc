@@ -1,4 +1,4 @@
-// Transactions that read and write registers: what is certain of them. The rest is inferred (orders.h).
+// Transactions that read and write registers: what is certain of them. The rest is searched (order_search.h).
 #include <algorithm>
 
 #include "checkers/transactions/oddities.h"
@@ -26,7 +26,7 @@ class RegisterLook {
   struct Seen {
     uint32_t transaction = kNone;
     uint32_t holds = kUntold;  // what it must find next
-    bool wrote = false;
+    uint32_t written = kNone;  // its last version so far
   };
 
   void look_at(uint32_t transaction) {
@@ -36,12 +36,12 @@ class RegisterLook {
       Seen& seen = seen_[step.key];
       if (seen.transaction != transaction) seen = {transaction};
       if (step.write) {
-        if (!seen.wrote && seen.holds != kUntold) look_at_update(transaction, i, seen.holds);
-        seen = {transaction, step.what, true};
+        if (seen.written == kNone && seen.holds != kUntold) look_at_update(transaction, i, seen.holds);
+        seen = {transaction, step.what, step.what};
       } else if (step.what != kUntold) {
         if (seen.holds != kUntold && seen.holds != step.what)
           found_.push_back({Anomaly::kInternal, i, transaction, kNone, kNone, kNone});
-        if (seen.holds != step.what) look_at_read(transaction, i, step, seen.wrote);
+        if (seen.holds != step.what) look_at_read(transaction, i, step, seen.written);
         seen.holds = step.what;
       }
     }
@@ -72,7 +72,8 @@ class RegisterLook {
     }
   }
 
-  void look_at_read(uint32_t transaction, uint32_t step, const Step& read, bool wrote) {
+  void look_at_read(uint32_t transaction, uint32_t step, const Step& read, uint32_t written) {
+    const bool wrote = written != kNone;
     const uint32_t version = read.what;
     if (version == kInitial) {
       if (!wrote) initial_readers_.emplace_back(read.key, transaction);
@@ -81,12 +82,13 @@ class RegisterLook {
     } else {
       const uint32_t writer = steps_.versions[version].writer;
       if (steps_.all[writer].failed()) {
-        found_.push_back({Anomaly::kG1a, step, transaction, writer, kNone, version});
+        found_.push_back(forbidden_read(steps_, Anomaly::kG1a, step, transaction, version));
       } else if (writer == transaction) {
-        if (!wrote) found_.push_back({Anomaly::kFutureRead, step, transaction, kNone, kNone, version});
+        if (!wrote || version > written)
+          found_.push_back({Anomaly::kFutureRead, step, transaction, kNone, kNone, version});
       } else {
         if (!steps_.versions[version].last)
-          found_.push_back({Anomaly::kG1b, step, transaction, writer, kNone, version});
+          found_.push_back(forbidden_read(steps_, Anomaly::kG1b, step, transaction, version));
         if (!wrote) graph_.add(writer, transaction, Edge::kWr);
       }
     }

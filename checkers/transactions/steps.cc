@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <unordered_map>
+#include <utility>
 
 #include "checkers/explain.h"
 #include "checkers/value_ids.h"
@@ -87,6 +89,7 @@ class StepReader {
       out_.few_values = !out_.on_lists && repeated_ >= kOnPurpose && 4 * repeated_ >= out_.versions.size();
       return std::move(out_);
     }
+    find_last_versions();
     out_.on_lists ? arrange_lists() : find_what_registers_showed();
     find_what_happened();
     return std::move(out_);
@@ -168,6 +171,7 @@ class StepReader {
             "to tell whose it is that a read shows",
             excerpt(to_json(value)), excerpt(to_json(*out_.keys[key])), first.invoked, out_.all[transaction].called());
       }
+      if (first.failed()) failed_tries_.emplace(fresh, known);
       known = kNone;
     }
     if (known == kNone) known = fresh;
@@ -178,7 +182,11 @@ class StepReader {
 
   // Of a list: how long it is; of a register, for now: the number of the value.
   uint32_t add_read(uint32_t key, const Value& value, uint32_t transaction) {
-    if (!out_.on_lists) return value.is_null() || is_initial(key, value) ? kInitial : values_.id(value);
+    if (!out_.on_lists) {
+      if (value.is_null() || is_initial(key, value))
+        initial_reads_.push_back({transaction, static_cast<uint32_t>(out_.steps.size())});
+      return values_.id(value);
+    }
     const List& list = value.list();
     Longest& longest = out_.longest[key];
     const bool longer = longest.list == nullptr || list.size() > longest.list->size();
@@ -199,12 +207,40 @@ class StepReader {
     return !own.is_null() && own == value;
   }
 
+  // The version of a value that a read shows, or kNone. A write that began after the read was over is not the one, if
+  // the value was tried before.
+  uint32_t version_seen(uint32_t reader, uint32_t key, uint32_t value) const {
+    const uint32_t version = versions_.find(key, value);
+    if (version == kNone || failed_tries_.empty() || !out_.began_after(out_.versions[version].writer, reader))
+      return version;
+    const auto earlier = failed_tries_.find(version);
+    return earlier == failed_tries_.end() ? version : earlier->second;
+  }
+
   void find_what_registers_showed() {
-    for (Step& step : out_.steps) {
-      if (step.write || step.what >= kOdd) continue;
-      step.what = versions_.find(step.key, step.what);
-      if (step.what == kNone) step.what = kOdd;
+    for (uint32_t reader = 0; reader < out_.all.size(); ++reader) {
+      for (Step& step : std::span(out_.steps).subspan(out_.all[reader].first_step, out_.of(reader).size())) {
+        if (step.write || step.what >= kOdd) continue;
+        step.what = version_seen(reader, step.key, step.what);
+        if (step.what == kNone) step.what = kOdd;
+      }
     }
+    for (Ambiguous& read : initial_reads_) {
+      Step& step = out_.steps[read.step];
+      read.version = step.what;
+      step.what = read.version == kOdd ? kInitial : source_of(read);
+      if (step.what == kUntold) out_.ambiguous.push_back(read);
+    }
+  }
+
+  // The initial value was written, too. A read is taken to show the one that it may rightly see; kUntold: both.
+  uint32_t source_of(const Ambiguous& read) const {
+    const Version& version = out_.versions[read.version];
+    for (uint32_t i = read.step; i-- > out_.all[read.reader].first_step;) {
+      const Step& step = out_.steps[i];
+      if (step.write && step.key == version.key) return step.what == read.version ? read.version : kInitial;
+    }
+    return version.writer == read.reader || !version.last || out_.all[version.writer].failed() ? kInitial : kUntold;
   }
 
   void arrange_lists() {
@@ -216,7 +252,7 @@ class StepReader {
       if (longest.list == nullptr) continue;
       uint32_t place = 0;
       for (const Value& element : *longest.list) {
-        const uint32_t version = versions_.find(key, values_.find(element));
+        const uint32_t version = version_seen(longest.reader, key, values_.find(element));
         ++place;
         if (version != kNone && out_.versions[version].place == 0) out_.versions[version].place = place;
         out_.shown.push_back(version);
@@ -242,29 +278,29 @@ class StepReader {
     for (Version& version : out_.versions) {
       if (version.place > 0) out_.all[version.writer].happened = !out_.all[version.writer].failed();
     }
-    std::vector<uint32_t> last(out_.keys.size(), kNone);  // by key: the version that the transaction at hand wrote last
-    for (uint32_t transaction = 0; transaction < out_.all.size(); ++transaction) {
-      for (const Step& step : out_.of(transaction)) {
-        if (step.write) {
-          last[step.key] = step.what;
-        } else if (!out_.on_lists && step.what < kOdd) {
-          Transaction& writer = out_.all[out_.versions[step.what].writer];
-          writer.happened = !writer.failed();
-        }
-      }
-      for (const Step& step : out_.of(transaction)) {
-        if (step.write && last[step.key] == step.what) out_.versions[step.what].last = true;
-      }
+    if (out_.on_lists) return;
+    for (const Step& step : out_.steps) {
+      if (step.write || step.what >= kOdd) continue;
+      Transaction& writer = out_.all[out_.versions[step.what].writer];
+      writer.happened = !writer.failed();
     }
+  }
+
+  void find_last_versions() {
+    std::vector<uint32_t> later_writer(out_.keys.size(), kNone);  // by key
+    for (auto version = out_.versions.rbegin(); version != out_.versions.rend(); ++version)
+      version->last = std::exchange(later_writer[version->key], version->writer) != version->writer;
   }
 
   const Trial& trial_;
   Steps out_;
   ValueIds keys_, values_;
   VersionTable versions_;
-  std::vector<bool> disputed_;  // by key; empty: none
-  size_t repeated_ = 0;         // values that were written to a key again
-  std::string repeats_;         // the first of them, in words
+  std::vector<Ambiguous> initial_reads_;                 // of registers: all that show the initial value
+  std::unordered_map<uint32_t, uint32_t> failed_tries_;  // by version: an earlier one of the same value that failed
+  std::vector<bool> disputed_;                           // by key; empty: none
+  size_t repeated_ = 0;                                  // values that were written to a key again
+  std::string repeats_;                                  // the first of them, in words
 };
 
 }  // namespace

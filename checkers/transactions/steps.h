@@ -51,6 +51,13 @@ struct Longest {
   uint32_t first_state = 0;  // in Steps::shown: where the empty list stands; the state of length n is n later
 };
 
+// A read of a register whose value is both the initial one and that of a version. Its step says kUntold.
+struct Ambiguous {
+  uint32_t reader = 0;  // transaction
+  uint32_t step = 0;    // in Steps::steps
+  uint32_t version = 0;
+};
+
 struct Steps {
   std::string refused;      // not empty: why nothing can be judged
   bool few_values = false;  // that is because registers take the same few values again and again
@@ -60,6 +67,7 @@ struct Steps {
   std::vector<Version> versions;   // in order of the steps
   std::vector<const Value*> keys;  // as the history names them
   int64_t reads = 0;               // that were answered
+  std::vector<Ambiguous> ambiguous;
 
   // Of lists: the longest one of each key; and, for each of its states, the version that ends it. kNone: nobody
   // appended that. A version whose place is another stands there for the second time.
@@ -69,6 +77,9 @@ struct Steps {
   std::span<const Step> of(uint32_t transaction) const {
     const size_t end = transaction + 1 < all.size() ? all[transaction + 1].first_step : steps.size();
     return {steps.data() + all[transaction].first_step, end - all[transaction].first_step};
+  }
+  bool began_after(uint32_t transaction, uint32_t other) const {
+    return all[transaction].called() > all[other].returned();
   }
   // The step as the history has it: [f key value].
   const List& words(uint32_t transaction, size_t step) const;

@@ -37,10 +37,6 @@ add_executable(checkers_test
   set_property_test.cc
   siblings_property_test.cc
   subject_test.cc
-  transactions/all_orders.cc
-  transactions/anomalies_test.cc
-  transactions/isolation_test.cc
-  transactions/runs_test.cc
   value_test.cc
   looks_test.cc)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
@@ -51,6 +47,7 @@ string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* S
 discover_tests(checkers_test TEST_FILTER -${soaks})
 discover_tests(checkers_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
 add_subdirectory(linear)
+add_subdirectory(transactions)
 
 add_test(NAME Edn.IsReadByClojureAsJepsenReadsIt
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR})
@@ -62,6 +59,6 @@ add_test(NAME checkers_against_brute_force
           --gtest_filter=GrowingSet.*:Queue.*:TotalQueue.*:UniqueIds.*:Siblings.*:DifferingKeys.*:Causal.*:Sessions.*:Live.*:Reads.*:Staleness.*:CounterFromElsewhere.*:Packed.*:Stats.*:Availability.*)
 set_tests_properties(checkers_against_brute_force PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long TIMEOUT 3600)
 add_test(NAME checkers_against_definitions
-  COMMAND checkers_test --gtest_filter=Cart*:Sets.*:Register*:CounterReads.*:CounterFinals.*:Isolation.*)
+  COMMAND checkers_test --gtest_filter=Cart*:Sets.*:Register*:CounterReads.*:CounterFinals.*)
 set_tests_properties(checkers_against_definitions PROPERTIES ENVIRONMENT ORACLE_CASES=100000 LABELS long
                      TIMEOUT 3600)

@@ -1,0 +1,83 @@
+#include "checkers/transactions/chains.h"
+
+#include <algorithm>
+
+namespace checkers::transactions {
+namespace {
+
+// Fills `next` and `reads`. Returns, by version, whether it continues a chain.
+std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
+  struct Use {
+    uint32_t transaction = kNone;
+    uint32_t read = kNone;     // the last version of another transaction that was read
+    uint32_t written = kNone;  // the last version that was written
+  };
+  std::vector<bool> continues(steps.versions.size(), false);
+  std::vector<Use> uses(steps.keys.size());
+  std::vector<uint32_t> read;
+  for (uint32_t transaction = 0; transaction < steps.all.size(); ++transaction) {
+    if (!steps.all[transaction].ok()) continue;
+    read.clear();
+    for (const Step& step : steps.of(transaction)) {
+      Use& use = uses[step.key];
+      if (use.transaction != transaction) use = {transaction};
+      if (step.write) use.written = step.what;
+      if (use.written != kNone || step.what >= kOdd || step.what == use.read) continue;
+      const Version& version = steps.versions[step.what];
+      if (version.last && version.writer != transaction && steps.all[version.writer].happened)
+        read.push_back(use.read = step.what);
+    }
+    for (const uint32_t version : read) {
+      const Use& use = uses[steps.versions[version].key];
+      if (use.written == kNone) {
+        chains.reads.push_back({transaction, version});
+      } else if (version != use.read) {
+        // It read two versions before it wrote. If it lost an update as well, that is reported by itself.
+        if (chains.next[use.read] == kNone) chains.reads.push_back({transaction, version});
+      } else if (chains.next[version] == kNone) {
+        chains.next[version] = use.written;
+        continues[use.written] = true;
+      }
+    }
+  }
+  return continues;
+}
+
+}  // namespace
+
+Chains chains_of(const Steps& steps) {
+  Chains chains;
+  chains.next.assign(steps.versions.size(), kNone);
+  chains.ended_by.assign(steps.versions.size(), kNone);
+  const std::vector<bool> continues =
+      steps.on_lists ? std::vector<bool>(steps.versions.size(), false) : link_registers(steps, chains);
+  std::vector<std::pair<uint32_t, uint32_t>> firsts;  // key and version
+  for (uint32_t i = 0; i < steps.versions.size(); ++i) {
+    const Version& version = steps.versions[i];
+    if (version.last && version.place == 0 && !continues[i] && steps.all[version.writer].happened)
+      firsts.emplace_back(version.key, i);
+  }
+  std::stable_sort(firsts.begin(), firsts.end());
+  for (size_t i = 0; i < firsts.size(); ++i) {
+    const auto [key, first] = firsts[i];
+    if ((i == 0 || firsts[i - 1].first != key) && (i + 1 == firsts.size() || firsts[i + 1].first != key)) continue;
+    uint32_t last = first;
+    while (chains.next[last] != kNone) last = chains.next[last];
+    chains.ended_by[last] = static_cast<uint32_t>(chains.all.size());
+    chains.all.push_back({first, last});
+  }
+  return chains;
+}
+
+bool replaces_known_state(const Steps& steps, const Chain& chain) {
+  const Version& first = steps.versions[chain.first];
+  for (const Step& step : steps.of(first.writer)) {
+    if (step.key != first.key) continue;
+    if (step.write) break;
+    if (steps.on_lists ? step.what < kOdd && step.what == steps.longest[step.key].list->size() : step.what == kInitial)
+      return true;
+  }
+  return false;
+}
+
+}  // namespace checkers::transactions

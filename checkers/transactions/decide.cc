@@ -1,0 +1,139 @@
+#include "checkers/transactions/decide.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "checkers/transactions/order_search.h"
+#include "checkers/transactions/weak_levels.h"
+
+namespace checkers::transactions {
+namespace {
+
+constexpr size_t kMostRefutations = 200;  // of one model
+
+// The level with the same cycles.
+std::optional<Level> searched_as(Level level) {
+  switch (level) {
+    case Level::kReadUncommitted:
+    case Level::kCursorStability:
+    case Level::kSnapshotIsolation:
+      return level;
+    case Level::kReadCommitted:
+    case Level::kMonotonicAtomicView:
+    case Level::kReadAtomic:
+      return Level::kReadCommitted;
+    case Level::kConsistentView:
+    case Level::kParallelSnapshotIsolation:
+      return Level::kConsistentView;
+    case Level::kRepeatableRead:
+    case Level::kSerializable:
+      return Level::kSerializable;
+    default:
+      return {};
+  }
+}
+
+const Oddity* oddity_against(const Facts& facts, const Model& model) {
+  for (const Oddity& oddity : facts.oddities) {
+    if (rules_out(oddity.anomaly, Order::kFree, model)) return &oddity;
+  }
+  return nullptr;
+}
+
+// Reads that may show either state count as untold here.
+Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& model, size_t most, Budget& budget) {
+  Decision decision = search_orders(steps, facts.graph, {*searched_as(model.level), model.order}, most, budget);
+  for (Refutation& refutation : decision.refutations) refutation.model = model;
+  if (!decision.refutations.empty() || !decision.cut_short.empty() || oddity_against(facts, model) != nullptr)
+    return decision;
+  if (model.level == Level::kCursorStability) decision.refutations = overtaken_updates(steps, model);
+  if (model.level == Level::kReadAtomic || model.level == Level::kMonotonicAtomicView)
+    decision.refutations = fractured_reads(steps, facts.graph, model);
+  return decision;
+}
+
+// Looks for a source of each read that may show the initial state or a write, such that the model holds. It starts
+// with what time suggests, and changes only reads of transactions that a refutation takes.
+class Sources {
+ public:
+  Sources(const Steps& steps, const Model& model, Budget& budget)
+      : steps_(steps), model_(model), budget_(budget), fixed_(steps.ambiguous.size(), false) {
+    for (const Ambiguous& read : steps.ambiguous)
+      written_.push_back(steps.all[steps.versions[read.version].writer].called() < steps.all[read.reader].called());
+  }
+
+  Decision find() {
+    const std::set<uint32_t> against = search();
+    if (budget_.is_spent() || against.empty()) return {{}, budget_.why()};
+    return {{{Anomaly::kNoOrder, Order::kFree, model_, {against.begin(), against.end()}, {}}}, ""};
+  }
+
+ private:
+  // Transactions that break the model with the sources at hand; empty: none do, or the budget is spent.
+  std::set<uint32_t> try_sources() {
+    constexpr size_t kWorkToBuild = 10;  // for each step
+    if (!budget_.spend(kWorkToBuild * steps_.steps.size())) return {};
+    Steps steps = steps_;
+    for (size_t i = 0; i < written_.size(); ++i) {
+      const Ambiguous& read = steps.ambiguous[i];
+      steps.steps[read.step].what = written_[i] ? read.version : kInitial;
+      if (written_[i]) steps.all[steps.versions[read.version].writer].happened = true;
+    }
+    const Facts facts = facts_of(steps);
+    if (const Oddity* oddity = oddity_against(facts, model_))
+      return {oddity->transaction, oddity->second == kNone ? oddity->transaction : oddity->second};
+    const Decision decision = decide_as_told(steps, facts, model_, 1, budget_);
+    if (decision.refutations.empty()) return {};
+    return {decision.refutations[0].transactions.begin(), decision.refutations[0].transactions.end()};
+  }
+
+  // The same for all sources of the reads that are not fixed.
+  std::set<uint32_t> search() {
+    const std::set<uint32_t> first = try_sources();
+    std::set<uint32_t> against = first;
+    std::vector<size_t> tried;
+    for (size_t i = 0; i < written_.size() && !against.empty(); ++i) {
+      const uint32_t reader = steps_.ambiguous[i].reader;
+      if (fixed_[i] || first.count(reader) == 0) continue;
+      tried.push_back(i);
+      fixed_[i] = true;
+      written_[i].flip();
+      std::set<uint32_t> then = search();
+      written_[i].flip();
+      if (then.count(reader) == 0) {  // the model holds, or this read does not matter
+        against = std::move(then);
+        break;
+      }
+      against.merge(then);
+    }
+    for (const size_t i : tried) fixed_[i] = false;
+    return against;
+  }
+
+  const Steps& steps_;
+  const Model model_;
+  Budget& budget_;
+  std::vector<bool> written_, fixed_;  // by ambiguous read: whether it shows the write; whether that is to stay
+};
+
+}  // namespace
+
+Facts facts_of(const Steps& steps) {
+  Facts facts{Graph(static_cast<uint32_t>(steps.all.size()), steps.steps.size() + 5 * steps.all.size()), {}};
+  steps.on_lists ? look_at_lists(steps, facts.graph, facts.oddities)
+                 : look_at_registers(steps, facts.graph, facts.oddities);
+  add_time(steps, facts.graph);
+  facts.graph.finish();
+  return facts;
+}
+
+bool can_be_decided(const Model& model) { return searched_as(model.level).has_value(); }
+
+Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget) {
+  Decision decision = decide_as_told(steps, facts, model, kMostRefutations, budget);
+  const bool holds = decision.refutations.empty() && decision.cut_short.empty() && !oddity_against(facts, model);
+  return holds && !steps.ambiguous.empty() ? Sources(steps, model, budget).find() : decision;
+}
+
+}  // namespace checkers::transactions

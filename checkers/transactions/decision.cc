@@ -1,0 +1,39 @@
+#include "checkers/transactions/decision.h"
+
+#include <fmt/format.h>
+
+#include "checkers/explain.h"
+
+namespace checkers::transactions {
+namespace {
+
+constexpr size_t kLeastWork = 5'000'000, kWorkPerStep = 300;
+constexpr size_t kWorkBetweenLooks = 100'000;  // at the clock
+
+}  // namespace
+
+Budget::Budget(const Judging& judging, size_t steps, bool promised)
+    : judging_(judging),
+      headway_(judging, "orders of writes", 0),
+      began_(judging.now()),
+      allowance_(kLeastWork + kWorkPerStep * steps),
+      promised_(promised) {}
+
+bool Budget::spend(size_t work, size_t bytes) {
+  work_ += work;
+  if (work_ < next_look_ || is_spent()) return !is_spent();
+  next_look_ = work_ + kWorkBetweenLooks;
+  headway_.tell(work_);
+  if (headway_.stopped()) {
+    why_ = "the search was interrupted";
+  } else if (bytes > judging_.memory_budget_bytes) {
+    why_ = fmt::format("the search needs more than its memory budget of {} MB", judging_.memory_budget_bytes >> 20);
+  } else if (work_ > allowance_ && !promised_) {
+    why_ = "the search was given up";
+  } else if (work_ > allowance_ && judging_.now() - began_ > judging_.time_budget) {
+    why_ = fmt::format("the search has spent its time budget of {}", seconds(judging_.time_budget));
+  }
+  return !is_spent();
+}
+
+}  // namespace checkers::transactions

@@ -1,0 +1,311 @@
+#include "checkers/transactions/order_search.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <numeric>
+#include <optional>
+#include <unordered_map>
+
+#include "checkers/transactions/cycles.h"
+#include "checkers/transactions/ordering.h"
+#include "checkers/transactions/points.h"
+
+namespace checkers::transactions {
+namespace {
+
+class OrderSearch {
+ public:
+  OrderSearch(const Steps& steps, const Graph& certain, const Model& model, size_t most, Budget& budget)
+      : steps_(steps),
+        model_(model),
+        most_(most),
+        budget_(budget),
+        chains_(model.level == Level::kReadUncommitted || model.level == Level::kReadCommitted ? Chains{}
+                                                                                               : chains_of(steps)),
+        points_(steps, certain, chains_, model),
+        ordering_(points_.size()),
+        missed_(points_.link(ordering_)),
+        sorted_(chains_.all.size()) {
+    std::iota(sorted_.begin(), sorted_.end(), 0);
+  }
+
+  Decision run() {
+    for (const Link& link : ordering_.arrange(points_.times())) {
+      if (goes_on() && !ordering_.add(link)) refute(cycle_of(link));
+    }
+    while (goes_on() && (separate_chains() || break_ways_back())) {
+    }
+    found_.cut_short = budget_.why();
+    return std::move(found_);
+  }
+
+ private:
+  // Which of two chains is first. Guess 2c + i is that chains[i] of choice c is.
+  struct Choice {
+    uint32_t chains[2];    // the likely first one, and the other
+    bool by_time = false;  // guess 0 keeps the order of time
+    uint32_t guess = kNone;
+    uint64_t guessed_at = 0;
+    bool refuted = false;  // both guesses are, so that the search passes over it
+    std::vector<uint32_t> conflicts = {};
+  };
+  // Guesses that do not go together: because of a cycle, or because then both guesses of a choice are in conflict.
+  struct Conflict {
+    std::vector<uint32_t> guesses;  // ascend
+    std::vector<Hop> cycle = {};
+    uint32_t choice = kNone;
+    uint32_t causes[2] = {};
+  };
+
+  bool goes_on() {
+    const size_t bytes = ordering_.bytes() + 2 * choices_.size() * sizeof(Choice) + conflict_bytes_;
+    return budget_.spend(ordering_.take_work() + 1, bytes) && found_.refutations.size() < most_;
+  }
+
+  // One pass over all keys. False: no chains overlap.
+  bool separate_chains() {
+    const auto key = [&](uint32_t chain) { return steps_.versions[chains_.all[chain].first].key; };
+    const auto earlier = [&](uint32_t a, uint32_t b) { return ordering_.before(points_.first(a), points_.first(b)); };
+    bool any = false;
+    for (auto begin = sorted_.begin(), end = begin; begin != sorted_.end() && goes_on(); begin = end) {
+      end = std::find_if(begin, sorted_.end(), [&](uint32_t chain) { return key(chain) != key(*begin); });
+      budget_.spend(static_cast<size_t>(end - begin));
+      if (!std::is_sorted(begin, end, earlier)) std::sort(begin, end, earlier);
+      uint32_t latest = *begin;
+      for (auto next = begin + 1; next != end; ++next) {
+        bool settled = false;
+        if (overlap(latest, *next)) {
+          const uint32_t choice = choice_of(latest, *next);
+          settled = !choices_[choice].refuted;
+          if (settled) settle(choice);
+        }
+        any = any || settled;
+        if (!settled || earlier(latest, *next)) latest = *next;
+      }
+    }
+    return any;
+  }
+
+  bool is_kept(uint32_t first, uint32_t second) const {
+    const auto links = points_.links_if(first, second, kNone);
+    return std::all_of(links.begin(), links.end(),
+                       [&](const auto& link) { return !link || ordering_.before(link->from, link->to); });
+  }
+  // Ways back are looked for along links: where they matter, an order that no links stand for is not enough.
+  bool overlap(uint32_t a, uint32_t b) {
+    if (model_.level == Level::kConsistentView) return choices_[choice_of(a, b)].guess == kNone;
+    return !is_kept(a, b) && !is_kept(b, a);
+  }
+
+  uint32_t choice_of(uint32_t a, uint32_t b) {
+    const auto [found, fresh] =
+        numbers_.try_emplace(uint64_t{std::min(a, b)} << 32 | std::max(a, b), static_cast<uint32_t>(choices_.size()));
+    if (fresh) {
+      if (!points_.is_likely_first(a, b)) std::swap(a, b);
+      choices_.push_back({{a, b}, points_.is_first_in_time(a, b)});
+    }
+    return found->second;
+  }
+
+  // Guesses that keep the order of time are the last to be taken back.
+  bool is_trusted(uint32_t guess) const { return guess % 2 == 0 && choices_[guess / 2].by_time; }
+
+  // Makes a guess, and first takes back those that are in its way.
+  void settle(uint32_t first) {
+    for (std::vector<uint32_t> open = {first}; !open.empty() && goes_on();) {
+      const uint32_t choice = open.back();
+      if (choices_[choice].guess != kNone || choices_[choice].refuted || insist_on(2 * choice, open) ||
+          make(2 * choice + 1)) {
+        std::erase(open, choice);
+        continue;
+      }
+      const uint32_t conflict = conflict_of_both(choice);
+      if (conflicts_[conflict].guesses.empty()) {
+        choices_[choice].refuted = true;
+        refute(conflict);
+      } else {
+        open.push_back(learn(conflict));
+      }
+    }
+  }
+
+  // Makes a guess. If it is trusted, those in its way that are not are taken back, and their choices are `open` again.
+  bool insist_on(uint32_t guess, std::vector<uint32_t>& open) {
+    if (!is_trusted(guess)) return make(guess);
+    for (uint32_t why = kNone; !make(guess, &why);) {
+      const uint32_t weakest = weakest_of(why);
+      if (is_trusted(weakest)) return false;
+      open.push_back(take_back(weakest));
+    }
+    return true;
+  }
+
+  std::array<std::optional<Link>, 2> links_of(uint32_t guess) const {
+    const Choice& choice = choices_[guess / 2];
+    return points_.links_if(choice.chains[guess % 2], choice.chains[1 - guess % 2], guess);
+  }
+
+  // A known conflict that the guess would complete, or kNone.
+  uint32_t known_conflict(uint32_t guess) {
+    const auto is_made = [&](uint32_t other) { return other == guess || choices_[other / 2].guess == other; };
+    budget_.spend(choices_[guess / 2].conflicts.size());
+    for (const uint32_t conflict : choices_[guess / 2].conflicts) {
+      const std::vector<uint32_t>& guesses = conflicts_[conflict].guesses;
+      if (std::all_of(guesses.begin(), guesses.end(), is_made)) return conflict;
+    }
+    return kNone;
+  }
+
+  // False: the guess is in conflict with those that are made. Then `why`, if given, becomes that conflict.
+  bool make(uint32_t guess, uint32_t* why = nullptr) {
+    if (const uint32_t known = known_conflict(guess); known != kNone) {
+      if (why != nullptr) *why = known;
+      return false;
+    }
+    const auto links = links_of(guess);
+    for (size_t i = 0; i < links.size(); ++i) {
+      if (!links[i] || ordering_.add(*links[i])) continue;
+      if (why != nullptr) *why = cycle_of(*links[i]);
+      if (i > 0) ordering_.remove(*links[0]);
+      return false;
+    }
+    choices_[guess / 2].guess = guess;
+    choices_[guess / 2].guessed_at = ++guesses_;
+    return true;
+  }
+
+  uint32_t keep(Conflict conflict) {
+    std::sort(conflict.guesses.begin(), conflict.guesses.end());
+    conflict.guesses.erase(std::unique(conflict.guesses.begin(), conflict.guesses.end()), conflict.guesses.end());
+    conflict_bytes_ += 2 * (sizeof(Conflict) + 8 * conflict.guesses.size() + sizeof(Hop) * conflict.cycle.size());
+    conflicts_.push_back(std::move(conflict));
+    return static_cast<uint32_t>(conflicts_.size() - 1);
+  }
+
+  // The cycle that a link would close.
+  uint32_t cycle_of(const Link& closing) {
+    std::vector<Link> links = ordering_.way(closing.to, closing.from);
+    links.insert(links.begin(), closing);
+    Conflict conflict;
+    for (const Link& link : links) {
+      if (link.guess != kNone) conflict.guesses.push_back(link.guess);
+      if (link.edge != Edge::kOn) conflict.cycle.push_back({points_.transaction_at(link.from), link.edge});
+    }
+    return keep(std::move(conflict));
+  }
+
+  uint32_t conflict_of_both(uint32_t choice) {
+    Conflict both;
+    both.choice = choice;
+    for (const uint32_t side : {0U, 1U}) {
+      make(2 * choice + side, &both.causes[side]);
+      for (const uint32_t guess : conflicts_[both.causes[side]].guesses) {
+        if (guess / 2 != choice) both.guesses.push_back(guess);
+      }
+    }
+    return keep(std::move(both));
+  }
+
+  // The guesses of the conflict are never made together again, which is why the search ends. Takes one of them back.
+  uint32_t learn(uint32_t conflict) {
+    for (const uint32_t guess : conflicts_[conflict].guesses) choices_[guess / 2].conflicts.push_back(conflict);
+    return take_back(weakest_of(conflict));
+  }
+
+  // The latest guess that is not trusted; or else the latest.
+  uint32_t weakest_of(uint32_t conflict) const {
+    const auto weakness = [&](uint32_t guess) { return std::pair(!is_trusted(guess), choices_[guess / 2].guessed_at); };
+    const std::vector<uint32_t>& guesses = conflicts_[conflict].guesses;
+    return *std::max_element(guesses.begin(), guesses.end(),
+                             [&](uint32_t a, uint32_t b) { return weakness(a) < weakness(b); });
+  }
+
+  // Returns its choice.
+  uint32_t take_back(uint32_t guess) {
+    for (const auto& link : links_of(guess)) {
+      if (link) ordering_.remove(*link);
+    }
+    choices_[guess / 2].guess = kNone;
+    return guess / 2;
+  }
+
+  // Consistent view: no way leads from a write back to a read that missed it. False: there is none, or none that
+  // another guess could break.
+  bool break_ways_back() {
+    bool any = false;
+    std::erase_if(missed_, [&](const Link& link) {
+      if (!goes_on() || !ordering_.leads(link.to, link.from)) return false;
+      const uint32_t conflict = cycle_of(link);
+      if (conflicts_[conflict].guesses.empty()) {
+        refute(conflict);
+        return true;
+      }
+      settle(learn(conflict));
+      any = true;
+      return false;
+    });
+    return any;
+  }
+
+  // `whole` rests on no guess.
+  void refute(uint32_t whole) {
+    if (most_ > 1) budget_.settle();
+    std::map<uint32_t, uint32_t> cases;  // by conflict; causes come before what follows from them
+    for (std::vector<uint32_t> ahead = {whole}; !ahead.empty();) {
+      const Conflict& conflict = conflicts_[ahead.back()];
+      const bool fresh = cases.emplace(ahead.back(), 0).second;
+      ahead.pop_back();
+      if (fresh && conflict.choice != kNone) ahead.insert(ahead.end(), {conflict.causes[0], conflict.causes[1]});
+    }
+    Refutation& out = found_.refutations.emplace_back();
+    // Chains rest on this: a write between two versions of a chain would make a cycle with one rw.
+    out.anomaly = cases.size() > 1 ? Anomaly::kGSingle : Anomaly::kG0;
+    out.model = model_;
+    for (auto& [number, place] : cases) {
+      place = static_cast<uint32_t>(out.cases.size());
+      const Conflict& conflict = conflicts_[number];
+      Case& one = out.cases.emplace_back();
+      if (conflict.choice == kNone) {
+        const Cycle cycle = named(one.cycle = conflict.cycle);
+        out.anomaly = std::max(out.anomaly, cycle.anomaly);
+        out.order = std::max(out.order, cycle.order);
+        for (const Hop& hop : cycle.hops) out.transactions.push_back(hop.from);
+        continue;
+      }
+      for (const int side : {0, 1}) {
+        one.chains[side] = chains_.all[choices_[conflict.choice].chains[side]];
+        one.if_first[side] = cases.at(conflict.causes[side]);
+        for (uint32_t version = one.chains[side].first; version != kNone; version = chains_.next[version])
+          out.transactions.push_back(steps_.versions[version].writer);
+      }
+    }
+    budget_.spend(out.transactions.size());
+    std::sort(out.transactions.begin(), out.transactions.end());
+    out.transactions.erase(std::unique(out.transactions.begin(), out.transactions.end()), out.transactions.end());
+  }
+
+  const Steps& steps_;
+  const Model model_;
+  const size_t most_;
+  Budget& budget_;
+  const Chains chains_;
+  const Points points_;
+  Ordering ordering_;
+  std::vector<Link> missed_;
+  std::vector<uint32_t> sorted_;  // chains, key by key, in their order at the last pass
+  std::vector<Choice> choices_;
+  std::unordered_map<uint64_t, uint32_t> numbers_;  // of choices, by their chains
+  std::vector<Conflict> conflicts_;
+  size_t conflict_bytes_ = 0;
+  uint64_t guesses_ = 0;
+  Decision found_;
+};
+
+}  // namespace
+
+Decision search_orders(const Steps& steps, const Graph& certain, const Model& model, size_t most, Budget& budget) {
+  return OrderSearch(steps, certain, model, most, budget).run();
+}
+
+}  // namespace checkers::transactions

@@ -1,0 +1,58 @@
+// A model as points and links that must have no cycle. Under snapshot isolation a transaction is two points, its start
+// and its commit (see in_two_points); under other models it is one. Joints are points, too, and so is the end of each
+// chain: the moment by which all have read its last version.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <vector>
+
+#include "checkers/transactions/chains.h"
+#include "checkers/transactions/models.h"
+#include "checkers/transactions/ordering.h"
+
+namespace checkers::transactions {
+
+class Points {
+ public:
+  Points(const Steps& steps, const Graph& certain, const Chains& chains, const Model& model);
+
+  uint32_t size() const { return size_; }
+  uint32_t transaction_at(uint32_t point) const { return point / each_; }
+  // Where a chain's first version is committed.
+  uint32_t first(uint32_t chain) const { return commit(spans_[chain].first_writer); }
+  // About when each point was, as a position in the history.
+  std::vector<int64_t> times() const;
+
+  // Adds the certain links. Consistent view allows cycles with several rw: its rw links are returned instead.
+  std::vector<Link> link(Ordering& ordering) const;
+  // What follows if one chain is before another: a ww, and a rw of those who read its last version, if anybody did.
+  std::array<std::optional<Link>, 2> links_if(uint32_t first, uint32_t second, uint32_t guess) const;
+  // One was written or read before the first write of the other began. Most stores keep that order, whatever they
+  // promise.
+  bool is_first_in_time(uint32_t chain, uint32_t other) const;
+  // Judged by the times of reads, too.
+  bool is_likely_first(uint32_t chain, uint32_t other) const;
+
+ private:
+  struct Span {
+    uint32_t first_writer = 0, last_writer = 0;
+    uint32_t end = kNone;                     // point
+    int64_t first_answer = 0, last_call = 0;  // of its writers and readers
+  };
+
+  void link_updates(Ordering& ordering) const;
+  uint32_t start(uint32_t transaction) const { return each_ * transaction; }
+  uint32_t commit(uint32_t transaction) const { return each_ * transaction + each_ - 1; }
+  uint32_t joint(uint32_t vertex) const { return vertex + (each_ - 1) * certain_.transactions(); }
+
+  const Steps& steps_;
+  const Graph& certain_;
+  const Chains& chains_;
+  const Model model_;
+  const uint32_t each_;  // points of a transaction
+  uint32_t size_;
+  std::vector<Span> spans_;  // by chain
+};
+
+}  // namespace checkers::transactions

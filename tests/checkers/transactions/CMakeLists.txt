@@ -1,0 +1,17 @@
+add_executable(transactions_test
+  all_orders.cc
+  anomalies_test.cc
+  isolation_test.cc
+  long_histories_test.cc
+  runs_test.cc
+  stores.cc
+  verdicts_test.cc
+  version_orders.cc
+  ../scenario.cc)
+target_compile_definitions(transactions_test PRIVATE CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/../corpus")
+target_link_libraries(transactions_test PRIVATE checkers GTest::gtest_main)
+discover_tests(transactions_test)
+# The same against many more histories, for `bin/test --long`.
+add_test(NAME Isolation.IsDecidedRightlyOnManyHistories COMMAND transactions_test --gtest_filter=Isolation.*)
+set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long ENVIRONMENT ORACLE_CASES=50000
+                     TIMEOUT 3600)

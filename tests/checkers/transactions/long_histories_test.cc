@@ -1,0 +1,90 @@
+// Thousands of transactions: correct stores stay valid, and one fault among them is one violation.
+#include <gtest/gtest.h>
+
+#include "tests/checkers/transactions/stores.h"
+
+namespace checkers::transactions {
+namespace {
+
+History history_of(const SnapshotStore& store) {
+  Scenario s("");
+  Random random(1);
+  store.run(s, random, 3'000);
+  return s.history;
+}
+
+void expect_strongest(const SnapshotStore& store, const std::string& model) {
+  const Result result = judged_as(history_of(store), model, store.on_lists);
+  EXPECT_EQ(result.verdict, Verdict::kValid) << result.summary;
+  EXPECT_EQ(result.details["strongest_that_holds"].list().at(0).string(), model) << result.summary;
+  EXPECT_TRUE(result.details["undecided"].list().empty()) << result.summary;
+}
+
+TEST(LongHistories, OfCorrectStoresAreValid) {
+  for (const bool on_lists : {false, true}) {
+    expect_strongest({.on_lists = on_lists}, "strong-snapshot-isolation");
+    expect_strongest({.on_lists = on_lists, .staleness = 20}, "snapshot-isolation");
+    expect_strongest({.on_lists = on_lists, .serializable = true}, "strict-serializable");
+    expect_strongest({.on_lists = on_lists, .staleness = 20, .serializable = true}, "serializable");
+  }
+}
+
+// Two writes of x and y, and so many transactions later a read of half of each.
+History with_fractured_read(uint32_t distance) {
+  Scenario s("");
+  Random random(1);
+  SnapshotStore().run(s, random, 600);
+  commit(s, 1, "w x 1, w y 1");
+  commit(s, 2, "r x 1, r y 1, w x 2, w y 2");
+  SnapshotStore().run(s, random, distance, 1'000);
+  commit(s, 3, "r x 1, r y 2");
+  SnapshotStore().run(s, random, 600, 2'000);
+  return s.history;
+}
+
+TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
+  for (const uint32_t distance : {10U, 7'000U}) {
+    const History history = with_fractured_read(distance);
+    for (const char* model : {"snapshot-isolation", "strong-snapshot-isolation"}) {
+      const Result result = judged_as(history, model);
+      ASSERT_EQ(result.violations, 1) << result.summary;
+      for (const int64_t event : result.witnesses[0].events)
+        EXPECT_LE(history.events[static_cast<size_t>(event)].process, 3) << result.witnesses[0].explanation;
+      EXPECT_EQ(result.details["strongest_that_holds"], Value(List(1, "strong-read-committed")));
+    }
+  }
+}
+
+TEST(LongHistories, AreUnknownIfTheSearchWasCutShort) {
+  const Result result = judged_as(history_of({}), "snapshot-isolation", false, {.memory_budget_bytes = 1'000});
+  EXPECT_EQ(result.verdict, Verdict::kUnknown);
+  EXPECT_NE(result.summary.find("memory budget"), std::string::npos) << result.summary;
+  EXPECT_TRUE(result.details["strongest_that_holds"].list().empty()) << "nothing was established";
+}
+
+// A write that is under way all the time, among thousands: it is read after 500 others, and once more at the end.
+Result judged_with_a_lasting_write(bool replaced_between) {
+  Scenario s("");
+  const auto whole = [&](int64_t process, const List& asked, const List& answered) {
+    s.invoke(process, "txn", "", List(1, asked)).ok(process, List(1, answered));
+  };
+  s.invoke(1, "txn", "", List(1, List{"w", "x", -1}));
+  for (int i = 0; i < 2'000; ++i) {
+    if (i < 500 || replaced_between) whole(2, {"w", "x", i}, {"w", "x", i});
+    if (i == 500 || i == 1'999) whole(3, {"r", "x", Value()}, {"r", "x", -1});
+    whole(4, {"w", "y", i}, {"w", "y", i});
+  }
+  s.ok(1);
+  return check(s.history, "rw-register");
+}
+
+TEST(LongHistories, AreJudgedByAWriteThatLastsToo) {
+  EXPECT_EQ(judged_with_a_lasting_write(false).verdict, Verdict::kValid);
+  const Result result = judged_with_a_lasting_write(true);
+  EXPECT_EQ(result.verdict, Verdict::kInvalid);
+  ASSERT_FALSE(result.witnesses.empty());
+  EXPECT_FALSE(result.witnesses[0].cycle.empty()) << "it has a short proof";
+}
+
+}  // namespace
+}  // namespace checkers::transactions

@@ -1,0 +1,165 @@
+#include "tests/checkers/transactions/version_orders.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+namespace checkers::transactions {
+namespace {
+
+struct Relation {
+  size_t size = 0;
+  std::array<uint32_t, 32> rows = {};
+
+  void add(size_t from, size_t to) { rows[from] |= 1U << to; }
+  bool has(size_t from, size_t to) const { return (rows[from] >> to & 1) != 0; }
+  Relation operator|(const Relation& other) const {
+    Relation both = *this;
+    for (size_t i = 0; i < size; ++i) both.rows[i] |= other.rows[i];
+    return both;
+  }
+  Relation then(const Relation& other) const {
+    Relation both{size};
+    for (size_t i = 0; i < size; ++i) {
+      for (size_t j = 0; j < size; ++j) both.rows[i] |= has(i, j) ? other.rows[j] : 0;
+    }
+    return both;
+  }
+  Relation paths() const {
+    Relation all = *this;
+    for (size_t j = 0; j < size; ++j) {
+      for (size_t i = 0; i < size; ++i) all.rows[i] |= all.has(i, j) ? all.rows[j] : 0;
+    }
+    return all;
+  }
+  bool has_loop() const {
+    for (size_t i = 0; i < size; ++i) {
+      if (has(i, i)) return true;
+    }
+    return false;
+  }
+  bool has_cycle() const { return paths().has_loop(); }
+};
+
+struct Written {
+  int value;
+  size_t writer;
+  auto operator<=>(const Written&) const = default;
+};
+using VersionOrder = std::map<int, std::vector<Written>>;  // by key
+
+struct Dependencies {
+  Relation ww, wr, rw;
+  bool possible = true;       // each list that was read is a beginning of the order
+  bool overtaken = false;     // a write came between a transaction's read of a key and its write
+  bool misses_later = false;  // a read misses a write of a transaction that an earlier read showed
+};
+
+void add_reads(const Tried& transaction, size_t reader, bool on_lists, VersionOrder& order, Dependencies& out) {
+  for (const TriedStep& step : transaction.steps) {
+    if (step.write || !transaction.answered) continue;
+    const std::vector<Written>& versions = order[step.key];
+    size_t seen = 0;
+    for (size_t i = 0; i < versions.size(); ++i) {
+      if (!step.value.empty() && versions[i].value == step.value.back()) seen = i + 1;
+      if (on_lists && i < step.value.size() && versions[i].value != step.value[i]) out.possible = false;
+    }
+    for (size_t i = seen; i < versions.size(); ++i) {
+      if (versions[i].writer == reader) {
+        out.overtaken = out.overtaken || i > seen;
+        continue;
+      }
+      out.rw.add(reader, versions[i].writer);
+      out.misses_later = out.misses_later || out.wr.has(versions[i].writer, reader);
+    }
+    if (seen > 0) out.wr.add(versions[seen - 1].writer, reader);
+  }
+}
+
+Dependencies dependencies(const std::vector<Tried>& all, bool on_lists, VersionOrder& order) {
+  Dependencies out{{all.size()}, {all.size()}, {all.size()}};
+  for (const auto& [key, versions] : order) {
+    for (size_t i = 1; i < versions.size(); ++i) out.ww.add(versions[i - 1].writer, versions[i].writer);
+  }
+  for (size_t i = 0; i < all.size(); ++i) add_reads(all[i], i, on_lists, order, out);
+  return out;
+}
+
+Relation order_of(const std::vector<Tried>& all, Order order) {
+  Relation before{all.size()};
+  for (size_t i = 0; i < all.size() && order != Order::kFree; ++i) {
+    for (size_t j = 0; j < all.size(); ++j) {
+      if (all[i].returned < all[j].called && (order == Order::kTime || all[i].process == all[j].process))
+        before.add(i, j);
+    }
+  }
+  return before;
+}
+
+bool fits(const Dependencies& d, const Relation& before, Level level) {
+  if (level == Level::kReadUncommitted) return !(d.ww | before).has_cycle();
+  const Relation depends = d.ww | d.wr | before;
+  if (depends.has_cycle()) return false;
+  switch (level) {
+    case Level::kReadCommitted:
+      return true;
+    case Level::kCursorStability:
+      return !d.overtaken;
+    case Level::kMonotonicAtomicView:
+      return !d.misses_later;
+    case Level::kReadAtomic:
+      return !d.wr.then(d.rw).has_loop();
+    case Level::kConsistentView:
+    case Level::kParallelSnapshotIsolation:
+      return !depends.paths().then(d.rw).has_loop();
+    case Level::kSnapshotIsolation:
+      return !(depends | depends.then(d.rw)).has_cycle();
+    default:
+      return !(depends | d.rw).has_cycle();
+  }
+}
+
+// A transaction of unknown outcome that nobody saw is taken not to have happened.
+bool happened(const Tried& one, const std::vector<Tried>& all) {
+  for (const Tried& other : all) {
+    for (const TriedStep& read : other.steps) {
+      for (const TriedStep& write : one.steps) {
+        if (other.answered && !read.write && write.write && read.key == write.key &&
+            std::count(read.value.begin(), read.value.end(), write.value[0]) > 0)
+          return true;
+      }
+    }
+  }
+  return one.answered;
+}
+
+bool advance(VersionOrder& order) {
+  return std::any_of(order.begin(), order.end(),
+                     [](auto& key) { return std::next_permutation(key.second.begin(), key.second.end()); });
+}
+
+}  // namespace
+
+std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on_lists,
+                                          const std::vector<Model>& models) {
+  VersionOrder order;
+  for (size_t i = 0; i < all.size(); ++i) {
+    for (const TriedStep& step : all[i].steps) {
+      if (step.write && happened(all[i], all)) order[step.key].push_back({step.value[0], i});
+    }
+  }
+  for (auto& [key, versions] : order) std::sort(versions.begin(), versions.end());
+  const Relation before[] = {order_of(all, Order::kFree), order_of(all, Order::kProcess), order_of(all, Order::kTime)};
+  std::vector<Model> fitting, left = models;
+  do {
+    const Dependencies found = dependencies(all, on_lists, order);
+    std::erase_if(left, [&](const Model& model) {
+      if (!found.possible || !fits(found, before[static_cast<int>(model.order)], model.level)) return false;
+      fitting.push_back(model);
+      return true;
+    });
+  } while (!left.empty() && advance(order));
+  return fitting;
+}
+
+}  // namespace checkers::transactions
