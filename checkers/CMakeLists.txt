@@ -83,6 +83,7 @@ add_library(checkers STATIC
   transactions/ordering.cc
   transactions/points.cc
   transactions/proofs.cc
+  transactions/pruning.cc
   transactions/registers.cc
   transactions/steps.cc
   transactions/weak_levels.cc

@@ -26,36 +26,43 @@ Value list_of(const std::vector<Model>& models) {
   return names;
 }
 
-// Does a read of a list lack an element of that writer?
-bool lacks_append(const Steps& steps, uint32_t reader, uint32_t writer) {
-  for (const Step& write : steps.of(writer)) {
+// Is an append of `later` missing from a list that `earlier` read (rw), or does it follow one of `earlier` (ww)?
+bool appends_later(const Steps& steps, uint32_t earlier, Edge edge, uint32_t later) {
+  for (const Step& write : steps.of(later)) {
     if (!write.write) continue;
     const uint32_t place = steps.versions[write.what].place;
-    for (const Step& step : steps.of(reader)) {
+    for (const Step& step : steps.of(earlier)) {
       if (step.key != write.key) continue;
-      if (step.write) break;
-      if (step.what < kOdd && (place == 0 || place > step.what)) return true;
+      if (edge == Edge::kRw && !step.write && step.what < kOdd && (place == 0 || place > step.what)) return true;
+      if (!step.write) continue;
+      const uint32_t own = steps.versions[step.what].place;
+      if (edge == Edge::kWw && own > 0 && (place == 0 || place > own)) return true;
+      break;
     }
   }
   return false;
 }
 
-// The edge of a read leads to the next element of the list, which may have been appended long after the read. If the
-// read also lacks an append further along the cycle, the proof leaves out the transactions between.
-std::vector<Hop> without_latecomers(const Steps& steps, std::vector<Hop> hops) {
-  for (size_t turn = 0, turns = hops.size(); steps.on_lists && turn < turns; ++turn) {
-    std::rotate(hops.begin(), hops.begin() + 1, hops.end());
-    const uint32_t reader = hops[0].from;
-    if (hops[0].edge != Edge::kRw || !steps.began_after(hops[1].from, reader)) continue;
+// Edges of lists lead to the next element, whose writer may have nothing to do with the anomaly, and may have begun
+// long after the read. Where the same holds of an element further along the cycle, the writers between are left out.
+std::vector<Hop> shortened(const Steps& steps, std::vector<Hop> hops) {
+  constexpr size_t kLongest = 200;  // it takes quadratic time
+  if (!steps.on_lists || hops.size() > kLongest) return hops;
+  const Cycle whole = named(hops);
+  for (size_t turn = 0, turns = hops.size(); turn < turns; ++turn) {
     for (size_t i = hops.size() - 1; i > 1; --i) {
-      if (!lacks_append(steps, reader, hops[i].from)) continue;
+      if (!appends_later(steps, hops[0].from, hops[0].edge, hops[i].from)) continue;
       std::vector<Hop> shorter = hops;
       shorter.erase(shorter.begin() + 1, shorter.begin() + static_cast<ptrdiff_t>(i));
-      const Cycle before = named(hops), after = named(shorter);
-      if (after.anomaly != before.anomaly || after.order != before.order) continue;
-      return without_latecomers(steps, std::move(shorter));
+      if (const Cycle then = named(shorter); then.anomaly != whole.anomaly || then.order != whole.order) continue;
+      hops = std::move(shorter);
+      break;
     }
+    std::rotate(hops.begin(), hops.begin() + 1, hops.end());
   }
+  std::rotate(hops.begin(),
+              std::find_if(hops.begin(), hops.end(), [&](const Hop& hop) { return hop.from == whole.hops[0].from; }),
+              hops.end());
   return hops;
 }
 
@@ -115,18 +122,19 @@ void Account::add(Refutation refutation, bool searched) {
   standing_.rule_out(refutation.anomaly, refutation.order);
   standing_.rule_out(refutation.model);
   const bool violation = rules_out(refutation.anomaly, refutation.order, asked_) || implies(asked_, refutation.model);
-  for (Case& one : refutation.cases) one.cycle = without_latecomers(steps_, std::move(one.cycle));
+  for (Case& one : refutation.cases) one.cycle = shortened(steps_, std::move(one.cycle));
   entries_.push_back({std::move(refutation), searched, violation});
 }
 
 // Of entries that share transactions the first is counted: so those come first whose proofs say most with least.
 void Account::count_entries() {
+  constexpr size_t kReadable = 12;
   const auto rank = [&](const Entry& entry) {
     const Refutation& one = entry.refutation;
     const int order = one.order == Order::kFree ? 0 : one.order == asked_.order ? 1 : 2;
     // Searches for several models find the same transactions under several names, of which the worst says most.
-    return std::tuple(!entry.violation, order == 2, blames_latecomer(steps_, one), order, entry.searched,
-                      entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
+    return std::tuple(!entry.violation, order == 2, length_of(one) > kReadable, blames_latecomer(steps_, one), order,
+                      entry.searched, entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
   };
   std::stable_sort(entries_.begin(), entries_.end(), [&](const Entry& a, const Entry& b) { return rank(a) < rank(b); });
   for (const Entry& entry : entries_) {

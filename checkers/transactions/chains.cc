@@ -22,9 +22,7 @@ std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
       Use& use = uses[step.key];
       if (use.transaction != transaction) use = {transaction};
       if (step.write) use.written = step.what;
-      if (use.written != kNone || step.what >= kOdd || step.what == use.read) continue;
-      const Version& version = steps.versions[step.what];
-      if (version.last && version.writer != transaction && steps.all[version.writer].happened)
+      if (use.written == kNone && step.what != use.read && shows_other(steps, transaction, step))
         read.push_back(use.read = step.what);
     }
     for (const uint32_t version : read) {

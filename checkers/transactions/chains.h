@@ -26,6 +26,13 @@ struct Chains {
   std::vector<Read> reads;         // of registers
 };
 
+// Is the step a read of a register that shows a version which another transaction has left behind?
+inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
+  if (step.write || step.what >= kOdd) return false;
+  const Version& version = steps.versions[step.what];
+  return version.last && version.writer != reader && steps.all[version.writer].happened;
+}
+
 Chains chains_of(const Steps& steps);
 
 // Did the writer of the chain's first version read the state before all chains: the initial one, or the longest list?

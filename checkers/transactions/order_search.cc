@@ -10,6 +10,7 @@
 #include "checkers/transactions/cycles.h"
 #include "checkers/transactions/ordering.h"
 #include "checkers/transactions/points.h"
+#include "checkers/transactions/pruning.h"
 
 namespace checkers::transactions {
 namespace {
@@ -26,7 +27,8 @@ class OrderSearch {
         points_(steps, certain, chains_, model),
         ordering_(points_.size()),
         missed_(points_.link(ordering_)),
-        sorted_(chains_.all.size()) {
+        sorted_(chains_.all.size()),
+        set_aside_(chains_.all.size(), false) {
     std::iota(sorted_.begin(), sorted_.end(), 0);
   }
 
@@ -34,7 +36,10 @@ class OrderSearch {
     for (const Link& link : ordering_.arrange(points_.times())) {
       if (goes_on() && !ordering_.add(link)) refute(cycle_of(link));
     }
-    while (goes_on() && (separate_chains() || break_ways_back())) {
+    guess_all();
+    if (in_trouble()) {
+      start_again();
+      guess_all();
     }
     found_.cut_short = budget_.why();
     return std::move(found_);
@@ -47,41 +52,71 @@ class OrderSearch {
     bool by_time = false;  // guess 0 keeps the order of time
     uint32_t guess = kNone;
     uint64_t guessed_at = 0;
-    bool refuted = false;  // both guesses are, so that the search passes over it
     std::vector<uint32_t> conflicts = {};
   };
   // Guesses that do not go together: because of a cycle, or because then both guesses of a choice are in conflict.
   struct Conflict {
     std::vector<uint32_t> guesses;  // ascend
     std::vector<Hop> cycle = {};
+    std::vector<uint32_t> proven = {};  // choices that the cycle rests on and that are no guesses
     uint32_t choice = kNone;
     uint32_t causes[2] = {};
   };
 
   bool goes_on() {
     const size_t bytes = ordering_.bytes() + 2 * choices_.size() * sizeof(Choice) + conflict_bytes_;
-    return budget_.spend(ordering_.take_work() + 1, bytes) && found_.refutations.size() < most_;
+    return budget_.spend(ordering_.take_work() + 1, bytes) && found_.refutations.size() < most_ && !in_trouble();
+  }
+  bool in_trouble() const {
+    constexpr size_t kFewConflicts = 1'000;
+    return !pruned_ && (stuck_ || conflicts_.size() > kFewConflicts + chains_.all.size() / 2);
+  }
+
+  void guess_all() {
+    while (goes_on() && (separate_chains() || break_ways_back())) {
+    }
+  }
+
+  void start_again() {
+    for (const Choice& choice : choices_) {
+      if (choice.guess != kNone) take_back(choice.guess);
+    }
+    choices_.clear();
+    numbers_.clear();
+    conflicts_.clear();
+    conflict_bytes_ = 0;
+    pruned_ = true;
+    prune(
+        points_, ordering_, budget_, [this](uint32_t first, uint32_t second) { return force(first, second); },
+        [this] { return goes_on(); });
+  }
+
+  // The other order is known to close a cycle.
+  bool force(uint32_t first, uint32_t second) {
+    if (set_aside_[first] || set_aside_[second]) return false;
+    const uint32_t choice = choice_of(first, second);
+    if (choices_[choice].guess != kNone) return false;
+    const bool made = make(2 * choice + (choices_[choice].chains[0] == first ? 0 : 1));
+    if (!made) refute(conflict_of_both(choice));
+    proven_ = choice + 1;
+    return made;
   }
 
   // One pass over all keys. False: no chains overlap.
   bool separate_chains() {
-    const auto key = [&](uint32_t chain) { return steps_.versions[chains_.all[chain].first].key; };
     const auto earlier = [&](uint32_t a, uint32_t b) { return ordering_.before(points_.first(a), points_.first(b)); };
+    std::erase_if(sorted_, [&](uint32_t chain) { return set_aside_[chain]; });
     bool any = false;
     for (auto begin = sorted_.begin(), end = begin; begin != sorted_.end() && goes_on(); begin = end) {
-      end = std::find_if(begin, sorted_.end(), [&](uint32_t chain) { return key(chain) != key(*begin); });
+      end = std::find_if(begin, sorted_.end(), [&](uint32_t one) { return points_.key(one) != points_.key(*begin); });
       budget_.spend(static_cast<size_t>(end - begin));
       if (!std::is_sorted(begin, end, earlier)) std::sort(begin, end, earlier);
       uint32_t latest = *begin;
       for (auto next = begin + 1; next != end; ++next) {
-        bool settled = false;
-        if (overlap(latest, *next)) {
-          const uint32_t choice = choice_of(latest, *next);
-          settled = !choices_[choice].refuted;
-          if (settled) settle(choice);
-        }
-        any = any || settled;
-        if (!settled || earlier(latest, *next)) latest = *next;
+        const bool overlaps = overlap(latest, *next);
+        if (overlaps) settle(choice_of(latest, *next));
+        any = any || overlaps;
+        if (!overlaps || earlier(latest, *next)) latest = *next;
       }
     }
     return any;
@@ -108,24 +143,28 @@ class OrderSearch {
     return found->second;
   }
 
-  // Guesses that keep the order of time are the last to be taken back.
-  bool is_trusted(uint32_t guess) const { return guess % 2 == 0 && choices_[guess / 2].by_time; }
+  // Guesses that keep the order of time are the last to be taken back, unless they are in conflicts again and again.
+  bool is_trusted(uint32_t guess) const {
+    constexpr size_t kPatience = 10;
+    return guess % 2 == 0 && choices_[guess / 2].by_time && choices_[guess / 2].conflicts.size() < kPatience;
+  }
 
   // Makes a guess, and first takes back those that are in its way.
   void settle(uint32_t first) {
     for (std::vector<uint32_t> open = {first}; !open.empty() && goes_on();) {
       const uint32_t choice = open.back();
-      if (choices_[choice].guess != kNone || choices_[choice].refuted || insist_on(2 * choice, open) ||
-          make(2 * choice + 1)) {
+      const bool aside = set_aside_[choices_[choice].chains[0]] || set_aside_[choices_[choice].chains[1]];
+      if (aside || choices_[choice].guess != kNone || insist_on(2 * choice, open) || make(2 * choice + 1)) {
         std::erase(open, choice);
         continue;
       }
       const uint32_t conflict = conflict_of_both(choice);
-      if (conflicts_[conflict].guesses.empty()) {
-        choices_[choice].refuted = true;
+      if (!conflicts_[conflict].guesses.empty()) {
+        open.push_back(learn(conflict));
+      } else if (pruned_) {
         refute(conflict);
       } else {
-        open.push_back(learn(conflict));
+        stuck_ = true;
       }
     }
   }
@@ -183,16 +222,35 @@ class OrderSearch {
     return static_cast<uint32_t>(conflicts_.size() - 1);
   }
 
-  // The cycle that a link would close.
-  uint32_t cycle_of(const Link& closing) {
-    std::vector<Link> links = ordering_.way(closing.to, closing.from);
+  // The cycle that a link would close, with guesses below `limit` alone; kNone: there is none.
+  uint32_t cycle_of(const Link& closing, uint32_t limit = kNone) {
+    std::vector<Link> links = ordering_.way(closing.to, closing.from, 2 * proven_, limit);
+    if (links.empty()) return kNone;
     links.insert(links.begin(), closing);
     Conflict conflict;
     for (const Link& link : links) {
-      if (link.guess != kNone) conflict.guesses.push_back(link.guess);
+      if (link.guess < 2 * proven_) {
+        conflict.proven.push_back(link.guess / 2);
+      } else if (link.guess != kNone) {
+        conflict.guesses.push_back(link.guess);
+      }
       if (link.edge != Edge::kOn) conflict.cycle.push_back({points_.transaction_at(link.from), link.edge});
     }
     return keep(std::move(conflict));
+  }
+
+  // Why a proven choice cannot be made the other way.
+  uint32_t cycle_against(uint32_t choice) {
+    const uint32_t other = choices_[choice].guess ^ 1;
+    uint32_t best = kNone;
+    const auto size = [&](uint32_t one) {
+      return std::pair(conflicts_[one].proven.size(), conflicts_[one].cycle.size());
+    };
+    for (const auto& link : links_of(other)) {
+      const uint32_t cycle = link ? cycle_of(*link, 2 * choice) : kNone;
+      if (cycle != kNone && (best == kNone || size(cycle) < size(best))) best = cycle;
+    }
+    return best;
   }
 
   uint32_t conflict_of_both(uint32_t choice) {
@@ -248,16 +306,34 @@ class OrderSearch {
     return any;
   }
 
-  // `whole` rests on no guess.
+  // Makes the proven choices that a conflict rests on part of it: as cases, of which one is a cycle and the other goes
+  // on. Collects all parts; the last one is the whole.
+  void add_with_premises(uint32_t whole, std::map<uint32_t, uint32_t>& parts) {
+    std::map<uint32_t, uint32_t, std::greater<>> premises;  // by choice, the latest first: the cycle against it
+    for (std::vector<uint32_t> ahead = {whole}; !ahead.empty();) {
+      const uint32_t part = ahead.back();
+      ahead.pop_back();
+      if (!parts.emplace(part, 0).second) continue;
+      const Conflict conflict = conflicts_[part];
+      if (conflict.choice != kNone) ahead.insert(ahead.end(), {conflict.causes[0], conflict.causes[1]});
+      for (const uint32_t choice : conflict.proven) {
+        if (premises.count(choice) == 0) ahead.push_back(premises[choice] = cycle_against(choice));
+      }
+    }
+    for (const auto& [choice, cycle] : premises) {
+      Conflict both;
+      both.choice = choice;
+      both.causes[choices_[choice].guess % 2] = whole;
+      both.causes[1 - choices_[choice].guess % 2] = cycle;
+      parts.emplace(whole = keep(std::move(both)), 0);
+    }
+  }
+
+  // `whole` rests on no guess. The search goes on without the chains that it takes.
   void refute(uint32_t whole) {
     if (most_ > 1) budget_.settle();
     std::map<uint32_t, uint32_t> cases;  // by conflict; causes come before what follows from them
-    for (std::vector<uint32_t> ahead = {whole}; !ahead.empty();) {
-      const Conflict& conflict = conflicts_[ahead.back()];
-      const bool fresh = cases.emplace(ahead.back(), 0).second;
-      ahead.pop_back();
-      if (fresh && conflict.choice != kNone) ahead.insert(ahead.end(), {conflict.causes[0], conflict.causes[1]});
-    }
+    add_with_premises(whole, cases);
     Refutation& out = found_.refutations.emplace_back();
     // Chains rest on this: a write between two versions of a chain would make a cycle with one rw.
     out.anomaly = cases.size() > 1 ? Anomaly::kGSingle : Anomaly::kG0;
@@ -275,6 +351,7 @@ class OrderSearch {
       }
       for (const int side : {0, 1}) {
         one.chains[side] = chains_.all[choices_[conflict.choice].chains[side]];
+        set_aside_[choices_[conflict.choice].chains[side]] = true;
         one.if_first[side] = cases.at(conflict.causes[side]);
         for (uint32_t version = one.chains[side].first; version != kNone; version = chains_.next[version])
           out.transactions.push_back(steps_.versions[version].writer);
@@ -294,7 +371,10 @@ class OrderSearch {
   Ordering ordering_;
   std::vector<Link> missed_;
   std::vector<uint32_t> sorted_;  // chains, key by key, in their order at the last pass
+  std::vector<bool> set_aside_;   // by chain
   std::vector<Choice> choices_;
+  uint32_t proven_ = 0;  // the first choices are no guesses: pruning has made them
+  bool pruned_ = false, stuck_ = false;
   std::unordered_map<uint64_t, uint32_t> numbers_;  // of choices, by their chains
   std::vector<Conflict> conflicts_;
   size_t conflict_bytes_ = 0;

@@ -6,6 +6,9 @@
 // to be first, which adds links and moves transactions. If both guesses would close a cycle, the guesses on these
 // cycles do not go together: that is remembered, and the latest of them is taken back. The search ends when no chains
 // overlap, so that the order shows that the model holds, or when cycles rest on no guess.
+//
+// That is quick where the model holds. Where guesses keep failing, the search starts again, and first infers the orders
+// that need no guess (pruning.h): most violations show then, and with a shorter proof.
 #pragma once
 
 #include "checkers/transactions/decision.h"

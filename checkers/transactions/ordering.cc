@@ -13,9 +13,9 @@ namespace {
 
 constexpr uint64_t kLabelGap = uint64_t{1} << 32;
 
-uint32_t cost_to_explain(const Link& link) {
-  constexpr uint32_t kByEdge[] = {4, 4, 5, 6, 6, 0}, kGuess = 64;
-  return kByEdge[static_cast<int>(link.edge)] + (link.guess == kNone ? 0 : kGuess);
+uint32_t cost_to_explain(const Link& link, uint32_t proven) {
+  constexpr uint32_t kByEdge[] = {4, 4, 5, 6, 6, 0}, kProven = 16, kGuess = 256;
+  return kByEdge[static_cast<int>(link.edge)] + (link.guess == kNone ? 0 : link.guess < proven ? kProven : kGuess);
 }
 
 }  // namespace
@@ -148,22 +148,22 @@ void Ordering::put_after(uint32_t anchor, const std::vector<uint32_t>& points) {
   work_ += gaps;
 }
 
-std::vector<Link> Ordering::way(uint32_t from, uint32_t to) {
+std::vector<Link> Ordering::way(uint32_t from, uint32_t to, uint32_t proven, uint32_t limit) {
   struct Best {
     uint32_t cost, link;
   };
   using Entry = std::pair<uint32_t, uint32_t>;  // cost and point
   std::unordered_map<uint32_t, Best> best;
   std::priority_queue<Entry, std::vector<Entry>, std::greater<>> ahead;
-  for (ahead.emplace(0, from); ahead.top().second != to;) {
+  for (ahead.emplace(0, from); !ahead.empty() && ahead.top().second != to;) {
     const auto [cost, point] = ahead.top();
     ahead.pop();
     if (point != from && cost > best.at(point).cost) continue;
     for (uint32_t id = points_[point].links[kForward]; id != kNone; id = links_[id].next[kForward]) {
       ++work_;
       const Link& link = links_[id].link;
-      if (before(to, link.to)) continue;
-      const Best now = {cost + cost_to_explain(link), id};
+      if (before(to, link.to) || (link.guess != kNone && link.guess >= limit)) continue;
+      const Best now = {cost + cost_to_explain(link, proven), id};
       const auto [known, fresh] = best.try_emplace(link.to, now);
       if (!fresh && known->second.cost <= now.cost) continue;
       known->second = now;
@@ -171,9 +171,16 @@ std::vector<Link> Ordering::way(uint32_t from, uint32_t to) {
     }
   }
   std::vector<Link> links;
+  if (ahead.empty()) return links;
   for (uint32_t point = to; point != from; point = links.back().from) links.push_back(links_[best.at(point).link].link);
   std::reverse(links.begin(), links.end());
   return links;
+}
+
+std::vector<uint32_t> Ordering::in_order() const {
+  std::vector<uint32_t> all;
+  for (uint32_t point = points_[first_].next; point != last_; point = points_[point].next) all.push_back(point);
+  return all;
 }
 
 size_t Ordering::take_work() { return std::exchange(work_, 0); }

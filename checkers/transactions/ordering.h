@@ -33,8 +33,16 @@ class Ordering {
   void remove(const Link& link);
 
   bool leads(uint32_t from, uint32_t to) { return before(from, to) && explore(from, to) == kMet; }
-  // The way that is easiest to explain: with few guesses, then with few transactions. There must be one.
-  std::vector<Link> way(uint32_t from, uint32_t to);
+  // The way that is easiest to explain: with few guesses, then with few transactions. Guesses below `proven` count
+  // little, and those from `limit` on are not used. Empty: there is none.
+  std::vector<Link> way(uint32_t from, uint32_t to, uint32_t proven, uint32_t limit = kNone);
+
+  std::vector<uint32_t> in_order() const;
+  template <typename Work>
+  void for_each_after(uint32_t point, Work work) const {
+    for (uint32_t id = points_[point].links[kForward]; id != kNone; id = links_[id].next[kForward])
+      work(links_[id].link.to);
+  }
 
   // How many links were looked at since the last call.
   size_t take_work();

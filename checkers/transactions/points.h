@@ -18,9 +18,15 @@ class Points {
   Points(const Steps& steps, const Graph& certain, const Chains& chains, const Model& model);
 
   uint32_t size() const { return size_; }
+  uint32_t chains() const { return static_cast<uint32_t>(spans_.size()); }
+  uint32_t key(uint32_t chain) const { return steps_.versions[chains_.all[chain].first].key; }
   uint32_t transaction_at(uint32_t point) const { return point / each_; }
   // Where a chain's first version is committed.
   uint32_t first(uint32_t chain) const { return commit(spans_[chain].first_writer); }
+  // Where its last version is read for the last time, or else committed.
+  uint32_t last(uint32_t chain) const {
+    return spans_[chain].end != kNone ? spans_[chain].end : commit(spans_[chain].last_writer);
+  }
   // About when each point was, as a position in the history.
   std::vector<int64_t> times() const;
 

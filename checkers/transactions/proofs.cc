@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <tuple>
 
 #include "checkers/explain.h"
 #include "checkers/transactions/cycles.h"
@@ -198,6 +200,16 @@ class Reason {
     return fmt::format("{} misses {}", proof_.read(reader, read), proof_.write(version));
   }
 
+  // The first transaction that read so many elements of a list, and its step.
+  std::pair<uint32_t, uint32_t> first_to_show(uint32_t key, uint32_t length) const {
+    for (uint32_t reader = 0;; ++reader) {
+      const uint32_t read = find(steps_.of(reader), [&](const Step& step) {
+        return !step.write && step.key == key && step.what < kOdd && step.what >= length;
+      });
+      if (read < steps_.of(reader).size()) return {reader, read};
+    }
+  }
+
   std::string overwritten(uint32_t first, uint32_t second) {
     for (const auto& [earlier, later] : supposed_) {
       if (steps_.versions[earlier].writer == first && steps_.versions[later].writer == second)
@@ -208,12 +220,9 @@ class Reason {
         if (!one.write || !other.write || one.key != other.key || !steps_.on_lists) continue;
         const uint32_t place = steps_.versions[one.what].place, next = steps_.versions[other.what].place;
         if (place == 0 || (next > 0 && next < place)) continue;
-        const Longest& longest = steps_.longest[one.key];
-        const uint32_t read = find(steps_.of(longest.reader), [&](const Step& step) {
-          return !step.write && step.key == one.key && step.what == longest.list->size();
-        });
+        const auto [reader, read] = first_to_show(one.key, std::max(place, next));
         const std::string writes = fmt::format("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
-        return fmt::format("{}, as {} {}", writes, proof_.read(longest.reader, read),
+        return fmt::format("{}, as {} {}", writes, proof_.read(reader, read),
                            next > 0 ? "shows" : "shows: it has the first alone");
       }
     }
@@ -265,18 +274,18 @@ const char* word_for(Edge edge) {
 
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
 
-// Tells a refutation case by case. Of two cases the one with the milder cycles comes last, as it gives the name.
+// Tells a refutation case by case. Of two cases the longer one comes last, or else the milder, which gives the name.
 class Argument {
  public:
   Argument(const Steps& steps, const Refutation& refutation)
       : steps_(steps), refutation_(refutation), proof_(steps), reason_(steps, proof_) {
     for (const Case& one : refutation.cases) {
       if (!one.cycle.empty()) {
-        sizes_.push_back({named(one.cycle).anomaly, 1});
+        sizes_.push_back({1, named(one.cycle).anomaly});
         continue;
       }
       const Size a = sizes_[one.if_first[0]], b = sizes_[one.if_first[1]];
-      sizes_.push_back({std::max(a.mildest, b.mildest), std::min(a.cycles + b.cycles, kMostCycles + 1)});
+      sizes_.push_back({std::min(a.cycles + b.cycles, kMostCycles + 1), std::max(a.mildest, b.mildest)});
     }
   }
 
@@ -297,8 +306,8 @@ class Argument {
  private:
   static constexpr size_t kMostCycles = 8;
   struct Size {
-    Anomaly mildest;
     size_t cycles;
+    Anomaly mildest;
     auto operator<=>(const Size&) const = default;
   };
 
@@ -310,6 +319,7 @@ class Argument {
     std::string text;
     for (const Chain& chain : one.chains) {
       if (chain.first == chain.last) continue;
+      show_members(chain);
       const std::string first = proof_.write(chain.first);
       text += fmt::format("From {} to {} each writer had read the value that it replaced: no other write is between. ",
                           first, proof_.write(chain.last));
@@ -327,6 +337,30 @@ class Argument {
     return text;
   }
 
+  // Of a long chain only the writer that came longest after the version that it read: most likely that read was stale.
+  void show_members(const Chain& chain) {
+    constexpr size_t kShortChain = 6;
+    std::vector<std::tuple<int64_t, uint32_t, uint32_t>> members;  // time since the version before; writer; its read
+    for (uint32_t version = chain.last; version != chain.first;) {
+      const uint32_t writer = steps_.versions[version].writer;
+      const auto steps = steps_.of(writer);
+      uint32_t read = 0;
+      for (uint32_t i = 0; !steps[i].write || steps[i].key != steps_.versions[version].key; ++i) {
+        if (shows_other(steps_, writer, steps[i]) && steps[i].key == steps_.versions[version].key) read = i;
+      }
+      version = steps[read].what;
+      members.emplace_back(steps_.all[writer].called() - steps_.all[steps_.versions[version].writer].called(), writer,
+                           read);
+    }
+    if (members.size() > kShortChain) members = {*std::max_element(members.begin(), members.end())};
+    for (const auto& [since, writer, read] : members) {
+      const auto steps = steps_.of(writer);
+      for (uint32_t i = read; i < steps.size(); ++i) {
+        if (steps[i].key == steps[read].key) proof_.step(writer, i);
+      }
+    }
+  }
+
   std::string tell_cycle(const std::vector<Hop>& hops) {
     std::string text;
     for (size_t i = 0; i < hops.size(); ++i) {
@@ -338,9 +372,15 @@ class Argument {
     return text;
   }
 
+  // Names the transactions that are on most cycles.
   std::string without_cases() {
-    constexpr size_t kMostNamed = 26;
-    const std::vector<uint32_t>& all = refutation_.transactions;
+    constexpr size_t kMostNamed = 12;
+    std::map<uint32_t, size_t> cycles;
+    for (const Case& one : refutation_.cases) {
+      for (const Hop& hop : one.cycle) ++cycles[hop.from];
+    }
+    std::vector<uint32_t> all = refutation_.transactions;
+    std::stable_sort(all.begin(), all.end(), [&](uint32_t a, uint32_t b) { return cycles[a] > cycles[b]; });
     for (size_t i = 0; i < std::min(all.size(), kMostNamed); ++i) {
       for (uint32_t step = 0; step < steps_.of(all[i]).size(); ++step) proof_.step(all[i], step);
     }

@@ -1,6 +1,8 @@
 // Thousands of transactions: correct stores stay valid, and one fault among them is one violation.
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "tests/checkers/transactions/stores.h"
 
 namespace checkers::transactions {
@@ -55,7 +57,47 @@ TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
   }
 }
 
-TEST(LongHistories, AreUnknownIfTheSearchWasCutShort) {
+// One read, among the keys of all others, shows the value before the right one. Some order may fit even that.
+TEST(LongHistories, WithOneWrongReadAreDecided) {
+  Scenario s("");
+  Random random(1);
+  SnapshotStore().run(s, random, 800);
+  std::map<int64_t, std::vector<Value>> shown;  // by key
+  int broken = 0, tried = 0;
+  for (size_t i = 0; i < s.history.events.size() && tried < 40; ++i) {
+    List steps = s.history.events[i].value.list();
+    const List read = steps[0].list();
+    if (s.history.events[i].type != EventType::kOk || read[0].string() != "r") continue;
+    std::vector<Value>& values = shown[read[1].integer()];
+    if (values.empty() || !(values.back() == read[2])) values.push_back(read[2]);
+    if (values.size() < 3 || steps.size() < 3) continue;
+    History history = s.history;
+    steps[0] = List{read[0], read[1], values[values.size() - 2]};
+    history.events[i].value = steps;
+    const Result result = judged_as(history, "snapshot-isolation");
+    EXPECT_NE(result.verdict, Verdict::kUnknown) << result.summary;
+    EXPECT_LE(result.violations, 1) << result.summary;
+    broken += result.verdict == Verdict::kInvalid;
+    ++tried;
+  }
+  EXPECT_GT(broken, 5);
+}
+
+// Each read may show the initial value or a write of it, and the first guess is wrong for each.
+TEST(LongHistories, AreUnknownIfTheTimeBudgetIsSpent) {
+  Scenario s("");
+  for (int key = 0; key < 1'000; key += 2) {
+    s.invoke(0, "txn", "", List{List{"w", key, Value()}, List{"w", key + 1, 1}});
+    s.invoke(1, "txn", "", List{List{"r", key, Value()}, List{"r", key + 1, Value()}}).ok(0).ok(1);
+  }
+  int hours = 0;
+  const Result result = judged_as(s.history, "", false, {.clock = [&] { return std::chrono::hours(++hours); }});
+  EXPECT_EQ(result.verdict, Verdict::kUnknown);
+  EXPECT_NE(result.summary.find("time budget"), std::string::npos) << result.summary;
+  EXPECT_EQ(judged_as(s.history, "").verdict, Verdict::kValid) << "with enough time";
+}
+
+TEST(LongHistories, AreUnknownIfTheMemoryBudgetIsTooSmall) {
   const Result result = judged_as(history_of({}), "snapshot-isolation", false, {.memory_budget_bytes = 1'000});
   EXPECT_EQ(result.verdict, Verdict::kUnknown);
   EXPECT_NE(result.summary.find("memory budget"), std::string::npos) << result.summary;
