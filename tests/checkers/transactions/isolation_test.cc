@@ -128,6 +128,15 @@ void compare_with_version_orders(bool on_lists) {
 TEST(Isolation, OfListsHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(true); }
 TEST(Isolation, OfRegistersHoldsExactlyIfSomeVersionOrderFits) { compare_with_version_orders(false); }
 
+TEST(Isolation, OfTangledRegistersHoldsExactlyIfSomeVersionOrderFits) {
+  const std::vector<Model> models = executable_models();
+  Comparison comparison(false, models);
+  for_seeds(200, [&](Random& random) {
+    const History history = tangled_history(random);
+    comparison.expect(history, fit_some_version_order(tried(history), false, models));
+  });
+}
+
 // Registers start at 2, which a transaction may write, too.
 TEST(Isolation, OfRegistersWhoseInitialValueIsWrittenHoldsExactlyIfSomeExecutionFits) {
   constexpr int kFirst = 2;

@@ -101,13 +101,14 @@ Value state_after(const List& values, size_t count, bool on_lists) {
 
 // Transaction i writes i + 1.
 std::vector<List> shuffled_transactions(Random& random, bool on_lists, uint32_t transactions) {
+  constexpr size_t kMostVersions = 4;  // of a key: all their orders will be tried
   std::vector<List> all(transactions);
   for (const char* key : {"x", "y", "z"}) {
     List values;
     std::vector<size_t> before;  // by transaction: how many versions
     for (uint32_t i = 0; i < transactions; ++i) {
       before.push_back(values.size());
-      if (random.below(5) < 2) values.emplace_back(int64_t{i} + 1);
+      if (random.below(5) < 2 && values.size() < kMostVersions) values.emplace_back(int64_t{i} + 1);
     }
     if (values.size() > 1 && random.one_in(8)) {
       const size_t first = random.below(static_cast<uint32_t>(values.size() - 1));
@@ -239,6 +240,23 @@ History shuffled_history(Random& random, bool on_lists, uint32_t transactions) {
     s.invoke(process, "txn", "", steps);
   }
   for (int64_t& process : processes) end(process);
+  return s.history;
+}
+
+History tangled_history(Random& random) {
+  constexpr int kWriters = 10;
+  const auto shared_key = [](int writer) { return std::string(1, static_cast<char>('a' + writer / 2)); };
+  const auto own_key = [](int writer) { return std::string(1, static_cast<char>('A' + writer)); };
+  Scenario s("");
+  for (int i = 0; i < kWriters; ++i) {
+    s.invoke(i, "txn", "", List{List{"w", shared_key(i), i}, List{"w", own_key(i), i}});
+    List reads(1, List{"r", shared_key(i), i});
+    for (int other = 0; other < kWriters; ++other) {
+      if (other / 2 != i / 2 && random.below(5) < 2) reads.push_back(List{"r", own_key(other), other});
+    }
+    s.invoke(kWriters + i, "txn", "", reads);
+  }
+  for (int process = 0; process < 2 * kWriters; ++process) s.ok(process);
   return s.history;
 }
 

@@ -17,6 +17,10 @@ History sloppy_history(Random& random, bool on_lists, uint32_t transactions);
 // transaction is in order by itself, as version_orders.h needs it.
 History shuffled_history(Random& random, bool on_lists, uint32_t transactions);
 
+// Registers with two blind writes each and a reader of each write. Readers also show writers of other keys, so that the
+// order of one key's writes bears on those of others, and cases have to be tried.
+History tangled_history(Random& random);
+
 // A correct store with snapshot isolation, in which the first to commit wins.
 struct SnapshotStore {
   bool on_lists = false;
