@@ -41,6 +41,7 @@ class Graph {
 
   uint32_t size() const { return vertices_; }
   uint32_t transactions() const { return transactions_; }
+  size_t edges() const { return arrows_.size(); }
   bool is_joint(uint32_t vertex) const { return vertex >= transactions_; }
   std::span<const Arrow> from(uint32_t vertex) const {
     return {arrows_.data() + offsets_[vertex], offsets_[vertex + 1] - offsets_[vertex]};

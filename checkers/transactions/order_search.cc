@@ -25,7 +25,7 @@ class OrderSearch {
         chains_(model.level == Level::kReadUncommitted || model.level == Level::kReadCommitted ? Chains{}
                                                                                                : chains_of(steps)),
         points_(steps, certain, chains_, model),
-        ordering_(points_.size()),
+        ordering_(points_.size(), certain.edges() + 2 * steps.steps.size() + steps.all.size()),
         missed_(points_.link(ordering_)),
         sorted_(chains_.all.size()),
         set_aside_(chains_.all.size(), false) {
@@ -33,7 +33,8 @@ class OrderSearch {
   }
 
   Decision run() {
-    for (const Link& link : ordering_.arrange(points_.times())) {
+    const std::vector<Link> closing = ordering_.arrange(points_.times());
+    for (const Link& link : closing) {
       if (goes_on() && !ordering_.add(link)) refute(cycle_of(link));
     }
     guess_all();

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <functional>
 #include <limits>
+#include <numeric>
 #include <queue>
 #include <unordered_map>
 #include <utility>
@@ -20,7 +21,9 @@ uint32_t cost_to_explain(const Link& link, uint32_t proven) {
 
 }  // namespace
 
-Ordering::Ordering(uint32_t points) : points_(size_t{points} + 2), first_(points), last_(points + 1) {}
+Ordering::Ordering(uint32_t points, size_t links) : points_(size_t{points} + 2), first_(points), last_(points + 1) {
+  links_.reserve(links);
+}
 
 void Ordering::add_unchecked(const Link& link) {
   if (unused_.empty()) {
@@ -30,13 +33,16 @@ void Ordering::add_unchecked(const Link& link) {
   const uint32_t id = unused_.back();
   unused_.pop_back();
   links_[id] = {
-      link,
+      link.from,
+      {link.to, static_cast<uint8_t>(link.edge)},
+      link.guess,
       {std::exchange(points_[link.from].links[kForward], id), std::exchange(points_[link.to].links[kBackward], id)}};
 }
 
 void Ordering::remove(const Link& link) {
   uint32_t id = points_[link.from].links[kForward];
-  while (links_[id].link.to != link.to || links_[id].link.guess != link.guess || links_[id].link.edge != link.edge)
+  while (links_[id].link().to != link.to || links_[id].link().guess != link.guess ||
+         links_[id].link().edge != link.edge)
     id = links_[id].next[kForward];
   for (const int direction : {kForward, kBackward}) {
     uint32_t* at = &points_[direction == kForward ? link.from : link.to].links[direction];
@@ -47,9 +53,9 @@ void Ordering::remove(const Link& link) {
 }
 
 std::vector<Link> Ordering::arrange(const std::vector<int64_t>& times) {
-  std::vector<std::pair<int64_t, uint32_t>> by_time(first_);
-  for (uint32_t point = 0; point < first_; ++point) by_time[point] = {times[point], point};
-  std::stable_sort(by_time.begin(), by_time.end());
+  std::vector<uint32_t> by_time(first_);
+  std::iota(by_time.begin(), by_time.end(), 0);
+  std::stable_sort(by_time.begin(), by_time.end(), [&](uint32_t a, uint32_t b) { return times[a] < times[b]; });
   std::vector<Link> closing;
   std::vector<std::pair<uint32_t, uint32_t>> waiting;  // a point, and the next link that leads to it
   const uint64_t entered = ++marks_;
@@ -63,7 +69,7 @@ std::vector<Link> Ordering::arrange(const std::vector<int64_t>& times) {
     points_[point].previous = std::exchange(previous, point);
     points_[point].label = label;
   };
-  for (const auto& [time, root] : by_time) {
+  for (const uint32_t root : by_time) {
     for (enter(root); !waiting.empty();) {
       const auto [point, id] = waiting.back();
       if (id == kNone) {
@@ -72,7 +78,7 @@ std::vector<Link> Ordering::arrange(const std::vector<int64_t>& times) {
         continue;
       }
       waiting.back().second = links_[id].next[kBackward];
-      const Link& link = links_[id].link;
+      const Link link = links_[id].link();
       if (points_[link.from].mark == entered && points_[link.from].label == 0) closing.push_back(link);
       enter(link.from);
     }
@@ -161,7 +167,7 @@ std::vector<Link> Ordering::way(uint32_t from, uint32_t to, uint32_t proven, uin
     if (point != from && cost > best.at(point).cost) continue;
     for (uint32_t id = points_[point].links[kForward]; id != kNone; id = links_[id].next[kForward]) {
       ++work_;
-      const Link& link = links_[id].link;
+      const Link link = links_[id].link();
       if (before(to, link.to) || (link.guess != kNone && link.guess >= limit)) continue;
       const Best now = {cost + cost_to_explain(link, proven), id};
       const auto [known, fresh] = best.try_emplace(link.to, now);
@@ -172,7 +178,8 @@ std::vector<Link> Ordering::way(uint32_t from, uint32_t to, uint32_t proven, uin
   }
   std::vector<Link> links;
   if (ahead.empty()) return links;
-  for (uint32_t point = to; point != from; point = links.back().from) links.push_back(links_[best.at(point).link].link);
+  for (uint32_t point = to; point != from; point = links.back().from)
+    links.push_back(links_[best.at(point).link].link());
   std::reverse(links.begin(), links.end());
   return links;
 }

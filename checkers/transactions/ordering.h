@@ -19,7 +19,8 @@ struct Link {
 
 class Ordering {
  public:
-  explicit Ordering(uint32_t points);
+  // `links`: how many there may be, to save memory.
+  Ordering(uint32_t points, size_t links);
 
   // First the certain links, in any order; then `arrange`, once.
   void add_unchecked(const Link& link);
@@ -41,7 +42,7 @@ class Ordering {
   template <typename Work>
   void for_each_after(uint32_t point, Work work) const {
     for (uint32_t id = points_[point].links[kForward]; id != kNone; id = links_[id].next[kForward])
-      work(links_[id].link.to);
+      work(links_[id].link().to);
   }
 
   // How many links were looked at since the last call.
@@ -58,12 +59,15 @@ class Ordering {
     uint64_t mark = 0;                   // of the last search that came here
   };
   struct Stored {
-    Link link;
+    uint32_t from;
+    Arrow arrow;
+    uint32_t guess;
     uint32_t next[2];  // of the same point, in each direction
+    Link link() const { return {from, arrow.to, arrow.kind(), guess}; }
   };
 
   uint32_t far_end(uint32_t link, int direction) const {
-    return direction == kForward ? links_[link].link.to : links_[link].link.from;
+    return direction == kForward ? links_[link].link().to : links_[link].link().from;
   }
   Direction explore(uint32_t from, uint32_t to);
   void take_out(uint32_t point);

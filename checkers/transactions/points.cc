@@ -81,7 +81,7 @@ std::vector<Link> Points::link(Ordering& ordering) const {
   const std::vector<Edge> kinds = kinds_of_joints(certain_);
   for (uint32_t from = 0; from < certain_.size(); ++from) {
     const bool from_joint = certain_.is_joint(from);
-    if (!from_joint && each_ == 2) add({start(from), commit(from)});
+    if (!from_joint && each_ == 2) add({start(from), commit(from), Edge::kOn});
     for (const Arrow arrow : certain_.from(from)) {
       const Edge kind = from_joint ? kinds[from] : arrow.kind();
       if ((edges & only(kind)) == 0) continue;

@@ -372,15 +372,29 @@ class Argument {
     return text;
   }
 
-  // Names the transactions that are on most cycles.
+  // Did the transaction read a register's version although a write that began later had been answered?
+  bool reads_stale(uint32_t reader, const Writers& writers) const {
+    for (const Step& read : steps_.of(reader)) {
+      if (steps_.on_lists || read.write || (read.what >= kOdd && read.what != kInitial)) continue;
+      for (const uint32_t other : writers.of(read.key)) {
+        const bool later = read.what == kInitial || steps_.began_after(other, steps_.versions[read.what].writer);
+        if (later && steps_.began_after(reader, other)) return true;
+      }
+    }
+    return false;
+  }
+
+  // Names the likeliest causes: transactions with a stale read, then those that are on most cycles.
   std::string without_cases() {
     constexpr size_t kMostNamed = 12;
-    std::map<uint32_t, size_t> cycles;
-    for (const Case& one : refutation_.cases) {
-      for (const Hop& hop : one.cycle) ++cycles[hop.from];
-    }
+    const Writers writers(steps_);
     std::vector<uint32_t> all = refutation_.transactions;
-    std::stable_sort(all.begin(), all.end(), [&](uint32_t a, uint32_t b) { return cycles[a] > cycles[b]; });
+    std::map<uint32_t, std::pair<bool, size_t>> suspicion;
+    for (const uint32_t one : all) suspicion[one].first = reads_stale(one, writers);
+    for (const Case& one : refutation_.cases) {
+      for (const Hop& hop : one.cycle) ++suspicion[hop.from].second;
+    }
+    std::stable_sort(all.begin(), all.end(), [&](uint32_t a, uint32_t b) { return suspicion[a] > suspicion[b]; });
     for (size_t i = 0; i < std::min(all.size(), kMostNamed); ++i) {
       for (uint32_t step = 0; step < steps_.of(all[i]).size(); ++step) proof_.step(all[i], step);
     }
