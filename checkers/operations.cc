@@ -3,12 +3,17 @@
 #include <algorithm>
 #include <limits>
 
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/numbering.h"
 
 namespace checkers {
 namespace {
 
 const Value kNull;
+
+// When an operation counts as answered whose invocation the history does not have: after all others began, so that it
+// precedes none of them.
+constexpr int64_t kAfterAllBegan = kNever / 2;
 
 bool is_strict(std::string_view mode) { return mode == "strict" || mode == "lin"; }  // only homes count in either
 
@@ -77,6 +82,7 @@ void settle(Operation& operation, const Defaults& defaults) {
   operation.strict = defaults.strict;
   const auto is_bare = [](const Event* event) { return event == nullptr || event->fields.is_null(); };
   if (is_bare(operation.invocation) && is_bare(operation.completion)) return;
+  if (operation.returned != kNever && is_supplied(*operation.invocation)) operation.returned = kAfterAllBegan;
   operation.r = quorum(operation.field("r"), defaults.r);
   operation.w = quorum(operation.field("w"), defaults.w);
   if (const Value& mode = operation.field("mode"); mode.is_string()) operation.strict = is_strict(mode.string());

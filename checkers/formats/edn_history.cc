@@ -11,6 +11,7 @@
 #include "checkers/formats/edn.h"
 #include "checkers/formats/edn_operation.h"
 #include "checkers/formats/history_builder.h"
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/utf8.h"
 
 namespace checkers {
@@ -96,10 +97,11 @@ class EdnHistory {
   const Reading& how_;
   HistoryBuilder builder_;
   Around around_ = Around::kBegin;
-  bool keys_apart_ = false;  // an operation had `:key`
-  Event event_;              // the one that is being read
-  unsigned has_ = 0;         // Fields of it that were read
-  bool malformed_ = false;   // what was read last is no EDN
+  bool keys_apart_ = false;         // an operation had `:key`
+  bool without_processes_ = false;  // the first operation had no `:process`
+  Event event_;                     // the one that is being read
+  unsigned has_ = 0;                // Fields of it that were read
+  bool malformed_ = false;          // what was read last is no EDN
   PlainOperation operation_;
   bool plain_;  // so far all operations were, and there are threads to read them
   std::vector<EdnPiece> pieces_;
@@ -126,6 +128,11 @@ tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event
 }
 
 tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
+  // The examples of Elle's paper name no process: transactions follow one another, as if they were those of one.
+  if ((has_ & EdnField::kProcess) == 0 && is_list_of_steps(event.value)) {
+    without_processes_ = without_processes_ || (builder_.events() == 0 && event.type == EventType::kInvoke);
+    if (without_processes_) has_ |= EdnField::kProcess;
+  }
   for (const auto& [field, name] : {std::pair(EdnField::kType, ":type"), std::pair(EdnField::kProcess, ":process")}) {
     if ((has_ & field) == 0) return tl::unexpected(fmt::format("the operation has no {}", name));
   }

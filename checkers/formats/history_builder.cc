@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "checkers/formats/edn.h"
+#include "checkers/formats/jepsen_operation.h"
 
 namespace checkers {
 namespace {
@@ -19,17 +20,6 @@ const Value* key_in(const Event& event) {
 
 // [key value] without its key, and [key old new] as [old new].
 Value without_key(const List& keyed) { return keyed.size() == 2 ? Value(keyed[1]) : Value(List{keyed[1], keyed[2]}); }
-
-// As Elle reads it: a list of [f key value]; who asks for a read may leave out its value.
-bool is_transaction(const Value& value) {
-  const List& list = value.list();
-  return !list.empty() && std::all_of(list.begin(), list.end(), [](const Value& step) {
-    const List& words = step.list();
-    if (words.size() != 2 && words.size() != 3) return false;
-    const std::string& f = words[0].string();
-    return words.size() == 3 ? !f.empty() : f == "r" || f == "read";
-  });
-}
 
 }  // namespace
 
@@ -57,7 +47,7 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   if (event.process == kNamedProcess) number_name(event);
   if (event.f.empty()) {
     const Event* open = event.type != EventType::kInvoke ? open_of(event.process) : nullptr;
-    if (open == nullptr && !is_transaction(event.value))
+    if (open == nullptr && !completions_alone_ && !is_list_of_steps(event.value))
       return "the operation has no f, and its value is no transaction";
     event.f = open != nullptr ? open->f : "txn";
   }
@@ -83,10 +73,33 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
     history.events.push_back(std::move(event));
   } else {
     if (auto reason = keyed_ ? split(event) : std::nullopt) return reason;
+    if (auto reason = supply_invocation(event)) return reason;
     if (auto reason = event.type == EventType::kInvoke ? invoke(event) : complete(event)) return reason;
   }
   ++events_;
   return std::nullopt;
+}
+
+// The first operation of a client decides whether the history is one of completions alone.
+std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event) {
+  if (operations_.size() == 0 && event.type != EventType::kInvoke && clock_ != Clock::kOne &&
+      (event.f == "txn" || (event.key.empty() && is_list_of_steps(event.value)))) {
+    completions_alone_ = true;
+    history.notes.emplace_back(
+        "the history has completions alone: it does not tell when transactions began, so no real-time order is "
+        "demanded of them");
+  }
+  if (!completions_alone_) return std::nullopt;
+  if (event.type == EventType::kInvoke) {
+    return fmt::format(
+        "process {} invokes {}, but the history began with a completion without an invocation: all transactions must "
+        "have one, or none",
+        shown_process(event.process), event.f);
+  }
+  Event invocation = supplied_invocation(event);
+  auto reason = invoke(invocation);
+  ++events_;
+  return reason;
 }
 
 const Event* HistoryBuilder::open_of(int64_t process) const {

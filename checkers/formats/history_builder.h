@@ -48,7 +48,7 @@ class HistoryBuilder {
   // Appends an event; a missing index is the next one, a missing time that of the event before, and a missing f that of
   // the open operation, or "txn" where the value is a transaction (Elle's histories have no f). Returns why the event
   // contradicts those before it: a completion without an invocation, a second open operation of a process, an index
-  // that does not grow, time that runs backwards on one clock.
+  // that does not grow, time that runs backwards on one clock. Transactions may all come without invocations.
   std::optional<std::string> add(Event&& event, int64_t line);
 
   void expect_one_clock() { clock_ = Clock::kOne; }
@@ -81,6 +81,7 @@ class HistoryBuilder {
     size_t position = 0;
   };
 
+  std::optional<std::string> supply_invocation(const Event& event);
   std::optional<std::string> invoke(Event& event);
   std::optional<std::string> complete(Event& event);
   std::optional<std::string> split(Event& event);
@@ -109,6 +110,7 @@ class HistoryBuilder {
   Nanos most_backwards_{0};
   bool all_pairs_ = true;  // so far every client operation has a value [key value]
   bool split_at_finish_ = false;
+  bool completions_alone_ = false;
 };
 
 // The name of an event's type in all formats, e.g. "invoke".

@@ -3,6 +3,9 @@
 #include <limits>
 
 #include "checkers/formats/edn.h"
+#include "checkers/formats/exported_run.h"
+#include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/json.h"
 #include "checkers/history_file.h"
 
 namespace checkers {
@@ -115,6 +118,25 @@ void append_records(std::string& out, std::string_view name, const std::vector<R
   out += ']';
 }
 
+// The test record, and under "records" the lines of history.jsonl that are no operations.
+Value test_with_records(const History& history, bool with_dumps) {
+  List records;
+  const auto add = [&records](const std::string& line) {
+    Value record;
+    if (JsonReader(line).read(record)) records.push_back(std::move(record));
+  };
+  for (const Phase& phase : history.phases) add(to_line(phase));
+  for (const NodeExit& exit : history.exits) add(to_line(exit));
+  add(lateness_line(history.events.empty() ? Nanos(0) : history.events.back().time, history.lateness));
+  if (with_dumps) {
+    for (const Poll& poll : history.polls) add(to_line(poll));
+    for (const Dump& dump : history.dumps) add(to_line(dump));
+  }
+  Value test = to_value(history.test);
+  test.set("records", std::move(records));
+  return test;
+}
+
 }  // namespace
 
 std::string to_line(const TestInfo& test) {
@@ -129,6 +151,7 @@ std::string to_line(const TestInfo& test) {
 }
 
 std::string to_line(const Event& event) {
+  if (is_supplied(event)) return "";
   std::string out;
   out.reserve(256);
   out += "{\"type\":\"";
@@ -211,6 +234,7 @@ std::string lateness_line(Nanos time, Nanos lateness) {
 }
 
 std::string to_edn(const Event& event, const std::map<std::string, Value>& keys) {
+  if (is_supplied(event)) return "";
   std::string out = "{:index ";
   append_json_integer(out, event.index);
   out += ", :time ";
@@ -249,6 +273,26 @@ std::string to_edn(const Event& event, const std::map<std::string, Value>& keys)
 std::string to_edn(const TestInfo& test) {
   std::string out;
   append_edn(out, to_value(test));
+  out += '\n';
+  return out;
+}
+
+void write_history_edn(const History& history, const std::function<void(std::string_view line)>& write) {
+  const std::string& workload = history.test.workload;
+  for (const Event& own : history.events) {
+    Event event = in_jepsen_form(own, workload);
+    if (&own == &history.events.front() && !workload.empty()) {
+      Value test = test_with_records(history, false);
+      if (is_edn_name(workload)) test.set("workload", edn_keyword(workload));
+      event.fields.set("test", std::move(test));
+    }
+    write(to_edn(event, history.keys));
+  }
+}
+
+std::string test_edn(const History& history) {
+  std::string out;
+  append_edn(out, test_with_records(history, true));
   out += '\n';
   return out;
 }

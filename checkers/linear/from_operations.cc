@@ -6,6 +6,7 @@
 #include <map>
 #include <unordered_map>
 
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/linear/list_append.h"
 #include "checkers/value_ids.h"
 
@@ -50,7 +51,8 @@ class Translator {
     operation.returned = source.ok() && (!end || source.end() <= *end) ? source.returned : kOpen;
     operation.failed = source.failed();
     // Jepsen's long-fork has transactions called read and write, and lets them see what is old.
-    if (transactions_ && source.f() != "txn") forget_times(operation);
+    // A history of completions alone has no times at all.
+    if (transactions_ && (source.f() != "txn" || is_supplied(*source.invocation))) forget_times(operation);
     if (!fill(source, operation)) return;
     out_.observations += operation.returned != kOpen && operation.kind != Kind::kWrite &&
                          operation.kind != Kind::kAppend && operation.value != kUntold;

@@ -7,6 +7,9 @@
 #include <fstream>
 #include <string_view>
 
+#include "checkers/checker.h"
+#include "checkers/effects.h"
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/verdict.h"
 #include "harness/cli/check_flags.h"
 #include "harness/cli/command.h"
@@ -23,6 +26,8 @@
 namespace harness {
 
 namespace {
+
+using checkers::Verdict;
 
 constexpr int kUnknown = 2;
 
@@ -50,8 +55,12 @@ exit code 254. Ctrl-C ends a long check with what is known by then.
 
 std::string extent_of(const Source& source) {
   const auto keys = static_cast<int64_t>(source.packed.operations.keys());
+  checkers::EventPair first;
+  if (keys > 0) source.packed.operations.get(0, first);
+  const size_t supplied = checkers::is_supplied(first.invocation) ? source.packed.operations.size() : 0;
   return fmt::format("{}, {} lines of operations, {} key{}", source.name,
-                     with_commas(static_cast<int64_t>(source.packed.events)), with_commas(keys), keys == 1 ? "" : "s");
+                     with_commas(static_cast<int64_t>(source.packed.events - supplied)), with_commas(keys),
+                     keys == 1 ? "" : "s");
 }
 
 struct JudgedHistory {
@@ -59,12 +68,85 @@ struct JudgedHistory {
   checkers::History history;  // at least what the flags want to be shown
 };
 
-JudgedHistory judge_for(const CheckFlags& flags, checkers::PackedHistory packed, const checkers::Judging& how) {
-  auto judgement = flags.report ? std::nullopt : checkers::judge_packed(packed, how);
+// Whoever names a model of keys, or only checkers that no run has, asks what Knossos or Jepsen would say of an export.
+Export export_asked_for(const checkers::Judging& how) {
+  const auto& table = checkers::table_of_checkers();
+  const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
+    const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
+    return named && checker.workloads != std::vector{checkers::kElsewhere};
+  });
+  return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
+}
+
+// What the results add up to, after some were taken out or changed.
+Verdict verdict_of(const std::vector<checkers::Result>& results) {
+  for (const Verdict verdict : {Verdict::kInvalid, Verdict::kUnknown, Verdict::kValid}) {
+    if (std::any_of(results.begin(), results.end(), [verdict](const auto& one) { return one.verdict == verdict; }))
+      return verdict;
+  }
+  return Verdict::kUnknown;
+}
+
+// An export is judged by what it has: the checkers of what it lacks are left out, and a note says so.
+void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
+  const auto leave_out = [&judged](std::string_view checker, std::string_view material) {
+    const auto is_of_it = [checker](const auto& row) { return row.checker == checker; };
+    std::erase_if(judged.judgement.results, is_of_it);
+    std::erase_if(judged.history.test.promises, is_of_it);
+    judged.history.notes.push_back(
+        fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
+  };
+  if (judged.history.test.has("dump")) leave_out("convergence", "dumps of replicas");
+  if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "ends of nodes");
+  judged.judgement.verdict = verdict_of(judged.judgement.results);
+}
+
+// Would a run with these operations and faults have promised what was judged, whatever its other settings were?
+bool is_surely_promised(const checkers::History& history, const std::string& subject) {
+  using checkers::Effect;
+  bool linearizable = true, faults = false, data_at_risk = false;
+  for (const checkers::Event& event : history.events) {
+    if (event.process != checkers::kNemesisProcess) {
+      linearizable = linearizable && event.fields["mode"].string() == "lin";
+      continue;
+    }
+    const Effect effect = checkers::effect_of(event);
+    faults = faults || event.f != "probe";
+    data_at_risk = data_at_risk || effect == Effect::kDown || effect == Effect::kDiskLost ||
+                   effect == Effect::kRemoved || effect == Effect::kStorageLost;
+  }
+  if (subject == "echo" || subject == "unique-ids" || subject == "bank") return true;
+  if (subject == "counter" || subject == "set" || subject == "queue") return linearizable ? !data_at_risk : !faults;
+  return linearizable && !data_at_risk;
+}
+
+// Without the settings of a run, a contradiction may be one that the run allowed.
+void doubt_violations(JudgedHistory& judged) {
+  checkers::Judgement& judgement = judged.judgement;
+  if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.subject.name)) return;
+  for (checkers::Result& result : judgement.results) {
+    if (result.verdict == Verdict::kInvalid) result.verdict = Verdict::kUnknown;
+  }
+  judgement.verdict = Verdict::kUnknown;
+  judged.history.notes.emplace_back(
+      "this export of a run does not say what the run promised, which may allow what was found: put its test.edn "
+      "beside it, or say with --model or --checker what must hold");
+}
+
+JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::Judging& how) {
+  checkers::PackedHistory& packed = source.packed;
+  const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
+  auto judgement = whole ? std::nullopt : checkers::judge_packed(packed, how);
   if (!judgement) {
     checkers::History history = unpack(std::move(packed));
-    judgement = checkers::judge(history, how);
-    return {std::move(*judgement), std::move(history)};
+    JudgedHistory judged{checkers::judge(history, how), std::move(history)};
+    if (source.lacks == checkers::Lacks::kNothing || !how.only.empty()) return judged;
+    if (source.lacks != checkers::Lacks::kSettings) {
+      leave_out_checkers(source.lacks, judged);
+    } else if (how.isolation.empty()) {
+      doubt_violations(judged);
+    }
+    return judged;
   }
   std::vector<int64_t> shown;
   for (const checkers::Result& result : judgement->results) {
@@ -73,6 +155,15 @@ JudgedHistory judge_for(const CheckFlags& flags, checkers::PackedHistory packed,
     }
   }
   return {std::move(*judgement), extract(packed, std::move(shown))};
+}
+
+// Proofs quote the lines of the file. An invocation that a reader supplied is none, and has its completion's index.
+void hide_supplied_invocations(checkers::History& history, checkers::Judgement& judgement) {
+  std::erase_if(history.events, checkers::is_supplied);
+  for (checkers::Result& result : judgement.results) {
+    for (checkers::Witness& witness : result.witnesses)
+      witness.events.erase(std::unique(witness.events.begin(), witness.events.end()), witness.events.end());
+  }
 }
 
 // What is judged, as what, and who says so.
@@ -113,7 +204,8 @@ int check_command(const CheckFlags& flags) {
   CheckProgress progress(progress_terminal);
   how->progress = [&progress](std::string_view what, size_t done, size_t of) { progress.update(what, done, of); };
   const auto began = SteadyClock::now();
-  auto source = read_source(flags.history, flags.format.value_or(""), flags.per_key, workers, how->progress);
+  auto source = read_source(flags.history, flags.format.value_or(""), flags.per_key, workers, how->progress,
+                            export_asked_for(*how));
   if (!source) {
     progress.clear();
     const auto& [why, reason] = source.error();
@@ -130,7 +222,8 @@ int check_command(const CheckFlags& flags) {
 
   const auto read = SteadyClock::now();
   const std::string extent = extent_of(*source);
-  auto [judgement, history] = judge_for(flags, std::move(source->packed), *how);
+  const std::string name = std::filesystem::path(source->name).filename().string();
+  auto [judgement, history] = judge_for(flags, std::move(*source), *how);
   const auto judged = SteadyClock::now();
   progress.clear();
 
@@ -150,7 +243,6 @@ int check_command(const CheckFlags& flags) {
   print_subject(terminal, extent, history, judgement, flags, read - began, judged - read);
   if (!history.test.promises.empty()) print_promises(terminal, history.test.promises);
   if (flags.report) {
-    const std::string name = std::filesystem::path(source->name).filename().string();
     const auto zero = clock_zero(recorded_results(flags.history));
     const auto stories = tell_witnesses(history, judgement, flags.history, zero);
     const auto written =
@@ -160,6 +252,7 @@ int check_command(const CheckFlags& flags) {
   }
   if (flags.json) print_json(checkers::to_value(judgement));
   if (flags.explain) {
+    hide_supplied_invocations(history, judgement);
     print_proofs(terminal, judgement, history);
     for (checkers::Result& result : judgement.results) result.witnesses.clear();  // they are told
   }

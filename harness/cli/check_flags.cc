@@ -9,9 +9,11 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <sstream>
 
 #include "checkers/formats/edn.h"
 #include "checkers/formats/json.h"
+#include "checkers/formats/text_input.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
 #include "harness/run/comma_list.h"
@@ -48,6 +50,13 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
     if (std::filesystem::exists(folder / name, ignored)) return folder / name;
   }
   return tl::unexpected(fmt::format("{} has no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
+}
+
+// As UTF-8; empty if there is no such file.
+std::string text_of_file(const std::filesystem::path& file) {
+  std::ostringstream bytes;
+  bytes << std::ifstream(file, std::ios::binary).rdbuf();
+  return checkers::as_utf8(bytes.str());
 }
 
 }  // namespace
@@ -155,7 +164,7 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
 
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
                                                                      bool keyed, Workers& workers,
-                                                                     checkers::Headway::Progress progress) {
+                                                                     checkers::Headway::Progress progress, Export as) {
   const auto bad = [](std::string reason) {
     return tl::unexpected(std::pair(Unreadable::kBadInput, std::move(reason)));
   };
@@ -196,6 +205,15 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
     return bad(checkers::to_string(history.error(), source.name));
   }
   source.packed = std::move(*history);
+  if (!checkers::is_exported_run(source.packed)) return source;
+  if (as == Export::kAsJepsens) {
+    checkers::forget_run(source.packed);
+    return source;
+  }
+  const std::filesystem::path test = file.parent_path() / "test.edn";
+  const auto lacks = checkers::restore_run(source.packed, file.filename() == "history.edn" ? text_of_file(test) : "");
+  if (!lacks) return bad(checkers::to_string(lacks.error(), test.string()));
+  source.lacks = *lacks;
   return source;
 }
 

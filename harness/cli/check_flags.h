@@ -8,6 +8,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "checkers/formats/exported_run.h"
 #include "checkers/history_file.h"
 #include "checkers/judging.h"
 #include "checkers/packed_history.h"
@@ -50,10 +51,14 @@ tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags,
 struct Source {
   std::string name;  // for messages
   checkers::PackedHistory packed;
+  checkers::Lacks lacks = checkers::Lacks::kNothing;  // of a run that was exported as EDN
 };
+// What an exported run is read as: the run, with what it promised, or a history like any of Jepsen's.
+enum class Export { kAsRun, kAsJepsens };
 enum class Unreadable { kBadInput, kInterrupted };
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
                                                                      bool keyed, Workers& workers,
-                                                                     checkers::Headway::Progress progress);
+                                                                     checkers::Headway::Progress progress,
+                                                                     Export as = Export::kAsRun);
 
 }  // namespace harness

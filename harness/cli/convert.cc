@@ -4,6 +4,8 @@
 #include <fstream>
 #include <iostream>
 
+#include "checkers/formats/exported_run.h"
+#include "checkers/formats/jepsen_operation.h"
 #include "checkers/history_file.h"
 #include "harness/cli/check_flags.h"
 #include "harness/cli/command.h"
@@ -35,7 +37,7 @@ using checkers::EventType;
 using checkers::History;
 
 void write_edn(std::ostream& out, const History& history) {
-  for (const Event& event : history.events) out << checkers::to_edn(event, history.keys);
+  checkers::write_history_edn(history, [&out](std::string_view line) { out << line; });
 }
 
 void write_json_lines(std::ostream& out, const History& history) {
@@ -51,11 +53,15 @@ void write_json_lines(std::ostream& out, const History& history) {
 std::vector<std::string> left_behind(const History& history, const std::string& to) {
   std::vector<std::string> notes = history.notes;
   int64_t null_reads = 0;
-  for (const Event& event : history.events)
-    null_reads += event.type == EventType::kOk && event.f == "read" && event.value.is_null();
-  const int64_t records =
-      static_cast<int64_t>(history.dumps.size() + history.polls.size() + history.phases.size() + history.exits.size());
-  if (records > 0)
+  for (const Event& event : history.events) {
+    if (event.type == EventType::kOk && event.f == "read")
+      null_reads += checkers::in_jepsen_form(event, history.test.workload).value.is_null();
+  }
+  const auto dumps = static_cast<int64_t>(history.dumps.size() + history.polls.size());
+  const auto records = dumps + static_cast<int64_t>(history.phases.size() + history.exits.size());
+  if (to == "edn" && dumps > 0)
+    notes.push_back(fmt::format("{} dumps and polls are left out: the run's test.edn has them", with_commas(dumps)));
+  if (to != "edn" && records > 0)
     notes.push_back(fmt::format("{} phases, dumps, polls and ends of nodes are left out: only operations are written",
                                 with_commas(records)));
   if (to == "edn" && null_reads > 0)

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/history_file.h"
+#include "checkers/formats/exported_run.h"
 #include "harness/run/run_flags.h"
 #include "harness/run/store.h"
 
@@ -35,7 +35,7 @@ nemesis::OperationEvent operation_of(const Event& event, workloads::Operation::K
 
 std::string edn_text(const checkers::History& history) {
   std::string text;
-  for (const Event& event : history.events) text += checkers::to_edn(event);
+  checkers::write_history_edn(history, [&text](std::string_view line) { text += line; });
   return text;
 }
 
@@ -117,7 +117,7 @@ tl::expected<void, std::string> write_artifacts(const std::filesystem::path& dir
                                                 const std::string& results) {
   const std::pair<const char*, std::string> files[] = {
       {"history.edn", edn_text(history)},
-      {"test.edn", checkers::to_edn(history.test)},
+      {"test.edn", checkers::test_edn(history)},
       {"schedule.txt", nemesis::to_text(executed_schedule(settings, history, executed))},
       {"results.json", results},
   };

@@ -40,6 +40,13 @@ discover_tests(system_test
   TEST_SUFFIX " (long)"
   PROPERTIES LABELS long TIMEOUT 3600)
 
+add_executable(export_test export_test.cc program.cc)
+target_link_libraries(export_test PRIVATE workloads GTest::gtest_main nlohmann_json::nlohmann_json)
+target_compile_definitions(export_test PRIVATE EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples"
+  HARNESS_PROGRAM="$<TARGET_FILE:harness>" NODE_PROGRAM="$<TARGET_FILE:dynamo-node>")
+add_dependencies(export_test harness dynamo-node)
+discover_tests(export_test PROPERTIES LABELS system TIMEOUT 180)
+
 # What node/operating.md tells an operator to do is done.
 add_test(NAME Operating.TheCommandsOfThePageDoWhatItSays
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/operating_test.sh $<TARGET_FILE:dynamo-node> ${CMAKE_SOURCE_DIR}/node/operating.md)

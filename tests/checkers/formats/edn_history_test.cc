@@ -112,6 +112,20 @@ TEST(JepsenHistory, WhatNoRunCanHaveRecordedIsRefused) {
   EXPECT_EQ(error_of("[] 5"), "h:1:4: expected the end of the file after the history");
 }
 
+TEST(JepsenHistory, CompletionsAloneAreWrittenBackWithoutInvocations) {
+  const std::string text =
+      "{:index 0, :time 0, :type :ok, :process 0, :f :txn, :value [[:append :x 1]]}\n"
+      "{:index 1, :time 0, :type :ok, :process 0, :f :txn, :value [[:r :x [1]]]}\n";
+  const auto h = read(text);
+  ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
+  std::string back;
+  for (const Event& event : h->events) back += to_edn(event);
+  EXPECT_EQ(back, text);
+  EXPECT_EQ(error_of(text + "{:type :invoke, :process 1, :f :txn, :value [[:r :x nil]]}\n"),
+            "h:3:1: process 1 invokes txn, but the history began with a completion without an invocation: all "
+            "transactions must have one, or none");
+}
+
 TEST(JepsenHistory, WhatWeWriteComesBack) {
   Scenario s("cart");
   s.fault("kill", Value(Map{{"nodes", texts({"n2"})}}));
