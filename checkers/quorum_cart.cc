@@ -8,6 +8,7 @@
 
 #include "checkers/collections/cart_history.h"
 #include "checkers/quorum_reads.h"
+#include "checkers/reads/seen_too_early.h"
 
 namespace checkers {
 namespace {
@@ -131,6 +132,7 @@ const Addition* CartReads::note_shown(const Operation& observer, std::string_vie
 void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed& missed) {
   const Addition* addition = note_shown(read, tag);
   if (addition == nullptr || addition->removed_by == nullptr) return;
+  if (began_after(*addition->operation, read)) return;  // no matter of staleness: the cart checker tells
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || trial_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);

@@ -8,6 +8,7 @@
 
 #include "checkers/acknowledged_writes.h"
 #include "checkers/quorum_reads.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/register_history.h"
 
 namespace checkers {
@@ -145,6 +146,10 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
       yet = "yet of what B returned";
       for (const size_t sibling : read.siblings) {
         const Write& write = history_.writes()[sibling];
+        if (began_after(*write.operation, b)) {
+          yet += fmt::format(", \"{}\" had not been written yet", write.value);
+          continue;
+        }
         if (operations.size() < 6) operations.push_back(write.operation);
         std::vector<std::string> parents;
         for (const size_t parent : write.parents)

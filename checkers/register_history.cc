@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/formats/edn.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/register_writes.h"
 
 namespace checkers {
@@ -39,7 +40,8 @@ RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<V
     const auto note = [&](const Value& value) {
       const std::string_view text = text_of(value);
       const auto found = by_value_.find(text);
-      if (found != by_value_.end()) {
+      const Operation* write = found != by_value_.end() ? writes_[found->second].operation : nullptr;
+      if (write != nullptr && !(write->failed() && began_after(*write, *operation))) {
         read.siblings.push_back(found->second);
       } else if (!initial || !(value == *initial)) {
         read.unknown.push_back(text);

@@ -11,6 +11,7 @@
 
 #include "checkers/collections/cart_history.h"
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/replicas.h"
 #include "checkers/trial.h"
 
@@ -126,18 +127,19 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
       if (!tags.insert(tag).second)
         violation("doubled addition", nullptr, fmt::format("A shows the addition {} twice.", tag));
       const Addition* addition = cart.find(tag);
-      if (addition == nullptr) {
-        if (cart.has_untagged(item, quantity)) return;
+      const bool later = addition != nullptr && began_after(*addition->operation, read);
+      if (addition == nullptr || (later && addition->operation->failed())) {
+        if (addition == nullptr && cart.has_untagged(item, quantity)) return;
         violation(
             "item from nowhere", nullptr,
             fmt::format("A shows {} with tag {}, yet no client ever added that tag.", goods(item, quantity), tag));
       } else if (addition->operation->failed()) {
         violation("failed addition", addition,
                   fmt::format("A failed, so that it never took effect, yet B shows its tag {}.", tag));
-      } else if (read.returned < addition->operation->invoked) {
-        violation("item from the future", addition,
-                  fmt::format("B returned at event {} and A began at event {}, yet B shows A's tag {}.", read.returned,
-                              addition->operation->invoked, tag));
+      } else if (later) {
+        dishonest_.add([&] {
+          return seen_too_early("item from the future", read, fmt::format("the tag {}", tag), *addition->operation);
+        });
       } else if (addition->item != item || addition->quantity != quantity) {
         violation(addition->item != item ? "wrong item" : "wrong quantity", addition,
                   fmt::format("A added {} under tag {}, yet B shows that tag with {}.",

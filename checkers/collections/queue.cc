@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/trial.h"
 #include "checkers/value_ids.h"
 
@@ -15,7 +16,7 @@ struct Element {
   const Value* value = nullptr;
   std::vector<const Operation*> in;   // enqueues that may have taken effect, in order of invocation
   std::vector<const Operation*> out;  // dequeues and drains that returned it, once for each time
-  const Operation* failed = nullptr;  // an enqueue that did not take effect
+  const Operation* failed = nullptr;  // the first enqueue that did not take effect
   int64_t acknowledged = 0;
 };
 
@@ -37,7 +38,7 @@ class Queues {
  private:
   void check(const KeyOperations& key);
   void judge(Element& element);
-  void report_early(const Element& element, const Operation& out, size_t before);
+  void report_early(const Element& element, size_t k, size_t before);
   void judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied);
   void summarize();
   // The disks that knew of it may be lost.
@@ -77,7 +78,7 @@ void Queues::check(const KeyOperations& key) {
       acknowledged_ += operation->ok();
       element.acknowledged += operation->ok() && !may_be_undone(*operation);
       if (operation->failed()) {
-        element.failed = operation;
+        if (element.failed == nullptr) element.failed = operation;
       } else {
         element.in.push_back(operation);
       }
@@ -127,7 +128,7 @@ void Queues::judge(Element& element) {
     if (k < before) continue;
     const bool none = before == 0;
     (none ? unexpected : duplicated) = true;
-    if (none || !total_) report_early(element, out, before);
+    if (none || !total_) report_early(element, k, before);
   }
   if (unexpected) {
     ++unexpected_;
@@ -143,32 +144,29 @@ void Queues::judge(Element& element) {
   }
 }
 
-void Queues::report_early(const Element& element, const Operation& out, size_t before) {
+// The element came out for the time number `k`, from 0, when it may have gone in only `before` times.
+void Queues::report_early(const Element& element, size_t k, size_t before) {
   findings_.add([&] {
+    const Operation& out = *element.out[k];
     const std::string value = excerpt(to_json(*element.value));
     if (before > 0) {
-      std::vector<const Operation*> operations(
-          element.out.begin(),
-          element.out.begin() + static_cast<std::ptrdiff_t>(std::min<size_t>(element.out.size(), 3)));
-      operations.push_back(element.in.front());
+      std::vector<const Operation*> operations = {&out};
+      for (size_t earlier = 0; earlier < std::min<size_t>(k, 2); ++earlier) operations.push_back(element.out[earlier]);
+      if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
       return make_witness(
           "duplicate element", operations,
           fmt::format("Let A = {}. Before A returned, {} of {} had begun that may have taken effect, "
                       "and A is at least the {}th time that it came out.",
                       describe_with_end(out), count(static_cast<int64_t>(before), "enqueueing"), value, before + 1));
     }
-    const Operation* in = element.in.empty() ? element.failed : element.in.front();
-    if (in == nullptr)
-      return make_witness(
-          "element from nowhere", {&out},
-          fmt::format("Let A = {}. A took {}, which nobody ever put in.", describe_with_end(out), value));
-    return make_witness(
-        in->failed() ? "failed element" : "element from the future", {in, &out},
-        fmt::format("Let A = {}, B = {}. {}, yet B took {}.", describe_with_end(*in), describe_with_end(out),
-                    in->failed()
-                        ? "A failed, so that it never took effect"
-                        : fmt::format("B returned at event {} and A began at event {}", out.returned, in->invoked),
-                    value));
+    if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
+      return make_witness("failed element", {failed, &out},
+                          fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B took {}.",
+                                      describe_with_end(*failed), describe_with_end(out), value));
+    }
+    if (!element.in.empty()) return seen_too_early("element from the future", out, value, *element.in.front());
+    return make_witness("element from nowhere", {&out},
+                        fmt::format("Let A = {}. A took {}, which nobody ever put in.", describe_with_end(out), value));
   });
 }
 

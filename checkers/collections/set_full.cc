@@ -6,6 +6,7 @@
 
 #include "checkers/collections/growing_set.h"
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/trial.h"
 #include "checkers/value_ids.h"
 
@@ -156,7 +157,7 @@ void GrowingSets::load_read(const Operation& read) {
     name("unexpected", value);
     findings_.add([&] {
       const std::string shows = fmt::format("shows {}", excerpt(to_json(value)));
-      if (id == kNoNumber)
+      if (id == kNoNumber || (!in_set && began_after(*elements_[place].add, read)))
         return make_witness(
             "element from nowhere", {&read},
             fmt::format("Let A = {}. A {}, which no client ever added.", describe_with_end(read), shows));
@@ -165,10 +166,7 @@ void GrowingSets::load_read(const Operation& read) {
         return make_witness("failed addition", {&add, &read},
                             fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B {}.",
                                         describe_with_end(add), describe_with_end(read), shows));
-      return make_witness(
-          "element from the future", {&add, &read},
-          fmt::format("Let A = {}, B = {}. B returned at event {} and A began at event {}, yet B {}.",
-                      describe_with_end(add), describe_with_end(read), read.returned, add.invoked, shows));
+      return seen_too_early("element from the future", read, excerpt(to_json(value)), add);
     });
   }
 }

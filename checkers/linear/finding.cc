@@ -35,19 +35,28 @@ std::string Letters::list(const std::vector<uint32_t>& positions) const {
   return out;
 }
 
-Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader) {
+Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader,
+                  int64_t seen_at) {
   const bool replaced = operations[reader].kind == Kind::kCas;
   const std::string did = replaced ? "replaced" : "returned";
   const Value value = replaced ? operations[reader].expected : operations[reader].value;
   for (const uint32_t position : positions) {
     const Operation& operation = operations[position];
     if (operation.kind == Kind::kRead || operation.value != value || !operation.failed) continue;
+    if (operation.called > seen_at) continue;
     const Letters letters(operations, {reader, position});
     return {"failed write seen", letters.cast(),
             fmt::format("{} {} the value of {}, which failed, and nobody else wrote it.", letters.of(reader), did,
                         letters.of(position))};
   }
   return {"value from nowhere", {reader}, fmt::format("A {} a value that nobody wrote.", did)};
+}
+
+Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write) {
+  return {"value from the future",
+          {reader},
+          fmt::format("A was over at {}, yet it found what cannot have been there before a write that began at {}.",
+                      operations[reader].returned, operations[write].called)};
 }
 
 }  // namespace checkers::linear

@@ -40,7 +40,12 @@ class Letters {
   std::vector<uint32_t> cast_;
 };
 
-// `reader` returned or replaced a value that none of `positions` wrote, except perhaps one that failed.
-Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader);
+// `reader` returned or replaced a value that none of `positions` wrote, except perhaps one that failed. That one is
+// blamed only if it began before `seen_at`, by when the value had been seen.
+Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader,
+                  int64_t seen_at);
+
+// `reader` was over before `write` began, without which it cannot have found what it did. Only the reader is blamed.
+Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write);
 
 }  // namespace checkers::linear

@@ -138,7 +138,8 @@ Judged judge_part(const History& history, const Part& part, Budget& budget) {
     if (zones.applies) return {true, 0, std::move(zones.finding), {}};
     RegisterModel model(history.operations, part.positions, history.initial);
     if (const auto reader = model.finds_unwritten()) {
-      return {false, 0, unwritten(history.operations, part.positions, *reader), {}};
+      const int64_t seen_at = history.operations[*reader].returned;
+      return {false, 0, unwritten(history.operations, part.positions, *reader, seen_at), {}};
     }
     return judge_by_search(history, part, std::move(model), budget);
   }

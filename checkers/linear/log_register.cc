@@ -89,6 +89,9 @@ class Texts {
       const Piece* piece = first_piece(whole.substr(from));
       const bool begins = from == 0;
       if (piece == nullptr || (piece->append ? begins && !initial_is_empty : !begins)) return nowhere(i, from);
+      const uint32_t writer = piece->value > 0 ? positions_[static_cast<size_t>(piece->value - 1)] : positions_[i];
+      if (history_.operations[writer].called > at(i).returned)
+        return from_the_future(history_.operations, positions_[i], writer);
       if (piece->append) {
         Value& stands_on = stands_on_[static_cast<size_t>(piece->value - 1)];
         if (stands_on != kUnseen && stands_on != made) return twice(i, piece->value);

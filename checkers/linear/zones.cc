@@ -28,7 +28,10 @@ class Register {
   ZoneAnswer judge() {
     if (!gather_writes()) return {};
     std::optional<Finding> finding = gather_reads();
-    if (!finding && any_cas_) finding = tie_blocks();
+    if (!finding && any_cas_) {
+      finding = tie_blocks();
+      if (auto future = finding ? find_future() : std::nullopt) finding = std::move(future);
+    }
     if (!finding) finding = find_contradiction();
     return {true, std::move(finding)};
   }
@@ -39,6 +42,7 @@ class Register {
   std::optional<Finding> gather_reads();
   std::optional<Finding> tie_blocks();
   void tie(uint32_t to);
+  std::optional<Finding> find_future() const;
   std::optional<Finding> walk(uint32_t head);
   std::optional<Finding> find_contradiction() const;
   std::vector<uint32_t> sorted_zones() const;
@@ -54,7 +58,6 @@ class Register {
   void add_proofs(const std::vector<uint32_t>& clusters, std::vector<uint32_t>& cast) const;
   std::string shown(const Letters& letters, const std::vector<uint32_t>& clusters) const;
   Finding never_there(uint32_t cluster) const;
-  Finding from_the_future(uint32_t read, uint32_t write) const;
   Finding forked(uint32_t one, uint32_t other) const;
   Finding circular(uint32_t cluster) const;
   Finding out_of_order(uint32_t head, uint32_t later) const;
@@ -108,10 +111,10 @@ std::optional<Finding> Register::gather_reads() {
     const Operation& read = at(position);
     if (!tells(read)) continue;
     const uint32_t number = table_->find(read.value);
-    if (number == kNone) return unwritten(operations_, positions_, position);
+    if (number == kNone) return unwritten(operations_, positions_, position, read.returned);
     Cluster& cluster = clusters_[number];
     if (number != kInitial && read.returned < at(cluster.writer).called) {
-      return from_the_future(position, cluster.writer);
+      return from_the_future(operations_, position, cluster.writer);
     }
     cluster.first_return = std::min(cluster.first_return, read.returned);
     cluster.last_call = std::max(cluster.last_call, read.called);
@@ -156,6 +159,30 @@ void Register::tie(uint32_t to) {
     if (!is_cas(from)) return;
     to = from;
   }
+}
+
+// An operation that found a value which was made, in any number of steps, out of one whose write began only after it
+// was over. Whatever else is wrong with the blocks then, its proof might blame that write.
+std::optional<Finding> Register::find_future() const {
+  std::vector<uint32_t> finders;  // an append does not say what it found
+  for (const uint32_t position : positions_) {
+    const Operation& operation = at(position);
+    const bool replaced = operation.kind == Kind::kCas && !operation.failed && operation.returned != kOpen;
+    if (tells(operation) || (replaced && made_by_ != kAppended)) finders.push_back(position);
+  }
+  std::stable_sort(finders.begin(), finders.end(),
+                   [&](uint32_t a, uint32_t b) { return at(a).returned < at(b).returned; });
+  std::vector<bool> in_time(clusters_.size(), false);  // for an earlier finder, and so for all later ones
+  in_time[kInitial] = true;
+  for (const uint32_t finder : finders) {
+    for (uint32_t i = cluster_of(finder); i != kNone && !in_time[i];) {
+      const uint32_t writer = clusters_[i].writer;
+      if (at(writer).called > at(finder).returned) return from_the_future(operations_, finder, writer);
+      in_time[i] = true;
+      i = is_cas(i) ? table_->find(at(writer).expected) : kNone;
+    }
+  }
+  return {};
 }
 
 // Gives the head of a block its f and s. What comes later in the block must not be over before what comes earlier
@@ -222,13 +249,6 @@ std::vector<bool> Register::marked(const std::vector<uint32_t>& clusters) const 
   return marks;
 }
 
-Finding Register::from_the_future(uint32_t read, uint32_t write) const {
-  const Letters letters(operations_, {read, write});
-  return {"value from the future", letters.cast(),
-          fmt::format("{}, yet it returned the value of {}, which nobody else wrote.", letters.before(read, write),
-                      letters.of(write))};
-}
-
 // What shows that the compare-and-set that wrote this value took effect, if its own acknowledgement does not: the first
 // read of the value or of one made out of it. Of an append even where it took effect only a read shows.
 uint32_t Register::proof_of(uint32_t cluster) const {
@@ -263,8 +283,8 @@ std::string Register::shown(const Letters& letters, const std::vector<uint32_t>&
 
 Finding Register::never_there(uint32_t cluster) const {
   const uint32_t writer = clusters_[cluster].writer;
-  Finding finding = unwritten(operations_, positions_, writer);
   const uint32_t proof = proof_of(cluster);
+  Finding finding = unwritten(operations_, positions_, writer, at(proof != kNone ? proof : writer).returned);
   if (proof == kNone) return finding;
   std::vector<uint32_t> cast = {writer, proof};
   const Letters letters(operations_, cast);

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "checkers/acknowledged_writes.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/register_writes.h"
 
 namespace checkers {
@@ -91,9 +92,11 @@ class Key {
     const auto found = writers_.find(to_json(value));
     if (found != writers_.end()) {
       for (const Operation* write : found->second) {
-        if (write->failed() || write->invoked > read.returned) {
-          if (otherwise != Shows::kFuture) otherwise = write->failed() ? Shows::kFailed : Shows::kFuture;
-          culprit = write;
+        const bool later = began_after(*write, read);
+        if (write->failed() && later) continue;
+        if (write->failed() || later) {
+          if (otherwise != Shows::kFuture) culprit = write;
+          otherwise = later ? Shows::kFuture : Shows::kFailed;
           continue;
         }
         wrote = true;

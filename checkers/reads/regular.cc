@@ -6,6 +6,7 @@
 
 #include "checkers/explain.h"
 #include "checkers/reads/register_reads.h"
+#include "checkers/reads/seen_too_early.h"
 
 namespace checkers {
 namespace {
@@ -23,13 +24,7 @@ Witness witness_of(const ReadFacts& facts) {
                         fmt::format("Let A = {}, B = {}. A failed and nobody else wrote its value before B was over.",
                                     describe_with_end(*facts.shown), describe_with_end(read)));
   }
-  if (facts.shows == Shows::kFuture) {
-    return make_witness(
-        "value from the future", {&read, facts.shown},
-        fmt::format("Let A = {}, B = {}. Then A was over before B began, because {}; yet A returned what "
-                    "only B, or writes after it, wrote.",
-                    describe_with_end(read), describe_with_end(*facts.shown), before("A", read, "B", *facts.shown)));
-  }
+  if (facts.shows == Shows::kFuture) return seen_too_early("value from the future", read, "a value", *facts.shown);
   const Operation& missed = *facts.missed;
   if (facts.shown == nullptr) {
     return make_witness(

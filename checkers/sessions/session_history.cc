@@ -6,6 +6,7 @@
 #include <array>
 
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/value_ids.h"
 
 namespace checkers {
@@ -175,6 +176,7 @@ bool SessionLoader::settle(const Read& read, uint32_t shown) {
   if (written_by == nullptr || written_by->failed()) {
     const std::optional<Value>& initial = trial_.judging.initial;
     if (written_by == nullptr && (content.value->is_null() || (initial && *content.value == *initial))) return true;
+    if (written_by != nullptr && began_after(*written_by, *read.operation)) written_by = nullptr;
     out_.thin_air.push_back({read.operation, written_by, excerpt(to_json(*content.value))});
     return false;
   }

@@ -1,7 +1,11 @@
 // The checker sessions: the four session guarantees, counted one by one; the first violations told in sentences.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
+
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/sessions/session_guarantees.h"
 #include "checkers/sessions/session_history.h"
 #include "checkers/trial.h"
@@ -25,6 +29,7 @@ class Sessions {
   const Operation& step(uint32_t number) const { return *history_.steps[number].operation; }
   const Operation& write(uint32_t number) const { return *history_.writes[number].operation; }
   std::string why_older(const SessionFlaw& flaw) const;
+  const Operation* first_to_show(uint32_t number) const;
 
   const Trial& trial_;
   const bool elsewhere_;  // nobody said what is promised: who asks for the checker wants to know
@@ -43,8 +48,24 @@ std::string Sessions::why_older(const SessionFlaw& flaw) const {
                      read.more_count == 0 ? "what" : "all that", latest, write(flaw.write).invoked);
 }
 
+// The first read to be over of those that show this write; null if there is none.
+const Operation* Sessions::first_to_show(uint32_t number) const {
+  for (const SessionStep& read : history_.steps) {
+    if (read.is_write) continue;
+    const auto more = std::span(history_.siblings).subspan(read.more, read.more_count);
+    if (read.write == number || std::find(more.begin(), more.end(), number) != more.end()) return read.operation;
+  }
+  return nullptr;
+}
+
 Witness Sessions::witness(const SessionFlaw& flaw) const {
   const Operation &read = step(flaw.read), &known = step(flaw.known_by), &missed = write(flaw.write);
+  for (const uint32_t number : {flaw.through, flaw.write}) {
+    if (number == kInitialWrite || !began_after(write(number), read)) continue;
+    // The session can have known of a write that had not begun only because some read showed it too early.
+    if (const Operation* early = first_to_show(number); early != nullptr && began_after(write(number), *early))
+      return seen_too_early("value from the future", *early, "a value", write(number));
+  }
   const int64_t process = read.invocation->process;
   const std::string name(kGuarantees[static_cast<size_t>(flaw.guarantee)]);
   const std::string r = describe_with_end(read), w = describe_with_end(missed);

@@ -68,7 +68,7 @@ Expected by_definition(const Operation& read, const Operations& operations) {
   bool failed = false, future = false;
   for (const Operation* write : of_value) {
     if (write->failed()) {
-      failed = true;
+      failed = failed || write->invoked < read.returned;
     } else if (write->invoked > read.returned) {
       future = true;
     } else {

@@ -8,3 +8,7 @@ discover_tests(linear_test)
 add_test(NAME Linearizability.IsDecidedRightlyOnMillionsOfHistories COMMAND linear_test --gtest_filter=*IsDecidedRightly:*Agrees*)
 set_tests_properties(Linearizability.IsDecidedRightlyOnMillionsOfHistories PROPERTIES LABELS long ENVIRONMENT
                      ORACLE_CASES=400000 TIMEOUT 1800)
+
+add_executable(blame_test blame_test.cc ../scenario.cc)
+target_link_libraries(blame_test PRIVATE checkers GTest::gtest_main)
+discover_tests(blame_test)
