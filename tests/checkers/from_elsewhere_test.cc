@@ -250,9 +250,86 @@ std::vector<Brought> others() {
   };
 }
 
+// Other things that Jepsen's tests call by the names of locks, registers, counters, sets, queues and banks.
+std::vector<Brought> other_shapes() {
+  const auto granted = [](int process, const std::string& fence) {
+    const std::string id = "\"id" + std::to_string(process) + "\"";
+    return done(process, "acquire", id, "{:client \"c\", :fence " + fence + ", :uid " + id + "}");
+  };
+  const std::string permits = done(0, "acquire", "1") + done(1, "acquire", "1");
+  const std::string crashed =
+      "{:type :invoke, :f :release, :value \"a\", :process 0}\n{:type :info, :f :release, :process 0}\n";
+  return {
+      {"SemaphoreOfHazelcast", "unknown", "semaphore", granted(0, "0") + granted(1, "0")},
+      {"SemaphoreWithPermits", "unknown", "semaphore", permits},
+      {"SemaphoreWithAField", "unknown", "permits",
+       done(0, "acquire", "nil", "nil", ", :permits 1") + done(1, "acquire", "nil", "nil", ", :permits 1")},
+      {"SemaphoreCalledAMutex", "invalid", "", permits, {.model = "mutex"}},
+      {"FencesThatGoBack", "unknown", "fenced lock",
+       done(0, "acquire", "nil", "7") + done(0, "release", "nil") + done(1, "acquire", "nil", "3")},
+      {"ReadWriteLock", "unknown", "--model mutex", done(0, "acquire", ":shared") + done(1, "acquire", ":shared")},
+      {"TwoNamedHolders", "invalid", "mutex", done(0, "acquire", "\"a\"") + done(1, "acquire", "\"b\"")},
+      {"HolderThatCrashed", "valid", "mutex", done(0, "acquire", "\"a\"") + crashed + done(5, "acquire", "\"a\"")},
+      {"RowsWithVersions", "unknown", "other things",
+       done(0, "write", "3") + done(1, "read", "nil", "{:value 3, :version 1}")},
+      {"WritesThatChooseTheirValue", "unknown", "do not say",
+       done(0, "write", "nil", "3") + done(1, "read", "nil", "3")},
+      {"CasThatAnswersFalse", "unknown", "true or false", done(0, "write", "1") + done(0, "cas", "[2 3]", "false")},
+      {"KeysInPutAndGet", "unknown", "ask for something", done(0, "put", "[\"k\" 1]") + done(1, "get", "\"k\"", "1")},
+      {"LookUpsOfMembers", "unknown", "ask for something",
+       done(0, "add", "5") + done(0, "add", "6") + done(1, "read", "5")},
+      {"CounterWithZeroForNothing", "valid", "counter", done(0, "add", "5") + done(1, "read", "0", "5")},
+      {"Bag", "unknown", "bag", done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1 1]")},
+      {"SetThatIsGivenAnElementAgain", "valid", "set",
+       done(0, "add", "1") + done(0, "add", "1") + done(1, "read", "nil", "[1]")},
+      {"DequeuesOfBatches", "unknown", "other things", done(0, "enqueue", "1") + done(1, "dequeue", "nil", "[1]")},
+      {"ReadsOfSomeAccounts", "unknown", "some of the accounts",
+       done(0, "read", "[0]", "{0 5}") + done(0, "transfer", "{:from 0, :to 1, :amount 1}") +
+           done(0, "read", "[0]", "{0 4}")},
+      {"IdsElsewhereThanInTheValue", "unknown", "no answer has an id",
+       done(0, "generate", "nil") + done(1, "generate", "nil")},
+  };
+}
+
+std::vector<Brought> completions_alone() {
+  const auto ended = [](int process, const std::string& steps, const std::string& type = "ok") {
+    return "{:process " + std::to_string(process) + ", :type :" + type + ", :value " + steps + "}\n";
+  };
+  const std::string first = "[[:append :a 7] [:r :b [8]]]", second = "[[:append :b 8] [:r :a [7]]]";
+  const std::string old_read = ended(0, "[[:append :a 1]]") + ended(1, "[[:r :a nil]]") + ended(2, "[[:r :a [1]]]");
+  return {
+      {"CompletionsInEdn", "invalid", "G1c", ended(0, first) + ended(1, second)},
+      {"CompletionsInALog", "invalid", "G1c", "0\t:ok\t:txn\t" + first + "\n1\t:ok\t:txn\t" + second + "\n"},
+      {"CompletionsInJson", "invalid", "G1c",
+       R"([{"process":0,"type":"ok","value":[["append","a",7],["r","b",[8]]]},
+           {"process":1,"type":"ok","value":[["append","b",8],["r","a",[7]]]}])"},
+      {"CompletionsHaveNoRealTime", "valid", "list-append", old_read},
+      {"CompletionsOfRegistersHaveNoRealTime", "valid", "rw-register",
+       ended(0, "[[:r :a 2]]") + ended(1, "[[:w :a 2]]") + ended(2, "[[:r :a nil]]")},
+      {"CompletionThatFailed", "invalid", "G1a", ended(0, "[[:append :a 1]]", "fail") + ended(1, "[[:r :a [1]]]")},
+      {"CompletionsOfUnknownOutcome", "valid", "list-append",
+       ended(0, "[[:append :a 1]]", "info") + ended(2, ":timeout", "info") + ended(1, "[[:r :a [1]]]")},
+      {"TransactionsWithoutProcesses", "invalid", "realtime",
+       "{:type :invoke, :value [[:append 1 1]]}\n{:type :ok, :value [[:append 1 1]]}\n"
+       "{:type :invoke, :value [[:r 1 nil]]}\n{:type :ok, :value [[:r 1 []]]}\n"},
+  };
+}
+
+std::vector<Brought> without_operations() {
+  std::string set_up;
+  while (set_up.size() < 100'000) set_up += "[main] INFO jepsen.db - installing\n";
+  return {
+      {"NoOperations", "unknown", "no operations", "[]"},
+      {"FaultsAlone", "unknown", "no operations", "INFO jepsen.util - :nemesis\t:info\t:start\tnil\n"},
+      {"OperationsAfterALongSetUp", "invalid", "register",
+       set_up + "0\t:invoke\t:write\t3\n0\t:ok\t:write\t3\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\tnil\n"},
+  };
+}
+
 std::vector<Brought> every_kind() {
   std::vector<Brought> all;
-  for (const auto& some : {reads_of_nil(), transactions(), initial_values(), counters_and_sets(), banks(), others()})
+  for (const auto& some : {reads_of_nil(), transactions(), initial_values(), counters_and_sets(), banks(), others(),
+                           other_shapes(), completions_alone(), without_operations()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }
