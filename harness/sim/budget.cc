@@ -26,6 +26,10 @@ constexpr double kLateMessagesPerRequestAndNode = 4;
 constexpr double kBacklogEvents = 20, kBacklogEventsPerNode = 4, kBacklogLateMessages = 10;
 constexpr double kBacklogMessageBytes = 4 << 10, kProcessBytesPerRequest = 32 << 10;
 
+// From this depth on has_long_exchange() tells of an exchange. Over a slow network one without end gets no further in a
+// short run.
+constexpr uint32_t kFollowedToItsEnd = 100;
+
 constexpr uint64_t kBytesPerEvent = 64 << 10;   // a large message counts as several events
 constexpr uint64_t kBytesBesideMessage = 128;   // its entry in the queue of events
 constexpr uint64_t kChecksPerMemoryLook = 256;  // a look is a system call
@@ -64,15 +68,14 @@ void Budget::on_request() {
 void Budget::on_departure(uint64_t bytes, uint32_t depth) {
   on_events(1 + bytes / kBytesPerEvent);
   bytes_under_way_ += bytes + kBytesBesideMessage;
-  if (depth <= kLongExchange) return;
-  ++late_under_way_;
-  ++unpaid_late_messages_;
+  if (depth > kFollowedToItsEnd) ++late_under_way_;
+  if (depth > kLongExchange) ++unpaid_late_messages_;
 }
 
 void Budget::on_arrival(uint64_t bytes, uint32_t depth) {
   assert(bytes_under_way_ >= bytes + kBytesBesideMessage);
   bytes_under_way_ -= bytes + kBytesBesideMessage;
-  if (depth > kLongExchange) --late_under_way_;
+  if (depth > kFollowedToItsEnd) --late_under_way_;
 }
 
 std::string Budget::check(node::Instant now) {
