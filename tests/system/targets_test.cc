@@ -237,6 +237,34 @@ TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
   EXPECT_NE(other.errors.find("register.cas"), std::string::npos) << other.errors;
 }
 
+// Two of its nodes greet each other without end. Clients notice nothing.
+constexpr const char* kEndlessGreeter = R"(#!/usr/bin/env python3
+import json, sys
+def send(source, dest, body):
+    print(json.dumps({"src": source, "dest": dest, "body": body}), flush=True)
+for message in map(json.loads, sys.stdin):
+    body, me = message["body"], message["dest"]
+    if body["type"] == "hello":
+        send(me, message["src"], body)
+        continue
+    send(me, message["src"], body | {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]})
+    if body["type"] == "init" and me == "n2":
+        send(me, "n1", {"type": "hello"})
+)";
+
+TEST(Targets, ALivelockIsAFindingWithItsSeed) {
+  const Workshop workshop;
+  const std::filesystem::path program = workshop.path() / "greeter.py";
+  std::ofstream(program) << kEndlessGreeter;
+  std::filesystem::permissions(program, std::filesystem::perms::owner_all);
+  const Ended search =
+      workshop.run({"fuzz", "--target", "maelstrom", "--bin", program, "--workload", "echo", "--nemesis", "none",
+                    "--time-limit", "500ms", "--runs", "1", "--jobs", "1", "--shrink-time", "0s"});
+  EXPECT_EQ(search.exit_code, 1) << search.output << search.errors;
+  EXPECT_NE(search.output.find("crashes: over budget"), std::string::npos) << search.output;
+  EXPECT_NE(search.output.find("the first is 1"), std::string::npos) << search.output;
+}
+
 TEST(Targets, AProgramThatIsNoNodeIsSaidWithItsLastWords) {
   const Workshop workshop;
   const auto refused = [&workshop](const std::string& program) {
@@ -267,15 +295,22 @@ TEST(Targets, TheFirstStoreOfANewcomerIsFoundOut) {
 class TargetCheck : public testing::Test {
  protected:
   Ended check(const std::string& node, const std::string& more = "", const std::string& first = "") const {
-    const std::string file = (workshop.path() / "store.toml").string();
-    std::ofstream(file) << first << "workloads = [\"counter\"]\nnodes = 2\n"
-                        << "[node]\ncommand = [\"sh\", \"-c\", '''" << node << "''']\n"
-                        << (more.empty() ? "[client]\nprotocol = \"redis\"\n" : more);
-    Ended ended = workshop.run({"target", "check", file, "--json"});
+    Ended ended = workshop.run({"target", "check", target_file(node, more, first), "--json"});
     EXPECT_TRUE(ended.output.starts_with('{')) << ended.output;
     EXPECT_EQ(ended.output.find(R"("problem":null)") != std::string::npos, ended.exit_code == 0) << ended.output;
     EXPECT_TRUE(workshop.processes().empty());
     return ended;
+  }
+  std::string target_file(const std::string& node, const std::string& more, const std::string& first,
+                          int nodes = 2) const {
+    std::string file = (workshop.path() / "store.toml").string();
+    std::ofstream(file) << first << "workloads = [\"counter\"]\nnodes = " << nodes << "\n"
+                        << "[node]\ncommand = [\"sh\", \"-c\", '''" << node << "''']\n"
+                        << (more.empty() ? "[client]\nprotocol = \"redis\"\n" : more);
+    return file;
+  }
+  Ended run(const std::string& file) const {
+    return workshop.run({"run", "--target", file, "--time-limit", "1s", "--seed", "1"});
   }
   static constexpr const char* kSoon = "start_seconds = 2\n";  // it will not be ready
   static constexpr const char* kRedis =
@@ -311,6 +346,58 @@ TEST_F(TargetCheck, ShowsTheLastWordsOfANodeThatFails) {
   EXPECT_EQ(deaf.exit_code, 255) << deaf.output << deaf.errors;
   EXPECT_NE(deaf.errors.find("Nothing listens at "), std::string::npos) << deaf.errors;
   EXPECT_NE(deaf.errors.find("I rest"), std::string::npos) << deaf.errors;
+}
+
+TEST_F(TargetCheck, ShowsAndKeepsTheLogOfTheNodeThatFailedAsARunDoes) {
+  for (const std::string end : {"exit 3", "exec sleep 60"}) {
+    const std::string node = "echo this is {name}; test {name} = n1 || " + end + "; " + kRedis;
+    for (const bool runs : {false, true}) {
+      const std::string first = end == "exit 3" ? "" : "start_seconds = 4\n";
+      const Ended ended = runs ? run(target_file(node, "", first)) : check(node, "", first);
+      EXPECT_EQ(ended.exit_code, 255) << ended.output << ended.errors;
+      EXPECT_NE(ended.errors.find("this is n2"), std::string::npos) << ended.errors;
+      EXPECT_EQ(ended.errors.find("n1.log"), std::string::npos) << ended.errors;
+      EXPECT_TRUE(std::filesystem::exists(workshop.store() / "latest/nodes/n2.log"));
+      std::filesystem::remove(workshop.store() / "latest");
+    }
+  }
+}
+
+TEST_F(TargetCheck, HowANodeEndsAfterSigtermIsNoCrashUnlessItReportsOne) {
+  const auto after_sigterm = [this](const std::string& action) {
+    const std::string node = "trap '" + action + "' TERM; (" + kRedis + ") & wait";
+    return run(target_file(node, "", "settle_seconds = 0\nstop_seconds = 20\nsurvives = 'nothing'\n", 1));
+  };
+  for (const char* action : {"exit 1", "kill -HUP $$", "echo User Assertion: 11600 shutting down; exit 14"}) {
+    const Ended ended = after_sigterm(action);
+    EXPECT_EQ(ended.exit_code, 0) << action << ended.output << ended.errors;
+  }
+  const Ended ended = after_sigterm("echo ERROR: LeakSanitizer: detected memory leaks; exit 1");
+  EXPECT_NE(ended.output.find("INVALID   crashes"), std::string::npos) << ended.output << ended.errors;
+}
+
+// The client takes longer for each answer than the default allows, and says how long it may.
+TEST_F(TargetCheck, AClientHasTheTimeThatTheFileGivesItAndIsToldSo) {
+  std::ofstream(workshop.path() / "client.sh")
+      << "echo I have $1 s >&2; while read -r line; do sleep 1.5; echo '{\"type\":\"ok\",\"value\":0}'; done";
+  const std::string client = "[client]\ncommand = ['sh', '{folder}/client.sh', '{timeout}']\ntimeout_seconds = 20.5\n";
+  const Ended ended = workshop.run({"run", "--target", target_file("exec sleep 600", client, "settle_seconds = 0\n", 1),
+                                    "--time-limit", "200ms", "--concurrency", "1", "--keys", "1", "--seed", "1"});
+  EXPECT_LE(ended.exit_code, 2) << ended.output << ended.errors;
+  const auto text_of = [this](const std::string& file) {
+    std::ifstream in(workshop.store() / "latest" / file);
+    return std::string(std::istreambuf_iterator<char>(in), {});
+  };
+  EXPECT_NE(text_of("nodes/clients.log").find("I have 20.5 s"), std::string::npos);
+  EXPECT_NE(text_of("history.jsonl").find(R"("type":"ok")"), std::string::npos);
+  EXPECT_EQ(text_of("history.jsonl").find("no answer"), std::string::npos);
+}
+
+TEST(Targets, OneRedisServerIsJudgedForLinearizability) {
+  const Ended ended = Workshop().run({"run", "--target", "redis", "--workload", "register", "--time-limit", "1s"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  EXPECT_NE(ended.output.find("valid     linearizable"), std::string::npos) << ended.output;
+  EXPECT_EQ(ended.output.find("R+W"), std::string::npos) << ended.output;
 }
 
 // The user, the second program and what makes a cluster: without any of them this would fail.
@@ -429,6 +516,8 @@ TEST_F(Isolation, AModelIsForTransactions) {
   EXPECT_NE(run("none", "append", {"--model", "strong"}).errors.find("unknown model \"strong\""), std::string::npos);
 }
 
+constexpr const char* kEndOfClient = "\"{timeout}\"]";  // where the command of an example's client takes more flags
+
 // How many of five runs find a violation; the others must be valid.
 int violations(const std::string& example, const std::string& nemesis, const std::string& from = "",
                const std::string& to = "", const std::vector<std::string>& more = {}) {
@@ -459,15 +548,14 @@ TEST_F(LongEtcd, RegistersAreLinearizableUnderPartitionKillAndPause) {
 }
 
 TEST_F(LongEtcd, SerializableReadsAreStale) {
-  EXPECT_GE(violations("etcd/etcd", "partition", "/client.py\"]", "/client.py\", \"--serializable\"]"), 3)
-      << "of 5 runs";
+  EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--serializable\"]"), 3) << "of 5 runs";
 }
 
 // A holder that does not renew its lease in time, as one that is paused, still believes that it has the lock.
 TEST_F(LongEtcd, LocksAreSafeOnlyWhileTheirLeaseLasts) {
   const std::vector<std::string> locks{"--workload", "lock", "--rate", "10"};
   EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", locks), 0);
-  EXPECT_GE(violations("etcd/etcd", "partition", "/client.py\"]", "/client.py\", \"--lease\", \"2\"]", locks), 3)
+  EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--lease\", \"2\"]", locks), 3)
       << "of 5 runs";
 }
 
@@ -488,8 +576,8 @@ class LongPostgresql : public testing::Test {
                    const std::vector<std::string>& more = {}, const std::string& file = "postgresql") {
     std::vector<std::string> flags{"--workload", workload, "--concurrency", "10", "--rate", "500"};
     flags.insert(flags.end(), more.begin(), more.end());
-    return violations("postgresql/" + file, nemesis, "/client.py\"]",
-                      "/client.py\", \"--isolation\", \"" + isolation + "\"]", flags);
+    return violations("postgresql/" + file, nemesis, kEndOfClient,
+                      "\"{timeout}\", \"--isolation\", \"" + isolation + "\"]", flags);
   }
 };
 
@@ -508,12 +596,13 @@ TEST_F(LongPostgresql, ReadCommittedLosesUpdates) {
 }
 
 TEST_F(LongPostgresql, ReadsOfAReplicaAreStale) {
+  EXPECT_EQ(found("repeatable read", "partition", "append", {}, "replica"), 0);
   const std::vector<std::string> fresh{"--model", "strong-snapshot-isolation"};
   EXPECT_EQ(found("repeatable read", "none", "append", fresh), 0);
   EXPECT_GE(found("repeatable read", "partition", "append", fresh, "replica"), 3) << "of 5 runs";
 }
 
-// The same of ZooKeeper's local reads, and that `sync` before them makes them fresh.
+// Published of ZooKeeper: its reads may be stale, unless a write goes before them.
 class LongZooKeeper : public testing::Test {
  protected:
   void SetUp() override {
@@ -523,12 +612,12 @@ class LongZooKeeper : public testing::Test {
   }
 };
 
-TEST_F(LongZooKeeper, ReadsAfterASyncAreLinearizableUnderPartition) {
-  EXPECT_EQ(violations("zookeeper/zookeeper", "partition"), 0);
+TEST_F(LongZooKeeper, ReadsAfterAWriteAreLinearizableUnderPartitionAndPause) {
+  EXPECT_EQ(violations("zookeeper/zookeeper", "partition,pause"), 0);
 }
 
 TEST_F(LongZooKeeper, LocalReadsAreStale) {
-  EXPECT_GE(violations("zookeeper/zookeeper", "partition", ", \"--sync\"]", "]"), 1) << "of 5 runs";
+  EXPECT_GE(violations("zookeeper/zookeeper", "partition", ", \"--write-first\"]", "]"), 1) << "of 5 runs";
 }
 
 // Published of Redis with Sentinel: a primary that is cut off goes on to acknowledge what is lost when it comes back.

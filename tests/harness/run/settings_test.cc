@@ -390,6 +390,18 @@ TEST_F(SettingsTest, IncrementsAreSentAgainToWhoIsToldTheirIds) {
             "workload retried-counter sends increments again, and nodes of redis are not told which they know");
 }
 
+TEST_F(SettingsTest, OneRedisServerIsJudgedForLinearizability) {
+  const auto redis = make_redis("redis-server");
+  for (const TypedFlags& flags : {TypedFlags{{"workload", "register"}}, {{"workload", "register"}, {"strict", ""}}}) {
+    const auto settings = settings_of(flags, *redis);
+    ASSERT_TRUE(settings) << settings.error();
+    const checkers::TestInfo test = test_info(*settings, *redis);
+    EXPECT_TRUE(std::any_of(test.promises.begin(), test.promises.end(), [](const checkers::Promise& promise) {
+      return promise.checker == "linearizable" && promise.status == checkers::Promise::Status::kPromised;
+    }));
+  }
+}
+
 TEST_F(SettingsTest, AProgramAndItsArgumentsComeBackFromAHeader) {
   const auto maelstrom = make_maelstrom();
   const auto settings = settings_of({{"bin", "/bin/true --name 'a b' \"it's\""}}, *maelstrom);

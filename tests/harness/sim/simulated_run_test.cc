@@ -1,12 +1,18 @@
 // A simulated run is worth what its repetition is worth: the same command gives the same events, and so does the
 // schedule that it left.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
+#include <fstream>
 #include <sstream>
 
+#include "harness/fuzz/play.h"
+#include "harness/fuzz/swarm.h"
 #include "harness/run/run.h"
+#include "harness/sim/world.h"
 #include "harness/systems/dynamo.h"
 #include "nemesis/schedule.h"
+#include "node/wire/message.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {
@@ -251,6 +257,102 @@ TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
     RunSettings strict = settings("register", {"partition", "kill"}, seed);
     strict.cluster.mode = "strict";
     EXPECT_EQ(play(strict).verdict, checkers::Verdict::kValid) << "seed " << seed;
+  }
+}
+
+// ---- The budget
+
+// How two nodes go on after the first has greeted the second.
+struct Chatter {
+  int answers = 1;               // to each greeting
+  size_t growth = 1;             // an answer is so many times as long as the greeting
+  size_t leak = 0;               // bytes that a node keeps of each greeting
+  int64_t patience = INT64_MAX;  // greetings after which a node stops answering
+  sim::Duration latency = 1ms;
+};
+
+class Greeter : public sim::Program {
+ public:
+  Greeter(int number, const Chatter& chatter) : number_(number), chatter_(chatter) {}
+
+  node::Effects step(node::Instant /*now*/, node::WallTime /*wall*/, node::Input&& input) override {
+    const std::string other = sim::World::name(1 - number_);
+    const auto greeting = [&](size_t size) {
+      return node::Send{other,
+                        node::encode(sim::World::name(number_), {}, 0, node::Forward{false, {std::string(size, 'x')}})};
+    };
+    node::Effects effects;
+    if (std::holds_alternative<node::Start>(input)) {
+      node::Links links;
+      links.to.emplace_back(other, other);
+      effects.emplace_back(std::move(links));
+      if (number_ == 1) effects.emplace_back(greeting(1));
+    }
+    const auto* message = std::get_if<node::PeerMessage>(&input);
+    if (message == nullptr || chatter_.patience-- <= 0) return effects;
+    if (chatter_.leak > 0) kept_.emplace_back(chatter_.leak, 'x');
+    const size_t size = chatter_.growth > 1 ? chatter_.growth * message->packet.size() : 1;
+    for (int i = 0; i < chatter_.answers; ++i) effects.emplace_back(greeting(size));
+    return effects;
+  }
+
+ private:
+  const int number_;
+  Chatter chatter_;
+  std::vector<std::string> kept_;
+};
+
+// Which limit they pass within a minute of virtual time; empty: none.
+std::string limit_passed_by(const Chatter& chatter, const sim::BudgetSetup& budget = sim::BudgetSetup::of_programs()) {
+  sim::World world({.network = {.shortest = chatter.latency, .longest = chatter.latency}, .budget = budget},
+                   std::vector<node::Options>(2));
+  for (int number = 0; number < 2; ++number) {
+    node::Options options;
+    options.name = sim::World::name(number);
+    options.peers = {{options.name, options.name}};
+    world.configure(number, options, [=] { return std::make_unique<Greeter>(number, chatter); });
+  }
+  world.start(0);
+  world.start(1);
+  world.run_for(1min);
+  return world.over_budget() ? world.over_budget()->what : "";
+}
+
+TEST(Budget, EndsNodesThatGreetEachOtherWithoutEndHoweverFastTimePasses) {
+  for (const sim::Duration latency : {sim::Duration(0), sim::Duration(1us), sim::Duration(2ms)}) {
+    const std::string passed = limit_passed_by({.latency = latency});
+    EXPECT_TRUE(passed.starts_with("events: the nodes answer each other without end")) << passed;
+    EXPECT_EQ(passed, limit_passed_by({.latency = latency})) << "it is passed at the same event again";
+  }
+}
+
+TEST(Budget, EndsGreetingsThatMultiply) {
+  const std::string passed = limit_passed_by({.answers = 2});
+  EXPECT_TRUE(passed.starts_with("events: the nodes took over 100000 steps")) << passed;
+}
+
+TEST(Budget, EndsGreetingsThatGrow) {
+  const std::string passed = limit_passed_by({.growth = 2}, {.message_bytes = 4 * sim::BudgetSetup::kMib});
+  EXPECT_TRUE(passed.starts_with("memory: messages of over 4 MiB")) << passed;
+}
+
+TEST(Budget, EndsNodesThatFillTheMemory) {
+  uint64_t pages = 0, resident = 0;
+  std::ifstream("/proc/self/statm") >> pages >> resident;
+  const uint64_t limit = resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE)) + 64 * sim::BudgetSetup::kMib;
+  const std::string passed = limit_passed_by({.leak = 128 << 10}, {.process_bytes = limit});
+  EXPECT_TRUE(passed.starts_with("memory: the process")) << passed;
+}
+
+TEST(Budget, LetsALongExchangeComeToItsEnd) { EXPECT_EQ(limit_passed_by({.patience = 2'000}), ""); }
+
+TEST(Budget, IsHardlyTouchedByTheBuiltInStore) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    const auto played = harness::play(draw_swarm({}, *dynamo, seed), *dynamo, {.only = "crashes"});
+    ASSERT_TRUE(played) << played.error();
+    EXPECT_GT(played->budget_used, 0) << "seed " << seed;
+    EXPECT_LT(played->budget_used, 0.05) << "seed " << seed;
   }
 }
 

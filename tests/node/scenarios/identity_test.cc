@@ -63,6 +63,46 @@ TEST(Settings, OfTheFirstTableMustBeTheSame) {
   EXPECT_EQ(t.set(0, "key", "v"), "OK") << "two of three agree";
 }
 
+// Five nodes of which the last ones are started with other settings, and so serve no clients.
+void misconfigure(Changing& t, int from, const std::function<void(Options&)>& change) {
+  t.crash_all();
+  Options options;
+  for (int node = 0; node < t.size(); ++node) {
+    t.lose_disk(node);
+    options.peers.push_back({t.name(node), "10.0.0." + std::to_string(node + 1) + ":7000"});
+  }
+  options.debug_commands = true;
+  change(options);
+  for (int node = from; node < t.size(); ++node) {
+    options.name = t.name(node);
+    t.configure(node, options);
+  }
+  t.restart_all();
+  t.run_for(3s);
+}
+
+TEST(Settings, AHomeThatRefusesForItsOwnIsPassedOver) {
+  const std::function<void(Options&)> changes[] = {
+      [](Options& options) {
+        options.ring = {RingKind::Cut::kEqual, 128};
+      },
+      [](Options& options) { options.replicas = options.read_quorum = options.write_quorum = 1; }};
+  for (const auto& change : changes) {
+    for (const int first_unfit : {4, 3}) {
+      Changing t(with_spares(5, 0));
+      misconfigure(t, first_unfit, change);
+      ASSERT_TRUE(t.get(4, "key").is("UNAVAIL"));
+      for (int i = 0; i < 50; ++i) {
+        const std::string key = "key" + std::to_string(i);
+        const Words& mode = i % 2 == 0 ? kStrict : Words{};
+        EXPECT_EQ(t.set(0, key, "v", mode), "OK") << key << ", from node " << first_unfit;
+        EXPECT_TRUE(t.add(0, "counter" + key, 1, mode).ok()) << "also a write that must not be repeated";
+        EXPECT_EQ(t.count(0, "counter" + key, {"R", "3"}), 1);
+      }
+    }
+  }
+}
+
 std::string in_force(Cluster& t, int node) {
   std::string all;
   for (const char* what : {"n", "r", "w"}) all += t.call(node, {"CONFIG", "GET", what}).texts().at(1);
