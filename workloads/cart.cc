@@ -27,6 +27,8 @@ constexpr int kFewItems = 3;
 constexpr int kRemovePercentOfFew = 45;
 constexpr int kObservedPercent = 65;  // of the removals of an item of which tags are known
 constexpr int kNegativePercent = 10;  // of the additions: one item less
+// Of the additions to a set without tags. There the loss of an addition shows only if nobody else adds its member.
+constexpr int kUniquePercent = 50;
 constexpr uint64_t kLargestQuantity = 3;
 
 struct Style {
@@ -46,12 +48,13 @@ const Style kSet = {Operation::Kind::kSet, "set", "member", false, {"ada",     "
 
 class Cart : public Workload {
  public:
-  Cart(const Style& style, int keys_at_once, CartLayout layout, const Shape& shape)
+  Cart(const Style& style, const Load& load)
       : style_(style),
-        segregated_(layout == CartLayout::kSegregated),
-        shop_(style.items.begin(), style.items.begin() + items_of(style, shape)),
+        segregated_(style.kind == Operation::Kind::kCart && load.layout == CartLayout::kSegregated),
+        tags_(load.tags),
+        shop_(style.items.begin(), style.items.begin() + items_of(style, load.shape)),
         remove_percent_(shop_.size() <= kFewItems ? kRemovePercentOfFew : kRemovePercent),
-        pool_(KeyPool::shaped({.prefix = style.prefix, .keys_at_once = keys_at_once}, shape)),
+        pool_(KeyPool::shaped({.prefix = style.prefix, .keys_at_once = load.keys_at_once}, load.shape)),
         items_(shop_.begin(), shop_.end()) {}
 
   Operation next(int64_t process, Random& random) override {
@@ -63,7 +66,7 @@ class Cart : public Workload {
 
   Operation bind(int64_t process, Operation operation) override {
     keys_.note(operation.key);
-    if (operation.f != "read") items_.insert(operation.value[style_.item].string());
+    if (segregated_ && operation.f != "read") items_.insert(operation.value[style_.item].string());
     operation = laid_out(std::move(operation));
     View& view = views_.of(process, operation.key);  // also for a read: what it shows is remembered there
     if (operation.f == "add") {
@@ -80,6 +83,7 @@ class Cart : public Workload {
   }
 
   void completed(int64_t process, const Operation& operation, EventType outcome, const Value& value) override {
+    pool_.completed(operation, outcome);
     if (outcome == EventType::kInfo) return views_.forget_process(process);
     View* view = views_.find(process, operation.key);
     if (view == nullptr) return;
@@ -88,6 +92,7 @@ class Cart : public Workload {
       view->tags[operation.value[style_.item].string()].push_back(operation.value["tag"].string());
     } else if (operation.f == "remove") {
       forget_tags(*view, value[style_.item].string(), value["removed"]);
+      if (!tags_) view->tags.erase(operation.value[style_.item].string());
     } else if (operation.f == "read") {
       view->tags.clear();
       for (const Value& line : value.list()) {
@@ -100,6 +105,9 @@ class Cart : public Workload {
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
   Operation final_read(const std::string& key) const override { return laid_out(read_of(style_.kind, key, true)); }
+  void leave_recent_keys_alone() override {
+    for (const std::string& key : pool_.retire_recent()) views_.forget_key(key);
+  }
 
  private:
   // What a process knows of a cart: its last read, with what it added and removed since.
@@ -143,8 +151,10 @@ class Cart : public Workload {
     return operation;
   }
 
-  Operation add(const std::string& key, Random& random) const {
-    Operation add = operation("add", key, some_item(random));
+  Operation add(const std::string& key, Random& random) {
+    std::string item = some_item(random);
+    if (!tags_ && random.chance(kUniquePercent)) item += std::to_string(++unique_members_);
+    Operation add = operation("add", key, item);
     if (style_.quantities) {
       const bool negative = random.chance(kNegativePercent);
       const auto quantity = static_cast<int64_t>(1 + random.below(kLargestQuantity));
@@ -169,12 +179,14 @@ class Cart : public Workload {
 
   const Style& style_;
   const bool segregated_;
+  const bool tags_;
   const std::vector<std::string_view> shop_;  // items that are drawn
   const int remove_percent_;
   KeyPool pool_;
   std::set<std::string> items_;  // of the shop, and what a schedule added: whatever a cart may hold
   KeyLog keys_;
   Memory<View> views_;
+  int64_t unique_members_ = 0;
 };
 
 }  // namespace
@@ -183,18 +195,14 @@ WorkloadInfo cart() {
   return {.name = "cart",
           .what = "shopping carts: add items, remove them, read the cart; additions survive, removed ones stay away",
           .data = Operation::Kind::kCart,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> {
-            return std::make_unique<Cart>(kCart, load.keys_at_once, load.layout, load.shape);
-          }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kCart, load); }};
 }
 
 WorkloadInfo set() {
   return {.name = "set",
           .what = "sets: add members, remove them, read all; carts without quantities",
           .data = Operation::Kind::kSet,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> {
-            return std::make_unique<Cart>(kSet, load.keys_at_once, CartLayout::kObject, load.shape);
-          }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Cart>(kSet, load); }};
 }
 
 }  // namespace workloads

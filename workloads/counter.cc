@@ -42,6 +42,7 @@ class Counter : public Workload {
 
   void completed(int64_t process, const Operation& operation, checkers::EventType outcome,
                  const checkers::Value& /*value*/) override {
+    pool_.completed(operation, outcome);
     if (outcome == checkers::EventType::kInfo) {
       sessions_.forget_process(process);
     } else if (outcome == checkers::EventType::kFail && !operation.session.empty()) {
@@ -55,6 +56,9 @@ class Counter : public Workload {
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
   Operation final_read(const std::string& key) const override { return read_of(Operation::Kind::kCounter, key, true); }
+  void leave_recent_keys_alone() override {
+    for (const std::string& key : pool_.retire_recent()) sessions_.forget_key(key);
+  }
 
  private:
   struct Session {

@@ -6,20 +6,32 @@ namespace {
 
 class Echo : public Workload {
  public:
-  Operation next(int64_t process, Random& /*random*/) override {
-    Operation operation;
-    operation.kind = Operation::Kind::kEcho;
-    operation.f = "echo";
-    operation.key = "echo";
-    return bind(process, std::move(operation));
-  }
+  Operation next(int64_t process, Random& /*random*/) override { return bind(process, message()); }
   // No two are equal: the answer to another one is noticed.
   Operation bind(int64_t /*process*/, Operation drawn) override {
     drawn.value = "message " + std::to_string(++sent_);
     return drawn;
   }
 
+  std::vector<std::string> written_keys() const override { return {kKey}; }
+  Operation final_read(const std::string& /*key*/) const override {
+    Operation operation = message();
+    operation.value = "the last message";
+    operation.final = true;
+    return operation;
+  }
+
  private:
+  static constexpr const char* kKey = "echo";
+
+  static Operation message() {
+    Operation operation;
+    operation.kind = Operation::Kind::kEcho;
+    operation.f = "echo";
+    operation.key = kKey;
+    return operation;
+  }
+
   int64_t sent_ = 0;
 };
 

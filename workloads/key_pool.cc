@@ -6,7 +6,9 @@
 namespace workloads {
 
 KeyPool::KeyPool(Options options)
-    : options_(std::move(options)), slots_(static_cast<size_t>(std::max(1, options_.keys_at_once))) {}
+    : options_(std::move(options)),
+      slots_(static_cast<size_t>(std::max(1, options_.keys_at_once))),
+      recent_(slots_.size()) {}
 
 KeyPool::Options KeyPool::shaped(Options options, const Shape& shape) {
   options.keys_a_slot = shape.keys_a_slot;
@@ -23,6 +25,24 @@ KeyPool::Pick KeyPool::pick(Random& random) {
   pick.cold = slot.cold;
   pick.last = --slot.left == 0;
   return pick;
+}
+
+KeyPool::Pick KeyPool::pick_once(Random& random) {
+  Slot slot;
+  open(slot, random);
+  return {.key = slot.key, .cold = true, .first = true, .last = true};
+}
+
+void KeyPool::completed(const Operation& operation, checkers::EventType outcome) {
+  if (outcome == checkers::EventType::kOk && operation.f != "read") recent_.acknowledged(operation.key);
+}
+
+std::vector<std::string> KeyPool::retire_recent() {
+  std::vector<std::string> retired = recent_.take();
+  for (Slot& slot : slots_) {
+    if (std::find(retired.begin(), retired.end(), slot.key) != retired.end()) slot.left = 0;
+  }
+  return retired;
 }
 
 void KeyPool::open(Slot& slot, Random& random) {

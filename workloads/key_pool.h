@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "workloads/recent_writes.h"
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -39,6 +40,12 @@ class KeyPool {
   explicit KeyPool(Options options);
 
   Pick pick(Random& random);
+  // A cold key for one operation, beside those in use.
+  Pick pick_once(Random& random);
+  // To be told of every operation that has ended.
+  void completed(const Operation& operation, checkers::EventType outcome);
+  // Retires the keys whose writes were acknowledged last (Workload::leave_recent_keys_alone), and returns them.
+  std::vector<std::string> retire_recent();
   // Every key that was ever picked, in order of first use.
   const std::vector<std::string>& keys() const { return keys_; }
 
@@ -52,6 +59,7 @@ class KeyPool {
 
   Options options_;
   std::vector<Slot> slots_;
+  RecentWrites<std::string> recent_;
   std::vector<std::string> keys_;
   size_t cold_keys_ = 0;
 };

@@ -31,6 +31,7 @@ class CasRegisters : public Workload {
   }
   std::vector<std::string> written_keys() const override { return registers_->written_keys(); }
   Operation final_read(const std::string& key) const override { return registers_->final_read(key); }
+  void leave_recent_keys_alone() override { registers_->leave_recent_keys_alone(); }
 
  private:
   Operation numbered(Operation operation) {

@@ -1,9 +1,14 @@
 // Locks. A process takes one under its name, and gives it back under it. What it asked for without an answer it may
 // hold for ever, as a client that died would: so a lock is retired after seconds, and another takes its place.
+//
+// At the end locks are asked for once more. A lock that is held must be refused, and a free one granted. Retired locks
+// that may be held are left out: their holders have abandoned them, and a lease may have ended long since.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "workloads/common.h"
+#include "workloads/key_log.h"
 #include "workloads/key_pool.h"
 
 namespace workloads {
@@ -11,6 +16,7 @@ namespace {
 
 constexpr int kGivesBackPercent = 25;  // at each turn: most locks are held when a fault comes
 constexpr KeyPool::Range kLockOperations{100, 300};
+constexpr const char* kUnusedLock = "lock:0";  // free at the end, even if all others are held
 
 class Lock : public Workload {
  public:
@@ -19,19 +25,22 @@ class Lock : public Workload {
                                .keys_at_once = load.keys_at_once,
                                .operations = kLockOperations,
                                .cold_operations = kLockOperations},
-                              load.shape)) {}
+                              load.shape)) {
+    keys_.note(kUnusedLock);
+  }
 
   Operation next(int64_t process, Random& random) override {
     const std::vector<std::string>& held = held_[process];
     Operation operation;
     operation.kind = Operation::Kind::kLock;
-    operation.key = !held.empty() && random.chance(kGivesBackPercent) ? held.back() : pool_.pick(random).key;
+    operation.key = !held.empty() && random.chance(kGivesBackPercent) ? held.back() : pick(random);
     return bind(process, std::move(operation));
   }
 
   // Nobody takes a lock that he holds, or gives back one that he does not: stores differ in what they make of it.
   Operation bind(int64_t process, Operation drawn) override {
     const std::vector<std::string>& held = held_[process];
+    keys_.note(drawn.key);
     drawn.f = std::find(held.begin(), held.end(), drawn.key) == held.end() ? "acquire" : "release";
     drawn.value = session_of(process);
     return drawn;
@@ -39,10 +48,13 @@ class Lock : public Workload {
 
   void completed(int64_t process, const Operation& operation, checkers::EventType outcome,
                  const checkers::Value& /*value*/) override {
+    if (operation.final) return;
     if (outcome == checkers::EventType::kInfo) {
       held_.erase(process);
+      in_doubt_.insert(operation.key);
     } else if (outcome == checkers::EventType::kOk) {
       std::vector<std::string>& held = held_[process];
+      holders_[operation.key] += operation.f == "acquire" ? 1 : -1;
       if (operation.f == "acquire") {
         held.push_back(operation.key);
       } else {
@@ -51,8 +63,39 @@ class Lock : public Workload {
     }
   }
 
+  std::vector<std::string> written_keys() const override {
+    std::vector<std::string> keys = keys_.keys();
+    std::erase_if(keys, [this](const std::string& key) { return retired_.contains(key) && may_be_refused(key); });
+    return keys;
+  }
+  // Each has a holder of its own: a store may grant a lock again to its holder.
+  Operation final_read(const std::string& key) const override {
+    Operation operation;
+    operation.kind = Operation::Kind::kLock;
+    operation.f = "acquire";
+    operation.key = key;
+    operation.value = "final" + std::to_string(++final_holders_);
+    operation.final = true;
+    return operation;
+  }
+  bool may_be_refused(const std::string& key) const override {
+    const auto holders = holders_.find(key);
+    return in_doubt_.contains(key) || (holders != holders_.end() && holders->second != 0);
+  }
+
  private:
+  std::string pick(Random& random) {
+    const KeyPool::Pick picked = pool_.pick(random);
+    if (picked.last) retired_.insert(picked.key);
+    return picked.key;
+  }
+
   KeyPool pool_;
+  KeyLog keys_;
+  std::map<std::string, int> holders_;  // by lock
+  std::set<std::string> in_doubt_;      // locks with an operation of unknown outcome
+  std::set<std::string> retired_;
+  mutable int64_t final_holders_ = 0;
   std::map<int64_t, std::vector<std::string>> held_;  // by process, the latest last
 };
 

@@ -8,6 +8,7 @@
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
 #include "workloads/memory.h"
+#include "workloads/written_once.h"
 
 namespace workloads {
 namespace {
@@ -22,8 +23,10 @@ constexpr KeyPool::Range kOperations{60, 300};
 
 class Register : public Workload {
  public:
-  Register(int keys_at_once, Registers kind, const Shape& shape)
+  // `stale_reads`: the store may answer with old values, so that no read before the end shows a lost write.
+  Register(int keys_at_once, Registers kind, const Shape& shape, bool stale_reads)
       : kind_(kind),
+        stale_reads_(stale_reads),
         pool_(KeyPool::shaped({.prefix = "register",
                                .keys_at_once = keys_at_once,
                                .cold_percent = kColdPercent,
@@ -32,13 +35,11 @@ class Register : public Workload {
                               shape)) {}
 
   Operation next(int64_t process, Random& random) override {
-    const KeyPool::Pick pick = pool_.pick(random);
+    const bool once = stale_reads_ && written_once_.is_next(random);
+    const KeyPool::Pick pick = once ? pool_.pick_once(random) : pool_.pick(random);
     const bool reads = random.chance(kRegisterReadPercent) && !pick.cold && !pick.first;
     Operation operation = bind(process, reads ? read(pick.key, false) : write(pick, random));
-    if (pick.last) {
-      seqs_.forget_key(pick.key);
-      values_.forget_key(pick.key);
-    }
+    if (pick.last) forget(pick.key);
     return operation;
   }
 
@@ -56,8 +57,9 @@ class Register : public Workload {
     return operation;
   }
 
-  void completed(int64_t process, const Operation& /*operation*/, checkers::EventType outcome,
+  void completed(int64_t process, const Operation& operation, checkers::EventType outcome,
                  const checkers::Value& /*value*/) override {
+    pool_.completed(operation, outcome);
     if (outcome != checkers::EventType::kInfo) return;
     values_.forget_process(process);
     seqs_.forget_process(process);
@@ -65,8 +67,16 @@ class Register : public Workload {
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
   Operation final_read(const std::string& key) const override { return read(key, true); }
+  void leave_recent_keys_alone() override {
+    for (const std::string& key : pool_.retire_recent()) forget(key);
+  }
 
  private:
+  void forget(const std::string& key) {
+    seqs_.forget_key(key);
+    values_.forget_key(key);
+  }
+
   Operation read(const std::string& key, bool final) const {
     Operation operation = read_of(Operation::Kind::kRegister, key, final);
     operation.plain = kind_ != Registers::kSiblings;
@@ -84,6 +94,8 @@ class Register : public Workload {
   }
 
   const Registers kind_;
+  const bool stale_reads_;
+  WrittenOnce written_once_{3};
   KeyPool pool_;
   KeyLog keys_;
   Memory<int64_t> values_;  // how many each process has written
@@ -99,7 +111,8 @@ WorkloadInfo registers() {
               "value a key",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
-            return std::make_unique<Register>(load.keys_at_once, load.registers, load.shape);
+            return std::make_unique<Register>(load.keys_at_once, load.registers, load.shape,
+                                              load.registers == Registers::kPlain);
           }};
 }
 
@@ -109,6 +122,9 @@ WorkloadInfo quorum_kv() {
   info.name = "quorum-kv";
   info.what = "registers whose reads show every write acknowledged before: the workload register, by majorities";
   info.mode = "strict";
+  info.make = [](const Load& load) -> std::unique_ptr<Workload> {
+    return std::make_unique<Register>(load.keys_at_once, load.registers, load.shape, false);
+  };
   return info;
 }
 

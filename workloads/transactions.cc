@@ -1,11 +1,14 @@
 // Transactions of a few steps on a few keys: on lists that are appended to and read, or on registers that are written
 // and read. Keys and values are whole numbers, and a value is written to a key once, so that a read tells whose it
 // shows.
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "workloads/common.h"
 #include "workloads/key_log.h"
+#include "workloads/recent_writes.h"
+#include "workloads/written_once.h"
 
 namespace workloads {
 namespace {
@@ -26,7 +29,8 @@ class Transactions : public Workload {
       : kind_(kind),
         least_life_(load.shape.key_life > 0 ? 1 : kLeastLife),
         most_life_(load.shape.key_life > 0 ? load.shape.key_life : kMostLife),
-        in_use_(static_cast<size_t>(load.keys_at_once)) {}
+        in_use_(static_cast<size_t>(load.keys_at_once)),
+        recent_(in_use_.size()) {}
 
   Operation next(int64_t process, Random& random) override {
     List steps;
@@ -37,6 +41,9 @@ class Transactions : public Workload {
       if (reads || (!on_lists && random.chance(kReadsFirstPercent))) steps.push_back(List{"r", key, Value()});
       if (!reads) steps.push_back(List{on_lists ? "append" : "w", key, Value()});
     }
+    const auto is_write = [](const Value& step) { return step.list()[0].string() == "w"; };
+    if (std::any_of(steps.begin(), steps.end(), is_write) && written_once_.is_next(random))
+      steps.insert(steps.begin(), Value(List{"w", ++last_key_, Value()}));
     return bind(process, transaction_of(std::move(steps)));
   }
 
@@ -49,6 +56,21 @@ class Transactions : public Workload {
     }
     drawn.value = std::move(steps);
     return drawn;
+  }
+
+  void completed(int64_t /*process*/, const Operation& operation, checkers::EventType outcome,
+                 const Value& /*value*/) override {
+    if (outcome != checkers::EventType::kOk) return;
+    for (const Value& step : operation.value.list()) {
+      if (step.list()[0].string() != "r") recent_.acknowledged(step.list()[1].integer());
+    }
+  }
+
+  void leave_recent_keys_alone() override {
+    const std::vector<int64_t> retired = recent_.take();
+    for (InUse& place : in_use_) {
+      if (std::find(retired.begin(), retired.end(), place.key) != retired.end()) place.left = 0;
+    }
   }
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
@@ -87,6 +109,8 @@ class Transactions : public Workload {
   const Operation::Kind kind_;
   const int least_life_, most_life_;
   std::vector<InUse> in_use_;
+  RecentWrites<int64_t> recent_;
+  WrittenOnce written_once_{1};  // as one more step of a transaction, which competes with others as before
   int64_t last_key_ = 0;
   KeyLog keys_;
   std::map<int64_t, int64_t> written_;  // values, by key

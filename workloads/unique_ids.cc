@@ -6,14 +6,23 @@ namespace {
 
 class UniqueIds : public Workload {
  public:
-  Operation next(int64_t process, Random& /*random*/) override {
+  Operation next(int64_t /*process*/, Random& /*random*/) override { return generate(false); }
+  Operation bind(int64_t /*process*/, Operation drawn) override { return drawn; }
+
+  std::vector<std::string> written_keys() const override { return {kKey}; }
+  Operation final_read(const std::string& /*key*/) const override { return generate(true); }
+
+ private:
+  static constexpr const char* kKey = "ids";
+
+  static Operation generate(bool final) {
     Operation operation;
     operation.kind = Operation::Kind::kUniqueIds;
     operation.f = "generate";
-    operation.key = "ids";
-    return bind(process, std::move(operation));
+    operation.key = kKey;
+    operation.final = final;
+    return operation;
   }
-  Operation bind(int64_t /*process*/, Operation drawn) override { return drawn; }
 };
 
 }  // namespace

@@ -79,12 +79,18 @@ class Workload {
   virtual void completed(int64_t /*process*/, const Operation& /*operation*/, checkers::EventType /*outcome*/,
                          const checkers::Value& /*value*/) {}
   // Every key that an operation was bound to, in order of the first: each is read through every node at the end. Some
-  // of those that were drawn (at least 20 %) are never read before. None where nothing is left to be read.
+  // of those that were drawn (at least 20 %) are never read before. Where nothing is stored, as with echoes, the final
+  // "read" is one more operation: it shows that the store has recovered.
   virtual std::vector<std::string> written_keys() const { return {}; }
   virtual Operation final_read(const std::string& /*key*/) const { return {}; }
   // A final read was answered with `value`: is there more of its key to be read through this node? A queue is emptied
   // element by element.
   virtual bool has_more(const std::string& /*key*/, const checkers::Value& /*value*/) { return false; }
+  // True if a correct store may refuse the final read of this key at every node: a lock that is held.
+  virtual bool may_be_refused(const std::string& /*key*/) const { return false; }
+  // A fault begins or ends. The keys that were written last are never drawn again, so that no later write can hide the
+  // loss of those writes.
+  virtual void leave_recent_keys_alone() {}
 };
 
 // What the workload register writes and reads: siblings with contexts, or one value a key. In MODE lin some writes are
@@ -132,6 +138,7 @@ struct Load {
   CartLayout layout = CartLayout::kObject;
   Shape shape = {};
   bool cas = false;  // the store has compare-and-set
+  bool tags = true;  // reads of a set tell which additions they show, not only which members
 };
 
 // A workload on a kind of data that there is already is one file, and a line in all.cc.

@@ -10,6 +10,22 @@ namespace {
 
 using checkers::EventType;
 
+TEST(Lock, AtTheEndOnlyOneThatMayBeHeldMayBeRefused) {
+  const auto locks = make_workload("lock", {});
+  const auto ask = [&locks](const char* key, EventType outcome) {
+    Operation drawn;
+    drawn.key = key;
+    locks->completed(0, locks->bind(0, drawn), outcome, {});
+    return locks->may_be_refused(key);
+  };
+  EXPECT_FALSE(ask("a", EventType::kFail));
+  EXPECT_TRUE(ask("a", EventType::kOk));
+  EXPECT_FALSE(ask("a", EventType::kOk)) << "given back";
+  EXPECT_TRUE(ask("b", EventType::kInfo));
+  EXPECT_EQ(locks->written_keys(), (std::vector<std::string>{"lock:0", "a", "b"}));
+  EXPECT_NE(locks->final_read("a").value, locks->final_read("a").value) << "each request has a holder of its own";
+}
+
 TEST(Lock, NobodyTakesWhatHeHoldsOrGivesBackWhatHeDoesNot) {
   const Driven run = drive({.workload = "lock", .fail_percent = 40, .info_percent = 5});
   std::set<std::pair<int64_t, std::string>> held;

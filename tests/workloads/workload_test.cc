@@ -109,6 +109,29 @@ TEST_P(EveryWorkload, IsListed) {
   EXPECT_TRUE(std::any_of(all.begin(), all.end(), [](const WorkloadInfo& info) { return info.name == GetParam(); }));
 }
 
+TEST(Workloads, TheKeyWrittenLastBeforeAFaultIsNeverDrawnAgain) {
+  const auto last_key = [](const Operation& operation) {
+    return operation.f == "txn" ? std::to_string(operation.value.list().back().list()[1].integer()) : operation.key;
+  };
+  const auto ends_in_a_write = [](const Operation& operation) {
+    return operation.f == "txn" ? operation.value.list().back().list()[0].string() != "r" : operation.f != "read";
+  };
+  for (const char* name : {"register", "lin-kv", "counter", "set", "append", "txn-register"}) {
+    const auto workload = make_workload(name, {.keys_at_once = 4, .cas = true});
+    Random random(1);
+    std::set<std::string> left_alone;
+    for (int drawn = 1; drawn <= 2'000; ++drawn) {
+      const Operation operation = workload->next(0, random);
+      ASSERT_FALSE(left_alone.contains(last_key(operation))) << name;
+      workload->completed(0, operation, checkers::EventType::kOk, operation.value);
+      if (drawn % 20 != 0 || !ends_in_a_write(operation)) continue;
+      workload->leave_recent_keys_alone();
+      left_alone.insert(last_key(operation));
+    }
+    EXPECT_GT(left_alone.size(), 20U) << name;
+  }
+}
+
 TEST(Workloads, AnUnknownNameMakesNone) { EXPECT_EQ(make_workload("stack", {}), nullptr); }
 
 // Histories stay reproducible across compilers and versions. (Splitmix64, from its first value for this seed on.)

@@ -1,0 +1,39 @@
+// The keys whose writes were acknowledged last. If a store loses writes at a fault, it loses these.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+namespace workloads {
+
+template <typename Key>
+class RecentWrites {
+ public:
+  explicit RecentWrites(size_t keys_in_use) : keys_in_use_(keys_in_use) {}
+
+  void acknowledged(const Key& key) {
+    std::erase(keys_, key);
+    keys_.push_back(key);
+    // Half of the keys in use stay: some bugs need a key that is written on both sides of a fault. Of an odd number,
+    // one key more is taken at every second fault.
+    const size_t most = std::min(kMost, (keys_in_use_ + (round_up_ ? 1 : 0)) / 2);
+    if (keys_.size() > most) keys_.erase(keys_.begin());
+  }
+
+  // Those since the last call.
+  std::vector<Key> take() {
+    round_up_ = !round_up_;
+    return std::exchange(keys_, {});
+  }
+
+ private:
+  static constexpr size_t kMost = 32;  // bounds the work for each write
+
+  const size_t keys_in_use_;
+  bool round_up_ = true;
+  std::vector<Key> keys_;  // the latest last
+};
+
+}  // namespace workloads

@@ -1,0 +1,28 @@
+// Where a write replaces the one before, a store can drop writes unseen: only the last one of each key is read at the
+// end. So some writes go to keys of their own, which are never written again.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+
+#include "workloads/workload.h"
+
+namespace workloads {
+
+// Says which writes. Each such key costs a final read at every node, so their share shrinks as a run goes on: a short
+// run has enough of them, and a million writes have fewer than 2,000.
+class WrittenOnce {
+ public:
+  // At first one write of `one_in`.
+  explicit WrittenOnce(uint64_t one_in) : one_in_(one_in) {}
+
+  bool is_next(Random& random) { return random.below(std::max(one_in_ * kPlenty, ++writes_)) < kPlenty; }
+
+ private:
+  static constexpr uint64_t kPlenty = 150;
+
+  const uint64_t one_in_;
+  uint64_t writes_ = 0;
+};
+
+}  // namespace workloads
