@@ -2,7 +2,9 @@
 #include <iterator>
 
 #include "checkers/checker.h"
+#include "checkers/durability/durability.h"
 #include "checkers/looks.h"
+#include "checkers/recovery.h"
 
 namespace checkers {
 namespace {
@@ -72,6 +74,13 @@ const std::vector<Checker>& table_of_checkers() {
        {"txn-register"},
        check_rw_register,
        {"multi-register"}},
+      {.info = {"durability", "final reads show what was acknowledged and nothing that failed, whatever the isolation"},
+       .workloads = {"register", "append", "txn-register", "bank"},
+       .check = check_durability,
+       .has_material = has_durability_to_judge},
+      {.info = {"recovery", "after the last fault some node answers for every key"},
+       .check = check_recovery,
+       .has_material = has_recovery_to_judge},
       {.info = {"regular", "a read shows the last write over before it began, or one under way since"},
        .workloads = {"register"},
        .check = check_regular,

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -357,16 +358,18 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
 
 // Without dumps only the final reads tell anything, and each may hide a replica that did not answer.
 void Convergence::check_black_box() {
-  result_.verdict = Verdict::kReported;
   const bool reads_are_judged = trial_.terms.linearizable.status == Promise::Status::kPromised ||
                                 trial_.terms.quorum_reads.status == Promise::Status::kPromised;
-  int64_t compared = 0;
+  int64_t compared = 0, asked_of_several = 0;
   Headway headway(trial_.judging, "convergence", trial_.operations.all().size());
   for (const KeyOperations& key : trial_.operations.by_key()) {
     if (!headway.advance(key.operations.size())) break;
     const Operation* first = nullptr;
+    std::set<std::string> asked;
     for (const Operation* read : key.operations) {
-      if (!read->ok() || !read->final() || read->f() != "read") continue;
+      if (!read->final() || read->f() != "read") continue;
+      asked.insert(read->node());
+      if (!read->ok()) continue;
       if (first == nullptr) {
         first = read;
         continue;
@@ -394,12 +397,19 @@ void Convergence::check_black_box() {
         return make_witness("final reads differ", cast, text);
       });
     }
+    asked_of_several += first != nullptr && asked.size() > 1;
   }
-  result_.evidence = {{"pairs of final reads compared", compared}};
+  result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
+  // A leader or a shard answers alone. Its keys count, because the other nodes could have answered something else.
+  if (asked_of_several > 0) result_.verdict = Verdict::kValid;
+  if (trial_.terms.convergence.status != Promise::Status::kPromised || history_.test.workload.empty())
+    result_.verdict = Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(trial_, *heal, Nanos::max())));
-  result_.summary = compared == 0
+  result_.summary = asked_of_several == 0
                         ? "replicas were not seen: the target cannot dump them; nor were there final reads to compare"
+                    : compared == 0
+                        ? fmt::format("each of {} is answered by one node alone", count(asked_of_several, "key"))
                         : fmt::format("{} of final reads compared; replicas were not seen: the target cannot dump them",
                                       count(compared, "pair"));
   broken_.move_into(result_);

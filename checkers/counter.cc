@@ -94,7 +94,8 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   lost_ += off < 0;
   doubled_ += off > 0;
   findings_.add([&] {
-    CounterFault fault{.off = off, .began = read.invoked, .ended = read.returned};
+    CounterFault fault{
+        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !trial_.terms.dumps && !elsewhere_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // ups and downs apart: they tell what it was

@@ -41,11 +41,12 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   const bool above = fault.off > 0;
   const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
   const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
-  Cause repeated{more + " counted twice", "one that was sent more than once counted more than once"};
+  Cause repeated{more + " counted twice", fault.may_repeat ? "one was applied twice"
+                                                           : "one that was sent more than once counted more than once"};
   Cause failed{"failed " + more + " counted", "one that was reported as failed took effect"};
   Cause lost{"lost " + less, fmt::format("an acknowledged {} did not count", less)};
   for (const Operation* add : counter.adds()) {
-    if (fault.surplus && same_way(*add) && add->attempts() > 1 && add->invoked < fault.ended)
+    if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
       repeated.add(*add, fault.off);
     if (fault.shortage && !same_way(*add) && add->ok() && add->returned < fault.began) lost.add(*add, fault.off);
   }

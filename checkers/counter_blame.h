@@ -12,11 +12,12 @@
 namespace checkers {
 
 struct CounterFault {
-  int64_t off = 0;       // above (> 0) or below (< 0) all that was possible
-  int64_t began = 0;     // adds that were over by then had to count …
-  int64_t ended = 0;     // … and those that began later did not
-  bool surplus = true;   // may something have counted that should not have?
-  bool shortage = true;  // may something not have counted that should have?
+  int64_t off = 0;          // above (> 0) or below (< 0) all that was possible
+  int64_t began = 0;        // adds that were over by then had to count …
+  int64_t ended = 0;        // … and those that began later did not
+  bool surplus = true;      // may something have counted that should not have?
+  bool shortage = true;     // may something not have counted that should have?
+  bool may_repeat = false;  // may the store apply an operation twice that was sent once? Nobody knows how it works
 };
 
 struct CounterBlame {

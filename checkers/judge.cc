@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/checker.h"
+#include "checkers/coverage.h"
 
 namespace checkers {
 namespace {
@@ -55,6 +56,8 @@ Judgement run_checkers(const Trial& trial) {
     judgement.results.push_back(checker.check(trial));
     if (trial.judging.stopped()) cut_short(judgement.results.back());
   }
+  const TestInfo& test = trial.history.test;
+  if (trial.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   judgement.verdict = overall(judgement.results);
   return judgement;
 }

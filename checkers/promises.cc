@@ -6,8 +6,10 @@
 #include <iterator>
 
 #include "checkers/checker.h"
+#include "checkers/durability/durability.h"
 #include "checkers/effects.h"
 #include "checkers/explain.h"
+#include "checkers/recovery.h"
 #include "checkers/verdict.h"
 
 namespace checkers {
@@ -28,8 +30,8 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
   }
   if (!terms.dumps) {
     return {"convergence", Status::kPromised,
-            "once all faults are over, final reads through every node show the same (the target cannot dump its "
-            "replicas)"};
+            "once all faults are over, all nodes that answer a final read show the same (the target cannot dump "
+            "its replicas)"};
   }
   if (!test.experiment.empty()) {
     return {
@@ -120,7 +122,8 @@ Promise sessions_row(const TestInfo& test, const Terms& terms, const std::string
 }
 
 Promise availability_row(const TestInfo& test) {
-  if (!test.require_availability && test.has("sloppy")) {
+  // Only the built-in store is probed: of another one, nobody knows which nodes should take a write.
+  if (!test.require_availability && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
             "once all faults are over every node carries out writes and reads; the share of operations answered before "
             "is reported, not judged (--require-availability judges it)"};
@@ -153,6 +156,7 @@ Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::st
 std::vector<Promise> promises_of_checkers(const std::string& workload) {
   std::vector<Promise> promises;
   for (const Checker& checker : table_of_checkers()) {
+    if (checker.check == check_durability) continue;  // its rows depend on the settings
     if (std::find(checker.workloads.begin(), checker.workloads.end(), workload) != checker.workloads.end())
       promises.push_back({std::string(checker.info.name), Status::kPromised, std::string(checker.info.promise)});
   }
@@ -230,6 +234,10 @@ Terms::Terms(const TestInfo& test)
                           "; they are counted"};
   } else if (!finals_complete) {
     returned_items = {bag, Status::kExpected, "final reads may show removed " + item + "s: " + behind};
+  } else if (!dumps) {
+    returned_items = {bag, Status::kPromised,
+                      "a member stays out of the final set if its removal was acknowledged after all its additions" +
+                          std::string(strict ? "" : ", by the same node") + reduced};
   } else {
     returned_items = {bag, Status::kPromised,
                       "an addition that an acknowledged removal named stays out of the final " + bag + reduced};
@@ -267,8 +275,7 @@ Terms::Terms(const TestInfo& test)
           ? Promise{"siblings", Status::kPromised,
                     "an acknowledged write is among the final siblings unless a later write was built on it" + reduced}
           : Promise{"siblings", Status::kNotJudged,
-                    "lost siblings: the target keeps one value a key; quorum-reads judges what reads "
-                    "return"};
+                    "lost siblings: the target keeps one value per key, and durability judges that"};
   honest_values = {"siblings", Status::kPromised,
                    contexts ? "no read shows a value that nobody wrote, nor one beside another that was built on it"
                             : "no read shows a value that nobody wrote"};
@@ -292,8 +299,9 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   } else if (test.workload == "counter") {
     table.insert(table.end(), {terms.counter_total, terms.counter_bounds});
   } else if (test.workload == "register") {
-    table.insert(table.end(), {terms.lost_writes, terms.honest_values, terms.sessions});
-    if (test.mode == "lin") table.push_back(terms.linearizable);
+    if (terms.contexts) table.push_back(terms.lost_writes);
+    // A value that nobody wrote is not linearizable either.
+    table.insert(table.end(), {test.mode == "lin" ? terms.linearizable : terms.honest_values, terms.sessions});
   } else if (test.workload == "lock") {
     table = {terms.linearizable};
   } else if (test.workload == "append" || test.workload == "txn-register") {
@@ -304,7 +312,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
     table = promises_of_checkers(test.workload);
   }
   if (stored) table.push_back(terms.quorum_reads);
-  table.insert(table.end(), {terms.availability, terms.crashes});
+  for (Promise& row : durability_promises(test, terms)) table.push_back(std::move(row));
+  table.insert(table.end(), {recovery_promise(), terms.availability, terms.crashes});
   return table;
 }
 

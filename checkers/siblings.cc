@@ -194,9 +194,10 @@ void SiblingsChecker::summarize() {
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
   } else if (!trial_.terms.contexts) {
-    result_.verdict = Verdict::kReported;
-    result_.summary = fmt::format("{} looked at for values that nobody wrote; {}", count(reads_, "read"),
-                                  trial_.terms.lost_writes.text);
+    // Where linearizable has the promise, this checker has no row.
+    result_.verdict = trial_.history.test.mode == "lin" || trial_.history.test.workload.empty() ? Verdict::kReported
+                                                                                                : Verdict::kValid;
+    result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {

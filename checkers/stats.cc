@@ -1,4 +1,5 @@
-// Counts and latencies, by operation. Nothing here is promised; but a run in which nothing succeeded has shown nothing.
+// Counts and latencies, by operation. Nothing here is promised; but a run in which some kind of operation never
+// succeeded has shown nothing of that kind, and is unknown.
 // Whoever asks for this checker by name on a history from elsewhere wants to know, as with Jepsen's, whether every kind
 // of operation succeeded at least once.
 #include <fmt/format.h>
@@ -79,6 +80,7 @@ Result check_stats(const Trial& trial) {
     }
   }
   if (ok > 0) result.summary += never;
+  if (!never.empty() && !trial.history.test.workload.empty()) result.verdict = Verdict::kUnknown;
   findings.move_into(result);
   return result;
 }

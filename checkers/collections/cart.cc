@@ -5,6 +5,7 @@
 // an addition is there as long as its member is, whoever added it.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <unordered_map>
 #include <unordered_set>
@@ -33,6 +34,7 @@ class CartChecker {
   void check_finals(const CartHistory& cart);
   void check_lost(const CartHistory& cart, const Addition& addition);
   void check_returned(const Addition& addition);
+  void check_removed_members(const KeyOperations& key);
   std::string expected_of(std::string_view merge) const;
   void name(List& list, const Addition& addition) const;
   void summarize();
@@ -111,14 +113,22 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
       return make_witness(std::move(anomaly), operations, std::move(text));
     });
   };
+  const auto report_unexpected = [&](const std::string& item) {
+    const auto failed = std::find_if(cart.additions().begin(), cart.additions().end(), [&](const Addition& addition) {
+      return addition.item == item && addition.operation->invoked < read.returned;
+    });
+    if (failed == cart.additions().end())
+      return violation("item from nowhere", nullptr,
+                       fmt::format("A shows {}, yet nobody had begun to add it before A returned.", item));
+    violation("failed addition", &*failed,
+              fmt::format("A failed, and so did every other addition of {} until then, yet B shows it.", item));
+  };
   std::unordered_set<std::string_view> items, tags;
   for (const Value& entry : read.result().list()) {
     const std::string& item = item_of(entry).string();
     if (!items.insert(item).second) violation("doubled item", nullptr, fmt::format("A lists {} twice.", item));
     if (entry["tags"].is_null()) {  // a target that shows no tags
-      if (cart.first_attempt(item) > read.returned)
-        violation("item from nowhere", nullptr,
-                  fmt::format("A shows {}, yet nobody had begun to add it before A returned.", item));
+      if (cart.first_attempt(item) > read.returned) report_unexpected(item);
       continue;
     }
     int64_t sum = 0;
@@ -180,7 +190,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
                                        : fmt::format("the final reads through {} do not show it", join(without));
     const std::string hidden =
         cart.removals_of(addition.item) == 0
-            ? fmt::format("no client ever tried to remove {}", addition.item)
+            ? fmt::format("no removal of {} can have taken effect", addition.item)
             : fmt::format("no removal of {} named {} or could have hidden it", addition.item, addition.tag);
     return make_witness("lost addition", {&add, missed},
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}",
@@ -207,6 +217,47 @@ void CartChecker::check_returned(const Addition& addition) {
                       addition.tag, before("B", *removal, "C", shows), addition.tag));
     });
     return;
+  }
+}
+
+// A store without tags does not say which additions a removal found. It must have found those that were acknowledged
+// before it began, if the store is linearizable or the same node acknowledged them.
+void CartChecker::check_removed_members(const KeyOperations& key) {
+  struct Member {
+    std::vector<const Operation*> additions;  // that may have taken effect
+    std::vector<const Operation*> removals;   // acknowledged
+  };
+  std::map<std::string_view, Member> members;
+  for (const Operation* operation : key.operations) {
+    const std::string& member = item_of(operation->argument()).string();
+    if (operation->f() == "add" && !operation->failed()) members[member].additions.push_back(operation);
+    if (operation->f() == "remove" && operation->ok()) members[member].removals.push_back(operation);
+  }
+  for (const auto& entry : members) {
+    const Member& member = entry.second;
+    const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
+      return std::all_of(member.additions.begin(), member.additions.end(), [&](const Operation* add) {
+        return add->returned < remove->invoked && (trial_.terms.strict || add->node() == remove->node());
+      });
+    });
+    if (member.additions.empty() || removal == member.removals.rend()) continue;
+    const auto shows = std::find_if(finals_.begin(), finals_.end(), [&](const FinalRead& final) {
+      return final.items.contains(entry.first) && (*removal)->returned < final.read->invoked &&
+             !trial_.lost_disks.excuse(*member.additions.front(), final.read->end());
+    });
+    if (shows == finals_.end()) continue;
+    ++returned_;
+    if (trial_.terms.returned_items.status != Promise::Status::kPromised) continue;
+    violations_.add([&] {
+      const Operation &add = *member.additions.back(), &remove = **removal, &read = *shows->read;
+      return make_witness(
+          "lost removal", {&add, &remove, &read},
+          fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all were acknowledged before B "
+                      "began{}. Then B happened before C, because {}; yet C shows {}.",
+                      describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
+                      trial_.terms.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
+                      entry.first));
+    });
   }
 }
 
@@ -240,6 +291,7 @@ Result CartChecker::check() {
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
     check_finals(cart);
+    if (collection_ == Collection::kSet && !trial_.terms.dumps) check_removed_members(key);
   }
   summarize();
   return std::move(result_);
@@ -285,8 +337,8 @@ void CartChecker::summarize() {
   result_.details.set("returned", returned_names_);
   const bool lost_judged = trial_.terms.lost_additions.status == Promise::Status::kPromised;
   const bool returned_judged = trial_.terms.returned_items.status == Promise::Status::kPromised;
+  dishonest_.move_into(result_);  // first, because they may be the cause of the others
   violations_.move_into(result_);
-  dishonest_.move_into(result_);
   if (result_.verdict != Verdict::kInvalid) {
     if (judged_ > 0) result_.verdict = lost_judged ? Verdict::kValid : Verdict::kReported;
   }

@@ -46,6 +46,7 @@ target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_jso
 string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* Siblings.AreCondemnedExactly*)
 discover_tests(checkers_test TEST_FILTER -${soaks})
 discover_tests(checkers_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
+add_subdirectory(end_of_run)
 add_subdirectory(linear)
 add_subdirectory(transactions)
 

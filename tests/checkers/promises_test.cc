@@ -190,11 +190,12 @@ TEST(Promises, TheTableHoldsTheRowsOfTheWorkload) {
     return names;
   };
   EXPECT_EQ(checkers_of("cart"), (std::vector<std::string>{"convergence", "convergence", "cart", "cart", "cart",
-                                                           "quorum-reads", "availability", "crashes"}));
+                                                           "quorum-reads", "recovery", "availability", "crashes"}));
   EXPECT_EQ(checkers_of("set"), (std::vector<std::string>{"convergence", "convergence", "set", "set", "set",
-                                                          "quorum-reads", "availability", "crashes"}));
-  EXPECT_EQ(checkers_of("register"), (std::vector<std::string>{"convergence", "convergence", "siblings", "siblings",
-                                                               "sessions", "quorum-reads", "availability", "crashes"}));
+                                                          "quorum-reads", "recovery", "availability", "crashes"}));
+  EXPECT_EQ(checkers_of("register"),
+            (std::vector<std::string>{"convergence", "convergence", "siblings", "siblings", "sessions", "quorum-reads",
+                                      "recovery", "availability", "crashes"}));
 }
 
 }  // namespace

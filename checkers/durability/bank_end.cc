@@ -1,0 +1,212 @@
+// The accounts of a bank end with what the acknowledged transfers make of them, and some of the transfers of unknown
+// outcome. The total says nothing of that: a transfer that is lost as a whole leaves it as it was.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+#include <optional>
+
+#include "checkers/durability/tally.h"
+
+namespace checkers {
+namespace {
+
+// The bank of a run (docs/targets.md): accounts 1 to 8, each with 100 at first.
+constexpr size_t kBankAccounts = 8;
+constexpr int64_t kOpeningBalance = 100;
+constexpr int64_t kLargestSum = int64_t{1} << 40;  // of what is looked at: sums of such numbers do not overflow
+// Transfers of unknown outcome are tried in all combinations while these give no more different balances. Beyond that
+// each account is judged by itself.
+constexpr size_t kMostCombinations = 100'000;
+
+using Balances = std::array<int64_t, kBankAccounts>;
+using Transfers = std::vector<const Operation*>;
+
+Balances plus(Balances balances, const Balances& change, int64_t times = 1) {
+  for (size_t i = 0; i < kBankAccounts; ++i) balances[i] += times * change[i];
+  return balances;
+}
+
+// Nothing: it is no transfer between two accounts of this bank.
+std::optional<Balances> change_of(const Operation& transfer) {
+  const Value& moved = transfer.argument();
+  const auto from = static_cast<size_t>(moved["from"].integer()) - 1,
+             to = static_cast<size_t>(moved["to"].integer()) - 1;
+  const int64_t amount = moved["amount"].integer();
+  if (from >= kBankAccounts || to >= kBankAccounts || amount < 0 || amount > INT32_MAX) return std::nullopt;
+  Balances change{};
+  change[from] -= amount;
+  change[to] += amount;
+  return change;
+}
+
+std::optional<Balances> balances_of(const Operation& read) {
+  Balances balances{};
+  for (size_t i = 0; i < kBankAccounts; ++i) {
+    const Value& balance = read.result()[std::to_string(i + 1)];
+    if (!balance.is_int() || balance.integer() > kLargestSum || balance.integer() < -kLargestSum) return std::nullopt;
+    balances[i] = balance.integer();
+  }
+  return balances;
+}
+
+// What some of the transfers can change together, as `part` sees it. Empty if there are too many combinations.
+template <typename Part>
+std::set<Balances> combinations(const Transfers& transfers, Part part) {
+  std::set<Balances> sums = {Balances{}};
+  for (const Operation* transfer : transfers) {
+    const Balances change = part(*change_of(*transfer));
+    if (change == Balances{}) continue;
+    for (const Balances& sum : std::vector(sums.begin(), sums.end())) sums.insert(plus(sum, change));
+    if (sums.size() > kMostCombinations) return {};
+  }
+  return sums;
+}
+
+// Transfers in a row, the first and the last of which are named.
+struct TransferRun {
+  const Operation *first = nullptr, *last = nullptr;
+  int64_t length = 0;
+};
+
+// A run of the transfers that changes the accounts by `change`; the one that ends first.
+std::optional<TransferRun> run_that_makes(const Transfers& transfers, const Balances& change) {
+  std::map<Balances, size_t> begins = {{Balances{}, 0}};
+  Balances sum{};
+  for (size_t end = 0; end < transfers.size(); ++end) {
+    sum = plus(sum, *change_of(*transfers[end]));
+    if (const auto begin = begins.find(plus(sum, change, -1)); begin != begins.end())
+      return TransferRun{transfers[begin->second], transfers[end], static_cast<int64_t>(end + 1 - begin->second)};
+    begins[sum] = end + 1;
+  }
+  return std::nullopt;
+}
+
+class BankEnd {
+ public:
+  // Sorts the transfers by what this final read has to show of them.
+  BankEnd(const Transfers& transfers, const Operation& read, const DurabilityTally& tally, int64_t opening) {
+    expected_.fill(opening);
+    for (const Operation* transfer : transfers) {
+      if (transfer->invoked > read.returned) continue;
+      const bool must = tally.must_last(*transfer, read);
+      (must ? acknowledged_ : transfer->failed() ? failed_ : optional_).push_back(transfer);
+      if (must) expected_ = plus(expected_, *change_of(*transfer));
+    }
+    std::sort(acknowledged_.begin(), acknowledged_.end(),
+              [](const Operation* a, const Operation* b) { return a->returned < b->returned; });
+    together_ = combinations(optional_, [](const Balances& change) { return change; });
+  }
+
+  int64_t judged() const { return static_cast<int64_t>(acknowledged_.size()); }
+
+  // Why no transfers explain the balances; empty if some do.
+  std::string contradiction(const Balances& shown) const {
+    const Balances off = plus(shown, expected_, -1);
+    if (together_.contains(off)) return "";
+    const std::string others = count(static_cast<int64_t>(optional_.size()), "transfer");
+    for (size_t account = 0; account < kBankAccounts; ++account) {
+      const auto alone = [account](const Balances& change) { return Balances{change[account]}; };
+      const std::set<Balances> sums = combinations(optional_, alone);
+      if (sums.empty() || sums.contains(alone(off))) continue;
+      return fmt::format(
+          "The {} acknowledged before A leave account {} with {}, yet A shows {}.{}", count(judged(), "transfer"),
+          account + 1, expected_[account], shown[account],
+          optional_.empty() ? "" : " No choice among the " + others + " that may count makes up for it.");
+    }
+    if (together_.empty()) return "";
+    return fmt::format(
+        "The {} acknowledged before A leave the accounts with {}. No choice among the {} that may count gives A's "
+        "balances.",
+        count(judged(), "transfer"), to_json(List(expected_.begin(), expected_.end())), others);
+  }
+
+  // Balances do not say what went wrong. A cause is named where it explains them exactly, and no other one does.
+  void name_cause(const Balances& shown, Witness& witness) const {
+    constexpr size_t kMostTried = 256;
+    struct Cause {
+      const char *anomaly, *words;
+      const Transfers& transfers;
+      int64_t sign;
+    };
+    int fitting = 0;
+    for (const Cause& cause : {Cause{"lost transfer", "had no effect", acknowledged_, -1},
+                               Cause{"applied twice", "counted twice", acknowledged_, 1},
+                               Cause{"failed transfer kept", "took effect", failed_, 1}}) {
+      std::optional<TransferRun> run;
+      for (auto some = together_.begin(); !run && together_.size() <= kMostTried && some != together_.end(); ++some)
+        run = run_that_makes(cause.transfers, plus({}, plus(plus(shown, expected_, -1), *some, -1), cause.sign));
+      if (!run) continue;
+      witness.anomaly = ++fitting == 1 ? cause.anomaly : "wrong balance";
+      const std::string which = run->length == 1 ? describe_with_end(*run->first) + ","
+                                                 : fmt::format("the {} {} transfers from {} to {}", run->length,
+                                                               run->first->failed() ? "failed" : "acknowledged",
+                                                               describe(*run->first), describe(*run->last));
+      witness.explanation +=
+          fmt::format(" The balances {}fit if {} {}.", fitting > 1 ? "also " : "", which, cause.words);
+      witness.events.push_back(run->first->invoked);
+    }
+    if (fitting == 0)
+      witness.explanation += " Acknowledged transfers were lost or applied twice, or failed ones took effect.";
+    std::sort(witness.events.begin(), witness.events.end());
+    witness.events.erase(std::unique(witness.events.begin(), witness.events.end()), witness.events.end());
+  }
+
+ private:
+  Transfers acknowledged_, optional_, failed_;
+  Balances expected_{};          // by the acknowledged ones
+  std::set<Balances> together_;  // what optional ones can add
+};
+
+}  // namespace
+
+void judge_bank_end(DurabilityTally& tally) {
+  Transfers transfers, reads;
+  std::optional<Balances> first;  // that any read showed
+  for (const Operation& operation : tally.trial.operations.all()) {
+    const bool answered = operation.f() == "read" && operation.ok();
+    if (answered && !first) first = balances_of(operation);
+    if (operation.f() == "transfer") transfers.push_back(&operation);
+    if (answered && operation.final()) reads.push_back(&operation);
+  }
+  tally.acknowledged =
+      std::count_if(transfers.begin(), transfers.end(), [](const Operation* each) { return each->ok(); });
+  tally.final_reads = static_cast<int64_t>(reads.size());
+  if (reads.empty()) return;
+  if (!std::all_of(transfers.begin(), transfers.end(), [](const Operation* each) { return change_of(*each); }) ||
+      !std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return balances_of(*each); })) {
+    tally.unfit = fmt::format("not judged: this is no bank of the accounts 1 to {}", kBankAccounts);
+    return;
+  }
+  // A store may open its accounts with another sum than it should. If they are equal, its balances fit all the same.
+  const int64_t opening = std::accumulate(first->begin(), first->end(), int64_t{0}) / int64_t{kBankAccounts};
+  const BankEnd end(transfers, *reads.back(), tally, opening);
+  tally.judged = end.judged();
+
+  Transfers wrong;
+  std::copy_if(reads.begin(), reads.end(), std::back_inserter(wrong),
+               [&end](const Operation* read) { return !end.contradiction(*balances_of(*read)).empty(); });
+  if (wrong.empty() || !tally.is_certain(wrong.size(), reads.size())) return;
+  if (opening != kOpeningBalance) {
+    tally.unfit = fmt::format("not judged: the first read does not show the total of {} accounts with {} each",
+                              kBankAccounts, kOpeningBalance);
+    return;
+  }
+  tally.findings.add([&] {
+    const Operation& read = *wrong.front();
+    Witness witness = make_witness("wrong balance", {&read},
+                                   fmt::format("Let A = {}. Each account began with {}. {}", describe_with_end(read),
+                                               opening, end.contradiction(*balances_of(read))));
+    if (wrong.size() == reads.size()) {
+      end.name_cause(*balances_of(read), witness);
+      return witness;
+    }
+    witness.anomaly = "stale replica";
+    witness.explanation += " Final reads through other nodes are right.";
+    for (const Operation* stale : wrong) witness.replicas.push_back(stale->node());
+    return witness;
+  });
+}
+
+}  // namespace checkers

@@ -1,0 +1,172 @@
+#include "checkers/durability/durability.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/durability/tally.h"
+#include "checkers/effects.h"
+
+namespace checkers {
+namespace {
+
+// Empty where durability is the business of another checker.
+std::string_view durability_rule(const std::string& workload, const Terms& terms) {
+  if (workload == "append")
+    return "final reads show every element that a committed transaction appended, once, and none of a failed one";
+  if (workload == "bank")
+    return "each account ends with what the acknowledged transfers make of it, and some of those of unknown outcome";
+  if (workload == "txn-register" || (workload == "register" && !terms.contexts))
+    return "final reads show the last acknowledged write of each register, or one that overlaps or follows it";
+  return "";
+}
+
+std::string durability_summary(const DurabilityTally& tally) {
+  const bool bank = tally.trial.history.test.workload == "bank";
+  if (!tally.unfit.empty()) return tally.unfit;
+  if (tally.final_reads == 0) return "no final read succeeded";
+  if (tally.acknowledged == 0) return "no write was acknowledged";
+  if (tally.judged == 0) return "no acknowledged write had to be there at the end";
+  if (bank) {
+    return fmt::format("the final balances {} {}", tally.findings.count() == 0 ? "follow from" : "contradict",
+                       count(tally.judged, "acknowledged transfer"));
+  }
+  std::string summary = lost_of(tally.lost, tally.judged, "write");
+  if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
+    summary += ", of " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
+  if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
+  if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
+    summary += fmt::format("; {} that should not be there", count(others, "value"));
+  return summary;
+}
+
+}  // namespace
+
+bool wrong_clocks_choose(const TestInfo& test, const Terms& terms) {
+  return terms.by_clock && expects(test, Effect::kClockOff);
+}
+
+bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
+  const bool certain = wrong == reads || !trial.starved();
+  in_doubt = in_doubt || !certain;
+  return certain;
+}
+
+void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
+                               const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
+  if (!trial.terms.finals_complete) {
+    ++lost_as_expected;
+    return;
+  }
+  if (!is_certain(missed.size(), reads)) return;
+  ++lost;
+  losers.insert(&write);
+  findings.add([&] {
+    const Operation& read = *missed.front();
+    std::vector<const Operation*> cast = {&write, &read};
+    std::string text = fmt::format("Let A = {}, B = {}", describe_with_end(write), describe_with_end(read));
+    if (older != nullptr) text += ", C = " + describe_with_end(*older);
+    text +=
+        fmt::format(". A {}. Then A happened before B, because {}, yet B ", what_it_did, before("A", write, "B", read));
+    if (older != nullptr) {
+      cast.push_back(older);
+      text += fmt::format("shows the older value of C: {}.", before("C", *older, "A", write));
+    } else {
+      text += "does not show it.";
+    }
+    const bool everywhere = missed.size() == reads;
+    text += everywhere ? " No final read does." : " Final reads through other nodes are right.";
+    const char* loss = write.f() == "txn" ? "lost transaction" : "lost write";
+    Witness witness = make_witness(everywhere ? loss : "stale replica", cast, std::move(text));
+    witness.key = key;
+    for (const Operation* stale : missed) {
+      if (!everywhere) witness.replicas.push_back(stale->node());
+    }
+    return witness;
+  });
+}
+
+void DurabilityTally::add_phantom(const std::string& key, const Operation* write, const Value& value,
+                                  const Operation& read) {
+  findings.add([&] {
+    const std::string shown = excerpt(to_json(value));
+    Witness witness =
+        write == nullptr
+            ? make_witness("value from nowhere", {&read},
+                           fmt::format("Let A = {}. Nobody had begun to write {} to this key, yet A shows it.",
+                                       describe_with_end(read), shown))
+            : make_witness(
+                  "failed write kept", {write, &read},
+                  fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B shows its {}.",
+                              describe_with_end(*write), describe_with_end(read), shown));
+    witness.key = key;
+    return witness;
+  });
+}
+
+std::vector<Promise> durability_promises(const TestInfo& test, const Terms& terms) {
+  using Status = Promise::Status;
+  const std::string rule(durability_rule(test.workload, terms));
+  if (rule.empty()) return {};
+  if (!terms.finals_complete) {
+    return {{"durability", Status::kExpected,
+             "final reads may miss acknowledged writes: replicas that missed them stay behind; they are counted"}};
+  }
+  std::vector<Promise> rows = {{"durability", Status::kPromised, rule}};
+  if (terms.kill_loses_disk && expects(test, Effect::kDown)) {
+    rows.push_back({"durability", Status::kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
+  } else if (expects(test, Effect::kDiskLost)) {
+    rows.push_back({"durability", Status::kNotJudged, "writes that lost disks may have taken"});
+  }
+  if (test.workload != "append" && test.workload != "bank" && wrong_clocks_choose(test, terms)) {
+    rows.push_back({"durability", Status::kExpected,
+                    "wrong clocks may choose an earlier write over a later one; such writes are counted"});
+  }
+  return rows;
+}
+
+bool has_durability_to_judge(const Trial& trial) {
+  return !durability_rule(trial.history.test.workload, trial.terms).empty() &&
+         has_final_reads_or_row(trial, "durability");
+}
+
+Result check_durability(const Trial& trial) {
+  const std::string& workload = trial.history.test.workload;
+  const std::vector<Promise> rows = durability_promises(trial.history.test, trial.terms);
+  Result result = result_of("durability", rows.empty() ? "final reads show what was acknowledged" : rows.front().text);
+  if (rows.empty()) {
+    result.summary = "not looked at: it judges runs of this harness on registers of one value, transactions and banks";
+    return result;
+  }
+  DurabilityTally tally(trial);
+  if (workload == "bank") {
+    judge_bank_end(tally);
+  } else {
+    for (const auto& [key, end] : key_ends(trial)) {
+      tally.final_reads += static_cast<int64_t>(end.reads.size());
+      tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
+                                          [](const KeyEnd::Access& write) { return write.operation->ok(); });
+      if (end.reads.empty()) continue;  // recovery names it
+      workload == "append" ? judge_list_end(key, end, tally) : judge_register_end(key, end, tally);
+    }
+  }
+
+  result.evidence = {{"acknowledged writes", tally.acknowledged},
+                     {"writes that must be there at the end", tally.judged},
+                     {"final reads", tally.final_reads}};
+  result.details.set("lost writes", tally.lost + tally.lost_as_expected);
+  result.summary = durability_summary(tally);
+  if (tally.in_doubt) {
+    result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
+                                  duration(trial.history.lateness));
+  } else if (tally.unfit.empty() && tally.final_reads > 0 && tally.acknowledged > 0) {
+    const bool promised = rows.front().status == Promise::Status::kPromised;
+    const bool all_excused = tally.judged == 0 && trial.lost_disks.any();
+    if (tally.judged > 0 || all_excused)
+      result.verdict = promised && !all_excused ? Verdict::kValid : Verdict::kReported;
+  }
+  tally.findings.move_into(result);
+  return result;
+}
+
+}  // namespace checkers

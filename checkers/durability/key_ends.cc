@@ -1,0 +1,45 @@
+#include "checkers/durability/key_ends.h"
+
+#include <algorithm>
+
+#include "checkers/register_writes.h"
+
+namespace checkers {
+
+std::vector<Step> steps_of(const Operation& operation) {
+  std::vector<Step> steps;
+  if (operation.f() != "txn") return steps;
+  const Value& listed = operation.ok() && operation.result().is_list() ? operation.result() : operation.argument();
+  for (const Value& step : listed.list()) {
+    const List& words = step.list();
+    if (words.size() != 3) continue;
+    steps.push_back(
+        {words[1].is_string() ? words[1].string() : to_json(words[1]), words[0].string() != "r", &words[2]});
+  }
+  return steps;
+}
+
+std::map<std::string, KeyEnd> key_ends(const Trial& trial) {
+  std::map<std::string, KeyEnd> keys;
+  Headway headway(trial.judging, "durability", trial.operations.all().size());
+  for (const Operation& operation : trial.operations.all()) {
+    if (!headway.advance()) return {};
+    const bool final_read = operation.ok() && operation.final();
+    if (writes_register(operation)) keys[operation.key()].writes.push_back({&operation, &new_value(operation)});
+    if (final_read && operation.f() == "read") keys[operation.key()].reads.push_back({&operation, &operation.result()});
+    for (const Step& step : steps_of(operation)) {
+      if (step.writes) keys[step.key].writes.push_back({&operation, step.value});
+      if (!step.writes && final_read) keys[step.key].reads.push_back({&operation, step.value});
+    }
+  }
+  return keys;
+}
+
+bool has_final_reads_or_row(const Trial& trial, std::string_view checker) {
+  const std::vector<Promise>& table = trial.history.test.promises;
+  const std::vector<Operation>& all = trial.operations.all();
+  return std::any_of(table.begin(), table.end(), [checker](const Promise& row) { return row.checker == checker; }) ||
+         std::any_of(all.rbegin(), all.rend(), [](const Operation& operation) { return operation.final(); });
+}
+
+}  // namespace checkers

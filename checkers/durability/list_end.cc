@@ -1,0 +1,77 @@
+// A list ends with every element that a committed transaction appended, once, and with none of a failed one.
+#include <fmt/format.h>
+
+#include "checkers/durability/tally.h"
+#include "checkers/value_ids.h"
+
+namespace checkers {
+namespace {
+
+// What is known of one value under one key.
+struct ListElement {
+  const Value* value = nullptr;
+  const Operation* append = nullptr;  // the first; one that failed only if all have
+  int64_t may_show = 0;               // times
+  bool must_show = false;
+  std::vector<const Operation*> missed;  // final reads without it
+  bool reported = false;                 // as shown too often
+};
+
+void report_surplus(const std::string& key, const ListElement& element, int64_t times, const Operation& read,
+                    DurabilityTally& tally) {
+  if (element.may_show == 0) return tally.add_phantom(key, element.append, *element.value, read);
+  tally.findings.add([&] {
+    Witness witness = make_witness("applied twice", {element.append, &read},
+                                   fmt::format("Let A = {}, B = {}. A appended {} to key {} once, yet B shows it {}.",
+                                               describe_with_end(*element.append), describe_with_end(read),
+                                               excerpt(to_json(*element.value)), key, count(times, "time")));
+    witness.key = key;
+    return witness;
+  });
+}
+
+}  // namespace
+
+void judge_list_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
+  const Operation &first_read = *end.reads.front().operation, &last_read = *end.reads.back().operation;
+  ValueIds ids;
+  std::vector<ListElement> elements;
+  const auto place_of = [&](const Value& value) {
+    const size_t place = ids.id(value);
+    if (place == elements.size()) elements.emplace_back().value = &value;
+    return place;
+  };
+  for (const auto& [append, value] : end.writes) {
+    ListElement& element = elements[place_of(*value)];
+    if (element.append == nullptr || element.append->failed()) element.append = append;
+    if (!append->failed()) element.may_show += append->attempts();
+    if (!tally.must_last(*append, first_read) || !tally.must_last(*append, last_read)) continue;
+    element.must_show = true;
+    element.append = append;
+  }
+  for (const auto& [read, shown] : end.reads) {
+    std::vector<int64_t> times;
+    for (const Value& value : shown->list()) {
+      const size_t place = place_of(value);
+      times.resize(elements.size());
+      ++times[place];
+    }
+    times.resize(elements.size());
+    for (size_t place = 0; place < elements.size(); ++place) {
+      ListElement& element = elements[place];
+      if (times[place] == 0 && element.must_show) element.missed.push_back(read);
+      if (times[place] <= element.may_show || element.reported) continue;
+      element.reported = true;
+      report_surplus(key, element, times[place], *read, tally);
+    }
+  }
+  for (const ListElement& element : elements) {
+    tally.judged += element.must_show;
+    if (element.missed.empty()) continue;
+    tally.add_loss(key, *element.append,
+                   fmt::format("committed, and appended {} to key {}", excerpt(to_json(*element.value)), key),
+                   element.missed, end.reads.size());
+  }
+}
+
+}  // namespace checkers

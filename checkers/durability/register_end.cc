@@ -1,0 +1,73 @@
+// A register ends with the value of a write that no acknowledged write began after.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/durability/tally.h"
+
+namespace checkers {
+namespace {
+
+using Access = KeyEnd::Access;
+
+// Clocks of last-write-wins commonly count milliseconds: two nodes may give writes this close the same time.
+constexpr Nanos kClockTick = std::chrono::milliseconds(1);
+
+// Null: the register's initial value. A run records the read of a register as the list of its siblings.
+const Value* value_shown(const Access& read) {
+  const Value& shown = *read.value;
+  if (!shown.is_list()) return shown.is_null() ? nullptr : &shown;
+  return shown.list().empty() ? nullptr : &shown.list().front();
+}
+
+// Had `last` to replace what `write` left? Both are among the writes of one key.
+bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
+  const Operation &later = *last.operation, &earlier = *write.operation;
+  if (&later == &earlier) return &last != &write;  // a transaction that wrote the key twice
+  // An attempt that nobody answered may arrive at any time. A write that lost disks have taken may surface again.
+  if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
+  const bool same_time =
+      tally.trial.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
+  return earlier.returned < later.invoked && !same_time;
+}
+
+}  // namespace
+
+void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
+  const Operation &first_read = *end.reads.front().operation, &last_read = *end.reads.back().operation;
+  const auto last = std::find_if(end.writes.rbegin(), end.writes.rend(), [&](const Access& write) {
+    return tally.must_last(*write.operation, first_read) && tally.must_last(*write.operation, last_read);
+  });
+  const bool any_must_last = last != end.writes.rend();
+  tally.judged += any_must_last;
+
+  std::vector<const Operation*> missed;
+  const Operation* older = nullptr;  // whose value the first of them shows
+  bool phantom = false, by_wrong_clock = false;
+  for (const Access& read : end.reads) {
+    const Value* shown = value_shown(read);
+    const Access* source = nullptr;  // the latest write of that value; one that failed only if all have
+    for (const Access& write : end.writes) {
+      if (shown == nullptr || !(*write.value == *shown) || write.operation->invoked > read.operation->returned)
+        continue;
+      if (source == nullptr || !write.operation->failed()) source = &write;
+    }
+    if (shown != nullptr && (source == nullptr || source->operation->failed())) {
+      if (!phantom) tally.add_phantom(key, source != nullptr ? source->operation : nullptr, *shown, *read.operation);
+      phantom = true;
+    } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
+      continue;
+    } else if (source != nullptr && wrong_clocks_choose(tally.trial.history.test, tally.trial.terms)) {
+      by_wrong_clock = true;
+    } else {
+      if (missed.empty() && source != nullptr && source->operation != last->operation) older = source->operation;
+      missed.push_back(read.operation);
+    }
+  }
+  tally.lost_as_expected += by_wrong_clock && missed.empty();
+  if (missed.empty()) return;
+  tally.add_loss(key, *last->operation, fmt::format("wrote {} to key {}", excerpt(to_json(*last->value)), key), missed,
+                 end.reads.size(), older);
+}
+
+}  // namespace checkers

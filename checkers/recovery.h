@@ -1,0 +1,21 @@
+// The checker `recovery`: when all faults are over, some node answers for every key, and some node takes writes.
+#pragma once
+
+#include <string_view>
+
+#include "checkers/verdict.h"
+
+namespace checkers {
+
+// The phase of a run that begins when the store's time to recover is over. Runs whose keys are all answered have none.
+inline constexpr std::string_view kRecoveryLimit = "recovery-limit";
+// The record of a write that was tried after the final reads (docs/files.md).
+inline constexpr std::string_view kWriteProbeRecord = "write-probe";
+
+struct Trial;
+
+Promise recovery_promise();
+bool has_recovery_to_judge(const Trial& trial);
+Result check_recovery(const Trial& trial);
+
+}  // namespace checkers

@@ -1,0 +1,30 @@
+// Histories of runs of a target file, told step by step.
+#pragma once
+
+#include <string>
+
+#include "tests/checkers/scenario.h"
+
+namespace checkers {
+
+// Three nodes that promise `eventual`, and to survive a kill.
+inline Scenario foreign_run(const std::string& workload) {
+  Scenario s(workload);
+  TestInfo& test = s.history.test;
+  test.capabilities = {"black-box", "restart", "sloppy"};
+  test.storage = "disk";
+  test.read_quorum = test.write_quorum = 1;
+  test.promises = derive_promises(test);
+  return s;
+}
+
+inline Value through(const std::string& node) { return Map{{"node", node}}; }
+inline Value finally_through(const std::string& node) { return Map{{"node", node}, {"final", true}}; }
+
+// The anomaly of the first proof; without one, the verdict.
+inline std::string finding_of(const Scenario& s, const std::string& checker) {
+  const Result result = check(s.history, checker);
+  return result.witnesses.empty() ? std::string(to_string(result.verdict)) : result.witnesses.front().anomaly;
+}
+
+}  // namespace checkers
