@@ -92,7 +92,9 @@ add_library(harness_lib STATIC
   http/listener.cc
   http/server.cc
   serve/runs.cc
-  serve/site.cc)
+  serve/site.cc
+  run/final_reads.cc
+  run/write_probe.cc)
 target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_web nemesis workloads checkers
   PRIVATE harness_maelstrom_process node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)

@@ -18,6 +18,7 @@ namespace {
 struct OpenOperation {
   Operation operation;
   std::unique_ptr<Script> script;
+  SteadyClock::time_point began;
   SteadyClock::time_point deadline;
   std::vector<size_t> asked;      // nodes, the present one last
   std::optional<uint64_t> epoch;  // of the route by which that was chosen
@@ -29,12 +30,6 @@ struct OpenOperation {
 
 // Of what is due at one moment: after the faults, each client in its turn.
 constexpr int kFirstRank = 1;
-
-struct FinalRead {
-  std::string key;
-  size_t place = 0;  // in the list of what is still to be read
-  int tries = 1;
-};
 
 bool takes_contexts(const System& system) {
   const std::vector<std::string> capabilities = system.capabilities();
@@ -63,9 +58,9 @@ struct Clients::Worker {
   Timer timer;
   bool waiting = false;
   std::optional<OpenOperation> open;
-  std::optional<Operation> behind;      // sent right behind that one, to begin when it is over
-  bool under_way = false;               // it was, and its answer is awaited on the connection of that one
-  std::optional<FinalRead> final_read;  // the one under way, or to be tried again
+  std::optional<Operation> behind;             // sent right behind that one, to begin when it is over
+  bool under_way = false;                      // it was, and its answer is awaited on the connection of that one
+  std::optional<FinalReads::Read> final_read;  // the one under way, or about to be
 };
 
 Clients::Clients(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
@@ -116,7 +111,7 @@ void Clients::stop() {
 
 void Clients::abandon(const std::string& why) {
   stop();
-  for (FinalKeys& left : final_keys_) left.keys.clear();
+  final_reads_.reset();
   for (auto& worker : workers_) {
     if (!worker->open) continue;
     worker->connections[worker->open->node()]->cancel();
@@ -156,7 +151,7 @@ size_t Clients::node_from(size_t node) const {
 }
 
 void Clients::next(Worker& worker) {
-  if (!final_keys_.empty()) {
+  if (final_reads_) {
     next_final_read(worker);
   } else if (running_) {
     Operations::Next next = operations_.next(worker.index, worker.process);
@@ -204,7 +199,8 @@ void Clients::begin(Worker& worker, Operation operation, size_t node, std::optio
   OpenOperation open;
   open.script = system_.script(operation);
   open.operation = std::move(operation);
-  open.deadline = loop_.now() + kTimeoutsPerOperation * (options_.request_timeout + kReplyGrace);
+  open.began = loop_.now();
+  open.deadline = open.began + kTimeoutsPerOperation * (options_.request_timeout + kReplyGrace);
   open.asked = {node};
   open.epoch = epoch;
   worker.open = std::move(open);
@@ -317,7 +313,10 @@ void Clients::finish(Worker& worker, const Completion& completion) {
       worker.process += options_.concurrency;
   }
 
-  if (open.operation.final) return after_final_read(worker, completion);
+  if (open.operation.final) {
+    // A client program gives up a little before the harness would.
+    return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.request_timeout);
+  }
   if (worker.behind) {
     const Operation behind = *std::exchange(worker.behind, std::nullopt);
     worker.under_way = behind.ahead && open.answered && open.asked.size() == 1;
@@ -328,43 +327,41 @@ void Clients::finish(Worker& worker, const Completion& completion) {
 
 void Clients::final_reads(const std::vector<std::string>& keys) {
   running_ = false;
+  final_nodes_.clear();
   for (size_t node = 0; node < hosts_.size(); ++node) {
-    if (takes_part(node)) final_keys_.push_back({node, {keys.begin(), keys.end()}});
+    if (takes_part(node)) final_nodes_.push_back(node);
   }
+  final_reads_.emplace(keys, final_nodes_.size());
   for (auto& worker : workers_) next_final_read(*worker);
+}
+
+std::vector<std::string> Clients::unanswered() const {
+  if (!final_reads_) return {};
+  std::vector<std::string> keys = final_reads_->unanswered();
+  std::erase_if(keys, [this](const std::string& key) { return workload_.may_be_refused(key); });
+  return keys;
 }
 
 void Clients::next_final_read(Worker& worker) {
   if (!worker.final_read) {
-    // With fewer workers than nodes, each reads through several.
-    const size_t step = std::max<size_t>(1, std::min(workers_.size(), final_keys_.size()));
-    for (size_t place = static_cast<size_t>(worker.index) % step; place < final_keys_.size(); place += step) {
-      std::deque<std::string>& keys = final_keys_[place].keys;
-      if (keys.empty()) continue;
-      worker.final_read = FinalRead{std::move(keys.front()), place, 1};
-      keys.pop_front();
-      break;
-    }
+    auto next = final_reads_->next(static_cast<size_t>(worker.index), workers_.size());
+    if (!next) return;
+    worker.final_read = std::move(next->read);
+    if (next->pause) return wait(worker, loop_.now() + kPauseAfterRefusal);
   }
-  if (!worker.final_read) return;
-  const FinalRead& read = *worker.final_read;
-  begin(worker, workload_.final_read(read.key), final_keys_[read.place].node);
+  begin(worker, workload_.final_read(worker.final_read->key), final_nodes_[worker.final_read->node]);
 }
 
-void Clients::after_final_read(Worker& worker, const Completion& completion) {
-  if (!worker.final_read) return;  // abandoned
-  FinalRead& read = *worker.final_read;
-  const bool ok = completion.outcome == EventType::kOk;
-  if (ok && workload_.has_more(read.key, completion.value)) {
-    read.tries = 1;
-    return next_final_read(worker);
+void Clients::after_final_read(Worker& worker, const Completion& completion, bool timed_out) {
+  if (!final_reads_) return;  // abandoned
+  FinalReads::Read read = *std::exchange(worker.final_read, std::nullopt);
+  if (completion.outcome != EventType::kOk) {
+    final_reads_->failed(std::move(read), timed_out);
+  } else if (workload_.has_more(read.key, completion.value)) {
+    worker.final_read = FinalReads::Read{read.key, read.node};
+  } else {
+    final_reads_->answered(read);
   }
-  if (!ok && read.tries < kFinalReadTries) {
-    ++read.tries;
-    return wait(worker, loop_.now() + kPauseAfterRefusal);
-  }
-  if (!ok) final_keys_[read.place].keys.clear();
-  worker.final_read.reset();
   next_final_read(worker);
 }
 

@@ -6,13 +6,13 @@
 // the worker goes on under the next one (old + concurrency); every process then has at most one operation open.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/run/final_reads.h"
 #include "harness/run/loop.h"
 #include "harness/run/operations.h"
 #include "harness/run/recorder.h"
@@ -60,10 +60,11 @@ class Clients {
   void abandon(const std::string& why);
   bool idle() const { return open_ == 0 && waiting_ == 0; }
 
-  // Reads every one of `keys` through every node, as fast as it goes; idle() when done. A read without a reply is tried
-  // again, kFinalReadTries times in all; a node that left a key's every try without reply is asked no more. A key of
-  // which there is more is read again.
+  // Reads every one of `keys` through every node (final_reads.h), as fast as it goes; idle() when done. A key of which
+  // there is more is read again.
   void final_reads(const std::vector<std::string>& keys);
+  // Those of the keys that no node has answered, though a correct store must.
+  std::vector<std::string> unanswered() const;
 
   const Counts& counts() const { return counts_; }
   // When the first invocation was recorded; the epoch if there was none.
@@ -73,7 +74,6 @@ class Clients {
   static constexpr std::chrono::milliseconds kReplyGrace{250};
   // An operation, all attempts together, takes at most so many time-outs.
   static constexpr int kTimeoutsPerOperation = 3;
-  static constexpr int kFinalReadTries = 3;
   // After an operation that could not even be sent, a worker waits: else it would fill the history with refusals.
   static constexpr std::chrono::milliseconds kPauseAfterRefusal{100};
 
@@ -95,7 +95,7 @@ class Clients {
   void finish(Worker& worker, const Completion& completion);
   void wait(Worker& worker, SteadyClock::time_point until);
   void next_final_read(Worker& worker);
-  void after_final_read(Worker& worker, const Completion& completion);
+  void after_final_read(Worker& worker, const Completion& completion, bool timed_out);
   checkers::Map operation_fields(const workloads::Operation& operation, size_t node) const;
 
   Loop& loop_;
@@ -111,13 +111,10 @@ class Clients {
   const Routing* const routing_;    // null: operations are server-driven
   std::unique_ptr<Routes> routes_;  // likewise
   std::vector<std::unique_ptr<Worker>> workers_;
-  struct FinalKeys {
-    size_t node = 0;
-    std::deque<std::string> keys;
-  };
-  // Still to be read at the nodes that take part, not at spare ones: a schedule needs fewer of those than the run that
-  // left it had. Empty before the final reads.
-  std::vector<FinalKeys> final_keys_;
+  // Final reads go to the nodes that take part, not to spare ones: a schedule needs fewer of those than the run that
+  // left it had.
+  std::vector<size_t> final_nodes_;
+  std::optional<FinalReads> final_reads_;  // empty before the final reads, and when they are abandoned
   bool running_ = false;
   int64_t open_ = 0;
   int64_t waiting_ = 0;  // workers that will send by themselves

@@ -6,10 +6,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <utility>
 
+#include "checkers/recovery.h"
 #include "harness/hosts/command.h"
 #include "harness/run/convergence.h"
 #include "harness/run/duration.h"
+#include "harness/run/write_probe.h"
 
 namespace harness {
 
@@ -25,6 +28,9 @@ constexpr std::chrono::milliseconds kInitialInterval{250};
 constexpr std::chrono::seconds kLastLook{2};
 // Read repairs and late acknowledgements of the final reads end within it, before the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
+
+// Between two attempts to see a store recover.
+constexpr std::chrono::milliseconds kRecoveryPause{500};
 
 // How many keys the workload uses at once.
 int keys_at_once(const RunSettings& settings) {
@@ -58,7 +64,8 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                                              .registers = registers(settings.cluster),
                                                              .layout = cart_layout(settings.cluster),
                                                              .shape = settings.shape,
-                                                             .cas = system.can("cas")})),
+                                                             .cas = system.can("cas"),
+                                                             .tags = system.can("contexts")})),
       roster_(environment.hosts.hosts(), settings.cluster.spares),
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                          roster_)),
@@ -83,6 +90,9 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this](const std::string& text) {
+                                       // Contexts and tags show a lost write even after later ones.
+                                       if (!capable("contexts") || settings_.cluster.one_value())
+                                         workload_->leave_recent_keys_alone();
                                        if (watcher_.fault) watcher_.fault(text);
                                      });
   Faults::Membership membership{members_.get(), &roster_, {}};
@@ -96,18 +106,20 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   faults_->allow_changes(std::move(membership));
   if (members_change)
     tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder);
-  clients_ = std::make_unique<Clients>(
-      environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), *workload_, *operations_,
-      recorder_,
-      Clients::Options{
-          .concurrency = settings_.concurrency,
-          .request_timeout = cluster.request_timeout,
-          .read_quorum = cluster.read_quorum,
-          .write_quorum = cluster.write_quorum,
-          .mode = cluster.mode,
-          .roster = &roster_,
-          .client_driven = client_driven(settings_),
-          .acknowledged = [this](const checkers::List& nodes, int64_t event) { faults_->acknowledged(nodes, event); }});
+  clients_ =
+      std::make_unique<Clients>(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(),
+                                *workload_, *operations_, recorder_,
+                                Clients::Options{.concurrency = settings_.concurrency,
+                                                 .request_timeout = cluster.request_timeout,
+                                                 .read_quorum = cluster.read_quorum,
+                                                 .write_quorum = cluster.write_quorum,
+                                                 .mode = cluster.mode,
+                                                 .roster = &roster_,
+                                                 .client_driven = client_driven(settings_),
+                                                 .acknowledged = [this](const checkers::List& nodes, int64_t event) {
+                                                   anything_acknowledged_ = true;
+                                                   faults_->acknowledged(nodes, event);
+                                                 }});
 }
 
 bool Phases::ended() const { return failed_ || (watcher_.interrupted && watcher_.interrupted()); }
@@ -284,17 +296,50 @@ void Phases::look_and_read() {
   if (ended()) return;
   // A sloppy read turns to other nodes while homes seem away. So soon after the faults they may seem so though they are
   // back, and a read would show what is stale for no lasting reason.
-  silent_ = wait_for(Replicas::Need::kReady);
+  // Nodes of other stores are ready when they answer, and heal() has waited for that as long as they may take.
+  if (capable("dump") || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
   if (ended()) return;
   show("final reads");
   recorder_.phase("final-reads");
-  clients_->final_reads(keys);
-  environment_.loop.run_until([this] { return clients_->idle() || ended(); });
+  await_recovery(keys);
   if (ended()) return clients_->abandon("the run was interrupted");
   if (capable("dump")) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
   Probe(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), roster_, recorder_).run([this] {
     return ended();
   });
+}
+
+// Final reads, until some node has answered for each key. Then a write, where no Probe asks every node for one.
+void Phases::await_recovery(std::vector<std::string> keys) {
+  const auto stop = [this] { return ended(); };
+  const bool readable = retry_until_recovery_limit("no node answers for some keys", [&] {
+    clients_->final_reads(keys);
+    environment_.loop.run_until([this] { return clients_->idle() || ended(); });
+    keys = clients_->unanswered();
+    return keys.empty();
+  });
+  if (!readable || ended() || capable("dump") || !WriteProbe::is_needed(*workloads::kind_of(settings_.workload)))
+    return;
+  WriteProbe probe(environment_, system_, roster_, *workload_,
+                   settings_.cluster.request_timeout + Clients::kReplyGrace);
+  retry_until_recovery_limit("no node takes a write", [&] { return probe.run(stop); });
+  if (!ended()) recorder_.add(probe.record());
+}
+
+// A store may take as long to recover as it may take to start. The last attempt begins after that time, so its failure
+// is a violation. True if an attempt succeeded.
+bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt) {
+  Loop& loop = environment_.loop;
+  for (bool last = false; !attempt();) {
+    // A store that has never carried out a write has nothing to recover to.
+    if (last || ended() || !anything_acknowledged_) return false;
+    detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.starts_within()));
+    show(shown_phase_);
+    if (loop.run_until([this] { return ended(); }, loop.now() + kRecoveryPause)) return false;
+    last = loop.now() >= healed_ + system_.starts_within();
+    if (last && !std::exchange(past_recovery_limit_, true)) recorder_.phase(std::string(checkers::kRecoveryLimit));
+  }
+  return true;
 }
 
 void Phases::power_cycle() {

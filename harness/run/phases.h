@@ -74,6 +74,8 @@ class Phases {
   std::vector<std::string> first_command(size_t node);
   Status await_ready();
   Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
+  void await_recovery(std::vector<std::string> keys);
+  bool retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt);
   void dump_stage(const std::string& stage, SteadyClock::time_point deadline, bool record_polls);
   std::vector<std::string> wait_for(Replicas::Need need);
   bool capable(std::string_view capability) const;
@@ -101,6 +103,8 @@ class Phases {
   bool stopping_ = false;
   bool violation_told_ = false;
   bool stopped_early_ = false;
+  bool anything_acknowledged_ = false;
+  bool past_recovery_limit_ = false;
   bool failed_ = false;  // the history cannot be written, or a node did not start
   std::string start_failure_;
   std::string shown_phase_;

@@ -166,7 +166,17 @@ TEST_F(ClientsTest, ANodeThatAnswersNoFinalReadIsGivenUp) {
   run_final_reads(keys);
 
   EXPECT_EQ(nodes_[0]->requests(), 200);
-  EXPECT_EQ(nodes_[1]->requests(), Clients::kFinalReadTries);
+  EXPECT_EQ(nodes_[1]->requests(), FinalReads::kTries);
+}
+
+TEST_F(ClientsTest, ANodeThatRefusesOneKeyIsAskedForTheNext) {
+  for (const char* own : {"b", "c"}) {
+    add_node([own](const Request& request) { return request.back() == own ? "+OK\r\n" : "-MOVED\r\n"; });
+  }
+  make_clients(1);
+  run_final_reads({"a", "b", "c", "d"});
+
+  EXPECT_EQ(clients_->unanswered(), (std::vector<std::string>{"a", "d"}));
 }
 
 TEST_F(ClientsTest, AbandonedOperationsEndAtOnce) {

@@ -1,0 +1,52 @@
+// Which key is read through which node at the end of a run. Every key is asked of every node, because nobody knows
+// which nodes answer for it: all, one shard, or the leader alone.
+//
+// A read that fails is tried again after all others, so a node that refuses most keys costs no waiting. A node that
+// lets several reads in a row time out is asked no more.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace harness {
+
+class FinalReads {
+ public:
+  static constexpr int kTries = 3;
+
+  struct Read {
+    std::string key;
+    size_t node = 0;  // 0 to nodes - 1
+    int tries = 1;    // this one included
+  };
+  struct Next {
+    Read read;
+    bool pause = false;  // it begins a round of further tries: the node gets a moment first
+  };
+
+  FinalReads(const std::vector<std::string>& keys, size_t nodes);
+
+  // For client `client` of `clients`. Nothing: that client is done.
+  std::optional<Next> next(size_t client, size_t clients);
+  void answered(const Read& read);
+  void failed(Read read, bool timed_out);
+
+  // Keys that no node has answered, in their order.
+  std::vector<std::string> unanswered() const;
+
+ private:
+  struct Node {
+    std::deque<Read> left;
+    int round = 1;     // the tries of the read that was handed out last
+    int timeouts = 0;  // in a row
+  };
+
+  std::vector<std::string> keys_;
+  std::vector<Node> nodes_;
+  std::set<std::string> answered_;
+};
+
+}  // namespace harness

@@ -1,0 +1,73 @@
+#include "harness/run/write_probe.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "checkers/recovery.h"
+
+namespace harness {
+
+using workloads::Operation;
+
+bool WriteProbe::is_needed(Operation::Kind data) {
+  using Kind = Operation::Kind;
+  return data != Kind::kQueue && data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho;
+}
+
+Operation WriteProbe::draw_write() {
+  constexpr int64_t kProcess = 1'000'000'000;  // no client has this number, so the write has a session of its own
+  for (;;) {
+    Operation operation = workload_.next(kProcess, random_);
+    const checkers::List& steps = operation.value.list();
+    const auto writes = [](const checkers::Value& step) { return step.list()[0].string() != "r"; };
+    if (operation.f == "txn" ? std::any_of(steps.begin(), steps.end(), writes) : operation.f != "read")
+      return operation;
+  }
+}
+
+Completion WriteProbe::carry_out(const Operation& write, const Host& host, const std::function<bool()>& stop) {
+  const std::unique_ptr<Connection> connection = environment_.connector.connect(host, system_.greeting(), 1);
+  const std::unique_ptr<Script> script = system_.script(write);
+  for (;;) {
+    std::optional<Connection::Outcome> outcome;
+    connection->send(script->request(), timeout_, [&outcome](Connection::Outcome got) { outcome = std::move(got); });
+    environment_.loop.run_until([&] { return outcome.has_value() || stop(); });
+    if (!outcome) {
+      connection->cancel();
+      return script->give_up("the run was interrupted");
+    }
+    auto completion =
+        outcome->answered ? script->on_reply(outcome->reply) : script->on_loss(outcome->loss, outcome->why);
+    if (completion) return *completion;
+    if (!outcome->answered || script->new_attempt()) return script->give_up("the node did not answer");
+  }
+}
+
+bool WriteProbe::run(const std::function<bool()>& stop) {
+  const Operation write = draw_write();
+  checkers::Map errors;  // by node
+  outcome_ = checkers::Map{{"f", write.f}};
+  for (const Host& host : environment_.hosts.hosts()) {
+    if (!roster_.has(host.name) || stop()) continue;
+    const Completion completion = carry_out(write, host, stop);
+    if (completion.outcome == checkers::EventType::kOk) {
+      outcome_.set("node", host.name);
+      return true;
+    }
+    errors.emplace_back(host.name, completion.fields["error"]);
+  }
+  outcome_.set("errors", std::move(errors));
+  return false;
+}
+
+checkers::Event WriteProbe::record() const {
+  checkers::Event event;
+  event.type = checkers::EventType::kInfo;
+  event.process = checkers::kNemesisProcess;
+  event.f = checkers::kWriteProbeRecord;
+  event.value = outcome_;
+  return event;
+}
+
+}  // namespace harness

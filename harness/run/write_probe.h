@@ -1,0 +1,44 @@
+// After the final reads: does some node take a write? Reads alone do not show a store that has stayed read-only since a
+// fault. The write is one that the workload draws. It is no operation of the history, because nothing reads it.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <vector>
+
+#include "checkers/history.h"
+#include "harness/run/environment.h"
+#include "harness/run/roster.h"
+#include "harness/systems/system.h"
+#include "workloads/workload.h"
+
+namespace harness {
+
+class WriteProbe {
+ public:
+  WriteProbe(const Environment& environment, const System& system, const Roster& roster, workloads::Workload& workload,
+             std::chrono::milliseconds timeout)
+      : environment_(environment), system_(system), roster_(roster), workload_(workload), timeout_(timeout) {}
+
+  // False for data whose final "reads" change it themselves, as those of queues and locks do.
+  static bool is_needed(workloads::Operation::Kind data);
+
+  // Sends a write to one node after another, until one acknowledges it or `stop` says so. True if one did.
+  bool run(const std::function<bool()>& stop);
+  // For the history: how the last run() went.
+  checkers::Event record() const;
+
+ private:
+  workloads::Operation draw_write();
+  Completion carry_out(const workloads::Operation& write, const Host& host, const std::function<bool()>& stop);
+
+  const Environment& environment_;
+  const System& system_;
+  const Roster& roster_;
+  workloads::Workload& workload_;
+  const std::chrono::milliseconds timeout_;
+  workloads::Random random_{1};
+  checkers::Value outcome_;
+};
+
+}  // namespace harness
