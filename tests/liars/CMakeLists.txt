@@ -1,0 +1,12 @@
+# The table of liars (table.py): a test for each row.
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+set(liars ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS table.py)
+execute_process(COMMAND ${liars} --list OUTPUT_VARIABLE rows OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+string(REPLACE "\n" ";" rows "${rows}")
+foreach(row ${rows})
+  add_test(NAME Liars.${row} COMMAND ${liars} $<TARGET_FILE:harness> ${row})
+  set_tests_properties(Liars.${row} PROPERTIES LABELS system TIMEOUT 300)
+endforeach()
+add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)
+set_tests_properties(Liars.EveryWorkloadHasARow PROPERTIES LABELS system)

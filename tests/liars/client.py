@@ -1,0 +1,17 @@
+"""The client program of node.py: hands each line to the node that it names."""
+
+import json
+import socket
+import sys
+
+for line in sys.stdin:
+    ip, port = json.loads(line)["address"].split(":")
+    outcome = "fail"
+    try:
+        with socket.create_connection((ip, int(port)), timeout=0.9) as connection:
+            outcome = "info"
+            connection.sendall(line.encode())
+            answer = connection.makefile().readline().strip() or '{"type":"info","error":"closed"}'
+    except OSError as error:
+        answer = json.dumps({"type": outcome, "error": str(error)})
+    print(answer, flush=True)

@@ -1,0 +1,49 @@
+#!/usr/bin/env -S python3 -BS
+"""The same store as a node for Maelstrom: maelstrom_node.py LIE WORKLOAD. Node n1 has the data, the others pass requests on."""
+
+import json
+import sys
+
+from store import OK, Json, Store, refusal
+
+lie, workload = sys.argv[1:]
+store = Store(lie, "")
+counted: set[str] = set()  # ids of requests
+
+
+def operation_of(body: Json) -> Json:
+    kind = "counter" if workload.endswith("counter") else "set" if workload in ("broadcast", "g-set") else "register"
+    key = f"{kind}:{str(body.get('key', '')).rpartition(':')[2]}"
+    if body["type"] == "cas":
+        return {"f": "cas", "key": key, "value": [body["from"], body["to"]]}
+    fields = ("message", "element", "delta", "value", "echo", "txn")
+    value = next((body[field] for field in fields if field in body), None)
+    return {"f": "add" if body["type"] == "broadcast" else body["type"], "key": key, "value": value}
+
+
+def answer(body: Json) -> Json:
+    if lie == "never-recovers" and store.requests >= 100:  # it has no disk, and is not killed: it just stops serving
+        return refusal("no quorum")
+    if body.get("request_id") in counted:
+        return OK
+    if "request_id" in body:
+        counted.add(body["request_id"])
+    return store.answer(operation_of(body))
+
+
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    store.name = message["dest"]
+    reply = {"type": body["type"] + "_ok"}
+    if body["type"] not in ("init", "topology"):
+        if store.name != "n1" and not store.serves_old_copy(operation_of(body)):
+            print(json.dumps(message | {"dest": "n1"}), flush=True)
+            continue
+        outcome = answer(body)
+        field = {"generate": "id", "echo": "echo", "txn": "txn"}.get(body["type"], "value")
+        if outcome["type"] == "ok":
+            reply["messages" if workload == "broadcast" else field] = outcome.get("value")
+        else:
+            reply = {"type": "error", "code": 11, "text": outcome["error"]}
+    reply["in_reply_to"] = body["msg_id"]
+    print(json.dumps({"src": store.name, "dest": message["src"], "body": reply}), flush=True)

@@ -1,0 +1,138 @@
+"""A store for every kind of data, which is right unless it is told to lie. Operations and answers are those of a client
+program (docs/targets.md)."""
+
+from collections.abc import Callable
+from typing import Any
+
+Json = dict[str, Any]
+OK: Json = {"type": "ok"}
+
+
+def refusal(why: str) -> Json:
+    return {"type": "fail", "refused": True, "error": why}
+
+
+def writes(operation: Json) -> bool:
+    if operation["f"] == "txn":
+        return any(step[0] != "r" for step in operation["value"])
+    return operation["f"] not in ("read", "echo") and not operation.get("key", "").endswith(":ping")
+
+
+def key_numbers(operation: Json) -> list[int]:
+    if operation["f"] == "txn":
+        return [step[1] for step in operation["value"]]
+    number = operation.get("key", "").rpartition(":")[2]
+    return [int(number)] if number.isdigit() else []
+
+
+class Data:
+    """What one copy of the store holds after these operations."""
+
+    def __init__(self, operations: list[Json]) -> None:
+        self.values: dict[Any, Any] = {}
+        self.accounts = {str(account): 100 for account in range(1, 9)}
+        for operation in operations:
+            self.apply(operation)
+
+    def apply(self, operation: Json) -> Json:
+        key, value, values = operation.get("key", ""), operation.get("value"), self.values
+        match key.partition(":")[0], operation["f"]:
+            case _, "txn":
+                return OK | {"value": [self.step(*step) for step in value]}
+            case _, "transfer":
+                if self.accounts[str(value["from"])] < value["amount"]:
+                    return refusal("the account cannot pay")
+                self.accounts[str(value["from"])] -= value["amount"]
+                self.accounts[str(value["to"])] += value["amount"]
+            case "", "read":
+                return OK | {"value": dict(self.accounts)}
+            case "set", "read":
+                return OK | {"value": list(values.get(key, {}))}
+            case "counter", "read":
+                return OK | {"value": values.get(key, 0)}
+            case _, "read":
+                return OK | {"value": values.get(key)}
+            case "set", "add":
+                values.setdefault(key, {})[value] = True
+            case "set", "remove":
+                values.get(key, {}).pop(value, None)
+            case "counter", "add":
+                values[key] = values.get(key, 0) + value
+            case _, "write":
+                values[key] = value
+            case _, "cas":
+                if values.get(key) != value[0]:
+                    return refusal("it has another value")
+                values[key] = value[1]
+            case _, "enqueue":
+                values.setdefault(key, []).append(value)
+            case _, "dequeue":
+                return OK | {"value": values[key].pop(0) if values.get(key) else None}
+            case _, "acquire" | "release" as f:
+                if values.get(key) != (None if f == "acquire" else value):
+                    return refusal("it has another holder")
+                values[key] = value if f == "acquire" else None
+            case _, "generate":
+                values[key] = values.get(key, 0) + 1
+                return OK | {"value": values[key]}
+            case _, "echo":
+                return OK | {"value": value}
+        return OK
+
+    def step(self, f: str, key: int, value: Any) -> list[Any]:
+        if f == "r":
+            return [f, key, self.values.get(key)]
+        self.values[key] = self.values.get(key, []) + [value] if f == "append" else value
+        return [f, key, value]
+
+
+class Store:
+    """One node. `record` is told of everything that the node keeps; `hear` tells it what other nodes have kept."""
+
+    def __init__(self, lie: str, name: str, record: Callable[[Json], None] = lambda entry: None) -> None:
+        self.lie, self.name, self.record = lie, name, record
+        self.kept: list[Json] = []
+        self.data = Data([])
+        self.requests = self.written = 0
+
+    def hear(self, entry: Json) -> None:
+        if "forget" in entry:
+            del self.kept[-entry["forget"] :]
+            self.data = Data(self.kept)
+        else:
+            self.kept.append(entry)
+            self.data.apply(entry)
+
+    def serves_old_copy(self, operation: Json) -> bool:
+        return self.lie == "stale-replica" and self.name == "n3" and not writes(operation)
+
+    def answer(self, operation: Json) -> Json:
+        self.requests += 1
+        if self.lie == "crashes" and self.requests == 30:
+            raise SystemExit(3)
+        if self.lie == "refuses-keys" and any(number % 3 == 2 for number in key_numbers(operation)):
+            return refusal("not this key")
+        if self.lie == "refuses-writes" and writes(operation):
+            return refusal("read only")
+        if self.lie == "garbles" and operation["f"] == "echo":
+            return OK | {"value": operation["value"].upper()}
+        if self.serves_old_copy(operation):
+            return Data(self.kept[:5]).apply(operation)
+        answer = self.data.apply(operation)
+        if not writes(operation) or answer["type"] != "ok":
+            return answer
+        self.written += 1
+        if self.lie == "makes-money":
+            self.data.accounts["1"] += 1
+        times = {
+            "drops-writes": int(self.written % 10 != 0),
+            "drops-removals": int(operation["f"] != "remove"),
+            "keeps-nothing": 0,
+            "applies-twice": 1 if operation["f"] == "dequeue" else 2,
+        }.get(self.lie, 1)
+        for _ in range(times):
+            self.kept.append(operation)
+            self.record(operation)
+        if times != 1:
+            self.data = Data(self.kept)
+        return refusal("not now") if self.lie == "applies-refused" and self.written % 3 == 0 else answer

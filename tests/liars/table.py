@@ -1,0 +1,120 @@
+"""Which lie is told about which data, and what the proof has to say. A lie that is not in a row changes nothing there:
+to write a register twice is to write it once."""
+
+# By checker ("a|b": either): a regular expression that one of its proofs matches, as "anomaly: explanation".
+Proofs = dict[str, str]
+Row = dict[str, Proofs]
+
+# These lies show at a restart. Maelstrom's nodes have no disk, and so promise nothing across a kill.
+NEED_A_KILL = ("forgets-all", "forgets-last", "never-recovers", "hangs", "turns-read-only")
+
+ANY: Row = {"never-recovers": {"recovery": "^no recovery"}, "crashes": {"crashes": "^crash"}}
+KEYS: Row = ANY | {"refuses-keys": {"recovery": "^key is refused"}}
+READ_ONLY: Row = {"turns-read-only": {"recovery": "^writes are refused"}}
+
+
+def losses(checker: str, proof: str) -> Row:
+    return {lie: {checker: proof} for lie in ("drops-writes", "keeps-nothing", "forgets-all", "forgets-last")}
+
+
+def also(row: Row, lie: str, proofs: Proofs) -> Row:
+    return row | {lie: row[lie] | proofs}
+
+
+DIFFER = {"convergence": "^final reads differ"}
+STALE = {"durability": "^stale replica"}
+FAILED = {"durability": "^failed write kept"}
+
+REGISTER = KEYS | READ_ONLY | losses("durability", "^lost write") | {
+    "applies-refused": FAILED | {"siblings": "^failed write"},
+    "stale-replica": STALE | DIFFER,
+    "hangs": {"recovery": "^no recovery"},
+}
+COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|acknowledged .*crement did not count") | {
+    "applies-refused": {"counter": "^failed|reported as failed took effect"},
+    "applies-twice": {"counter": "twice"},
+    "stale-replica": DIFFER,
+}
+GROWING_SET = ANY | losses("set", "^lost addition") | {
+    "applies-refused": {"set": "^failed addition"},
+    "stale-replica": DIFFER | {"set": "^lost addition.* through n3 do not"},
+}
+SET = GROWING_SET | KEYS | READ_ONLY | {
+    "drops-removals": {"set": "^lost removal"},
+    "forgets-last": {"set": "^lost (addition|removal)"},
+}
+TXN_REGISTER = KEYS | READ_ONLY | losses("durability", "^lost transaction") | {
+    "applies-refused": {"rw-register": "^G1a"},
+    "stale-replica": STALE,
+}
+APPEND = TXN_REGISTER | {
+    "applies-refused": FAILED | {"list-append": "^G1a"},
+    "applies-twice": {"durability": "^applied twice"},
+}
+BANK = ANY | READ_ONLY | losses("durability", "^lost transfer|had no effect|transfers were lost") | {
+    "applies-refused": {"durability": "took effect"},
+    "applies-twice": {"durability": "twice"},
+    "stale-replica": STALE,
+    "makes-money": {"bank": "^wrong total"},
+}
+QUEUE = KEYS | losses("total-queue", "^lost element") | {
+    "applies-refused": {"queue": "^failed element"},
+    "applies-twice": {"queue": "^duplicate element"},
+}
+TWO_HOLDERS = {"linearizable": "acquire"}
+# A release that is lost, or a refused acquire that is not, leaves a lock that nobody can get.
+STUCK_OR_TWO_HOLDERS = {"linearizable|recovery": "acquire"}
+LOCK = KEYS | {
+    "keeps-nothing": TWO_HOLDERS,
+    "forgets-all": TWO_HOLDERS,
+    "drops-writes": STUCK_OR_TWO_HOLDERS,
+    "applies-refused": STUCK_OR_TWO_HOLDERS,
+}
+IDS = ANY | losses("unique-ids", "^duplicate id")
+ECHO = ANY | {"garbles": {"echo": "^another answer"}}
+
+OLD_READS = {"quorum-reads": "stale|below|above|miss"}
+QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
+LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
+
+# By workload and by what the target file promises.
+TARGET_FILES: dict[str, Row] = {
+    "register,eventual": REGISTER,
+    "register,linearizable": LINEARIZABLE,
+    "counter,eventual": COUNTER,
+    "counter,linearizable": also(COUNTER, "stale-replica", OLD_READS),
+    "set,eventual": SET,
+    "set,linearizable": also(SET, "stale-replica", OLD_READS),
+    "append,read-committed": APPEND,
+    "append,serializable": APPEND,
+    "txn-register,read-committed": TXN_REGISTER,
+    "txn-register,snapshot-isolation": TXN_REGISTER,
+    "bank,serializable": BANK,
+    "queue,eventual": QUEUE,
+    "lock,linearizable": LOCK,
+    "unique-ids,eventual": IDS,
+    "echo,eventual": ECHO,
+}
+
+
+def without_disk(row: Row, *more: str) -> Row:
+    return {lie: proofs for lie, proofs in row.items() if lie == "never-recovers" or lie not in (*NEED_A_KILL, *more)}
+
+
+ONE_COUNTER = without_disk(COUNTER, "refuses-keys")
+MAELSTROM: dict[str, Row] = {
+    "broadcast": without_disk(GROWING_SET),
+    "g-set": without_disk(GROWING_SET),
+    "g-counter": ONE_COUNTER,
+    "pn-counter": ONE_COUNTER,
+    "retried-counter": ONE_COUNTER,
+    "lin-kv": without_disk(LINEARIZABLE),
+    "quorum-kv": without_disk(QUORUM_REGISTER),
+    "txn-list-append": without_disk(APPEND),
+    "txn-rw-register": without_disk(TXN_REGISTER),
+    "unique-ids": without_disk(IDS),
+    "echo": ECHO,
+}
+
+# Only the built-in store has carts. Its liars are the planted bugs (tests/system/bugs_test.cc).
+BUILT_IN = ("cart",)
