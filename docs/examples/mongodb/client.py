@@ -1,0 +1,54 @@
+"""Transactions in MongoDB. An operation a line in, its outcome a line out (docs/targets.md)."""
+
+import argparse
+import json
+import sys
+from typing import Any
+
+import pymongo  # type: ignore[import]  # Debian's version has no types
+
+Json = dict[str, Any]
+
+parser = argparse.ArgumentParser()
+parser.add_argument("--majority", action="store_true", help="read a snapshot, and commit to a majority")
+flags = parser.parse_args()
+clients: dict[str, Any] = {}
+
+TIMEOUT_MS = 400  # the driver tries a commit twice, and both tries must fit into the harness' second
+CONCERNS = {"read_concern": pymongo.read_concern.ReadConcern("snapshot"), "write_concern": pymongo.WriteConcern("majority")}
+
+
+def transact(collection: Any, session: Any, steps: list[list[Any]]) -> list[list[Any]]:
+    """The steps, with what the reads among them saw."""
+    done = []
+    for f, key, value in steps:
+        if f == "r":
+            value = (collection.find_one({"_id": key}, session=session) or {}).get("value")
+        else:
+            change = {"$push" if f == "append" else "$set": {"value": value}}
+            collection.update_one({"_id": key}, change, upsert=True, session=session)
+        done.append([f, key, value])
+    return done
+
+
+def answer_to(operation: Json) -> Json:
+    """Before the commit is sent nothing can have taken effect. After an error of the commit, it may have."""
+    address = operation["address"]
+    if address not in clients:
+        timeouts = {name: TIMEOUT_MS for name in ("serverSelectionTimeoutMS", "connectTimeoutMS", "socketTimeoutMS")}
+        clients[address] = pymongo.MongoClient(address, directConnection=True, **timeouts)
+    client, outcome = clients[address], "fail"
+    try:
+        with client.start_session() as session:
+            session.start_transaction(**(CONCERNS if flags.majority else {}))
+            value = transact(client.store[operation["on"]], session, operation["value"])
+            outcome = "info"
+            session.commit_transaction()
+            return {"type": "ok", "value": value}
+    except pymongo.errors.PyMongoError as error:
+        refused = outcome == "fail" and isinstance(error, (pymongo.errors.NotMasterError, pymongo.errors.OperationFailure))
+        return {"type": outcome, "error": str(error)[:200], "refused": refused}
+
+
+for line in sys.stdin:
+    print(json.dumps(answer_to(json.loads(line))), flush=True)
