@@ -16,6 +16,7 @@ namespace {
 
 constexpr int kGivesBackPercent = 25;  // at each turn: most locks are held when a fault comes
 constexpr KeyPool::Range kLockOperations{100, 300};
+constexpr int64_t kRecentOperations = 100;     // a lock that none of the last so many has used counts as retired
 constexpr const char* kUnusedLock = "lock:0";  // free at the end, even if all others are held
 
 class Lock : public Workload {
@@ -33,7 +34,7 @@ class Lock : public Workload {
     const std::vector<std::string>& held = held_[process];
     Operation operation;
     operation.kind = Operation::Kind::kLock;
-    operation.key = !held.empty() && random.chance(kGivesBackPercent) ? held.back() : pick(random);
+    operation.key = !held.empty() && random.chance(kGivesBackPercent) ? held.back() : pool_.pick(random).key;
     return bind(process, std::move(operation));
   }
 
@@ -41,6 +42,7 @@ class Lock : public Workload {
   Operation bind(int64_t process, Operation drawn) override {
     const std::vector<std::string>& held = held_[process];
     keys_.note(drawn.key);
+    last_use_[drawn.key] = ++bound_;
     drawn.f = std::find(held.begin(), held.end(), drawn.key) == held.end() ? "acquire" : "release";
     drawn.value = session_of(process);
     return drawn;
@@ -65,7 +67,9 @@ class Lock : public Workload {
 
   std::vector<std::string> written_keys() const override {
     std::vector<std::string> keys = keys_.keys();
-    std::erase_if(keys, [this](const std::string& key) { return retired_.contains(key) && may_be_refused(key); });
+    std::erase_if(keys, [this](const std::string& key) {
+      return may_be_refused(key) && last_use_.at(key) + kRecentOperations < bound_;
+    });
     return keys;
   }
   // Each has a holder of its own: a store may grant a lock again to its holder.
@@ -84,17 +88,12 @@ class Lock : public Workload {
   }
 
  private:
-  std::string pick(Random& random) {
-    const KeyPool::Pick picked = pool_.pick(random);
-    if (picked.last) retired_.insert(picked.key);
-    return picked.key;
-  }
-
   KeyPool pool_;
   KeyLog keys_;
-  std::map<std::string, int> holders_;  // by lock
-  std::set<std::string> in_doubt_;      // locks with an operation of unknown outcome
-  std::set<std::string> retired_;
+  std::map<std::string, int> holders_;       // by lock
+  std::set<std::string> in_doubt_;           // locks with an operation of unknown outcome
+  std::map<std::string, int64_t> last_use_;  // by lock: the number of its last operation
+  int64_t bound_ = 0;                        // operations
   mutable int64_t final_holders_ = 0;
   std::map<int64_t, std::vector<std::string>> held_;  // by process, the latest last
 };
