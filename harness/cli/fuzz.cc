@@ -217,6 +217,7 @@ checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checke
   value.set("seeds", state.seeds);
   value.set("first_seed", std::to_string(first_seed));
   value.set("failed_seeds", state.failed_seeds);
+  value.set("unknown_seeds", state.unknown_seeds);
   value.set("seconds", std::chrono::duration<double>(state.search_time).count());
   value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());
   checkers::List found;
@@ -250,6 +251,9 @@ int fuzz_command(const FuzzFlags& flags) {
                                   to_text(state.search_time), settings->jobs,
                                   settings->jobs == 1 ? "process" : "processes",
                                   with_commas(static_cast<int64_t>(seconds > 0 ? simulated / seconds : 0))));
+  if (state.unknown_seeds > 0)
+    terminal.print_line(
+        fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds)));
   for (const FoundClass& found : state.found) print_class(terminal, found, state, flags);
   if (!state.difference.empty()) {
     terminal.print_line("");
@@ -258,11 +262,16 @@ int fuzz_command(const FuzzFlags& flags) {
         wrap(fmt::format("{}. So no failure can be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
   }
   if (!state.error.empty()) return complain(kHarnessFailed, state.error);
-  const bool too_early = state.interrupted || state.seeds == 0;
+  const bool no_evidence = state.seeds > 0 && state.unknown_seeds >= state.seeds;
+  const bool too_early = state.interrupted || state.seeds == 0 || no_evidence;
   const checkers::Verdict verdict = !state.found.empty() ? checkers::Verdict::kInvalid
                                     : too_early          ? checkers::Verdict::kUnknown
                                                          : checkers::Verdict::kValid;
   if (flags.json) print_json(to_value(state, settings->first_seed, verdict));
+  if (no_evidence) {
+    return complain(checkers::exit_code(verdict),
+                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
+  }
   if (state.found.empty())
     terminal.print_line(state.interrupted ? "  interrupted; no failure until then" : "  no failure");
   return checkers::exit_code(verdict);

@@ -51,6 +51,15 @@ std::string difference_in(const Played& played, const RunSettings& settings, con
   return first_difference(settings, system, played.said, std::chrono::hours(1));
 }
 
+// Empty unless the verdict is unknown.
+std::string lacking_evidence(const checkers::Judgement& judgement) {
+  if (judgement.verdict != checkers::Verdict::kUnknown) return "";
+  for (const checkers::Result& result : judgement.results) {
+    if (result.verdict == checkers::Verdict::kUnknown) return result.checker + ": " + result.summary;
+  }
+  return "nothing was judged";
+}
+
 void search(const CampaignSettings& settings, const System& system, uint64_t first, const Voice& voice) {
   const auto step = static_cast<uint64_t>(settings.jobs);
   const uint64_t end = settings.first_seed + static_cast<uint64_t>(settings.runs);
@@ -66,6 +75,8 @@ void search(const CampaignSettings& settings, const System& system, uint64_t fir
     const std::string difference = difference_in(*played, drawn, system, seed == settings.first_seed);
     if (Signals::interrupted()) return;
     if (!difference.empty()) voice.say(fmt::format("differs{}{}{}{}", kField, seed, kField, in_one_field(difference)));
+    if (const std::string lack = lacking_evidence(played->judgement); !lack.empty())
+      voice.say(fmt::format("unknown{}{}{}{}", kField, seed, kField, in_one_field(lack)));
     std::string line =
         fmt::format("done{}{}{}{}{}{}", kField, seed, kField, played->virtual_time.count(), kField, played->events);
     for (const FailureClass& failure : played->failures) {
@@ -148,6 +159,10 @@ class Campaign {
     }
     if (fields[0] == "differs") {
       if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", seed, text_in(fields.at(2)));
+      return;
+    }
+    if (fields[0] == "unknown") {
+      if (state_.unknown_seeds++ == 0) state_.why_unknown = fmt::format("seed {}, {}", seed, text_in(fields.at(2)));
       return;
     }
     job->playing = false;

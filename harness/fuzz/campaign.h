@@ -52,6 +52,8 @@ struct FoundClass {
 struct CampaignState {
   int64_t seeds = 0;
   int64_t failed_seeds = 0;
+  int64_t unknown_seeds = 0;  // without a failure, and without evidence for some promise
+  std::string why_unknown;    // the first of them that ended
   std::chrono::nanoseconds virtual_time{0};
   uint64_t events = 0;
   std::chrono::nanoseconds search_time{0};

@@ -23,7 +23,7 @@ bool keep_memory() {
 // troubles say more. Who is not answered, and that replicas differ, follows from what another checker names.
 int distance_from_cause(const FailureClass& failure, bool programs) {
   if (failure.checker == "crashes") return programs ? 0 : 3;
-  return failure.checker == "availability" || failure.checker == "convergence" ? 2 : 1;
+  return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence" ? 2 : 1;
 }
 
 std::vector<FailureClass> classes_of(const checkers::Judgement& judgement, bool programs) {
