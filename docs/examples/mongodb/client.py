@@ -11,10 +11,11 @@ Json = dict[str, Any]
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--majority", action="store_true", help="read a snapshot, and commit to a majority")
+parser.add_argument("--timeout", type=float, default=1, help="seconds for an operation")
 flags = parser.parse_args()
 clients: dict[str, Any] = {}
 
-TIMEOUT_MS = 400  # the driver tries a commit twice, and both tries must fit into the harness' second
+TIMEOUT_MS = int(flags.timeout * 450)  # the driver tries a commit twice
 CONCERNS = {"read_concern": pymongo.read_concern.ReadConcern("snapshot"), "write_concern": pymongo.WriteConcern("majority")}
 
 
