@@ -47,7 +47,7 @@ constexpr const char* kCheckExamples = R"(Examples
 
 Models of keys: register, cas-register, multi-register, list-append, mutex, reentrant-mutex, kv. Of transactions:
 strict-serializable, serializable, snapshot-isolation, repeatable-read, consistent-view, read-committed,
-read-uncommitted; strong-session- and strong- before some of them.
+read-uncommitted; strong-session- and strong- before some of them; and Elle's other names: docs/transactions.md.
 
 What a file may be: docs/jepsen-formats.md. A line that is not understood ends it with FILE:LINE:COLUMN: REASON and
 exit code 254. Ctrl-C ends a long check with what is known by then.

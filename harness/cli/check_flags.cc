@@ -120,7 +120,7 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
   if (flags.model) {
     const auto& isolation = checkers::transactions::model_names();
     const bool of_keys = std::find(std::begin(kModels), std::end(kModels), *flags.model) != std::end(kModels);
-    if (!of_keys && std::find(isolation.begin(), isolation.end(), *flags.model) == isolation.end())
+    if (!of_keys && !checkers::transactions::model_named(*flags.model))
       return tl::unexpected(fmt::format("unknown model \"{}\": there are {}; for transactions {}", *flags.model,
                                         fmt::join(kModels, ", "), fmt::join(isolation, ", ")));
     (of_keys ? how.model : how.isolation) = *flags.model;

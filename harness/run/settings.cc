@@ -327,7 +327,7 @@ Status check_isolation(const RunSettings& s, const System& system) {
   const std::string& model = s.cluster.isolation;
   if (model == system.default_settings().isolation) return {};
   const auto& known = checkers::transactions::model_names();
-  if (std::find(known.begin(), known.end(), model) == known.end()) {
+  if (!checkers::transactions::model_named(model)) {
     return tl::unexpected(fmt::format("unknown model \"{}\": there are {}", model, fmt::join(known, ", ")));
   }
   if (has_transactions(s)) return {};

@@ -169,7 +169,12 @@ std::string read(const toml::table& table, TargetFile& target) {
   const std::vector<std::string_view>& models = checkers::transactions::model_names();
   Words known{std::string(kEventual), std::string(kLinearizable)};
   known.insert(known.end(), models.begin(), models.end());
-  top.one_of("promises", known, promises);
+  top.text("promises", promises);
+  if (const auto model = checkers::transactions::model_named(promises)) {
+    promises = name_of(*model);
+  } else {
+    top.one_of("promises", known, promises);
+  }
   for (const std::string& data : target.workloads) {
     if (std::find(std::begin(kData), std::end(kData), data) == std::end(kData)) {
       return fmt::format("line {}: workloads: \"{}\" is none of {}", table.get("workloads")->source().begin.line, data,
