@@ -3,6 +3,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/durability/durability.h"
+#include "checkers/fault_effects.h"
 #include "checkers/looks.h"
 #include "checkers/recovery.h"
 
@@ -107,6 +108,9 @@ const std::vector<Checker>& table_of_checkers() {
        .check = check_logs,
        .subjects = {kAny},
        .has_material = has_patterns},
+      {.info = {"faults", "what the faults did, as the hosts measured it; reported"},
+       .check = check_fault_effects,
+       .has_material = has_measured_faults},
       {{"clock", "how far each node's clock was off, for a plot"}, {kElsewhere}, check_clock},
       {.info = {"stats", "counts by operation and outcome, exact latency quantiles"},
        .check = check_stats,

@@ -163,7 +163,8 @@ TEST(Corpus, EveryCheckerHasABadHistoryOfItsOwn) {
   std::vector<std::string> caught;
   for (const std::string& name : names("bad")) caught.push_back(load("bad", name).test["checker"].get<std::string>());
   for (const CheckerInfo& checker : all_checkers()) {
-    if (checker.name == "clock" || checker.name == "staleness") continue;  // they never condemn
+    if (checker.name == "clock" || checker.name == "staleness" || checker.name == "faults")
+      continue;  // they never condemn
     EXPECT_NE(std::find(caught.begin(), caught.end(), checker.name), caught.end()) << checker.name;
   }
 }

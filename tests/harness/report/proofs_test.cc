@@ -60,7 +60,7 @@ TEST(Proofs, EveryCheckerThatCondemnsShowsTheLinesThatContradictEachOther) {
   for (const checkers::CheckerInfo& checker : checkers::all_checkers()) {
     const std::string name(checker.name);
     // Figures, which condemn nobody; and what no history holds.
-    if (name == "staleness" || name == "clock" || name == "stats" || name == "logs") continue;
+    if (name == "staleness" || name == "clock" || name == "stats" || name == "logs" || name == "faults") continue;
     EXPECT_EQ(shown.count(name), 1u) << name;
   }
 }
