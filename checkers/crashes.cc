@@ -14,6 +14,9 @@ namespace {
 // A node ends so when its disk fails, is full, or memory is limited: it counts as killed.
 constexpr int kDiskFailed = 75;
 
+// How a report begins if the node passed a limit of the harness.
+constexpr std::string_view kPassedLimit = "The harness ended this node: ";
+
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
 
 bool passed_budget(const NodeExit& exit) {
@@ -27,6 +30,10 @@ std::string anomaly_of(const NodeExit& exit) {
 
 std::string explained(const NodeExit& exit) {
   if (breaks_rule(exit)) return exit.report + ".";
+  if (exit.report.starts_with(kPassedLimit)) {
+    return fmt::format("The harness ended node {} at {}: {}", exit.node, seconds(exit.time),
+                       exit.report.substr(kPassedLimit.size()));
+  }
   const std::string how =
       exit.signal != 0 ? fmt::format("ended by signal {}", exit.signal) : fmt::format("exited with code {}", exit.code);
   return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),

@@ -383,12 +383,13 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   exit.signal = end.signal;
   // How a node takes the harness' own SIGTERM is its own affair. What a sanitizer or an assertion reports still counts.
   exit.expected = end.expected || stopping_;
-  exit.report = std::move(report);
+  exit.report = end.why.empty() ? std::move(report) : end.why;
   if (stopping_ && exit.report.empty()) return;  // nothing to tell
   if (!exit.expected) {
     std::string how = end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
     if (started_) {
-      note(fmt::format("node {} ended by itself: {}", end.host, how));
+      note(end.why.empty() ? fmt::format("node {} ended by itself: {}", end.host, how)
+                           : fmt::format("{}: {}", end.host, end.why));
       faults_->ended_by_itself(end.host);
     } else if (start_failure_.empty()) {  // nodes that end after the first may do so because of it
       start_failure_ = fmt::format("node {} ended while it started, {}", end.host, how);
