@@ -281,7 +281,8 @@ int check_target(const std::string& file, const std::filesystem::path& store, bo
   if (!workloads) return complain(kBadArguments, workloads.error());
   const Signals signals;
   const Scratch scratch("target");
-  auto hosts = LocalHosts::create({.count = workloads->front().nodes, .directory = scratch.path()});
+  auto hosts = LocalHosts::create(
+      {.count = workloads->front().nodes, .directory = scratch.path(), .memory_mb = (*system)->memory_mb()});
   if (!hosts) return complain(kHarnessFailed, hosts.error());
   Terminal terminal(json ? stderr : stdout);
   TargetCheck check(**system, std::move(*workloads), **hosts);

@@ -177,7 +177,7 @@ void Node::start(Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
   // The same order of sets in every run of a Python program, and a seed for whoever wants one.
   const std::vector<std::string> environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)};
-  auto process = LineProcess::start(command_, environment, log());
+  auto process = LineProcess::start(command_, environment, log(), setup.memory_mb);
   if (!process) {
     give_up(effects, process.error());
     return;

@@ -31,6 +31,7 @@ class Cluster {
     std::filesystem::path logs;  // a folder for what nodes write to their standard error; empty: it is not kept
     bool virtual_time = false;
     Dialect dialect;
+    int memory_mb = 0;  // of each node; 0: the default
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;
