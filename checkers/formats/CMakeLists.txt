@@ -9,6 +9,7 @@ add_library(history_formats STATIC
   edn_operation.cc
   edn_read.cc
   edn_write.cc
+  exported_run.cc
   history_builder.cc
   jepsen_operation.cc
   json.cc

@@ -1,4 +1,4 @@
-// A run as history.edn and test.edn, and back (docs/jepsen-formats.md). Written by write.cc, restored by read.cc.
+// A run as history.edn and test.edn, and back (docs/jepsen-formats.md).
 //
 // history.edn has the operations in Jepsen's form, and in the field :test of its first line the settings, phases and
 // ends of nodes. test.edn has the same and the dumps and polls, which are too large to burden Jepsen's tools with.

@@ -113,6 +113,9 @@ class HistoryBuilder {
   bool completions_alone_ = false;
 };
 
+// Errors and notes quote the file, where one word may be megabytes long. What follows the quotation is kept.
+std::string clipped(std::string reason);
+
 // The name of an event's type in all formats, e.g. "invoke".
 std::optional<EventType> event_type(std::string_view name);
 

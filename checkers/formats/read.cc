@@ -1,12 +1,8 @@
-// Which format a file has, and whether it is the export of a run.
+// Which format a file has, and its text.
 #include <fmt/format.h>
 
 #include "checkers/formats/characters.h"
-#include "checkers/formats/edn.h"
-#include "checkers/formats/exported_run.h"
 #include "checkers/formats/history_builder.h"
-#include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/json_records.h"
 
 namespace checkers {
 namespace {
@@ -48,17 +44,6 @@ tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Readin
   return log;
 }
 
-// Errors and notes quote the file, where one word may be megabytes long. What follows the quotation is kept.
-std::string clipped(std::string reason) {
-  constexpr size_t kBegin = 300, kEnd = 100;
-  const auto inside_character = [&](size_t at) { return (static_cast<unsigned char>(reason[at]) & 0xC0) == 0x80; };
-  if (reason.size() <= kBegin + kEnd) return reason;
-  size_t from = kBegin, to = reason.size() - kEnd;
-  while (from > 0 && inside_character(from)) --from;
-  while (to < reason.size() && inside_character(to)) ++to;
-  return reason.replace(from, to - from, fmt::format("… ({} bytes) …", to - from));
-}
-
 struct Known {
   HistoryFormat format;
   bool (*looks_like)(std::string_view head);  // null: one of the others does
@@ -83,67 +68,17 @@ Reader reader_for(const std::string& format, std::string_view head) {
   return format.empty() ? read_late_log : nullptr;
 }
 
-EventPair first_operation(const PackedHistory& packed) {
-  EventPair pair;
-  if (packed.operations.size() > 0) packed.operations.get(0, pair);
-  return pair;
-}
-
-// The field :test of the first line, which is that of a fault or of an operation; null if it is not ours.
-Value exported_test(const PackedHistory& packed) {
-  const std::vector<Event>& faults = packed.rest.events;
-  for (const Value& fields : {first_operation(packed).invocation.fields, faults.empty() ? Value() : faults[0].fields}) {
-    const Value& test = fields["test"];
-    if (test["version"].is_int() && test["workload"].is_string() && test["records"].is_list()) return test;
-  }
-  return {};
-}
-
-// A history without events, from the map of test.edn or of :test.
-tl::expected<History, std::string> records_of(const Value& written) {
-  History history;
-  Value test = as_in_json(written);
-  if (!test["workload"].is_string())
-    return tl::unexpected(std::string("expected the map of a test, with its :workload"));
-  test.set("type", "test");
-  if (auto bad = add_record(history, test, true)) return tl::unexpected(bad->reason);
-  for (const Value& record : test["records"].list()) {
-    if (auto bad = add_record(history, record, false)) return tl::unexpected(bad->reason);
-  }
-  return history;
-}
-
-void change_events(PackedHistory& packed, Event (*change)(Event, std::string_view), std::string_view workload) {
-  const auto changed = [&](Event& event) {
-    if (!event.fields["test"].is_null()) take_field(event, "test");
-    event = change(std::move(event), workload);
-  };
-  for (Event& fault : packed.rest.events) changed(fault);
-  PackedOperations operations;
-  EventPair pair;
-  for (size_t position = 0; position < packed.operations.size(); ++position) {
-    packed.operations.take(position, pair);
-    pair.completion.f = pair.invocation.f;
-    changed(pair.invocation);
-    if (pair.completed()) changed(pair.completion);
-    operations.put(operations.make_room(), pair);
-  }
-  packed.operations = std::move(operations);
-}
-
-// "register" or "set" if the operations are those of one: earlier versions exported these in a form of their own.
-std::string_view workload_told_by_writes(const PackedOperations& operations) {
-  EventPair pair;
-  for (size_t position = 0; position < operations.size(); ++position) {
-    operations.get(position, pair);
-    const Event& write = pair.invocation;
-    if (write.f == "write" || write.f == "cas") return "register";
-    if (write.f != "read") return write.value["member"].is_null() ? "" : "set";
-  }
-  return "";
-}
-
 }  // namespace
+
+std::string clipped(std::string reason) {
+  constexpr size_t kBegin = 300, kEnd = 100;
+  const auto inside_character = [&](size_t at) { return (static_cast<unsigned char>(reason[at]) & 0xC0) == 0x80; };
+  if (reason.size() <= kBegin + kEnd) return reason;
+  size_t from = kBegin, to = reason.size() - kEnd;
+  while (from > 0 && inside_character(from)) --from;
+  while (to < reason.size() && inside_character(to)) ++to;
+  return reason.replace(from, to - from, fmt::format("… ({} bytes) …", to - from));
+}
 
 std::string to_string(const ReadError& error, std::string_view file) {
   return fmt::format("{}:{}:{}: {}", file, error.line, error.column, error.reason);
@@ -186,49 +121,6 @@ tl::expected<History, ReadError> read_history(std::istream& in, const Reading& h
   auto packed = read_packed_history(in, how);
   if (!packed) return tl::unexpected(std::move(packed.error()));
   return unpack(std::move(*packed));
-}
-
-bool is_exported_run(const PackedHistory& packed) {
-  if (!packed.rest.test.workload.empty()) return false;
-  if (!exported_test(packed).is_null()) return true;
-  const Value fields = first_operation(packed).invocation.fields;  // every version wrote these
-  const std::string& mode = fields["mode"].string();
-  return fields["r"].is_int() && fields["w"].is_int() && fields["node"].is_string() &&
-         (mode == "sloppy" || mode == "strict" || mode == "lin");
-}
-
-tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn) {
-  std::optional<History> run;
-  Lacks lacks = Lacks::kSettings;
-  if (auto inside = records_of(exported_test(packed))) {
-    run = std::move(*inside);
-    lacks = run->test.has("dump") ? Lacks::kDumps : Lacks::kNothing;
-  }
-  if (!test_edn.empty()) {
-    const auto written = EdnReader(test_edn).read();
-    if (!written) return tl::unexpected(written.error());
-    auto beside = records_of(*written);
-    if (!beside) return tl::unexpected(ReadError{1, 1, clipped(beside.error())});
-    const bool has_records = (*written)["records"].is_list();
-    // The history.edn of one run may have been put into the folder of another.
-    if (!run || (has_records && to_line(run->test) == to_line(beside->test))) {
-      run = std::move(*beside);
-      lacks = has_records ? Lacks::kNothing : Lacks::kRecords;
-    }
-  }
-  if (!run) {
-    forget_run(packed);
-    return lacks;
-  }
-  change_events(packed, in_own_form, run->test.workload);
-  run->events = std::move(packed.rest.events);
-  run->notes = std::move(packed.rest.notes);
-  packed.rest = std::move(*run);
-  return lacks;
-}
-
-void forget_run(PackedHistory& packed) {
-  change_events(packed, in_jepsen_form, workload_told_by_writes(packed.operations));
 }
 
 }  // namespace checkers

@@ -3,9 +3,8 @@
 #include <limits>
 
 #include "checkers/formats/edn.h"
-#include "checkers/formats/exported_run.h"
 #include "checkers/formats/jepsen_operation.h"
-#include "checkers/formats/json.h"
+#include "checkers/formats/json_records.h"
 #include "checkers/history_file.h"
 
 namespace checkers {
@@ -28,47 +27,6 @@ Value list_of(const std::vector<std::string>& strings) {
   list.reserve(strings.size());
   for (const std::string& s : strings) list.emplace_back(s);
   return Value(std::move(list));
-}
-
-// The fields of the test record, except `type`: the same for JSON and for EDN.
-Value to_value(const TestInfo& test) {
-  Value out;
-  out.set("version", test.version);
-  out.set("workload", test.workload);
-  if (!test.drawn_by.empty()) out.set("drawn_by", test.drawn_by);
-  out.set("nemesis", list_of(test.nemesis));
-  if (!test.effects.empty()) out.set("effects", list_of(test.effects));
-  out.set("system", test.system);
-  // Numbers above 2^63−1 are not safe in JSON; such a seed is written as a string of digits.
-  const bool fits = test.seed <= static_cast<uint64_t>(std::numeric_limits<int64_t>::max());
-  out.set("seed", fits ? Value(static_cast<int64_t>(test.seed)) : Value(std::to_string(test.seed)));
-  out.set("nodes", list_of(test.nodes));
-  out.set("replicas", test.replicas);
-  out.set("read_quorum", test.read_quorum);
-  out.set("write_quorum", test.write_quorum);
-  out.set("mode", test.mode);
-  out.set("merge", test.merge);
-  if (test.segregated_carts) out.set("segregated_carts", true);
-  if (test.client_driven) out.set("client_driven", true);
-  out.set("storage", test.storage);
-  if (!test.isolation.empty()) out.set("isolation", test.isolation);
-  out.set("hints", test.hints);
-  out.set("anti_entropy", test.anti_entropy);
-  if (!test.experiment.empty()) out.set("experiment", test.experiment);
-  out.set("capabilities", list_of(test.capabilities));
-  out.set("bug", test.bug.empty() ? Value() : Value(test.bug));
-  out.set("require_availability", test.require_availability ? Value(*test.require_availability) : Value());
-  out.set("convergence_limit_ns", static_cast<int64_t>(test.convergence_limit.count()));
-  List promises;
-  for (const Promise& promise : test.promises) {
-    Value row;
-    row.set("checker", promise.checker);
-    row.set("status", name_of(promise.status));
-    row.set("text", promise.text);
-    promises.push_back(std::move(row));
-  }
-  out.set("promises", Value(std::move(promises)));
-  return out;
 }
 
 void append_name(std::string& out, std::string_view name) {
@@ -118,26 +76,47 @@ void append_records(std::string& out, std::string_view name, const std::vector<R
   out += ']';
 }
 
-// The test record, and under "records" the lines of history.jsonl that are no operations.
-Value test_with_records(const History& history, bool with_dumps) {
-  List records;
-  const auto add = [&records](const std::string& line) {
-    Value record;
-    if (JsonReader(line).read(record)) records.push_back(std::move(record));
-  };
-  for (const Phase& phase : history.phases) add(to_line(phase));
-  for (const NodeExit& exit : history.exits) add(to_line(exit));
-  add(lateness_line(history.events.empty() ? Nanos(0) : history.events.back().time, history.lateness));
-  if (with_dumps) {
-    for (const Poll& poll : history.polls) add(to_line(poll));
-    for (const Dump& dump : history.dumps) add(to_line(dump));
-  }
-  Value test = to_value(history.test);
-  test.set("records", std::move(records));
-  return test;
-}
-
 }  // namespace
+
+Value to_value(const TestInfo& test) {
+  Value out;
+  out.set("version", test.version);
+  out.set("workload", test.workload);
+  if (!test.drawn_by.empty()) out.set("drawn_by", test.drawn_by);
+  out.set("nemesis", list_of(test.nemesis));
+  if (!test.effects.empty()) out.set("effects", list_of(test.effects));
+  out.set("system", test.system);
+  // Numbers above 2^63−1 are not safe in JSON; such a seed is written as a string of digits.
+  const bool fits = test.seed <= static_cast<uint64_t>(std::numeric_limits<int64_t>::max());
+  out.set("seed", fits ? Value(static_cast<int64_t>(test.seed)) : Value(std::to_string(test.seed)));
+  out.set("nodes", list_of(test.nodes));
+  out.set("replicas", test.replicas);
+  out.set("read_quorum", test.read_quorum);
+  out.set("write_quorum", test.write_quorum);
+  out.set("mode", test.mode);
+  out.set("merge", test.merge);
+  if (test.segregated_carts) out.set("segregated_carts", true);
+  if (test.client_driven) out.set("client_driven", true);
+  out.set("storage", test.storage);
+  if (!test.isolation.empty()) out.set("isolation", test.isolation);
+  out.set("hints", test.hints);
+  out.set("anti_entropy", test.anti_entropy);
+  if (!test.experiment.empty()) out.set("experiment", test.experiment);
+  out.set("capabilities", list_of(test.capabilities));
+  out.set("bug", test.bug.empty() ? Value() : Value(test.bug));
+  out.set("require_availability", test.require_availability ? Value(*test.require_availability) : Value());
+  out.set("convergence_limit_ns", static_cast<int64_t>(test.convergence_limit.count()));
+  List promises;
+  for (const Promise& promise : test.promises) {
+    Value row;
+    row.set("checker", promise.checker);
+    row.set("status", name_of(promise.status));
+    row.set("text", promise.text);
+    promises.push_back(std::move(row));
+  }
+  out.set("promises", Value(std::move(promises)));
+  return out;
+}
 
 std::string to_line(const TestInfo& test) {
   std::string out = "{\"type\":\"test\"";
@@ -273,26 +252,6 @@ std::string to_edn(const Event& event, const std::map<std::string, Value>& keys)
 std::string to_edn(const TestInfo& test) {
   std::string out;
   append_edn(out, to_value(test));
-  out += '\n';
-  return out;
-}
-
-void write_history_edn(const History& history, const std::function<void(std::string_view line)>& write) {
-  const std::string& workload = history.test.workload;
-  for (const Event& own : history.events) {
-    Event event = in_jepsen_form(own, workload);
-    if (&own == &history.events.front() && !workload.empty()) {
-      Value test = test_with_records(history, false);
-      if (is_edn_name(workload)) test.set("workload", edn_keyword(workload));
-      event.fields.set("test", std::move(test));
-    }
-    write(to_edn(event, history.keys));
-  }
-}
-
-std::string test_edn(const History& history) {
-  std::string out;
-  append_edn(out, test_with_records(history, true));
   out += '\n';
   return out;
 }
