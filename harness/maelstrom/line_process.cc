@@ -87,8 +87,9 @@ LineProcess::~LineProcess() = default;
 LineProcess::Ending LineProcess::ending() {
   const Subprocess::End end = program_.kill();
   if (!program_.started()) (void)!::write(errors_.get(), kNotExecuted.data(), kNotExecuted.size());
-  if (end.signal == 0) return {end.code, ""};
   constexpr int kSignals = 128;
+  if (flooded_) return {kSignals + SIGKILL, fmt::format("it wrote more than {} MiB without a pause", kMostOutputMb)};
+  if (end.signal == 0) return {end.code, ""};
   return {kSignals + end.signal, end.used_mb > 0 ? memory_limit_text(end.used_mb, memory_mb_)
                                  : end.killed    ? "it closed its standard output"
                                                  : fmt::format("it was ended by signal {}", end.signal)};
@@ -128,8 +129,14 @@ void LineProcess::flush() {
 }
 
 void LineProcess::read(std::vector<std::string>& lines) {
-  while (output_.read(lines)) {
+  if (lines.empty()) bytes_in_lines_ = 0;
+  for (size_t counted = lines.size(); output_.read(lines);) {
+    for (; counted < lines.size(); ++counted) bytes_in_lines_ += sizeof(std::string) + lines[counted].size();
+    if (flooded_ || bytes_in_lines_ + output_.unfinished() <= kMostOutputMb << 20) continue;
+    flooded_ = true;
+    program_.kill();
   }
+  if (flooded_) lines.clear();
 }
 
 void LineProcess::list_threads() {

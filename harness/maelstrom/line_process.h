@@ -31,7 +31,8 @@ class LineProcess {
   // Never waits: what the program does not take yet is kept. Lines wait for flush(), unless they are many: a program
   // that is woken for several at once costs less.
   void write(std::string_view line);
-  // Adds the whole lines that are there by now.
+  // Adds the whole lines that are there by now. A program that lets `lines` grow beyond kMostOutputMb is ended.
+  static constexpr size_t kMostOutputMb = 64;
   void read(std::vector<std::string>& lines);
   void stop(bool stopped);  // with all its descendants
 
@@ -68,6 +69,8 @@ class LineProcess {
   const Fd errors_;  // a file; what it wrote there begins at errors_begin_
   const off_t errors_begin_;
   std::string unsent_;
+  size_t bytes_in_lines_ = 0;  // that the caller has not taken yet
+  bool flooded_ = false;
   // When they were last listed:
   size_t processes_ = 0;
   std::vector<Thread> threads_;

@@ -88,6 +88,16 @@ TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
   EXPECT_EQ(lines, std::vector<std::string>{"later"});
 }
 
+TEST(LineProcess, IsEndedWhenItWritesWithoutEnd) {
+  for (const char* flood : {"yes", "cat /dev/zero"}) {
+    const auto process = LineProcess::start({"/bin/sh", "-c", flood}, {}, "/dev/null").value();
+    std::vector<std::string> lines;
+    EXPECT_TRUE(process->settle(lines, 60s));
+    EXPECT_TRUE(process->closed() && lines.empty());
+    EXPECT_EQ(process->ending().how, "it wrote more than 64 MiB without a pause");
+  }
+}
+
 TEST(LineProcess, IsEndedWhenItPassesItsLimitOfMemory) {
   const auto process =
       LineProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {}, "/dev/null", 20).value();
