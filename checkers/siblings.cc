@@ -6,6 +6,7 @@
 #include <unordered_set>
 
 #include "checkers/explain.h"
+#include "checkers/reads/seen_too_early.h"
 #include "checkers/register_history.h"
 #include "checkers/replicas.h"
 #include "checkers/trial.h"
@@ -52,20 +53,14 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
   }
   for (const size_t sibling : read.siblings) {
     const Write& write = history.writes()[sibling];
-    if (write.operation->failed()) {
+    if (began_after(*write.operation, operation)) {
+      findings_.add([&] { return seen_too_early("value from the future", operation, "a value", *write.operation); });
+    } else if (write.operation->failed()) {
       findings_.add([&] {
         return make_witness(
             "failed write", {write.operation, &operation},
             fmt::format("Let A = {}, B = {}. A failed, so that it never took effect, yet B returned its value.",
                         describe_with_end(*write.operation), describe_with_end(operation)));
-      });
-    } else if (operation.returned < write.operation->invoked) {
-      findings_.add([&] {
-        return make_witness(
-            "value from the future", {write.operation, &operation},
-            fmt::format("Let A = {}, B = {}. Then B happened before A, because {}, yet B returned A's value.",
-                        describe_with_end(*write.operation), describe_with_end(operation),
-                        before("B", operation, "A", *write.operation)));
       });
     }
     if (!trial_.terms.contexts || !stored_once(*write.operation)) continue;

@@ -25,13 +25,12 @@ void add_time(const Steps& steps, Graph& graph) {
       if (before != kNone) graph.add(before, joint, Edge::kOn);
     }
     for (; next < returns.size() && returns[next].first < one.called(); ++next) {
-      const uint32_t answered = returns[next].second;
-      graph.add(answered, joint, Edge::kTime);
-      last[steps.all[answered].source->client] = answered;
+      graph.add(returns[next].second, joint, Edge::kTime);
     }
     if (one.failed()) continue;
     if (joint != kNone) graph.add(joint, i, Edge::kOn);
     if (const uint32_t before = last[one.source->client]; before != kNone) graph.add(before, i, Edge::kProcess);
+    if (one.ok()) last[one.source->client] = i;
   }
 }
 

@@ -13,6 +13,14 @@
 namespace checkers::transactions {
 namespace {
 
+// In a history of completions alone, a transaction is one event.
+std::string events_of(const Operation& source) {
+  if (source.completion == nullptr) return fmt::format("event {}, never answered", source.invoked);
+  const char* outcome = source.ok() ? "" : source.failed() ? ", failed" : ", outcome unknown";
+  if (source.completion->index == source.invoked) return fmt::format("event {}{}", source.invoked, outcome);
+  return fmt::format("events {} and {}{}", source.invoked, source.completion->index, outcome);
+}
+
 std::string text_of(const Value& value) { return value.is_string() ? value.string() : excerpt(to_json(value)); }
 
 // The last elements of a list are those that tell.
@@ -79,12 +87,7 @@ class Proof {
       const Operation& source = *steps_.all[cast_[i].transaction].source;
       (cast += cast.empty() ? "Let " : ", ") += fmt::format(
           "{} = {} (process {}, {})", i < 26 ? std::string(1, static_cast<char>('A' + i)) : fmt::format("T{}", i + 1),
-          shown(cast_[i]), source.invocation->process,
-          source.completion == nullptr ? fmt::format("event {}, never answered", source.invoked)
-                                       : fmt::format("events {} and {}{}", source.invoked, source.completion->index,
-                                                     source.ok()       ? ""
-                                                     : source.failed() ? ", failed"
-                                                                       : ", outcome unknown"));
+          shown(cast_[i]), source.invocation->process, events_of(source));
       witness.events.push_back(source.invoked);
       if (source.completion != nullptr) witness.events.push_back(source.completion->index);
     }
