@@ -30,10 +30,6 @@ std::string anomaly_of(const NodeExit& exit) {
 
 std::string explained(const NodeExit& exit) {
   if (breaks_rule(exit)) return exit.report + ".";
-  if (exit.report.starts_with(kPassedLimit)) {
-    return fmt::format("The harness ended node {} at {}: {}", exit.node, seconds(exit.time),
-                       exit.report.substr(kPassedLimit.size()));
-  }
   const std::string how =
       exit.signal != 0 ? fmt::format("ended by signal {}", exit.signal) : fmt::format("exited with code {}", exit.code);
   return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
@@ -48,7 +44,12 @@ Result check_crashes(const Trial& trial) {
   Result result = result_of("crashes", trial.terms.crashes.text);
   Findings findings;
   int64_t killed = 0, failed_disks = 0;
+  const NodeExit* over_limit = nullptr;  // the first
   for (const NodeExit& exit : history.exits) {
+    if (exit.report.starts_with(kPassedLimit)) {
+      if (over_limit == nullptr) over_limit = &exit;
+      continue;
+    }
     const bool disk = exit.signal == 0 && exit.code == kDiskFailed;
     killed += exit.expected && !breaks_rule(exit);
     failed_disks += !exit.expected && disk;
@@ -73,6 +74,12 @@ Result check_crashes(const Trial& trial) {
                         fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
       : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
                   : "no node was watched";
+  // The limit is the harness' own, and may be too low for a correct store.
+  if (over_limit != nullptr) {
+    if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
+    result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),
+                                  over_limit->report.substr(kPassedLimit.size()));
+  }
   if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
     result.summary = "the nodes did not come to rest within the budget of a simulated run";
   }

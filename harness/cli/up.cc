@@ -23,9 +23,9 @@ constexpr const char* kUpExamples = R"(Examples
 )";
 
 // Of those of `harness run`.
-constexpr std::array<std::string_view, 14> kUpFlags = {
-    "target", "bug",   "nodes", "replicas", "read-quorum", "write-quorum",    "sloppy",
-    "strict", "merge", "ring",  "storage",  "no-hints",    "no-anti-entropy", "request-timeout"};
+constexpr std::array<std::string_view, 15> kUpFlags = {
+    "target", "bug",  "nodes",   "replicas", "read-quorum",     "write-quorum",    "sloppy",   "strict",
+    "merge",  "ring", "storage", "no-hints", "no-anti-entropy", "request-timeout", "memory-mb"};
 
 int up_command(const TypedFlags& flags, const std::string& listen) {
   const auto target = flags.find("target");

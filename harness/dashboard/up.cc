@@ -38,7 +38,7 @@ tl::expected<void, RunError> up(RunSettings settings, const System& system, cons
   const Scratch scratch("up");
   auto hosts = LocalHosts::create({.count = settings.nodes + settings.cluster.spares,
                                    .directory = scratch.path(),
-                                   .memory_mb = system.memory_mb()});
+                                   .memory_mb = settings.memory_mb});
   if (!hosts) return tl::unexpected(not_up(hosts.error()));
   EventLoop loop;
   const std::unique_ptr<Connector> connector = system.connector(loop.base());

@@ -17,7 +17,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
                                                                        .logs = logs,
                                                                        .virtual_time = settings.sim,
                                                                        .dialect = maelstrom::Dialect(settings.workload),
-                                                                       .memory_mb = system.memory_mb()});
+                                                                       .memory_mb = settings.memory_mb});
     inhabitants = made.cluster->inhabitants();
   }
   made.simulation = std::make_unique<sim::Simulation>(setup, nodes, inhabitants);

@@ -250,7 +250,7 @@ Status Run::make_real_hosts() {
   LocalHosts::Options options;
   options.count = settings_.nodes + settings_.cluster.spares;
   options.directory = directory_ / "nodes";
-  options.memory_mb = system_.memory_mb();
+  options.memory_mb = settings_.memory_mb;
   auto hosts = LocalHosts::create(options);
   if (!hosts) return tl::unexpected(failure(hosts.error()));
   hosts_ = std::move(*hosts);

@@ -288,6 +288,9 @@ std::vector<RunFlag> make_flags() {
       duration({"request-timeout", "TIME", kCluster,
                 "a node answers a request within this time (default 1s, or the target file's)"},
                &Cluster::request_timeout),
+      number({"memory-mb", "MIB", kCluster,
+              "a node whose processes use more memory is killed (default 2048, or the target file's)"},
+             &RunSettings::memory_mb),
       // ---- Operations and faults
       duration({"time-limit", "TIME", kLoad, "length of the main phase (default 20s)"}, &RunSettings::time_limit),
       number({"rate", "OPS", kLoad, "operations a second of all clients; 0: as fast as possible (default 200)"},

@@ -369,14 +369,14 @@ Status check_times(const RunSettings& s) {
     if (value <= most) return {};
     return tl::unexpected(fmt::format("{} {} exceeds {}", what, to_flag(value), to_flag(most)));
   };
-  if (auto in_range = first_error({at_least("time-limit", s.time_limit, Millis(100)),
-                                   at_most("time-limit", s.time_limit, hours(24)),
-                                   at_least("nemesis-interval", s.nemesis_interval, Millis(100)),
-                                   at_least("request-timeout", s.cluster.request_timeout, Millis(10)),
-                                   at_most("request-timeout", s.cluster.request_timeout, Millis(60'000)),
-                                   at_least("convergence-limit", s.convergence_limit, Millis(100)),
-                                   check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
-                                   check_range("send-ahead", s.send_ahead, 0, 100)});
+  if (auto in_range = first_error(
+          {at_least("time-limit", s.time_limit, Millis(100)), at_most("time-limit", s.time_limit, hours(24)),
+           at_least("nemesis-interval", s.nemesis_interval, Millis(100)),
+           at_least("request-timeout", s.cluster.request_timeout, Millis(10)),
+           at_most("request-timeout", s.cluster.request_timeout, Millis(60'000)),
+           at_least("convergence-limit", s.convergence_limit, Millis(100)),
+           check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
+           check_range("memory-mb", s.memory_mb, 0, 1 << 20), check_range("send-ahead", s.send_ahead, 0, 100)});
       !in_range) {
     return in_range;
   }
@@ -415,6 +415,7 @@ RunSettings default_settings(const System& system) {
   settings.target = system.name();
   settings.cluster = system.default_settings();
   settings.nodes = system.default_nodes();
+  settings.memory_mb = system.memory_mb();
   settings.concurrency = kClientsPerNode * settings.nodes;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
     settings.workload = workload.name;

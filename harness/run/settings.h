@@ -45,6 +45,7 @@ struct RunSettings {
   int concurrency = 10;  // clients, each with one open operation
   int send_ahead = 0;    // percent of additions with a read of their key right behind them (operations.h)
   int keys = 0;          // in use at a time; 0: two for each client
+  int memory_mb = 0;     // of each node that is a process; 0: the default (base/subprocess.h)
   workloads::Shape shape;
   Millis nemesis_interval{4'000};              // mean time between two faults of one kind
   std::string partition_shape;                 // empty: drawn for each partition

@@ -428,6 +428,35 @@ TEST_F(TargetCheck, SendsNoSigtermWhereNodesHaveNoTimeToStop) {
   EXPECT_TRUE(std::filesystem::exists(told));
 }
 
+TEST(Targets, ANodeThatPassesItsLimitOfMemoryIsEndedAndTheRunUnknown) {
+  const Workshop workshop;
+  const std::string file = (workshop.path() / "store.toml").string();
+  // Each value is 8 MB long.
+  std::ofstream(file) << R"(workloads = ["register"]
+nodes = 1
+survives = "nothing"
+settle_seconds = 0
+memory_mb = 64
+[node]
+command = ["redis-server", "--bind", "{ip}", "--port", "{port}", "--save", "", "--protected-mode", "no"]
+[client]
+protocol = "redis"
+register = {write = "SETRANGE other:{key} 8000000 {value}"}
+)";
+  const Ended ended = workshop.run({"run", "--target", file, "--time-limit", "2s", "--rate", "30", "--json"});
+  EXPECT_NE(ended.output.find("and the limit is 64 MB (memory_mb)"), std::string::npos) << ended.output << ended.errors;
+  EXPECT_NE(ended.errors.find("unknown   crashes"), std::string::npos) << ended.errors;
+}
+
+TEST(Targets, ASearchInWhichNothingSucceedsIsUnknown) {
+  const Workshop workshop;
+  const std::string node = std::string(EXAMPLES) + "/../../tests/liars/maelstrom_node.py refuses-writes g-counter";
+  const Ended ended = workshop.run({"fuzz", "--target", "maelstrom", "--bin", node, "--workload", "g-counter",
+                                    "--nemesis", "partition", "--runs", "2"});
+  EXPECT_EQ(ended.exit_code, 2) << ended.output << ended.errors;
+  EXPECT_NE(ended.errors.find("no seed had evidence"), std::string::npos) << ended.errors;
+}
+
 TEST(Targets, AClientThatCannotRunIsSaidBeforeAnythingStarts) {
   const Workshop workshop;
   const Ended ended =

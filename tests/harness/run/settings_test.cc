@@ -212,6 +212,7 @@ TEST(RunFlags, ReadWhatTheyWrite) {
                               {"no-hints", ""},
                               {"rare-paths", "5"},
                               {"request-timeout", "2s"},
+                              {"memory-mb", "512"},
                               {"time-limit", "1m"},
                               {"rate", "12.5"},
                               {"concurrency", "3n"},
