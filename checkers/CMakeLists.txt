@@ -89,15 +89,15 @@ add_library(checkers STATIC
   transactions/weak_levels.cc
   verdict.cc
   holders.cc
-  routing.cc)
-target_link_libraries(checkers PUBLIC history_formats)
-target_sources(checkers PRIVATE
+  routing.cc
   coverage.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc
   durability/list_end.cc
   durability/register_end.cc
+  fault_effects.cc
   recovery.cc)
+target_link_libraries(checkers PUBLIC history_formats)
 # The table: a program may bring its own.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

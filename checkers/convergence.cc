@@ -401,9 +401,9 @@ void Convergence::check_black_box() {
   }
   result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
   // A leader or a shard answers alone. Its keys count, because the other nodes could have answered something else.
-  if (asked_of_several > 0) result_.verdict = Verdict::kValid;
-  if (trial_.terms.convergence.status != Promise::Status::kPromised || history_.test.workload.empty())
-    result_.verdict = Verdict::kReported;
+  const bool promised =
+      trial_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
+  result_.verdict = promised && asked_of_several > 0 ? Verdict::kValid : Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(trial_, *heal, Nanos::max())));
   result_.summary = asked_of_several == 0

@@ -146,7 +146,7 @@ Result check_recovery(const Trial& trial) {
     if (!headway.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
     if (operation.f() != "txn") keys[operation.key()].note(operation);
-    for (const Step& step : steps_of(operation)) {
+    for (const KeyStep& step : steps_of(operation)) {
       if (step.writes || operation.final()) keys[step.key].note(operation);
     }
   }

@@ -5,8 +5,6 @@ add_subdirectory(sim)
 add_subdirectory(systems)
 add_subdirectory(web)
 
-target_sources(checkers PRIVATE ${PROJECT_SOURCE_DIR}/checkers/fault_effects.cc)
-
 add_library(harness_maelstrom_process STATIC maelstrom/line_process.cc)
 target_link_libraries(harness_maelstrom_process PUBLIC harness_base PRIVATE fmt::fmt)
 

@@ -6,8 +6,8 @@
 
 namespace checkers {
 
-std::vector<Step> steps_of(const Operation& operation) {
-  std::vector<Step> steps;
+std::vector<KeyStep> steps_of(const Operation& operation) {
+  std::vector<KeyStep> steps;
   if (operation.f() != "txn") return steps;
   const Value& listed = operation.ok() && operation.result().is_list() ? operation.result() : operation.argument();
   for (const Value& step : listed.list()) {
@@ -27,7 +27,7 @@ std::map<std::string, KeyEnd> key_ends(const Trial& trial) {
     const bool final_read = operation.ok() && operation.final();
     if (writes_register(operation)) keys[operation.key()].writes.push_back({&operation, &new_value(operation)});
     if (final_read && operation.f() == "read") keys[operation.key()].reads.push_back({&operation, &operation.result()});
-    for (const Step& step : steps_of(operation)) {
+    for (const KeyStep& step : steps_of(operation)) {
       if (step.writes) keys[step.key].writes.push_back({&operation, step.value});
       if (!step.writes && final_read) keys[step.key].reads.push_back({&operation, step.value});
     }

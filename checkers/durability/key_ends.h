@@ -11,13 +11,13 @@
 
 namespace checkers {
 
-struct Step {
+struct KeyStep {
   std::string key;
   bool writes = false;
   const Value* value = nullptr;  // written; or read, if the transaction committed
 };
 // Of a transaction; of any other operation, none.
-std::vector<Step> steps_of(const Operation& operation);
+std::vector<KeyStep> steps_of(const Operation& operation);
 
 struct KeyEnd {
   struct Access {

@@ -88,11 +88,11 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const auto& faults = schedule.faults;
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
+  // A schedule names its own keys. Contexts and tags show a lost write even after later ones.
+  const bool retires_keys = !listed && (!capable("contexts") || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
-                                     [this](const std::string& text) {
-                                       // Contexts and tags show a lost write even after later ones.
-                                       if (!capable("contexts") || settings_.cluster.one_value())
-                                         workload_->leave_recent_keys_alone();
+                                     [this, retires_keys](const std::string& text) {
+                                       if (retires_keys) workload_->leave_recent_keys_alone();
                                        if (watcher_.fault) watcher_.fault(text);
                                      });
   Faults::Membership membership{members_.get(), &roster_, {}};

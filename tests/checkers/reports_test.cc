@@ -45,7 +45,7 @@ TEST(Stats, CountByOperationAndOutcomeWithLatencies) {
       .info(1)
       .invoke(2, "read", "k");
   const Result stats = check(s.history, "stats");
-  EXPECT_EQ(stats.verdict, Verdict::kReported);
+  EXPECT_EQ(stats.verdict, Verdict::kUnknown) << "no read succeeded";
   EXPECT_EQ(stats.details["write"]["ok"].integer(), 1);
   EXPECT_EQ(stats.details["write"]["fail"].integer(), 1);
   EXPECT_EQ(stats.details["write"]["info"].integer(), 1);
