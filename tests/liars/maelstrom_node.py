@@ -1,5 +1,8 @@
 #!/usr/bin/env -S python3 -BS
-"""The same store as a node for Maelstrom: maelstrom_node.py LIE WORKLOAD. Node n1 has the data, the others pass requests on."""
+"""The same store as a node for Maelstrom: maelstrom_node.py LIE WORKLOAD.
+
+Node n1 has the data, and the others pass requests on to it.
+"""
 
 import json
 import sys

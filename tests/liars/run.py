@@ -34,7 +34,7 @@ def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
     workload, promises = row.split(",")
     python = [sys.executable, "-BS"]
     node = [*python, str(HERE / "node.py"), lie, layout, str(folder / "journal"), "{name}", "{ip}:{port}", "{data}"]
-    waits_in_vain = lie in ("never-recovers", "hangs", "refuses-keys", "refuses-writes", "turns-read-only") or workload == "lock"
+    waits_in_vain = lie in ("never-recovers", "hangs", "turns-read-only") or "refuses" in lie or workload == "lock"
     (folder / "store.toml").write_text(
         f'workloads = ["{workload}"]\npromises = "{promises}"\nsettle_seconds = 0\nstop_seconds = 0\n'
         f"start_seconds = {5 if waits_in_vain else 30}\n"
@@ -68,14 +68,16 @@ def run(harness: str, row: str, lie: str, layout: str = "all") -> Run:
         results = {result["checker"]: result for result in json.loads(done.stdout)["results"]}
         again = subprocess.run([harness, "check", "store/latest"], cwd=folder, capture_output=True, text=True)
         assert again.returncode == done.returncode, f"{row} {lie}: check exits {again.returncode}\n{again.stdout}"
-        return Run(done.returncode, done.stderr, results, {each["checker"] for each in table if each["status"] == "promised"})
+        promised = {each["checker"] for each in table if each["status"] == "promised"}
+        return Run(done.returncode, done.stderr, results, promised)
 
 
 def faults_of_honest(ran: Run, row: Row) -> list[str]:
     faults = [] if ran.exit_code == VALID else [f"exit code {ran.exit_code}, not valid"]
     caught = {checker for proofs in row.values() for checker in proofs}
     faults += [f"the promise of {checker} has no liar in the table" for checker in ran.promised - caught]
-    return faults + [f"{checker} is promised, not valid" for checker in ran.promised if ran.results[checker]["verdict"] != "valid"]
+    unproven = [checker for checker in ran.promised if ran.results[checker]["verdict"] != "valid"]
+    return faults + [f"{checker} is promised, but not valid" for checker in unproven]
 
 
 def faults_of_liar(ran: Run, proofs: Proofs) -> list[str]:

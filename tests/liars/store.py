@@ -35,7 +35,8 @@ class Data:
             self.apply(operation)
 
     def apply(self, operation: Json) -> Json:
-        key, value, values = operation.get("key", ""), operation.get("value"), self.values
+        key, values = operation.get("key", ""), self.values
+        value: Any = operation.get("value")
         match key.partition(":")[0], operation["f"]:
             case _, "txn":
                 return OK | {"value": [self.step(*step) for step in value]}
