@@ -161,14 +161,15 @@ class Keeper {
     return child == 0;
   }
 
-  // In rounds, since a process may fork between the look and the signal. Parents die first, so that none of them reacts
-  // to the death of its child.
+  // In rounds, since a process may fork between the look and the signal. All are stopped first, so that none of them
+  // reacts to the death of another.
   bool kill_tree() {
     const Clock::time_point deadline = Clock::now() + Subprocess::kSignalLimit;
     while (reap()) {
       if (Clock::now() > deadline) return false;
       report_.killed = 1;
       const auto processes = list_descendants(getpid(), room_);
+      for (const pid_t process : processes) kill(process, SIGSTOP);
       if (!program_ended_) kill(-report_.program, SIGKILL);  // works without /proc, too
       if (!program_ended_) kill(report_.program, SIGKILL);
       for (const pid_t process : processes) kill(process, SIGKILL);

@@ -166,6 +166,9 @@ size_t Subprocess::signal(int number) {
   (void)started();
   std::vector<pid_t> alive = processes();
   std::erase_if(alive, [](pid_t process) { return state_of_process(process) == ProcessState::kEnded; });
+  if (number == SIGKILL) {  // or one of them could still react to the death of another
+    for (const pid_t process : alive) ::kill(process, SIGSTOP);
+  }
   for (const pid_t process : alive) ::kill(process, number);
   return alive.size();
 }
