@@ -29,8 +29,8 @@ constexpr std::chrono::seconds kLastLook{2};
 // Read repairs and late acknowledgements of the final reads end within it, before the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
 
-// Between two attempts to see a store recover.
-constexpr std::chrono::milliseconds kRecoveryPause{500};
+// Between two attempts to see a store recover. It doubles each time, because an attempt may read thousands of keys.
+constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 
 // How many keys the workload uses at once.
 int keys_at_once(const RunSettings& settings) {
@@ -330,13 +330,15 @@ void Phases::await_recovery(std::vector<std::string> keys) {
 // is a violation. True if an attempt succeeded.
 bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt) {
   Loop& loop = environment_.loop;
-  for (bool last = false; !attempt();) {
+  const auto limit = healed_ + system_.starts_within();
+  auto pause = kFirstRecoveryPause;
+  for (bool last = false; !attempt(); pause *= 2) {
     // A store that has never carried out a write has nothing to recover to.
     if (last || ended() || !anything_acknowledged_) return false;
     detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.starts_within()));
     show(shown_phase_);
-    if (loop.run_until([this] { return ended(); }, loop.now() + kRecoveryPause)) return false;
-    last = loop.now() >= healed_ + system_.starts_within();
+    if (loop.run_until([this] { return ended(); }, std::min(loop.now() + pause, limit))) return false;
+    last = loop.now() >= limit;
     if (last && !std::exchange(past_recovery_limit_, true)) recorder_.phase(std::string(checkers::kRecoveryLimit));
   }
   return true;
