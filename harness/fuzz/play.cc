@@ -111,7 +111,6 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   played.history = std::move(*history);
   checkers::Judging how;
   if (!options.only.empty()) how.only = {options.only};
-  if (simulation.over_budget()) how.only = {"crashes"};  // what else is amiss may follow from the early end
   played.judgement = checkers::judge(played.history, how);
   played.failures = classes_of(played.judgement, programs != nullptr);
   played.schedule = executed_schedule(settings, played.history, phases.faults().executed());

@@ -51,7 +51,7 @@ struct PlayOptions {
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
 };
 
-// `settings` are valid and simulated. A run that passes its budget has failed, and is judged by `crashes` alone. The
+// `settings` are valid and simulated. A run that passes its budget has failed, and is judged as far as it came. The
 // error is the harness's own, or that the run was ended early, or that a program has no place on virtual time.
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
                                        const PlayOptions& options = {});

@@ -369,9 +369,7 @@ tl::expected<RunResult, RunError> Run::conclude() {
   judging.phase = "judging";
   progress_.update(judging);
   if (dashboard_) dashboard_->show_now(judging);
-  checkers::Judging how;
-  if (over_budget()) how.only = {"crashes"};  // what else is amiss may follow from the early end
-  checkers::Judgement judgement = checkers::judge(*history, how);
+  checkers::Judgement judgement = checkers::judge(*history);
   // What was not seen to its end may be invalid, but not valid.
   if (!complete_ && judgement.verdict == Verdict::kValid) judgement.verdict = Verdict::kUnknown;
 
@@ -450,7 +448,8 @@ std::vector<std::string> Run::notes() const {
         fmt::format("Interrupted by {}: the run was not seen to its end, so it cannot be valid.", Signals::name()));
   }
   if (over_budget()) {
-    notes.emplace_back("The run was ended at its budget (docs/fuzzing.md), so nothing else is judged.");
+    notes.emplace_back(
+        "The run was ended at its budget (docs/fuzzing.md), so the rest is judged only as far as it came.");
   }
   if (settings_.live) notes.push_back(live_note(live_, phases_->stopped_early()));
   for (const std::string& failed : phases_->faults().failures())

@@ -130,7 +130,7 @@ void interrupt_everywhere(const History& history) {
                                           .progress =
                                               [&](std::string_view what, size_t done, size_t of) {
                                                 EXPECT_FALSE(what.empty());
-                                                EXPECT_LE(done, of) << what;
+                                                EXPECT_TRUE(of == 0 || done <= of) << what;  // 0: nobody knows
                                               }});
     asked_enough = asked < at;
     ASSERT_EQ(cut.results.size(), whole.results.size());
