@@ -13,7 +13,7 @@ set(CMAKE_CXX_CLANG_TIDY "")
 # What is tested is built as it ships; the tests around it build faster with less.
 add_compile_options($<$<CONFIG:Release>:-O1>)
 
-foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab schedules system liars
+foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab liars schedules system
     clients web)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})

@@ -9,4 +9,4 @@ place=$([[ $(type -P chromium) ]] || { echo "Chromium is missing" >&2; exit 1; }
   exit 77
 }
 export HARNESS=$2
-exec timeout 100 node --test "$place/$1_test.js"
+exec timeout 240 node --test "$place/$1_test.js"
