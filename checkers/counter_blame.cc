@@ -44,7 +44,7 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
   Cause repeated{more + " counted twice", fault.may_repeat ? "one was applied twice"
                                                            : "one that was sent more than once counted more than once"};
   Cause failed{"failed " + more + " counted", "one that was reported as failed took effect"};
-  Cause lost{"lost " + less, fmt::format("an acknowledged {} did not count", less)};
+  Cause lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
   for (const Operation* add : counter.adds()) {
     if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
       repeated.add(*add, fault.off);

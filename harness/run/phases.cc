@@ -36,7 +36,9 @@ constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 int keys_at_once(const RunSettings& settings) {
   if (settings.keys > 0) return settings.keys;
   const double each = workloads::find_workload(settings.workload)->keys_per_client;
-  return std::max(1, static_cast<int>(each * settings.concurrency));
+  // A store can only forget a lock that is held when the fault comes. Of several, some nearly always are.
+  const int least = data_of(settings) == "lock" ? 5 : 1;
+  return std::max(least, static_cast<int>(each * settings.concurrency));
 }
 
 // Most members have kept their disks through these faults, however few were left: they can agree on a change.
@@ -385,7 +387,8 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   exit.signal = end.signal;
   // How a node takes the harness' own SIGTERM is its own affair. What a sanitizer or an assertion reports still counts.
   exit.expected = end.expected || stopping_;
-  exit.report = end.why.empty() ? std::move(report) : end.why;
+  exit.report = std::move(report);
+  if (!end.why.empty()) exit.report = end.why;
   if (stopping_ && exit.report.empty()) return;  // nothing to tell
   if (!exit.expected) {
     std::string how = end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);

@@ -42,8 +42,6 @@ def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
         f"[client]\ncommand = {json.dumps([*python, str(HERE / 'client.py')])}\n"
     )
     flags = ["--target", "store.toml", "--workload", workload, "--concurrency", "3"]
-    if workload == "lock":  # some have to be held at the kill
-        flags += ["--keys", "6"]
     if lie in (*NEED_A_KILL, "honest", "recovers-slowly"):
         flags += ["--nemesis", "kill", "--kill", "all", "--nemesis-interval", "1500ms"]
     return flags + ["--time-limit", "1500ms"]

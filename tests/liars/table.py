@@ -30,7 +30,7 @@ REGISTER = KEYS | READ_ONLY | losses("durability", "^lost write") | {
     "stale-replica": STALE | DIFFER,
     "hangs": {"recovery": "^no recovery"},
 }
-COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|acknowledged .*crement did not count") | {
+COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|acknowledged .*crement was lost") | {
     "applies-refused": {"counter": "^failed|reported as failed took effect"},
     "applies-twice": {"counter": "twice"},
     "stale-replica": DIFFER,
@@ -67,6 +67,7 @@ STUCK_OR_TWO_HOLDERS = {"linearizable|recovery": "acquire"}
 LOCK = KEYS | {
     "keeps-nothing": TWO_HOLDERS,
     "forgets-all": TWO_HOLDERS,
+    "forgets-last": STUCK_OR_TWO_HOLDERS,
     "drops-writes": STUCK_OR_TWO_HOLDERS,
     "applies-refused": STUCK_OR_TWO_HOLDERS,
 }
