@@ -1,4 +1,7 @@
-# The table of liars (table.py): a test for each row.
+# The table of liars (table.py): a test for each row. Once is enough, and other builds may be without the harness.
+if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
+  return()
+endif()
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 set(liars ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS table.py)
