@@ -14,9 +14,6 @@ namespace {
 // A node ends so when its disk fails, is full, or memory is limited: it counts as killed.
 constexpr int kDiskFailed = 75;
 
-// How a report begins if the node passed a limit of the harness.
-constexpr std::string_view kPassedLimit = "The harness ended this node: ";
-
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
 
 bool passed_budget(const NodeExit& exit) {

@@ -3,6 +3,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/coverage.h"
+#include "checkers/overall.h"
 
 namespace checkers {
 namespace {
@@ -32,16 +33,6 @@ Result interrupted(const Checker& checker) {
 void cut_short(Result& result) {
   if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
   result.summary += "; interrupted: perhaps not all was looked at";
-}
-
-Verdict overall(const std::vector<Result>& results) {
-  const auto any = [&](Verdict verdict) {
-    return std::any_of(results.begin(), results.end(), [&](const Result& result) { return result.verdict == verdict; });
-  };
-  if (any(Verdict::kInvalid)) return Verdict::kInvalid;
-  // A run of which nothing was judged is not valid either.
-  if (any(Verdict::kUnknown) || !any(Verdict::kValid)) return Verdict::kUnknown;
-  return Verdict::kValid;
 }
 
 Judgement run_checkers(const Trial& trial) {

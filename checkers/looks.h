@@ -9,6 +9,14 @@ namespace checkers {
 
 inline constexpr std::string_view kTableRecord = "routing-table";  // which routing table a node has
 inline constexpr std::string_view kProbeRecord = "probe";          // did a node answer when all faults were over?
+inline constexpr std::string_view kWriteProbeRecord =
+    "write-probe";  // did some node take a write after the final reads?
+inline constexpr std::string_view kMeasurementRecord = "measurement";  // what faults did that no record ends
+
+// Is a record of the nemesis with this `f` one of these?
+constexpr bool is_look(std::string_view f) {
+  return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord;
+}
 
 struct Trial;
 

@@ -8,6 +8,7 @@
 
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
+#include "checkers/looks.h"
 #include "checkers/members.h"
 #include "checkers/trial.h"
 

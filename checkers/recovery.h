@@ -9,8 +9,6 @@ namespace checkers {
 
 // The phase of a run that begins when the store's time to recover is over. Runs whose keys are all answered have none.
 inline constexpr std::string_view kRecoveryLimit = "recovery-limit";
-// The record of a write that was tried after the final reads (docs/files.md).
-inline constexpr std::string_view kWriteProbeRecord = "write-probe";
 
 struct Trial;
 

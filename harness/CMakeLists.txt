@@ -157,7 +157,8 @@ add_library(harness_cli STATIC
   cli/story.cc
   cli/target.cc
   cli/text.cc
-  cli/up.cc)
+  cli/up.cc
+  cli/exports.cc)
 target_compile_definitions(harness_cli PRIVATE DYNAMOCS_VERSION="${PROJECT_VERSION}")
 target_link_libraries(harness_cli
   PUBLIC harness_lib harness_explore harness_reconcile node_core nlohmann_json::nlohmann_json

@@ -8,6 +8,7 @@
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/recent_writes.h"
+#include "workloads/writes.h"
 #include "workloads/written_once.h"
 
 namespace workloads {
@@ -41,8 +42,8 @@ class Transactions : public Workload {
       if (reads || (!on_lists && random.chance(kReadsFirstPercent))) steps.push_back(List{"r", key, Value()});
       if (!reads) steps.push_back(List{on_lists ? "append" : "w", key, Value()});
     }
-    const auto is_write = [](const Value& step) { return step.list()[0].string() == "w"; };
-    if (std::any_of(steps.begin(), steps.end(), is_write) && written_once_.is_next(random))
+    if (kind_ == Operation::Kind::kTxnRegister && std::any_of(steps.begin(), steps.end(), is_write_step) &&
+        written_once_.is_next(random))
       steps.insert(steps.begin(), Value(List{"w", ++last_key_, Value()}));
     return bind(process, transaction_of(std::move(steps)));
   }
@@ -62,7 +63,7 @@ class Transactions : public Workload {
                  const Value& /*value*/) override {
     if (outcome != checkers::EventType::kOk) return;
     for (const Value& step : operation.value.list()) {
-      if (step.list()[0].string() != "r") recent_.acknowledged(step.list()[1].integer());
+      if (is_write_step(step)) recent_.acknowledged(step.list()[1].integer());
     }
   }
 

@@ -13,6 +13,7 @@
 #include <set>
 #include <thread>
 
+#include "checkers/over_budget.h"
 #include "harness/base/keeper.h"
 #include "harness/base/process_tree.h"
 
@@ -58,9 +59,8 @@ Subprocess::End end_in(const KeeperReport& report) {
 }  // namespace
 
 std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb) {
-  return fmt::format(
-      "The harness ended this node: its processes used {} MB of memory, and the limit is {} MB (memory_mb)", used_mb,
-      limit_mb);
+  return fmt::format("{}its processes used {} MB of memory, and the limit is {} MB (memory_mb)", checkers::kPassedLimit,
+                     used_mb, limit_mb);
 }
 
 tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::string>& argv, const Options& options) {

@@ -7,12 +7,11 @@
 #include <fstream>
 #include <string_view>
 
-#include "checkers/checker.h"
-#include "checkers/effects.h"
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/verdict.h"
 #include "harness/cli/check_flags.h"
 #include "harness/cli/command.h"
+#include "harness/cli/exports.h"
 #include "harness/cli/results.h"
 #include "harness/report/check_progress.h"
 #include "harness/report/html_report.h"
@@ -26,8 +25,6 @@
 namespace harness {
 
 namespace {
-
-using checkers::Verdict;
 
 constexpr int kUnknown = 2;
 
@@ -63,76 +60,6 @@ std::string extent_of(const Source& source) {
                      keys == 1 ? "" : "s");
 }
 
-struct JudgedHistory {
-  checkers::Judgement judgement;
-  checkers::History history;  // at least what the flags want to be shown
-};
-
-// Whoever names a model of keys, or only checkers that no run has, asks what Knossos or Jepsen would say of an export.
-Export export_asked_for(const checkers::Judging& how) {
-  const auto& table = checkers::table_of_checkers();
-  const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
-    const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
-    return named && checker.workloads != std::vector{checkers::kElsewhere};
-  });
-  return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
-}
-
-// What the results add up to, after some were taken out or changed.
-Verdict verdict_of(const std::vector<checkers::Result>& results) {
-  for (const Verdict verdict : {Verdict::kInvalid, Verdict::kUnknown, Verdict::kValid}) {
-    if (std::any_of(results.begin(), results.end(), [verdict](const auto& one) { return one.verdict == verdict; }))
-      return verdict;
-  }
-  return Verdict::kUnknown;
-}
-
-// An export is judged by what it has: the checkers of what it lacks are left out, and a note says so.
-void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
-  const auto leave_out = [&judged](std::string_view checker, std::string_view material) {
-    const auto is_of_it = [checker](const auto& row) { return row.checker == checker; };
-    std::erase_if(judged.judgement.results, is_of_it);
-    std::erase_if(judged.history.test.promises, is_of_it);
-    judged.history.notes.push_back(
-        fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
-  };
-  if (judged.history.test.has("dump")) leave_out("convergence", "dumps of replicas");
-  if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "ends of nodes");
-  judged.judgement.verdict = verdict_of(judged.judgement.results);
-}
-
-// Would a run with these operations and faults have promised what was judged, whatever its other settings were?
-bool is_surely_promised(const checkers::History& history, const std::string& subject) {
-  using checkers::Effect;
-  bool linearizable = true, faults = false, data_at_risk = false;
-  for (const checkers::Event& event : history.events) {
-    if (event.process != checkers::kNemesisProcess) {
-      linearizable = linearizable && event.fields["mode"].string() == "lin";
-      continue;
-    }
-    const Effect effect = checkers::effect_of(event);
-    faults = faults || event.f != "probe";
-    data_at_risk = data_at_risk || effect == Effect::kDown || effect == Effect::kDiskLost ||
-                   effect == Effect::kRemoved || effect == Effect::kStorageLost;
-  }
-  if (subject == "echo" || subject == "unique-ids" || subject == "bank") return true;
-  if (subject == "counter" || subject == "set" || subject == "queue") return linearizable ? !data_at_risk : !faults;
-  return linearizable && !data_at_risk;
-}
-
-// Without the settings of a run, a contradiction may be one that the run allowed.
-void doubt_violations(JudgedHistory& judged) {
-  checkers::Judgement& judgement = judged.judgement;
-  if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.subject.name)) return;
-  for (checkers::Result& result : judgement.results) {
-    if (result.verdict == Verdict::kInvalid) result.verdict = Verdict::kUnknown;
-  }
-  judgement.verdict = Verdict::kUnknown;
-  judged.history.notes.emplace_back(
-      "this export of a run does not say what the run promised, which may allow what was found: put its test.edn "
-      "beside it, or say with --model or --checker what must hold");
-}
-
 JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::Judging& how) {
   checkers::PackedHistory& packed = source.packed;
   const bool whole = flags.report || source.lacks != checkers::Lacks::kNothing;
@@ -140,12 +67,7 @@ JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::
   if (!judgement) {
     checkers::History history = unpack(std::move(packed));
     JudgedHistory judged{checkers::judge(history, how), std::move(history)};
-    if (source.lacks == checkers::Lacks::kNothing || !how.only.empty()) return judged;
-    if (source.lacks != checkers::Lacks::kSettings) {
-      leave_out_checkers(source.lacks, judged);
-    } else if (how.isolation.empty()) {
-      doubt_violations(judged);
-    }
+    allow_for_export(source.lacks, how, judged);
     return judged;
   }
   std::vector<int64_t> shown;

@@ -113,8 +113,7 @@ class TargetCheck {
                                                  started.error(), address, host.name));
     }
     // [initialise] and [ready] fail for reasons of their own, before any client has asked.
-    const bool by_command = started.error().starts_with("the command ");
-    if (listening.empty() || by_command) return trouble(kHarnessFailed, started.error());
+    if (listening.empty() || phases_->command_failed()) return trouble(kHarnessFailed, started.error());
     return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), listening));
   }
 

@@ -41,7 +41,7 @@ struct Dashboard::Try {
 Dashboard::Dashboard(Cluster cluster, http::Listener listener)
     : cluster_(std::move(cluster)),
       server_(cluster_.loop.base(), std::move(listener)),
-      watch_(cluster_.loop, cluster_.connector, cluster_.system, cluster_.hosts),
+      watch_(cluster_.loop, cluster_.connector, cluster_.system, cluster_.hosts, cluster_.phases.ping_timeout()),
       timer_(cluster_.loop, [this] { publish(); }),
       began_(cluster_.loop.now()) {
   server_.get("/", [this](const http::Request&) {

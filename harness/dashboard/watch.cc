@@ -5,8 +5,12 @@
 
 namespace harness {
 
-Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts)
-    : loop_(loop), system_(system), inspector_(system.inspector()) {
+Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
+             std::chrono::milliseconds ping_timeout)
+    : loop_(loop),
+      system_(system),
+      inspector_(system.inspector()),
+      timeout_(inspector_ == nullptr ? ping_timeout : kPatience) {
   requests_ = inspector_ == nullptr ? std::vector<Request>{system.ping_request()} : inspector_->report_requests();
   for (const Host& host : hosts) {
     auto& look = looks_[host.name];
@@ -33,7 +37,7 @@ void Watch::end() {
 }
 
 void Watch::ask(Look& look) {
-  look.connection->send(requests_[look.replies.size()], kPatience,
+  look.connection->send(requests_[look.replies.size()], timeout_,
                         [this, &look](const Connection::Outcome& outcome) { told(look, outcome); });
 }
 

@@ -19,7 +19,9 @@ namespace harness {
 
 class Watch {
  public:
-  Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts);
+  // `ping_timeout` holds for a store that has no inspector, and is only pinged.
+  Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
+        std::chrono::milliseconds ping_timeout);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
@@ -66,6 +68,7 @@ class Watch {
   Loop& loop_;
   const System& system_;
   const Inspector* inspector_;
+  const std::chrono::milliseconds timeout_;
   std::vector<Request> requests_;
   bool begun_ = false;
   std::map<std::string, std::unique_ptr<Look>> looks_;

@@ -9,6 +9,7 @@
 
 #include "checkers/effects.h"
 #include "checkers/explain.h"
+#include "checkers/looks.h"
 
 namespace harness {
 
@@ -136,8 +137,7 @@ class Bands {
 
   // Of faults that nobody knows, there is only their name to tell. Jepsen's come in pairs of start and stop.
   void unknown(const Event& event, bool done) {
-    if (event.f == "routing-table" || event.f == "probe" || event.f == "write-probe")
-      return;  // looks at nodes, no faults
+    if (checkers::is_look(event.f)) return;
     constexpr std::string_view kStart = "start", kStop = "stop";
     if (event.f.starts_with(kStop)) return end("fault" + event.f.substr(kStop.size()), {""}, event, done);
     const std::string name = event.f.starts_with(kStart) ? event.f.substr(kStart.size()) : "-" + event.f;

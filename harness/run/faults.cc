@@ -7,6 +7,9 @@
 #include <memory>
 #include <utility>
 
+#include "checkers/fault_effects.h"
+#include "checkers/looks.h"
+
 namespace harness {
 
 using checkers::List;
@@ -189,6 +192,7 @@ void Faults::change_members(FaultEvent fault, const Value& about) {
     record(one, false, about);
     ++open_;
     changing_.insert(node);
+    const bool was_member = membership_.roster->has(node);
     if (action == Action::kRemove) {
       membership_.roster->leave(node);
       removed_.insert(node);
@@ -197,12 +201,14 @@ void Faults::change_members(FaultEvent fault, const Value& about) {
     if (action == Action::kJoin) removed_.erase(node);
     auto error = std::make_shared<std::string>();
     auto measured = std::make_shared<Value>();
-    const auto done = [this, one, node, action, measured](const std::string& failed) {
+    const auto done = [this, one, node, action, measured, was_member](const std::string& failed) {
       --open_;
       changing_.erase(node);
       if (action == Action::kJoin && failed.empty()) membership_.roster->enter(node);
       if (action == Action::kLeave && failed.empty()) membership_.roster->leave(node);
       Value more = *measured;
+      const bool changed = failed.empty() && was_member != (action == Action::kJoin);
+      more.set(std::string(checkers::kChangedMembers), int64_t{changed ? 1 : 0});
       if (!failed.empty()) {
         failures_.push_back(fmt::format("{}: {}", to_text(one), failed));
         note_(failures_.back());
@@ -321,6 +327,24 @@ void Faults::heal() {
   ackers_wanted_ = 0;
   if (membership_.members != nullptr) membership_.members->set_limit();
   undo_all();
+  record_late_measurements();
+}
+
+void Faults::record_late_measurements() {
+  ++open_;
+  auto late = std::make_shared<Hosts::Measurements>();
+  hosts_.run([late](Hosts& hosts) { *late = hosts.take_late_measurements(); },
+             [this, late] {
+               --open_;
+               if (late->empty()) return;
+               checkers::Event event;
+               event.type = checkers::EventType::kInfo;
+               event.process = checkers::kNemesisProcess;
+               event.f = checkers::kMeasurementRecord;
+               event.fields.set("done", true);
+               for (const auto& [name, count] : *late) event.value.set(name, static_cast<int64_t>(count));
+               recorder_.add(std::move(event));
+             });
 }
 
 void Faults::undo_all() {

@@ -72,6 +72,7 @@ class Faults {
   void execute(nemesis::FaultEvent fault, const checkers::Value& about = {});
   void restart_ackers();
   void record(const nemesis::FaultEvent& fault, bool done, const checkers::Value& more);
+  void record_late_measurements();
   void remember(const nemesis::FaultEvent& fault);
   bool is_away(const std::string& node) const;  // dead, paused, or without its storage
 

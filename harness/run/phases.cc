@@ -72,7 +72,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                          roster_)),
       replicas_(std::make_unique<Replicas>(environment.loop, environment.connector, system, environment.hosts.hosts(),
-                                           roster_,
+                                           roster_, ping_timeout(),
                                            cart_layout(settings.cluster) == workloads::CartLayout::kSegregated)) {
   const ClusterSettings& cluster = settings_.cluster;
   if (listed) {
@@ -122,6 +122,12 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                                    anything_acknowledged_ = true;
                                                    faults_->acknowledged(nodes, event);
                                                  }});
+}
+
+// Whether a black box is there is asked by one of its operations, so the question gets as much time as those do.
+Millis Phases::ping_timeout() const {
+  constexpr Millis kUsual{1'000};
+  return system_.can("black-box") ? std::max(kUsual, settings_.cluster.request_timeout) : kUsual;
 }
 
 bool Phases::ended() const { return failed_ || (watcher_.interrupted && watcher_.interrupted()); }
@@ -221,6 +227,7 @@ Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv
     why = done.error();
     loop.run_until([this] { return ended(); }, loop.now() + kInitialInterval);
   }
+  command_failed_ = true;
   return tl::unexpected(
       fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(system_.starts_within()), why));
 }

@@ -62,9 +62,12 @@ class Phases {
 
   bool started() const { return started_; }                           // the nodes answered
   const std::vector<std::string>& silent() const { return silent_; }  // nodes that did not come back, or not in touch
+  // The start failed because a command of the system did not succeed in time, such as [ready] of a target file.
+  bool command_failed() const { return command_failed_; }
   const Clients& clients() const { return *clients_; }
   const Faults& faults() const { return *faults_; }
   Faults& faults() { return *faults_; }
+  Millis ping_timeout() const;  // how long a node may take to say that it is there
   const Roster& roster() const { return roster_; }
   int spares() const { return settings_.cluster.spares; }  // the last hosts, for nodes that join
   std::chrono::nanoseconds main_length() const { return main_length_; }
@@ -100,6 +103,7 @@ class Phases {
   std::unique_ptr<Clients> clients_;
 
   bool started_ = false;
+  bool command_failed_ = false;
   bool stopping_ = false;
   bool violation_told_ = false;
   bool stopped_early_ = false;

@@ -12,7 +12,6 @@ namespace {
 // but no more than a small part of the wait so far.
 constexpr std::chrono::milliseconds kPingInterval{3};
 constexpr int kPartOfWait = 20;
-constexpr std::chrono::milliseconds kPingTimeout{1'000};
 
 }  // namespace
 
@@ -32,8 +31,8 @@ struct Replicas::Look {
 };
 
 Replicas::Replicas(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
-                   const Roster& roster, bool segregated_carts)
-    : loop_(loop), system_(system), roster_(roster), segregated_carts_(segregated_carts) {
+                   const Roster& roster, std::chrono::milliseconds ping_timeout, bool segregated_carts)
+    : loop_(loop), system_(system), roster_(roster), ping_timeout_(ping_timeout), segregated_carts_(segregated_carts) {
   for (const Host& host : hosts) looks_.push_back(std::make_unique<Look>(*this, connector, host));
 }
 
@@ -82,7 +81,7 @@ std::vector<std::string> Replicas::awaited() const {
 void Replicas::ping(Look& look) {
   const Request request = need_ == Need::kReady ? system_.ready_request() : system_.ping_request();
   const auto calm = std::chrono::floor<std::chrono::milliseconds>(loop_.now() - calm_since_);
-  look.client->send(request, kPingTimeout, [this, calm, &look](const Connection::Outcome& outcome) {
+  look.client->send(request, ping_timeout_, [this, calm, &look](const Connection::Outcome& outcome) {
     // Redis answers -LOADING while it reads its files.
     const bool fine = outcome.answered && system_.answers_ping(outcome.reply);
     if (!fine || (need_ == Need::kReady && !system_.is_ready(outcome.reply, calm))) {
@@ -102,7 +101,7 @@ void Replicas::ping_again(Look& look) {
 
 // A node that has not heard of the newest members would ask those of before.
 void Replicas::ask_for_epoch(Look& look) {
-  look.client->send(system_.members_request(), kPingTimeout, [this, &look](const Connection::Outcome& outcome) {
+  look.client->send(system_.members_request(), ping_timeout_, [this, &look](const Connection::Outcome& outcome) {
     if (!outcome.answered) return ping_again(look);
     look.epoch = system_.members_epoch(outcome.reply);
     look.done = true;

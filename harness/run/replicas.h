@@ -17,8 +17,9 @@ namespace harness {
 
 class Replicas {
  public:
+  // `ping_timeout`: how long a node may take to say that it is there.
   Replicas(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, const Roster& roster,
-           bool segregated_carts = false);
+           std::chrono::milliseconds ping_timeout, bool segregated_carts = false);
   ~Replicas();
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
@@ -53,6 +54,7 @@ class Replicas {
 
   const System& system_;
   const Roster& roster_;
+  const std::chrono::milliseconds ping_timeout_;
   const bool segregated_carts_;  // a dump shows whole ones
   Need need_ = Need::kAnswering;
   SteadyClock::time_point calm_since_{};

@@ -1,10 +1,10 @@
 #include "harness/run/write_probe.h"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "checkers/recovery.h"
+#include "checkers/looks.h"
+#include "workloads/writes.h"
 
 namespace harness {
 
@@ -19,10 +19,7 @@ Operation WriteProbe::draw_write() {
   constexpr int64_t kProcess = 1'000'000'000;  // no client has this number, so the write has a session of its own
   for (;;) {
     Operation operation = workload_.next(kProcess, random_);
-    const checkers::List& steps = operation.value.list();
-    const auto writes = [](const checkers::Value& step) { return step.list()[0].string() != "r"; };
-    if (operation.f == "txn" ? std::any_of(steps.begin(), steps.end(), writes) : operation.f != "read")
-      return operation;
+    if (workloads::writes(operation)) return operation;
   }
 }
 

@@ -27,7 +27,10 @@ using node::StoredItem;
 
 class Disk {
  public:
-  void write(Persist persist) { waiting_.push_back(std::move(persist)); }
+  void write(Persist persist) {
+    disturbed_ += held_ ? 1 : 0;
+    waiting_.push_back(std::move(persist));
+  }
 
   // Takes up the next batch. False if there is nothing to do, or a batch is still on its way, or the disk is held.
   bool begin_sync();
@@ -42,12 +45,18 @@ class Disk {
   const std::vector<Persist>& syncing() const { return syncing_; }
 
   // While held, no batch is taken up.
-  void hold(bool held) { held_ = held; }
+  void hold(bool held) {
+    if (held && !held_) disturbed_ += waiting_.size();
+    held_ = held;
+  }
   // From now on every sync fails for this reason; empty: it works again.
   void breaks(std::string reason) { broken_ = std::move(reason); }
   const std::string& broken() const { return broken_; }
   void slow_down(int factor) { slowness_ = factor; }
   int slowness() const { return slowness_; }
+  // Writes since the last call that were held back, slowed down, or lost to a failing or torn sync.
+  uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
+  void count_lost(size_t writes) { disturbed_ += writes; }
 
   void replace(const std::vector<StoredItem>& image);  // what was on its way is gone, too
   void erase() { replace({}); }
@@ -78,6 +87,7 @@ class Disk {
   bool held_ = false;
   int slowness_ = 1;
   std::string broken_;
+  uint64_t disturbed_ = 0;
 };
 
 }  // namespace harness::sim

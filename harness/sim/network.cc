@@ -25,7 +25,11 @@ Network::Arrivals Network::send(Instant now, uint64_t identity, int from, int to
   if (way.cut) return {};
   const auto drawn = [&](uint64_t purpose) { return draw(seed_, {identity, purpose}); };
   const auto percent = [](int value) { return static_cast<uint64_t>(value); };
-  if (from != to && setup_.lost_percent > 0 && drawn(kMessageLoss) % 100 < percent(setup_.lost_percent)) return {};
+  if (from != to && setup_.lost_percent > 0 && drawn(kMessageLoss) % 100 < percent(setup_.lost_percent)) {
+    ++disturbed_;
+    return {};
+  }
+  const Instant latest_before = way.last_arrival;
   Arrivals arrivals;
   arrivals.count = setup_.doubled_percent > 0 && drawn(kDoubling) % 100 < percent(setup_.doubled_percent) ? 2 : 1;
   for (int copy = 0; copy < arrivals.count; ++copy) {
@@ -37,6 +41,8 @@ Network::Arrivals Network::send(Instant now, uint64_t identity, int from, int to
     way.last_arrival = std::max(arrival, way.last_arrival);
     arrivals.at[copy] = arrival;
   }
+  disturbed_ += arrivals.count > 1 || arrivals.at[0] < latest_before ? 1 : 0;
+  delayed_ += way.extra > Duration(0) ? 1 : 0;
   return arrivals;
 }
 

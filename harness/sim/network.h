@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "harness/sim/random.h"
@@ -51,6 +52,10 @@ class Network {
   void set(const NetworkSetup& setup) { setup_ = setup; }
   const NetworkSetup& setup() const { return setup_; }
 
+  // Messages since the last call: those that were lost, doubled or overtook another; those that took a slow link.
+  uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
+  uint64_t take_delayed() { return std::exchange(delayed_, 0); }
+
  private:
   struct Link {
     Instant last_arrival{0};
@@ -64,6 +69,8 @@ class Network {
   NetworkSetup setup_;
   size_t nodes_ = 0;
   std::vector<Link> links_;
+  uint64_t disturbed_ = 0;
+  uint64_t delayed_ = 0;
 };
 
 }  // namespace harness::sim

@@ -82,7 +82,7 @@ void RedisHost::take_disk() {
   redis_.replace_disk(acknowledged({}));
 }
 
-void RedisHost::inflict(Fault fault) {
+bool RedisHost::inflict(Fault fault) {
   const bool restarts = redis_.running() && (fault == Fault::kLru || fault == Fault::kLazy || fault == Fault::kTight);
   if (restarts) kill_redis(false);
   Redis::State state = redis_.state();
@@ -113,6 +113,12 @@ void RedisHost::inflict(Fault fault) {
   redis_.set(std::move(state));
   if (restarts) start_redis();
   hurt_ = true;
+  return restarts;
+}
+
+void RedisHost::count_if_failed(const RedisKeeper::Try& tried) {
+  const bool badly_set = is_unsafe() || tight_ || !redis_.state().refusal.empty();
+  if (badly_set && (!tried || tried->has_value())) ++failed_tries_;
 }
 
 // Mostly within the few commands of a batch, sometimes deep in an image that is written back.
@@ -145,6 +151,7 @@ void RedisHost::try_start() {
   if (keeper_ == nullptr) keeper_ = std::make_unique<RedisKeeper>(static_cast<RedisLink&>(*this), options_);
   if (tight_) make_room({});
   const RedisKeeper::Try tried = stage_ == Stage::kOpening ? keeper_->open() : keeper_->read();
+  count_if_failed(tried);
   if (!tried) {
     if (redis_.running() && !is_unsafe())
       world_.broke(node_, "does not start, though its Redis is fit: " + tried.error());
@@ -172,8 +179,12 @@ void RedisHost::try_commit() {
   if (tight_) make_room(batch);
   // Only where the node can notice it at once: of a table that goes while it cannot, nothing is promised.
   const bool evicts = undisturbed && !hurt_ && redis_.serves(now()) && std::exchange(to_evict_, false);
-  if (evicts) redis_.evict();
+  if (evicts) {
+    redis_.evict();
+    ++evictions_;
+  }
   const RedisKeeper::Try tried = keeper_->commit(batch);
+  count_if_failed(tried);
   if (!tried) {
     if (undisturbed) world_.broke(node_, "has ended, though its Redis is there: " + tried.error());
     return world_.fail_disk(node_, tried.error());

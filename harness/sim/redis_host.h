@@ -14,6 +14,7 @@
 
 #include <deque>
 #include <memory>
+#include <utility>
 
 #include "harness/sim/redis.h"
 #include "harness/sim/world.h"
@@ -35,8 +36,12 @@ class RedisHost : private StorageServer, private node::RedisLink {
   void kill_node();
   void start_redis();
   void kill_redis(bool lose_data);
-  void take_disk();  // both are down, and the node's disk in the world was replaced: Redis has the same
-  void inflict(Fault fault);
+  void take_disk();           // both are down, and the node's disk in the world was replaced: Redis has the same
+  bool inflict(Fault fault);  // true if that has restarted Redis
+
+  // Since the last call: the node's tries to start or to store that failed while Redis was badly set; evicted tables.
+  uint64_t take_failed_tries() { return std::exchange(failed_tries_, 0); }
+  uint64_t take_evictions() { return std::exchange(evictions_, 0); }
 
  private:
   enum class Stage { kDown, kOpening, kReading, kRunning };
@@ -54,6 +59,7 @@ class RedisHost : private StorageServer, private node::RedisLink {
   void go_on();
   void try_start();
   void try_commit();
+  void count_if_failed(const node::RedisKeeper::Try& tried);
   void break_off_soon();
   void make_room(const std::vector<Persist>& batch);
   void check_disk(const std::vector<Persist>& batch);
@@ -79,6 +85,8 @@ class RedisHost : private StorageServer, private node::RedisLink {
   bool unplugged_ = false;  // the connection outlives the node
   bool emptied_ = false;    // Redis has lost its data, and not got it back yet
   bool hurt_ = false;       // since its disk was last compared
+  uint64_t failed_tries_ = 0;
+  uint64_t evictions_ = 0;
 };
 
 }  // namespace harness::sim

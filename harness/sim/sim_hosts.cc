@@ -149,8 +149,18 @@ SimHosts::Status SimHosts::restart_storage(const std::string& node) {
 }
 
 SimHosts::Status SimHosts::set_storage(const std::string& node, Storage storage) {
-  if (RedisHost* redis = redis_of(node)) redis->inflict(storage);
+  RedisHost* redis = redis_of(node);
+  if (redis != nullptr && redis->inflict(storage)) measured(checkers::kKilledProcesses, 1);
+  if (storage == Storage::kGood) measured(checkers::kFailedTries, redis == nullptr ? 0 : redis->take_failed_tries());
+  evictions_asked_ = evictions_asked_ || storage == Storage::kEvicted;
   return storage == Storage::kUnplugged ? kill(node) : Status();
+}
+
+SimHosts::Measurements SimHosts::take_late_measurements() {
+  if (!std::exchange(evictions_asked_, false)) return {};
+  uint64_t evictions = 0;
+  for (const auto& [node, redis] : redis_) evictions += redis->take_evictions();
+  return {{std::string(checkers::kEvictions), evictions}};
 }
 
 void SimHosts::measure_loss_of_disk(int node) {
@@ -200,6 +210,8 @@ SimHosts::Status SimHosts::set_network(int lost_percent, int doubled_percent, bo
   setup.doubled_percent = doubled_percent;
   setup.in_order = !disordered;
   world_.set_network(setup);
+  const bool good = lost_percent == 0 && doubled_percent == 0 && !disordered;
+  if (good) measured(checkers::kDisturbedMessages, world_.take_disturbed_messages());
   return {};
 }
 
@@ -214,6 +226,7 @@ SimHosts::Status SimHosts::slow_links(const std::vector<nemesis::Cut>& links, in
   set(slow_, Duration(0));
   set(links, std::chrono::milliseconds(milliseconds));
   slow_ = links;
+  if (links.empty()) measured(checkers::kDelayedMessages, world_.take_delayed_messages());
   return {};
 }
 
@@ -240,6 +253,7 @@ SimHosts::Status SimHosts::set_disk(const std::string& node, Disk disk) {
   } else {
     world_.release_disk(i);
   }
+  if (disk == Disk::kGood) measured(checkers::kDisturbedWrites, world_.take_disturbed_writes(i));
   return {};
 }
 

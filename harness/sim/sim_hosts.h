@@ -38,6 +38,7 @@ class SimHosts : public Hosts {
   tl::expected<uint64_t, std::string> dropped_packets() override { return world_.cut_messages(); }
   // A node counts as one process, and so does its Redis.
   Measurements take_measurements() override { return std::exchange(measurements_, {}); }
+  Measurements take_late_measurements() override;
   Status pause(const std::string& node) override;
   Status resume(const std::string& node) override;
   Status kill(const std::string& node) override;
@@ -79,6 +80,7 @@ class SimHosts : public Hosts {
   uint64_t lost_replies_ = 0;
   std::set<std::string> without_redis_;        // nodes whose Redis was killed, and has not been started since
   std::map<int, std::pair<int, int>> clocks_;  // by node: skew and drift
+  bool evictions_asked_ = false;
   Measurements measurements_;
 };
 

@@ -137,6 +137,7 @@ void World::crash(int node) {
   m.sockets.clear();
   const uint64_t drawn = draw(setup_.seed, {kCrash, static_cast<uint64_t>(node), m.starts});
   const size_t part = m.disk.batch() == 0 ? 0 : static_cast<size_t>(drawn >> 8) % m.disk.batch();
+  if (m.torn) m.disk.count_lost(m.disk.batch() - part);
   m.disk.crash(m.torn ? part : drawn % 2 == 0 ? Disk::kAll : 0);
   std::vector<OnReply> broken;
   for (auto question = questions_.begin(); question != questions_.end();) {
@@ -341,7 +342,10 @@ void World::happen(Event& event) {
       return;
     case Event::Kind::kSynced:
       if (event.number != m.syncs || m.disk.batch() == 0) return;  // the disk has failed since
-      if (!m.disk.broken().empty()) return fail_disk(event.node, m.disk.broken());
+      if (!m.disk.broken().empty()) {
+        m.disk.count_lost(m.disk.batch());
+        return fail_disk(event.node, m.disk.broken());
+      }
       return m.server != nullptr ? m.server->batch_is_due() : batch_is_durable(event.node, event.cause);
     case Event::Kind::kGone:
       return input(event.node, node::ClientGone{event.number});

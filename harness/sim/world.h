@@ -93,6 +93,10 @@ class World {
   void set_network(const NetworkSetup& setup) { network_.set(setup); }
   const NetworkSetup& network() const { return network_.setup(); }
   uint64_t cut_messages() const { return cut_messages_; }  // that were lost at a cut so far
+  // What faults did since the last call (network.h, disk.h).
+  uint64_t take_disturbed_messages() { return network_.take_disturbed(); }
+  uint64_t take_delayed_messages() { return network_.take_delayed(); }
+  uint64_t take_disturbed_writes(int node) { return machine(node).disk.take_disturbed(); }
   void crash(int node);
   void start(int node);  // with a new life; nothing happens if it has neither peers nor a cluster to join
   void lose_disk(int node) { replace_disk(node, {}, true); }

@@ -46,7 +46,8 @@ add_executable(harness_test
   story/origin_test.cc
   systems/replies.cc
   http/server_test.cc
-  serve/runs_test.cc)
+  serve/runs_test.cc
+  sim/measured_faults_test.cc)
 target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DIR}/tests/checkers/histories"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/fuzz")
 target_link_libraries(harness_test PRIVATE harness_lib PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json

@@ -17,7 +17,9 @@ add_executable(system_test
   redis_tools_test.cc
   divergence_test.cc
   ways_out_test.cc
-  bad_input_test.cc)
+  bad_input_test.cc
+  databases_test.cc
+  maelstrom_test.cc)
 target_link_libraries(system_test PRIVATE harness_systems harness_hosts checkers GTest::gtest_main PkgConfig::hiredis
   fmt::fmt nlohmann_json::nlohmann_json)
 # An example of the documents that has to be built.

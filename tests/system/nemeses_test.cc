@@ -22,6 +22,7 @@ class Nemeses : public testing::Test {
     all.insert(all.end(), flags.begin(), flags.end());
     const Ended ended = workshop_.run(all);
     EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+    EXPECT_EQ(ended.output.find("not measured"), std::string::npos) << ended.output;
     std::ifstream file(workshop_.store() / "latest" / "history.jsonl");
     for (std::string line; std::getline(file, line);) history_.push_back(json::parse(line));
     EXPECT_TRUE(workshop_.processes().empty());
@@ -111,6 +112,22 @@ TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
   size_t starts = 0;
   for (size_t at = 0; (at = text.find("the program before", at)) != std::string::npos; ++at) ++starts;
   EXPECT_EQ(starts, 5u) << "each node once, and never after its upgrade";
+}
+
+// The same of the simulated world: tests/harness/sim/measured_faults_test.cc.
+TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
+  const Workshop workshop;
+  for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
+    const std::string name = listed.at("name");
+    if (name == "none") continue;
+    std::vector<std::string> flags = {"run", "--nemesis",          name, "--storage", "redis", "--time-limit",
+                                      "4s",  "--nemesis-interval", "1s", "--seed",    "1"};
+    if (name == "upgrade") flags.insert(flags.end(), {"--upgrade-from", NODE_PROGRAM});
+    const Ended ended = workshop.run(flags);
+    if (ended.errors.find("add --sim") != std::string::npos) continue;
+    EXPECT_NE(ended.output.find(" effect"), std::string::npos) << name << ended.output << ended.errors;
+    EXPECT_EQ(ended.output.find("not measured"), std::string::npos) << name << ended.output;
+  }
 }
 
 class Changes : public Nemeses {

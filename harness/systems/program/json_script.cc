@@ -8,6 +8,7 @@
 
 #include "checkers/formats/json.h"
 #include "harness/systems/attempts.h"
+#include "workloads/writes.h"
 
 namespace harness {
 namespace {
@@ -30,13 +31,6 @@ constexpr int kAttempts = 3;  // of an increment that nodes know again
 bool asks(const Operation& operation) {
   constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn"};
   return std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
-}
-
-bool writes(const Operation& operation) {
-  if (operation.f == "read" || operation.f == "echo") return false;
-  const List& steps = operation.value.list();
-  return operation.f != "txn" ||
-         std::any_of(steps.begin(), steps.end(), [](const Value& step) { return step.list()[0].string() != "r"; });
 }
 
 bool all_numbers(const List& values) {
@@ -109,7 +103,7 @@ class JsonScript : public Script {
  public:
   explicit JsonScript(Operation operation)
       : operation_(std::move(operation)),
-        attempts_({.writes = writes(operation_),
+        attempts_({.writes = workloads::writes(operation_),
                    .repeatable = operation_.retried,
                    .most = operation_.retried ? kAttempts : 1}) {}
 

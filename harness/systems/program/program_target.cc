@@ -44,40 +44,6 @@ Placeholders client_placeholders(const TargetFile& target, std::chrono::millisec
            {"timeout", fmt::format("{:g}", std::chrono::duration<double>(timeout).count())}}};
 }
 
-// The harness asks whether a node is there by an operation of the store. A store that is given a long time for the
-// operations of clients is given as long for these.
-class PatientConnector : public Connector {
- public:
-  PatientConnector(std::unique_ptr<Connector> inner, std::chrono::milliseconds timeout)
-      : inner_(std::move(inner)), timeout_(timeout) {}
-
-  std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
-                                      uint64_t client) override {
-    std::unique_ptr<Connection> connection = inner_->connect(host, greeting, client);
-    if (client != 0) return connection;
-    return std::make_unique<Patient>(std::move(connection), timeout_);
-  }
-  void expect(uint64_t client, const Host& host) override { inner_->expect(client, host); }
-
- private:
-  class Patient : public Connection {
-   public:
-    Patient(std::unique_ptr<Connection> inner, std::chrono::milliseconds least)
-        : inner_(std::move(inner)), least_(least) {}
-    void send(const Request& request, std::chrono::milliseconds timeout, Done done) override {
-      inner_->send(request, std::max(timeout, least_), std::move(done));
-    }
-    void cancel() override { inner_->cancel(); }
-
-   private:
-    const std::unique_ptr<Connection> inner_;
-    const std::chrono::milliseconds least_;
-  };
-
-  const std::unique_ptr<Connector> inner_;
-  const std::chrono::milliseconds timeout_;
-};
-
 class ProgramTarget : public System {
  public:
   ProgramTarget(TargetFile target, Words become) : target_(std::move(target)), become_(std::move(become)) {}
@@ -137,13 +103,9 @@ class ProgramTarget : public System {
 
   std::unique_ptr<Connector> connector(event_base* base, std::chrono::milliseconds timeout) const override {
     const Protocol protocol = target_.requests.protocol;
-    std::unique_ptr<Connector> plain;
-    if (protocol == Protocol::kNone) {
-      plain = std::make_unique<ProgramConnector>(base, *fill_in(target_.client, client_placeholders(target_, timeout)));
-    } else {
-      plain = std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
-    }
-    return std::make_unique<PatientConnector>(std::move(plain), timeout);
+    if (protocol != Protocol::kNone)
+      return std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
+    return std::make_unique<ProgramConnector>(base, *fill_in(target_.client, client_placeholders(target_, timeout)));
   }
   std::vector<Request> greeting() const override { return {}; }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {

@@ -1,5 +1,7 @@
 #include "checkers/recovery.h"
 
+#include "checkers/looks.h"
+
 #include <gtest/gtest.h>
 
 #include "tests/checkers/end_of_run/foreign_run.h"

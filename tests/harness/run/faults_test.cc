@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "checkers/fault_effects.h"
+#include "checkers/verdict.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_loop.h"
 #include "tests/harness/run/fakes.h"
@@ -58,6 +58,10 @@ class FaultsTest : public testing::Test {
     failures_ = faults.failures();
   }
   const std::vector<checkers::Event>& events() { return recorder_->settled().events; }
+  // The details of the checker `faults`.
+  checkers::Value reported() {
+    return checkers::judge(recorder_->settled(), {.only = {"faults"}}).results.at(0).details;
+  }
 
   sim::World world_{{}, {}};
   sim::SimLoop loop_{world_};
@@ -96,28 +100,28 @@ TEST_F(FaultsTest, TheSecondRecordOfAFaultHasWhatWasMeasured) {
   run({fault(5ms, Action::kPause, {"n2", "n3"})}, true);
   EXPECT_EQ(to_json(events()[0].value), R"({"nodes":["n2","n3"]})");
   EXPECT_EQ(to_json(events()[1].value), R"({"nodes":["n2","n3"],"stopped_processes":7})");
-  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
-  EXPECT_EQ(effects.measured, 1);
-  EXPECT_TRUE(effects.idle.empty());
-  EXPECT_FALSE(effects.none_had_any());
+  const checkers::Value effects = reported();
+  EXPECT_EQ(effects["measured"].integer(), 1);
+  EXPECT_TRUE(effects["idle"].list().empty());
+  EXPECT_FALSE(effects["none_had_any"].boolean());
 }
 
 TEST_F(FaultsTest, FaultsThatDidNothingAreNamed) {
   hosts_.measures = {{"lose disk n1", {{"killed_processes", 1}, {"lost_bytes", 0}}}};
   run({fault(1ms, Action::kHeal), partition(5ms), partition(10ms), fault(15ms, Action::kLoseDisk, {"n1"})}, true);
-  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
-  ASSERT_EQ(effects.idle.size(), 2U);
-  EXPECT_EQ(effects.idle[0].text, "lose-disk of n1 at 0.015 s: no bytes of disk lost");
-  EXPECT_EQ(effects.idle[1].text, "partition at 0.005 s: no packets dropped");
-  EXPECT_TRUE(effects.none_had_any());
+  const checkers::Value effects = reported();
+  ASSERT_EQ(effects["idle"].list().size(), 2U);
+  EXPECT_EQ(effects["idle"].list()[0]["text"].string(), "lose-disk of n1 at 0.015 s: no bytes of disk lost");
+  EXPECT_EQ(effects["idle"].list()[1]["text"].string(), "partition at 0.005 s: no packets dropped");
+  EXPECT_TRUE(effects["none_had_any"].boolean());
 }
 
 TEST_F(FaultsTest, AFaultWithoutAMeasurementIsNotSaidToHaveDoneNothing) {
   run({partition(5ms), fault(10ms, Action::kKill, {"n1"})}, true);
-  const checkers::FaultEffects effects = checkers::fault_effects(recorder_->settled());
-  EXPECT_EQ(effects.idle.size(), 1U);
-  EXPECT_EQ(effects.unmeasured, 1);
-  EXPECT_FALSE(effects.none_had_any());
+  const checkers::Value effects = reported();
+  EXPECT_EQ(effects["idle"].list().size(), 1U);
+  EXPECT_EQ(effects["unmeasured"].integer(), 1);
+  EXPECT_FALSE(effects["none_had_any"].boolean());
 }
 
 TEST_F(FaultsTest, HealingUndoesEverythingThatIsInForce) {

@@ -1,0 +1,83 @@
+#include "harness/cli/exports.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/checker.h"
+#include "checkers/effects.h"
+#include "checkers/looks.h"
+#include "checkers/overall.h"
+
+namespace harness {
+namespace {
+
+using checkers::Verdict;
+
+// An export is judged by what it has: the checkers of what it lacks are left out, and a note says so.
+void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
+  const auto leave_out = [&judged](std::string_view checker, std::string_view material) {
+    const auto is_of_it = [checker](const auto& row) { return row.checker == checker; };
+    std::erase_if(judged.judgement.results, is_of_it);
+    std::erase_if(judged.history.test.promises, is_of_it);
+    judged.history.notes.push_back(
+        fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
+  };
+  if (judged.history.test.has("dump")) leave_out("convergence", "dumps of replicas");
+  if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "ends of nodes");
+  judged.judgement.verdict = checkers::overall(judged.judgement.results);
+}
+
+// Would a run with these operations and faults have promised what was judged, whatever its other settings were?
+bool is_surely_promised(const checkers::History& history, const std::string& subject) {
+  using checkers::Effect;
+  bool linearizable = true, faults = false, data_at_risk = false;
+  for (const checkers::Event& event : history.events) {
+    if (event.process != checkers::kNemesisProcess) {
+      linearizable = linearizable && event.fields["mode"].string() == "lin";
+      continue;
+    }
+    const Effect effect = checkers::effect_of(event);
+    faults = faults || !checkers::is_look(event.f);
+    data_at_risk = data_at_risk || effect == Effect::kDown || effect == Effect::kDiskLost ||
+                   effect == Effect::kRemoved || effect == Effect::kStorageLost;
+  }
+  if (subject == "echo" || subject == "unique-ids" || subject == "bank") return true;
+  if (subject == "counter" || subject == "set" || subject == "queue") return linearizable ? !data_at_risk : !faults;
+  return linearizable && !data_at_risk;
+}
+
+// Without the settings of a run, a contradiction may be one that the run allowed.
+void doubt_violations(JudgedHistory& judged) {
+  checkers::Judgement& judgement = judged.judgement;
+  if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.subject.name)) return;
+  for (checkers::Result& result : judgement.results) {
+    if (result.verdict == Verdict::kInvalid) result.verdict = Verdict::kUnknown;
+  }
+  judgement.verdict = Verdict::kUnknown;
+  judged.history.notes.emplace_back(
+      "this export of a run does not say what the run promised, which may allow what was found: put its test.edn "
+      "beside it, or say with --model or --checker what must hold");
+}
+
+}  // namespace
+
+Export export_asked_for(const checkers::Judging& how) {
+  const auto& table = checkers::table_of_checkers();
+  const bool of_a_run = std::any_of(table.begin(), table.end(), [&how](const checkers::Checker& checker) {
+    const bool named = std::find(how.only.begin(), how.only.end(), checker.info.name) != how.only.end();
+    return named && checker.workloads != std::vector{checkers::kElsewhere};
+  });
+  return how.model.empty() && (how.only.empty() || of_a_run) ? Export::kAsRun : Export::kAsJepsens;
+}
+
+void allow_for_export(checkers::Lacks lacks, const checkers::Judging& how, JudgedHistory& judged) {
+  if (lacks == checkers::Lacks::kNothing || !how.only.empty()) return;
+  if (lacks != checkers::Lacks::kSettings) {
+    leave_out_checkers(lacks, judged);
+  } else if (how.isolation.empty()) {
+    doubt_violations(judged);
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,130 @@
+// Real databases show what is published of them (docs/targets.md, Real databases).
+#include <gtest/gtest.h>
+
+#include "harness/hosts/command.h"
+#include "tests/system/example.h"
+
+namespace system_test {
+namespace {
+
+constexpr const char* kEndOfClient = "\"{timeout}\"]";  // where the command of an example's client takes more flags
+
+// How many of five runs find a violation; the others must be valid.
+int violations(const std::string& example, const std::string& nemesis, const std::string& from = "",
+               const std::string& to = "", const std::vector<std::string>& more = {}) {
+  int found = 0;
+  for (int seed = 1; seed <= 5; ++seed) {
+    const Workshop workshop;
+    std::vector<std::string> flags = {"run",       "--target", example_with(workshop, from, to, example),
+                                      "--nemesis", nemesis,    "--time-limit",
+                                      "20s",       "--seed",   std::to_string(seed)};
+    flags.insert(flags.end(), more.begin(), more.end());
+    const Ended ended = workshop.run(flags);
+    EXPECT_LE(ended.exit_code, 1) << ended.output << ended.errors;
+    found += ended.exit_code == 1;
+  }
+  return found;
+}
+
+// Published of etcd: its registers are linearizable, and its serializable reads are stale.
+class LongEtcd : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (harness::find_program("etcd").empty()) GTEST_SKIP() << "etcd is not installed (Debian: etcd-server)";
+  }
+};
+
+TEST_F(LongEtcd, RegistersAreLinearizableUnderPartitionKillAndPause) {
+  EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause"), 0);
+}
+
+TEST_F(LongEtcd, SerializableReadsAreStale) {
+  EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--serializable\"]"), 3) << "of 5 runs";
+}
+
+// A holder that does not renew its lease in time, as one that is paused, still believes that it has the lock.
+TEST_F(LongEtcd, LocksAreSafeOnlyWhileTheirLeaseLasts) {
+  const std::vector<std::string> locks{"--workload", "lock", "--rate", "10"};
+  EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", locks), 0);
+  EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--lease\", \"2\"]", locks), 3)
+      << "of 5 runs";
+}
+
+TEST_F(LongEtcd, TransactionsAreStrictSerializable) {
+  EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", {"--workload", "txn-register"}), 0);
+}
+
+// Published of PostgreSQL: what each of its levels gives.
+class LongPostgresql : public testing::Test {
+ protected:
+  void SetUp() override {
+    const bool there = std::filesystem::exists("/usr/lib/postgresql") &&
+                       std::filesystem::exists("/usr/lib/python3/dist-packages/psycopg2");
+    if (!there) GTEST_SKIP() << "PostgreSQL is not installed (Debian: postgresql, python3-psycopg2)";
+  }
+  // `isolation`: as the client asks for it.
+  static int found(const std::string& isolation, const std::string& nemesis, const std::string& workload,
+                   const std::vector<std::string>& more = {}, const std::string& file = "postgresql") {
+    std::vector<std::string> flags{"--workload", workload, "--concurrency", "10", "--rate", "500"};
+    flags.insert(flags.end(), more.begin(), more.end());
+    return violations("postgresql/" + file, nemesis, kEndOfClient,
+                      "\"{timeout}\", \"--isolation\", \"" + isolation + "\"]", flags);
+  }
+};
+
+TEST_F(LongPostgresql, RepeatableReadIsSnapshotIsolationWithWriteSkew) {
+  EXPECT_EQ(found("repeatable read", "kill", "append"), 0);
+  EXPECT_GE(found("repeatable read", "none", "append", {"--model", "serializable"}), 3) << "of 5 runs";
+}
+
+TEST_F(LongPostgresql, SerializableHasNoWriteSkew) {
+  EXPECT_EQ(found("serializable", "kill", "append", {"--model", "serializable"}), 0);
+}
+
+TEST_F(LongPostgresql, ReadCommittedLosesUpdates) {
+  EXPECT_GE(found("read committed", "none", "txn-register"), 3) << "of 5 runs";
+  EXPECT_GE(found("read committed", "none", "bank"), 3) << "of 5 runs";
+}
+
+TEST_F(LongPostgresql, ReadsOfAReplicaAreStale) {
+  EXPECT_EQ(found("repeatable read", "partition", "append", {}, "replica"), 0);
+  const std::vector<std::string> fresh{"--model", "strong-snapshot-isolation"};
+  EXPECT_EQ(found("repeatable read", "none", "append", fresh), 0);
+  EXPECT_GE(found("repeatable read", "partition", "append", fresh, "replica"), 3) << "of 5 runs";
+}
+
+// Published of ZooKeeper: its reads may be stale, unless a write goes before them.
+class LongZooKeeper : public testing::Test {
+ protected:
+  void SetUp() override {
+    const bool there =
+        std::filesystem::exists("/usr/share/java/zookeeper.jar") && !harness::find_program("java").empty();
+    if (!there) GTEST_SKIP() << "ZooKeeper is not installed (Debian: libzookeeper-java, default-jre-headless)";
+  }
+};
+
+TEST_F(LongZooKeeper, ReadsAfterAWriteAreLinearizableUnderPartitionAndPause) {
+  EXPECT_EQ(violations("zookeeper/zookeeper", "partition,pause"), 0);
+}
+
+TEST_F(LongZooKeeper, LocalReadsAreStale) {
+  EXPECT_GE(violations("zookeeper/zookeeper", "partition", ", \"--write-first\"]", "]"), 1) << "of 5 runs";
+}
+
+// Published of Redis with Sentinel: a primary that is cut off goes on to acknowledge what is lost when it comes back.
+TEST(LongRedisSentinel, AcknowledgedWritesAreLostInAPartition) {
+  EXPECT_GE(violations("redis-sentinel/redis-sentinel", "partition", "", "", {"--workload", "counter"}), 2)
+      << "of 5 runs";
+}
+
+// It is the replication that loses them.
+TEST(LongRedisSentinel, OneServerAloneLosesNone) {
+  for (const char* seed : {"1", "2", "3", "4", "5"}) {
+    const Ended ended = Workshop().run({"run", "--target", "redis", "--workload", "counter", "--nemesis", "kill,pause",
+                                        "--time-limit", "20s", "--seed", seed});
+    EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  }
+}
+
+}  // namespace
+}  // namespace system_test

@@ -1,0 +1,19 @@
+// Which operations may change what a store holds.
+#pragma once
+
+#include <algorithm>
+
+#include "workloads/workload.h"
+
+namespace workloads {
+
+// `step` of a transaction: ["r", key, value], or the same with "w" or "append".
+inline bool is_write_step(const checkers::Value& step) { return step.list()[0].string() != "r"; }
+
+inline bool writes(const Operation& operation) {
+  const checkers::List& steps = operation.value.list();
+  if (operation.f == "txn") return std::any_of(steps.begin(), steps.end(), is_write_step);
+  return operation.f != "read" && operation.f != "echo";
+}
+
+}  // namespace workloads
