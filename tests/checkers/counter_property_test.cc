@@ -7,6 +7,7 @@
 #include "checkers/operations.h"
 #include "tests/checkers/draws.h"
 #include "tests/checkers/scenario.h"
+#include "tests/generators.h"
 
 namespace checkers {
 namespace {
@@ -77,7 +78,7 @@ RC_GTEST_PROP(CounterReads, AreStaleExactlyIfNoSubsetOfTheOpenIncrementsExplains
 
 RC_GTEST_PROP(CounterFinals, AreCondemnedExactlyIfNoSubsetOfTheIndeterminateIncrementsAddsUp, ()) {
   Scenario s = random_counter(Choices(*draws()));
-  const auto value = *rc::gen::inRange<int64_t>(-12, 30);
+  const auto value = *generators::in_range<int64_t>(-12, 30);
   s.final_read(1'000, "k", "n1", Value(value));
   const Operations operations(s.history);
   std::vector<int64_t> open;

@@ -6,11 +6,20 @@
 #include <cstdint>
 #include <vector>
 
+#include "tests/generators.h"
+
 namespace checkers {
 
 inline rc::Gen<std::vector<uint32_t>> draws() {
-  return rc::gen::withSize(
-      [](int size) { return rc::gen::resize(size * 4, rc::gen::arbitrary<std::vector<uint32_t>>()); });
+  return rc::gen::withSize([](int size) {
+    return rc::gen::resize(size * 4, rc::gen::container<std::vector<uint32_t>>(generators::any_bits<uint32_t>()));
+  });
+}
+
+// Places in a text, and bytes to put there.
+inline rc::Gen<std::vector<std::pair<uint16_t, uint8_t>>> some_damage() {
+  return rc::gen::container<std::vector<std::pair<uint16_t, uint8_t>>>(
+      rc::gen::pair(generators::any_bits<uint16_t>(), generators::any_bits<uint8_t>()));
 }
 
 }  // namespace checkers

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "nemesis/nemesis.h"
+#include "tests/generators.h"
 
 namespace nemesis {
 namespace {
@@ -14,14 +15,14 @@ using Action = FaultEvent::Action;
 using Nodes = std::vector<std::string>;
 
 rc::Gen<std::string> node_name() {
-  return rc::gen::map(rc::gen::inRange(1, 12), [](int number) { return "n" + std::to_string(number); });
+  return rc::gen::map(generators::in_range(1, 12), [](int number) { return "n" + std::to_string(number); });
 }
 
 rc::Gen<Nodes> some_nodes() { return rc::gen::nonEmpty(rc::gen::container<Nodes>(node_name())); }
 
 FaultEvent any_event() {
   FaultEvent event;
-  event.at = Millis(*rc::gen::inRange(0, 10'000'000));
+  event.at = Millis(*generators::in_range(0, 10'000'000));
   event.action =
       *rc::gen::element(Action::kPartition, Action::kHeal, Action::kKill, Action::kRestart, Action::kPause,
                         Action::kResume, Action::kLoseDisk, Action::kDropAcks, Action::kPassAcks, Action::kKillAckers,
@@ -32,7 +33,7 @@ FaultEvent any_event() {
     event.sides = *rc::gen::container<std::vector<Nodes>>(some_nodes());
     for (const std::string& from : *some_nodes()) event.cuts.push_back({from, *node_name()});
   } else if (event.action == Action::kKillAckers) {
-    event.count = *rc::gen::inRange(0, 1000);
+    event.count = *generators::in_range(0, 1000);
   } else if (event.action != Action::kHeal && event.action != Action::kPassAcks &&
              event.action != Action::kRestartAckers) {
     event.nodes = *some_nodes();
@@ -49,7 +50,8 @@ RC_GTEST_PROP(ScheduleProperty, WhatIsPrintedIsReadBackUnchanged, ()) {
   RC_ASSERT(read->faults == std::vector<FaultEvent>{event});
 }
 
-RC_GTEST_PROP(ScheduleProperty, AnySubsetOfItsLinesIsALegalSchedule, (uint64_t seed)) {
+RC_GTEST_PROP(ScheduleProperty, AnySubsetOfItsLinesIsALegalSchedule, ()) {
+  const auto seed = *generators::any_number<uint64_t>();
   const auto whole = draw_schedule(
       {.nemeses = {"partition", "kill", "pause", "lose-disk", "drop-acks", "kill-ackers", "kill-storage", "membership"},
        .nodes = {"n1", "n2", "n3", "n4", "n5"},

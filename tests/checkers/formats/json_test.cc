@@ -6,7 +6,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tests/checkers/draws.h"
 #include "tests/checkers/random.h"
+#include "tests/generators.h"
 
 namespace checkers {
 namespace {
@@ -137,7 +139,7 @@ rc::Gen<std::string> nearly_json() {
       "false",   "0",       "1",     "-",         "-1",   "1.5",  "1e5",         "\"",    "\\",    "\\n",
       "\\u00e4", "\\ud83e", "nul",   " ",         "\t",   "ä",    "\xff",        "01",    "1e999", "2.5e-3",
       "\x01",    "\"a\":1", "[1,2]", "{\"a\":0}", "1e-5", "\xc3", "\xed\xa0\x80"};
-  return rc::gen::map(rc::gen::container<std::vector<uint16_t>>(rc::gen::arbitrary<uint16_t>()),
+  return rc::gen::map(rc::gen::container<std::vector<uint16_t>>(generators::any_bits<uint16_t>()),
                       [](const std::vector<uint16_t>& picks) {
                         std::string text;
                         for (const uint16_t pick : picks) text += kParts[pick % kParts.size()];
@@ -163,7 +165,8 @@ RC_GTEST_PROP(Json, TheLibraryAcceptsTheSameTextsAndSeesTheSame, ()) {
   for (int i = 0; i < 50; ++i) compare(*nearly_json());
 }
 
-RC_GTEST_PROP(Json, DamagedLinesAreSeenTheSame, (const std::vector<std::pair<uint16_t, uint8_t>>& damage)) {
+RC_GTEST_PROP(Json, DamagedLinesAreSeenTheSame, ()) {
+  const auto damage = *some_damage();
   std::string text =
       R"({"type":"ok","index":12,"time":1234567,"process":3,"f":"read","key":"cart:1","value":[{"item":"milk","quantity":2.5,"tags":{"s1:1":-2}}],"r":2,"mode":"strict","ä":null})";
   for (const auto& [position, byte] : damage) text[position % text.size()] = static_cast<char>(byte);

@@ -10,6 +10,7 @@
 #include "checkers/history_file.h"
 #include "tests/checkers/draws.h"
 #include "tests/checkers/scenario.h"
+#include "tests/generators.h"
 
 namespace checkers {
 namespace {
@@ -83,7 +84,7 @@ void survive(std::string text, const std::vector<std::pair<uint16_t, uint8_t>>& 
 RC_GTEST_PROP(HistoryFile, DamagedJsonIsAnErrorOrAHistory, ()) {
   const std::string text = example();
   RC_ASSERT(!text.empty());
-  survive(text, *rc::gen::arbitrary<std::vector<std::pair<uint16_t, uint8_t>>>());
+  survive(text, *some_damage());
 }
 
 RC_GTEST_PROP(HistoryFile, DamagedEdnIsAnErrorOrAHistory, ()) {
@@ -92,7 +93,7 @@ RC_GTEST_PROP(HistoryFile, DamagedEdnIsAnErrorOrAHistory, ()) {
   RC_ASSERT(history.has_value());
   std::string text;
   for (const Event& event : history->events) text += to_edn(event);
-  survive(text, *rc::gen::arbitrary<std::vector<std::pair<uint16_t, uint8_t>>>());
+  survive(text, *some_damage());
 }
 
 RC_GTEST_PROP(HistoryFile, GarbageIsAnErrorOrAHistory, (const std::string& garbage)) { survive(garbage + "\n", {}); }

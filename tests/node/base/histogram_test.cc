@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "tests/generators.h"
+
 namespace node {
 namespace {
 
@@ -22,8 +24,8 @@ TEST(Histogram, BucketsFollowEachOtherWithoutGaps) {
 TEST(Histogram, AnEmptyOneHasNoQuantiles) { EXPECT_EQ(Histogram().quantile(0.5), 0u); }
 
 RC_GTEST_PROP(HistogramProperty, QuantilesAreAtMostASixteenthTooHigh, ()) {
-  const auto value = rc::gen::mapcat(rc::gen::inRange(0, 36),
-                                     [](int bits) { return rc::gen::inRange<uint64_t>(0, uint64_t{1} << bits); });
+  const auto value = rc::gen::mapcat(generators::in_range(0, 36),
+                                     [](int bits) { return generators::in_range<uint64_t>(0, uint64_t{1} << bits); });
   std::vector<uint64_t> values = *rc::gen::nonEmpty(rc::gen::container<std::vector<uint64_t>>(value));
   Histogram histogram;
   for (uint64_t v : values) histogram.add(v);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "node/causality/encoded_record.h"
+#include "tests/generators.h"
 #include "tests/node/causality/generators.h"
 
 namespace node {
@@ -78,7 +79,7 @@ RC_GTEST_PROP(ContextProperty, ComesBackFromItsToken, ()) {
 // Equal states must have equal bytes, so only one spelling of each may be read.
 RC_GTEST_PROP(ContextProperty, ATokenIsRefusedOrIsTheOnlySpelling, ()) {
   std::string bytes = from_hex((*a_context()).token());
-  bytes[*rc::gen::inRange<size_t>(0, bytes.size())] = static_cast<char>(*rc::gen::inRange(0, 256));
+  bytes[*generators::in_range<size_t>(0, bytes.size())] = static_cast<char>(*generators::in_range(0, 256));
   Context read;
   if (Context::from_token(to_hex(bytes), read)) RC_ASSERT(read.token() == to_hex(bytes));
 }
@@ -172,9 +173,10 @@ RC_GTEST_PROP(RecordProperty, EverySiblingIsInTheContext, ()) {
 
 // ---- Records of legal histories: the siblings are exactly the maximal writes
 
-struct Event {  // a write, or without dot a deletion
+struct Event {  // a write; without a dot a deletion, or an addition to the counter
   Dot dot;
   DotSet covers;
+  int64_t amount = 0;
 };
 
 struct World {
@@ -186,14 +188,21 @@ struct World {
       known[step.replica].insert(known[step.other].begin(), known[step.other].end());
       return;
     }
+    const Actor self = Actor::incarnation(step.replica + 1, 0);
     if (step.fresh) read[step.other] = records[step.other].context;
     Record delta;
-    delta.context = read[step.other];
+    if (step.kind != Step::Kind::kAdd) delta.context = read[step.other];
     Event event{{}, dots_in(delta.context)};
-    if (step.kind == Step::Kind::kWrite) {
-      Actor self = Actor::incarnation(step.replica + 1, 0);
+    if (step.kind == Step::Kind::kAdd) {
+      const Tally* before = records[step.replica].find(self);
+      Tally tally = before == nullptr ? Tally{self} : *before;
+      ++tally.n;
+      (step.amount < 0 ? tally.minus : tally.plus) += static_cast<uint64_t>(std::abs(step.amount));
+      delta.put(tally);
+      event.amount = step.amount;
+    } else if (step.kind == Step::Kind::kWrite) {
       event.dot = {self, records[step.replica].context.last(self) + 1};
-      delta.put({event.dot, PlainValue{std::to_string(events.size()), 0}});
+      delta.put({event.dot, PlainValue{std::string(1, step.value), 0}});
     }
     known[step.replica].insert(events.size());
     events.push_back(std::move(event));
@@ -204,9 +213,10 @@ struct World {
   DotSet maximal(size_t replica) const {
     DotSet dots;
     for (size_t i : known[replica]) {
-      bool covered = std::any_of(known[replica].begin(), known[replica].end(),
-                                 [&](size_t j) { return events[j].covers.count(events[i].dot) > 0; });
-      if (events[i].dot.n > 0 && !covered) dots.insert(events[i].dot);
+      if (events[i].dot.n > 0) dots.insert(events[i].dot);
+    }
+    for (size_t i : known[replica]) {
+      for (const Dot& covered : events[i].covers) dots.erase(covered);
     }
     return dots;
   }
@@ -219,9 +229,9 @@ struct World {
 
 // Row F10: syntactic reconciliation.
 RC_GTEST_PROP(RecordProperty, SiblingsAreExactlyTheWritesThatNoKnownWriteSupersedes, ()) {
-  constexpr size_t kReplicas = 3;
-  World world(kReplicas);
-  for (const Step& step : a_history(kReplicas)) {
+  const Steps history = *a_history();
+  World world(history.replicas);
+  for (const Step& step : history.steps) {
     world.take(step);
     DotSet kept;
     for (const Sibling& sibling : world.records[step.replica].siblings) kept.insert(sibling.dot);
@@ -229,18 +239,114 @@ RC_GTEST_PROP(RecordProperty, SiblingsAreExactlyTheWritesThatNoKnownWriteSuperse
   }
 }
 
+RC_GTEST_PROP(RecordProperty, TalliesAddUpToTheAmountsThatAReplicaHasHeardOf, ()) {
+  const Steps history = *a_history();
+  World world(history.replicas);
+  for (const Step& step : history.steps) {
+    world.take(step);
+    int64_t heard = 0, tallied = 0;
+    for (size_t event : world.known[step.replica]) heard += world.events[event].amount;
+    for (const Tally& tally : world.records[step.replica].tallies)
+      tallied += static_cast<int64_t>(tally.plus - tally.minus);
+    RC_ASSERT(tallied == heard);
+  }
+}
+
 // Row G5: the same updates, the same state.
 RC_GTEST_PROP(RecordProperty, ReplicasThatHeardEachOtherAreEqualWhateverTheOrder, ()) {
-  constexpr size_t kReplicas = 4;
-  World world(kReplicas);
-  for (const Step& step : a_history(kReplicas)) world.take(step);
-  std::vector<size_t> order{0, 1, 2, 3};
+  const Steps history = *a_history();
+  World world(history.replicas);
+  for (const Step& step : history.steps) world.take(step);
   Record forward;
   Record backward;
-  for (size_t replica : order) forward.merge(world.records[replica]);
-  std::reverse(order.begin(), order.end());
-  for (size_t replica : order) backward.merge(world.records[replica]);
+  for (const Record& record : world.records) forward.merge(record);
+  std::reverse(world.records.begin(), world.records.end());
+  for (const Record& record : world.records) backward.merge(record);
   RC_ASSERT(forward.encode() == backward.encode());
+}
+
+// ---- What the generators cover
+
+// As a search of 100 cases draws them: one of each size.
+template <typename T>
+std::vector<T> cases_of(const rc::Gen<T>& generator) {
+  std::vector<T> cases;
+  for (int size = 0; size < 100; ++size)
+    cases.push_back(generator(rc::Random(static_cast<uint64_t>(size)), size).value());
+  return cases;
+}
+
+size_t actors_in(const Context& context) {
+  std::set<Actor> actors;
+  for (const Context::Run& run : context.runs()) actors.insert(run.actor);
+  return actors.size();
+}
+
+bool has_equal_siblings(const Record& record) {
+  std::set<Content> contents;
+  for (const Sibling& sibling : record.siblings) contents.insert(sibling.content);
+  return contents.size() < record.siblings.size();
+}
+
+TEST(Generators, CoverTheirWholeRangeAtTheSmallestSizeAndShrink) {
+  std::set<int> numbers;
+  int64_t least = 0, most = 0;
+  for (uint64_t seed = 0; seed < 200; ++seed) {
+    const auto number = generators::in_range(0, 5)(rc::Random(seed), 0);
+    numbers.insert(number.value());
+    const auto smaller = number.shrinks().next();
+    EXPECT_EQ(smaller ? smaller->value() : 0, 0);
+    EXPECT_EQ(static_cast<bool>(smaller), number.value() > 0);
+    const int64_t large = generators::any_number<int64_t>()(rc::Random(seed), 0).value();
+    least = std::min(least, large);
+    most = std::max(most, large);
+  }
+  EXPECT_EQ(numbers, (std::set<int>{0, 1, 2, 3, 4}));
+  EXPECT_EQ(least, INT64_MIN);
+  EXPECT_EQ(most, INT64_MAX);
+}
+
+TEST(Generators, RecordsHaveDozensOfActorsAndEqualValuesAndMeet) {
+  const std::vector<Record> records = cases_of(a_record());
+  int crowded = 0, equal = 0, meeting = 0;
+  for (size_t i = 1; i < records.size(); ++i) {
+    const auto in_other = [&](const Sibling& sibling) { return records[i - 1].context.contains(sibling.dot); };
+    crowded += actors_in(records[i].context) >= 24;
+    equal += has_equal_siblings(records[i]);
+    meeting += std::any_of(records[i].siblings.begin(), records[i].siblings.end(), in_other);
+  }
+  EXPECT_GE(crowded, 15);
+  EXPECT_GE(equal, 40);
+  EXPECT_GE(meeting, 40);
+}
+
+TEST(Generators, HistoriesHaveConcurrentEqualWritesLargeAmountsAndDozensOfActors) {
+  int all_act = 0, concurrent = 0, equal = 0, crowded = 0, large = 0, negative = 0;
+  for (const Steps& history : cases_of(a_history())) {
+    World world(history.replicas);
+    std::set<size_t> acting;
+    for (const Step& step : history.steps) {
+      world.take(step);
+      if (step.kind != Step::Kind::kHear) acting.insert(step.replica);
+    }
+    const auto in_some_record = [&world](auto holds) {
+      return std::any_of(world.records.begin(), world.records.end(), holds);
+    };
+    all_act += acting.size() == history.replicas;
+    concurrent += in_some_record([](const Record& record) { return record.siblings.size() > 1; });
+    equal += in_some_record(has_equal_siblings);
+    crowded += in_some_record([](const Record& record) { return actors_in(record.context) > 10; });
+    for (const Event& event : world.events) {
+      large += event.amount > INT32_MAX;
+      negative += event.amount < INT32_MIN;
+    }
+  }
+  EXPECT_GE(all_act, 35);
+  EXPECT_GE(concurrent, 60);
+  EXPECT_GE(equal, 50);
+  EXPECT_GE(crowded, 5) << "the paper prunes a clock at ten entries";
+  EXPECT_GE(large, 50);
+  EXPECT_GE(negative, 50);
 }
 
 // ---- Bytes
@@ -263,14 +369,14 @@ RC_GTEST_PROP(RecordCodec, EqualStatesHaveEqualBytes, ()) {
 RC_GTEST_PROP(RecordCodec, TruncatedOrLengthenedBytesAreRefused, ()) {
   std::string bytes = (*a_record()).encode();
   Record read;
-  RC_ASSERT(!Record::decode(bytes.substr(0, *rc::gen::inRange<size_t>(0, bytes.size())), read));
-  RC_ASSERT(!Record::decode(bytes + std::string(1, *rc::gen::arbitrary<char>()), read));
+  RC_ASSERT(!Record::decode(bytes.substr(0, *generators::in_range<size_t>(0, bytes.size())), read));
+  RC_ASSERT(!Record::decode(bytes + std::string(1, *generators::any_bits<char>()), read));
 }
 
 RC_GTEST_PROP(RecordCodec, DamagedBytesAreRefusedOrMeanAnotherRecord, ()) {
   std::string bytes = (*a_record()).encode();
   const std::string intact = bytes;
-  bytes[*rc::gen::inRange<size_t>(0, bytes.size())] ^= static_cast<char>(*rc::gen::inRange(1, 256));
+  bytes[*generators::in_range<size_t>(0, bytes.size())] ^= static_cast<char>(*generators::in_range(1, 256));
   Record read;
   if (!Record::decode(bytes, read)) return;
   RC_ASSERT(read.encode() == bytes);
@@ -321,7 +427,8 @@ RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
 
 RC_GTEST_PROP(EncodedRecordProperty, ReadsNothingThatIsNoRecordOrHoldsMoreThanSiblings, ()) {
   std::string bytes = (*rc::gen::arbitrary<bool>() ? siblings_alone() : *a_record()).encode();
-  if (*rc::gen::arbitrary<bool>()) bytes[*rc::gen::inRange<size_t>(0, bytes.size())] = *rc::gen::arbitrary<char>();
+  if (*rc::gen::arbitrary<bool>())
+    bytes[*generators::in_range<size_t>(0, bytes.size())] = *generators::any_bits<char>();
   Record record;
   const bool whole = Record::decode(bytes, record);
   RC_ASSERT(EncodedRecord().read(bytes) == (whole && record.tallies.empty() && record.linear.empty()));

@@ -8,21 +8,27 @@
 #include <vector>
 
 #include "node/causality/record.h"
+#include "tests/generators.h"
 
 namespace node {
 
-// Few actors and small numbers, so that states meet.
+// Mostly a few actors and small numbers, so that states meet; but a large state has dozens of actors.
 inline rc::Gen<Actor> an_actor() {
-  return rc::gen::element(Actor::incarnation(1, 1), Actor::incarnation(1, 2), Actor::incarnation(~uint64_t{0}, 7),
-                          Actor::session("a"), Actor::session("b.c_d-E0123456.7"));
+  const auto few =
+      rc::gen::element(Actor::incarnation(1, 1), Actor::incarnation(1, 2), Actor::incarnation(~uint64_t{0}, 7),
+                       Actor::session("a"), Actor::session("b.c_d-E0123456.7"));
+  const auto many = rc::gen::map(generators::in_range<uint64_t>(0, 64), [](uint64_t n) {
+    return n % 2 == 0 ? Actor::incarnation(n, n) : Actor::session("s" + std::to_string(n));
+  });
+  return rc::gen::weightedOneOf<Actor>({{3, few}, {2, many}});
 }
 
 inline rc::Gen<Dot> a_dot() {
-  return rc::gen::apply(
-      [](Actor actor, uint64_t n) {
-        return Dot{actor, n};
-      },
-      an_actor(), rc::gen::inRange<uint64_t>(1, 12));
+  const auto number =
+      rc::gen::weightedOneOf<uint64_t>({{18, generators::in_range<uint64_t>(1, 12)},
+                                        {1, generators::in_range<uint64_t>(1, Dot::kMaxNamed)},
+                                        {1, generators::in_range<uint64_t>(Dot::kMaxNamed - 3, Dot::kMaxNamed + 1)}});
+  return rc::gen::apply([](Actor actor, uint64_t n) { return Dot{actor, n}; }, an_actor(), number);
 }
 
 inline Context context_of(const std::vector<Dot>& dots) {
@@ -34,7 +40,7 @@ inline Context context_of(const std::vector<Dot>& dots) {
 inline rc::Gen<Context> a_context() { return rc::gen::map(rc::gen::container<std::vector<Dot>>(a_dot()), context_of); }
 
 inline rc::Gen<std::string> some_bytes() {
-  return rc::gen::container<std::string>(rc::gen::cast<char>(rc::gen::inRange(0, 256)));
+  return rc::gen::container<std::string>(rc::gen::cast<char>(generators::in_range(0, 256)));
 }
 
 inline rc::Gen<CartLine> a_line() {
@@ -42,7 +48,7 @@ inline rc::Gen<CartLine> a_line() {
       [](std::string item, int64_t quantity) {
         return CartLine{std::move(item), quantity};
       },
-      some_bytes(), rc::gen::arbitrary<int64_t>());
+      some_bytes(), generators::any_number<int64_t>());
 }
 
 inline rc::Gen<Content> some_content() {
@@ -50,8 +56,9 @@ inline rc::Gen<Content> some_content() {
       [](std::string bytes, int64_t wall) {
         return Content(PlainValue{std::move(bytes), wall});
       },
-      some_bytes(), rc::gen::arbitrary<int64_t>());
+      some_bytes(), generators::any_number<int64_t>());
   rc::Gen<Content> line = rc::gen::map(a_line(), [](CartLine l) { return Content(std::move(l)); });
+  const auto usual = rc::gen::element<Content>(PlainValue{"same", 1}, CartLine{"same", 1});  // equal under several dots
   rc::Gen<CartEntry> entry = rc::gen::apply(
       [](Dot tag, CartLine l) {
         return CartEntry{tag, std::move(l)};
@@ -61,8 +68,8 @@ inline rc::Gen<Content> some_content() {
       [](int64_t wall, std::vector<CartEntry> entries) {
         return Content(WholeCart{wall, std::move(entries)});
       },
-      rc::gen::arbitrary<int64_t>(), rc::gen::container<std::vector<CartEntry>>(entry));
-  return rc::gen::oneOf(plain, line, cart);
+      generators::any_number<int64_t>(), rc::gen::container<std::vector<CartEntry>>(entry));
+  return rc::gen::oneOf(usual, plain, line, cart);
 }
 
 inline rc::Gen<Tag> a_tag() {
@@ -70,7 +77,7 @@ inline rc::Gen<Tag> a_tag() {
       [](uint64_t counter, Actor actor) {
         return Tag{counter, actor};
       },
-      rc::gen::inRange<uint64_t>(1, 5), an_actor());
+      generators::in_range<uint64_t>(1, 5), an_actor());
 }
 
 // A state with a tag, and perhaps a value and claims.
@@ -95,11 +102,12 @@ inline rc::Gen<Record> a_record() {
         return Sibling{dot, std::move(content)};
       },
       a_dot(), some_content());
+  const auto total = rc::gen::oneOf(generators::in_range<uint64_t>(0, 3), generators::any_number<uint64_t>());
   rc::Gen<Tally> tally = rc::gen::apply(
       [](Actor actor, uint64_t n, uint64_t plus, uint64_t minus) {
         return Tally{actor, n, plus, minus};
       },
-      an_actor(), rc::gen::inRange<uint64_t>(1, 5), rc::gen::arbitrary<uint64_t>(), rc::gen::inRange<uint64_t>(0, 3));
+      an_actor(), generators::in_range<uint64_t>(1, 5), total, total);
   return rc::gen::apply(
       [](Context context, const std::vector<Sibling>& siblings, const std::vector<Tally>& tallies, bool lin,
          Linear linear) {
@@ -114,29 +122,51 @@ inline rc::Gen<Record> a_record() {
       rc::gen::arbitrary<bool>(), a_linear());
 }
 
-// A step of a history: at a replica, someone writes or deletes with a context that some replica once gave; or a replica
-// hears all of another's state.
+// A step of a history: at a replica, someone writes or deletes with a context that some replica once gave, or adds to a
+// counter; or a replica hears all of another's state.
 struct Step {
-  enum class Kind { kWrite, kDelete, kHear };
+  enum class Kind { kWrite, kDelete, kAdd, kHear };
   Kind kind;
   size_t replica;
-  size_t other;  // whom it hears; whose state the writer read
-  bool fresh;    // the writer read it now; else long ago
+  size_t other;    // whom it hears; whose state the writer read
+  bool fresh;      // the writer read it now; else long ago
+  char value;      // that is written: one of so few that equal ones are common
+  int64_t amount;  // that is added; small enough that no total of a history overflows
 };
 
-inline std::vector<Step> a_history(size_t replicas) {
-  auto step = rc::gen::apply(
-      [](Step::Kind kind, size_t replica, size_t other, bool fresh) {
-        return Step{kind, replica, other, fresh};
-      },
-      rc::gen::weightedElement<Step::Kind>({{4, Step::Kind::kWrite}, {1, Step::Kind::kDelete}, {3, Step::Kind::kHear}}),
-      rc::gen::inRange<size_t>(0, replicas), rc::gen::inRange<size_t>(0, replicas), rc::gen::arbitrary<bool>());
-  return *rc::gen::container<std::vector<Step>>(step);
+struct Steps {
+  size_t replicas = 0;  // each is an actor
+  std::vector<Step> steps;
+};
+
+inline rc::Gen<Steps> a_history() {
+  const auto replicas = rc::gen::oneOf(generators::in_range<size_t>(2, 5), generators::in_range<size_t>(5, 49));
+  return rc::gen::mapcat(replicas, [](size_t count) {
+    using Kind = Step::Kind;
+    const auto step = rc::gen::apply(
+        [](Kind kind, size_t replica, size_t other, bool fresh, char value, int64_t amount) {
+          return Step{kind, replica, other, fresh, value, amount / 1024};
+        },
+        rc::gen::weightedElement<Kind>({{4, Kind::kWrite}, {1, Kind::kDelete}, {2, Kind::kAdd}, {4, Kind::kHear}}),
+        generators::in_range<size_t>(0, count), generators::in_range<size_t>(0, count), rc::gen::arbitrary<bool>(),
+        rc::gen::element('a', 'b', 'c'), generators::any_number<int64_t>());
+    return rc::gen::map(rc::gen::scale(2, rc::gen::container<std::vector<Step>>(step)),
+                        [count](std::vector<Step> steps) {
+                          return Steps{count, std::move(steps)};
+                        });
+  });
 }
 
 // How RapidCheck shows counter-examples.
 inline void showValue(const Record& record, std::ostream& os) { os << to_hex(record.encode()); }
 inline void showValue(const Context& context, std::ostream& os) { os << context.token(); }
+inline void showValue(const Steps& history, std::ostream& os) {
+  constexpr const char* kKinds[] = {"writes", "deletes", "adds", "hears"};
+  for (const Step& step : history.steps) {
+    os << step.replica << ' ' << kKinds[static_cast<size_t>(step.kind)] << " (other " << step.other << ", fresh "
+       << step.fresh << ", value " << step.value << ", amount " << step.amount << ")\n";
+  }
+}
 inline void showValue(const Dot& dot, std::ostream& os) { os << dot.to_string(); }
 
 }  // namespace node

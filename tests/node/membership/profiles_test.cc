@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "node/membership/load_meter.h"
+#include "tests/generators.h"
 
 namespace node {
 namespace {
@@ -25,9 +26,9 @@ Profile profile(const std::string& name, uint64_t generation, uint64_t version, 
 // What a profile says is a function of who it is of, and of its version, as it is when each node writes its own.
 std::vector<Profile> some_profiles() {
   std::vector<Profile> list;
-  for (int i = *rc::gen::inRange(0, 6); i > 0; --i) {
+  for (int i = *generators::in_range(0, 6); i > 0; --i) {
     const auto name = *rc::gen::element<std::string>("a", "b", "c");
-    const auto generation = *rc::gen::inRange<uint64_t>(1, 4), version = *rc::gen::inRange<uint64_t>(1, 4);
+    const auto generation = *generators::in_range<uint64_t>(1, 4), version = *generators::in_range<uint64_t>(1, 4);
     list.push_back(profile(name, generation, version, generation * 10 + version));
   }
   return list;

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "node/base/hash.h"
+#include "tests/generators.h"
 
 namespace node {
 namespace {
@@ -16,8 +17,8 @@ uint64_t digest_of(const std::string& key, const std::string& bytes) { return ha
 
 // Few slots, so that leaves split.
 std::string some_key() {
-  const auto slot = static_cast<Slot>(*rc::gen::inRange(0, 2));
-  return storage_key(slot, std::to_string(*rc::gen::inRange(0, 400)));
+  const auto slot = static_cast<Slot>(*generators::in_range(0, 2));
+  return storage_key(slot, std::to_string(*generators::in_range(0, 400)));
 }
 
 std::set<std::string> keys_in(const Tree& tree, const Region& region) {
@@ -44,10 +45,10 @@ TEST(Tree, FindsPrefetchedKeysWhetherTheirLeafIsSplitEmptyOrMissing) {
 RC_GTEST_PROP(TreeProperty, HoldsWhatAMapHoldsAndItsDigestsAreTheXorOfWhatIsBelow, ()) {
   Tree tree;
   std::map<std::string, std::string> model;
-  const int steps = *rc::gen::inRange(0, 600);
+  const int steps = *generators::in_range(0, 600);
   for (int i = 0; i < steps; ++i) {
     const std::string key = some_key();
-    if (*rc::gen::inRange(0, 4) == 0) {
+    if (*generators::in_range(0, 4) == 0) {
       tree.erase(key, Instant{0});
       model.erase(key);
     } else {
@@ -97,7 +98,7 @@ RC_GTEST_PROP(TreeProperty, EqualSetsHaveEqualDigestsHoweverTheyCameAbout, ()) {
   }
   for (int i = 20; i < 200; ++i)
     shrunk.erase(storage_key(7, std::to_string(i)), Instant{0});  // split, and nearly empty
-  const unsigned nibble = *rc::gen::inRange(0u, 16u);
+  const unsigned nibble = *generators::in_range(0u, 16u);
   const Region part = Region{7, 0, 0}.child(nibble);
   RC_ASSERT(grown.digest(Region{7, 0, 0}) == shrunk.digest(Region{7, 0, 0}));
   RC_ASSERT(grown.digest(part) == shrunk.digest(part));
@@ -107,7 +108,7 @@ RC_GTEST_PROP(TreeProperty, EqualSetsHaveEqualDigestsHoweverTheyCameAbout, ()) {
 RC_GTEST_PROP(TreeProperty, APageGoesOnWhereTheLastOneEnded, ()) {
   Tree tree;
   std::set<std::string> model;
-  const int keys = *rc::gen::inRange(0, 300);
+  const int keys = *generators::in_range(0, 300);
   for (int i = 0; i < keys; ++i) {
     const std::string key = some_key();
     tree.put(key, "x", 1, Instant{0});

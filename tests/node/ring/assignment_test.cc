@@ -11,6 +11,7 @@
 #include "node/ring/rebalance.h"
 #include "node/ring/routing_table.h"
 #include "node/ring/spread.h"
+#include "tests/generators.h"
 
 namespace node {
 namespace {
@@ -241,13 +242,13 @@ TEST(Spread, MovesPointsOffAHotMember) {
 }
 
 RC_GTEST_PROP(SpreadProperty, TheLoadsItKeepsInMindAreThoseOfItsPoints, ()) {
-  RoutingTable table = cluster({RingKind::Cut::kTokens, *rc::gen::inRange(1, 6)}, *rc::gen::inRange(2, 7));
+  RoutingTable table = cluster({RingKind::Cut::kTokens, *generators::in_range(1, 6)}, *generators::in_range(2, 7));
   const size_t members = table.members.size();
   std::vector<NodeIndex> takers;
   for (size_t i = 0; i < members; ++i) takers.push_back(static_cast<NodeIndex>(i));
   std::vector<uint32_t> loads;
-  for (size_t i = 0; i < table.points.size(); ++i) loads.push_back(static_cast<uint32_t>(*rc::gen::inRange(0, 50)));
-  const auto replicas = static_cast<size_t>(*rc::gen::inRange(1, 4));
+  for (size_t i = 0; i < table.points.size(); ++i) loads.push_back(static_cast<uint32_t>(*generators::in_range(0, 50)));
+  const auto replicas = static_cast<size_t>(*generators::in_range(1, 4));
   Spread spread(table.points, std::vector<int>(members, 100), replicas, loads);
   spread.even_out(std::vector<bool>(table.points.size(), true), takers, 5);
   const Spread afresh(spread.points(), std::vector<int>(members, 100), replicas, loads);

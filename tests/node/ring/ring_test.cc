@@ -9,6 +9,7 @@
 #include <numeric>
 
 #include "node/base/hash.h"
+#include "tests/generators.h"
 
 namespace node {
 namespace {
@@ -25,8 +26,8 @@ Places all_of(int members) {
 Points any_points(int count, int members) {
   std::map<Slot, NodeIndex> points;
   while (static_cast<int>(points.size()) < count) {
-    auto slot = static_cast<Slot>(*rc::gen::inRange<int>(0, kSlots));
-    points[slot] = static_cast<NodeIndex>(*rc::gen::inRange(0, members));
+    auto slot = static_cast<Slot>(*generators::in_range<int>(0, kSlots));
+    points[slot] = static_cast<NodeIndex>(*generators::in_range(0, members));
   }
   Points list;
   for (const auto& [slot, member] : points) list.push_back({slot, member});
@@ -52,8 +53,8 @@ Places walk_by_hand(const Points& points, const Places& members, Slot slot) {
 // Row RT2: the lower bound, against brute force.
 // With no point, one, or many; on a point and beside it; where the circle closes.
 RC_GTEST_PROP(RingProperty, EveryWalkIsTheOneDoneByHand, ()) {
-  const int members = *rc::gen::inRange(1, 9);
-  const Points points = any_points(*rc::gen::inRange(0, 100), members);
+  const int members = *generators::in_range(1, 9);
+  const Points points = any_points(*generators::in_range(0, 100), members);
   const Ring ring(points, all_of(members));
   std::vector<int> slots = {0, 1, kSlots - 2, kSlots - 1};
   for (const Point& point : points) slots.insert(slots.end(), {point.slot - 1, point.slot, point.slot + 1});
@@ -66,9 +67,9 @@ RC_GTEST_PROP(RingProperty, EveryWalkIsTheOneDoneByHand, ()) {
 // Row D1: distinct hosts for every slot.
 // A walk has each machine once, also where it wraps, however its points cluster: N homes are N machines.
 RC_GTEST_PROP(RingProperty, EveryWalkMeetsEveryMemberOnce, ()) {
-  const int members = *rc::gen::inRange(1, 9);
-  const Ring ring(any_points(*rc::gen::inRange(1, 40), members), all_of(members));
-  for (int slot = kSlots - 1; slot >= 0; slot -= *rc::gen::inRange(1, 100)) {
+  const int members = *generators::in_range(1, 9);
+  const Ring ring(any_points(*generators::in_range(1, 40), members), all_of(members));
+  for (int slot = kSlots - 1; slot >= 0; slot -= *generators::in_range(1, 100)) {
     Places walk = ring.walk(static_cast<Slot>(slot));
     std::sort(walk.begin(), walk.end());
     RC_ASSERT(walk == all_of(members));
@@ -77,16 +78,16 @@ RC_GTEST_PROP(RingProperty, EveryWalkMeetsEveryMemberOnce, ()) {
 
 // The others' walk is the old one without the leaver: fallbacks move up, in their order.
 RC_GTEST_PROP(RingProperty, AMemberThatLeavesChangesNobodyElsesOrder, ()) {
-  const int members = *rc::gen::inRange(2, 8);
-  const Points points = any_points(*rc::gen::inRange(1, 60), members);
-  const auto leaver = static_cast<NodeIndex>(*rc::gen::inRange(0, members));
+  const int members = *generators::in_range(2, 8);
+  const Points points = any_points(*generators::in_range(1, 60), members);
+  const auto leaver = static_cast<NodeIndex>(*generators::in_range(0, members));
   const auto is_leaver = [&](NodeIndex member) { return member == leaver; };
   Points fewer = points;
   fewer.erase(std::remove_if(fewer.begin(), fewer.end(), [&](const Point& p) { return is_leaver(p.member); }),
               fewer.end());
   Places rest = all_of(members);
   rest.erase(std::remove_if(rest.begin(), rest.end(), is_leaver), rest.end());
-  const auto slot = static_cast<Slot>(*rc::gen::inRange<int>(0, kSlots));
+  const auto slot = static_cast<Slot>(*generators::in_range<int>(0, kSlots));
   Places left = Ring(points, all_of(members)).walk(slot);
   left.erase(std::remove_if(left.begin(), left.end(), is_leaver), left.end());
   if (!fewer.empty()) RC_ASSERT(Ring(fewer, rest).walk(slot) == left);

@@ -9,6 +9,7 @@
 #include "node/node.h"
 #include "node/wire/message.h"
 #include "node/wire/resp.h"
+#include "tests/generators.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -62,9 +63,9 @@ TEST_F(RoutingTest, TheRangesOfTheTableCoverEverySlotOnce) {
 // to the first one.
 RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   Options options;
-  options.ring = *rc::gen::element(RingKind{RingKind::Cut::kTokens, *rc::gen::inRange(1, 100)},
-                                   RingKind{RingKind::Cut::kEqual, *rc::gen::inRange(16, 1024)});
-  const int members = *rc::gen::inRange(1, 12);
+  options.ring = *rc::gen::element(RingKind{RingKind::Cut::kTokens, *generators::in_range(1, 100)},
+                                   RingKind{RingKind::Cut::kEqual, *generators::in_range(16, 1024)});
+  const int members = *generators::in_range(1, 12);
   options.peers.clear();
   for (int i = 0; i < members; ++i) {
     options.peers.push_back({"n" + std::to_string(i + 1), "10.0.0.1:" + std::to_string(7001 + i)});
@@ -88,7 +89,7 @@ RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   }
   RC_ASSERT(next == kSlots);
   for (int i = 0; i < 20; ++i) {
-    const std::string key = std::to_string(*rc::gen::arbitrary<uint32_t>());
+    const std::string key = std::to_string(*generators::any_bits<uint32_t>());
     RC_ASSERT(ask({"WHERE", key}).elements.at(0).text == owners.at(static_cast<size_t>(slot_of(key))));
   }
 }

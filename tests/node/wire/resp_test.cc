@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/wire/effects.h"
+#include "tests/generators.h"
 
 namespace node {
 namespace {
@@ -147,7 +148,7 @@ TEST(RespReader, NewLimitsHoldFromTheNextRequestOn) {
 
 // Pieces that are mostly right, so that streams of them get far, and wrong in every way that matters.
 rc::Gen<std::string> any_piece() {
-  const auto word = rc::gen::map(rc::gen::container<std::string>(rc::gen::arbitrary<char>()),
+  const auto word = rc::gen::map(rc::gen::container<std::string>(generators::any_bits<char>()),
                                  [](std::string bytes) { return bytes.substr(0, 25); });
   const auto whole = rc::gen::map(rc::gen::container<Words>(word), [](const Words& words) {
     std::string out;
@@ -163,7 +164,7 @@ rc::Gen<std::string> any_piece() {
 RC_GTEST_PROP(RespReaderProperty, HowTheBytesAreCutNeverShows, ()) {
   std::string bytes;
   for (const std::string& piece : *rc::gen::container<std::vector<std::string>>(any_piece())) bytes += piece;
-  const auto cuts = *rc::gen::container<std::vector<size_t>>(rc::gen::inRange<size_t>(1, 12));
+  const auto cuts = *rc::gen::container<std::vector<size_t>>(generators::in_range<size_t>(1, 12));
 
   resp::RespReader reader(kSmall);
   std::vector<Event> events;
@@ -200,7 +201,7 @@ RC_GTEST_PROP(RespReaderProperty, WhatIsPassedOverLeavesTheRestAsItIs, ()) {
     resp::words(bytes, words);
     if (words.front().size() % 2 == 0) left.push_back(words);
   }
-  const size_t cut = *rc::gen::inRange<size_t>(0, bytes.size() + 1);
+  const size_t cut = *generators::in_range<size_t>(0, bytes.size() + 1);
   const auto take = [&] {
     Words words;
     std::string error;

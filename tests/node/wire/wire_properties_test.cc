@@ -2,8 +2,11 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include <set>
+
 #include "node/wire/command.h"
 #include "node/wire/message.h"
+#include "tests/generators.h"
 #include "tests/node/causality/generators.h"
 
 namespace node {
@@ -11,7 +14,9 @@ namespace {
 
 // ---- Numbers and strings
 
-RC_GTEST_PROP(Bytes, NumbersAndStringsComeBack, (uint64_t u, int64_t i, uint64_t f, const std::string& s)) {
+RC_GTEST_PROP(Bytes, NumbersAndStringsComeBack, (const std::string& s)) {
+  const uint64_t u = *generators::any_number<uint64_t>(), f = *generators::any_number<uint64_t>();
+  const auto i = *generators::any_number<int64_t>();
   std::string bytes;
   Writer w(bytes);
   w.u64(u);
@@ -74,11 +79,15 @@ RC_GTEST_PROP(Bytes, HexComesBack, ()) {
 // ---- Messages
 
 std::vector<std::string> some_strings() { return *rc::gen::container<std::vector<std::string>>(some_bytes()); }
-uint64_t any() { return *rc::gen::arbitrary<uint64_t>(); }
+rc::Gen<std::vector<std::pair<uint64_t, uint64_t>>> some_pairs() {
+  const auto number = generators::any_number<uint64_t>();
+  return rc::gen::container<std::vector<std::pair<uint64_t, uint64_t>>>(rc::gen::pair(number, number));
+}
+uint64_t any() { return *generators::any_number<uint64_t>(); }
 
 std::vector<std::pair<Slot, uint64_t>> some_digests() {
   std::vector<std::pair<Slot, uint64_t>> digests;
-  for (uint64_t slot : *rc::gen::container<std::vector<uint64_t>>(rc::gen::inRange<uint64_t>(0, kSlots))) {
+  for (uint64_t slot : *rc::gen::container<std::vector<uint64_t>>(generators::in_range<uint64_t>(0, kSlots))) {
     digests.emplace_back(static_cast<Slot>(slot), any());
   }
   return digests;
@@ -100,20 +109,20 @@ Ballot a_ballot() { return {any(), *an_actor()}; }
 
 RoutingTable a_table() {
   Options options;
-  const int members = *rc::gen::inRange(1, 6);
+  const int members = *generators::in_range(1, 6);
   for (int i = 1; i <= members; ++i)
     options.peers.push_back({"n" + std::to_string(i), "10.0.0." + std::to_string(i), 100});
   RoutingTable table = RoutingTable::first(options);
   table.epoch = any();
   for (Member& member : table.members) {
-    member.state = static_cast<Member::State>(*rc::gen::inRange(0, static_cast<int>(Member::State::kLeft) + 1));
+    member.state = static_cast<Member::State>(*generators::in_range(0, static_cast<int>(Member::State::kLeft) + 1));
     member.disk = *an_actor();
   }
   return table;
 }
 
 Body a_body() {
-  switch (*rc::gen::inRange(0, 29)) {
+  switch (*generators::in_range<size_t>(0, std::variant_size_v<Body>)) {
     case 0:
       return Heartbeat{*rc::gen::arbitrary<bool>(),
                        *rc::gen::arbitrary<bool>(),
@@ -138,7 +147,8 @@ Body a_body() {
     case 7:
       return ForwardReply{*some_bytes()};
     case 8:
-      return SyncGroups{*rc::gen::arbitrary<bool>(), *rc::gen::arbitrary<std::vector<uint64_t>>(), some_digests()};
+      return SyncGroups{*rc::gen::arbitrary<bool>(),
+                        *rc::gen::container<std::vector<uint64_t>>(generators::any_number<uint64_t>()), some_digests()};
     case 9:
       return SyncSlots{some_digests()};
     case 10: {
@@ -152,7 +162,7 @@ Body a_body() {
     case 11: {
       SyncLeaves message;
       for (const Region& region : some_regions()) {
-        message.leaves.push_back({region, *rc::gen::arbitrary<std::vector<std::pair<uint64_t, uint64_t>>>()});
+        message.leaves.push_back({region, *some_pairs()});
       }
       return message;
     }
@@ -199,13 +209,18 @@ Body a_body() {
       for (std::string& key : some_strings()) page.records.emplace_back(key, *some_bytes());
       return page;
     }
+    case 29:
+      return Hello{
+          {*an_actor(), *an_actor(), any()}, any(), {*an_actor(), *an_actor(), any()}, any(), any(), *some_bytes()};
+    case 30:
+      return PartMessage{*some_bytes(), *some_bytes(), *some_bytes(), {any(), any()}};
     case 27:
       return MisplacedHeld{some_digests()};
     case 28: {
       MisplacedKnown known;
       for (const Region& region : some_regions()) {
         known.same.push_back(region.slot);
-        known.others.push_back({region, *rc::gen::arbitrary<std::vector<std::pair<uint64_t, uint64_t>>>()});
+        known.others.push_back({region, *some_pairs()});
       }
       return known;
     }
@@ -217,6 +232,12 @@ RequestId an_id() {
 }
 
 Message a_message() { return {*some_bytes(), an_id(), a_body(), any()}; }
+
+TEST(MessageProperty, EveryKindOfMessageIsDrawn) {
+  std::set<size_t> kinds;
+  for (uint64_t seed = 0; seed < 1000; ++seed) kinds.insert(rc::gen::exec(a_body)(rc::Random(seed), 0).value().index());
+  EXPECT_EQ(kinds.size(), std::variant_size_v<Body>);
+}
 
 RC_GTEST_PROP(MessageProperty, AMessageComesBackFromItsPacket, ()) {
   Message sent = a_message();
@@ -236,8 +257,8 @@ RC_GTEST_PROP(MessageProperty, AMessageComesBackFromItsPacket, ()) {
 RC_GTEST_PROP(MessageProperty, ATruncatedOrLengthenedMessageIsRefused, ()) {
   Packet packet = encode(a_message());
   Message read;
-  RC_ASSERT(!decode(packet + *rc::gen::arbitrary<char>(), read));
-  packet.resize(*rc::gen::inRange<size_t>(0, packet.size()));
+  RC_ASSERT(!decode(packet + *generators::any_bits<char>(), read));
+  packet.resize(*generators::in_range<size_t>(0, packet.size()));
   RC_ASSERT(!decode(packet, read));
 }
 
@@ -248,10 +269,10 @@ RC_GTEST_PROP(MessageProperty, RandomBytesNeverEndTheReader, ()) {
   kind_of(packet);
   cause_of(packet);
   packet = encode(a_message());
-  packet.resize(*rc::gen::inRange<size_t>(0, packet.size()));
+  packet.resize(*generators::in_range<size_t>(0, packet.size()));
   packet += *some_bytes();
   decode(packet, read);
-  if (!packet.empty()) packet[0] = *rc::gen::arbitrary<char>();  // another kind, or none
+  if (!packet.empty()) packet[0] = *generators::any_bits<char>();  // another kind, or none
   decode(packet, read);
 }
 
