@@ -20,7 +20,7 @@ class QuietTest : public testing::Test {
     fake::FakeSystem system;
     SocketConnector connector(loop_.base());
     const Roster all;
-    Replicas replicas(loop_, connector, system, hosts, all);
+    Replicas replicas(loop_, connector, system, hosts, all, std::chrono::seconds(1));
     ConvergenceOptions options;
     options.stage = "before-reads";
     options.deadline = SteadyClock::now() + limit;
