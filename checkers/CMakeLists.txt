@@ -97,7 +97,9 @@ add_library(checkers STATIC
   durability/list_end.cc
   durability/register_end.cc
   fault_effects.cc
-  recovery.cc)
+  recovery.cc
+  collections/kafka.cc
+  messages.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # The table: a program may bring its own.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

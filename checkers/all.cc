@@ -2,9 +2,11 @@
 #include <iterator>
 
 #include "checkers/checker.h"
+#include "checkers/collections/kafka.h"
 #include "checkers/durability/durability.h"
 #include "checkers/fault_effects.h"
 #include "checkers/looks.h"
+#include "checkers/messages.h"
 #include "checkers/recovery.h"
 
 namespace checkers {
@@ -37,6 +39,7 @@ const std::vector<Checker>& table_of_checkers() {
        {"queue"},
        check_total_queue,
        {"queue"}},
+      {{"kafka", kKafkaPromise}, {"kafka"}, check_kafka},
       {{"unique-ids", "no id is handed out twice"}, {"unique-ids"}, check_unique_ids, {"unique-ids"}},
       {{"echo", "each answer is what was sent"}, {"echo"}, check_echo, {"echo"}},
       {{"bank", "all accounts together hold the same in every read, and none is overdrawn"},
@@ -111,6 +114,9 @@ const std::vector<Checker>& table_of_checkers() {
       {.info = {"faults", "what the faults did, as the hosts measured it; reported"},
        .check = check_fault_effects,
        .has_material = has_measured_faults},
+      {.info = {"messages", "of Maelstrom's nodes: messages per operation and stable latencies; judged if required"},
+       .check = check_messages,
+       .has_material = has_counted_messages},
       {{"clock", "how far each node's clock was off, for a plot"}, {kElsewhere}, check_clock},
       {.info = {"stats", "counts by operation and outcome, exact latency quantiles"},
        .check = check_stats,

@@ -25,6 +25,12 @@ bool has_evidence(const Result& result) {
 
 }  // namespace
 
+bool is_left_out(const TestInfo& test, std::string_view checker) {
+  constexpr std::string_view kLeftOut[] = {"convergence", "durability", "recovery",
+                                           "siblings",    "sessions",   "quorum-reads"};
+  return test.has(kNoFinalReads) && std::find(std::begin(kLeftOut), std::end(kLeftOut), checker) != std::end(kLeftOut);
+}
+
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
   const std::vector<Promise> today = derive_promises(test);
   for (const Promise& row : test.promises) {

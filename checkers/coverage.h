@@ -12,4 +12,9 @@ namespace checkers {
 // where everything is promised, becomes unknown. So does `crashes` if nothing else is valid.
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results);
 
+// Among the capabilities of a run that ends without final reads.
+inline constexpr std::string_view kNoFinalReads = "no-final-reads";
+// Such a run promises nothing that these checkers judge. Of registers it promises linearizability alone.
+bool is_left_out(const TestInfo& test, std::string_view checker);
+
 }  // namespace checkers

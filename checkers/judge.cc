@@ -15,6 +15,7 @@ bool contains(const List& list, const Item& item) {
 
 bool wanted(const Checker& checker, const Trial& trial) {
   if (!trial.judging.only.empty()) return contains(trial.judging.only, checker.info.name);
+  if (is_left_out(trial.history.test, checker.info.name)) return false;
   if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(trial))) return false;
   const std::string& workload = trial.history.test.workload;
   // A history from elsewhere has no workload and no nodes, but its operations tell what it is about.

@@ -12,10 +12,12 @@ inline constexpr std::string_view kProbeRecord = "probe";          // did a node
 inline constexpr std::string_view kWriteProbeRecord =
     "write-probe";  // did some node take a write after the final reads?
 inline constexpr std::string_view kMeasurementRecord = "measurement";  // what faults did that no record ends
+inline constexpr std::string_view kMessagesRecord = "messages";        // how many Maelstrom's nodes have sent
 
 // Is a record of the nemesis with this `f` one of these?
 constexpr bool is_look(std::string_view f) {
-  return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord;
+  return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
+         f == kMessagesRecord;
 }
 
 struct Trial;

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "checkers/checker.h"
+#include "checkers/coverage.h"
 #include "checkers/durability/durability.h"
 #include "checkers/effects.h"
 #include "checkers/explain.h"
@@ -314,6 +315,10 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   if (stored) table.push_back(terms.quorum_reads);
   for (Promise& row : durability_promises(test, terms)) table.push_back(std::move(row));
   table.insert(table.end(), {recovery_promise(), terms.availability, terms.crashes});
+  if (std::erase_if(table, [&test](const Promise& row) { return is_left_out(test, row.checker); }) > 0) {
+    table.push_back({"durability", Status::kNotJudged,
+                     "what the store keeps, and that it recovers: as in Maelstrom, this workload has no final reads"});
+  }
   return table;
 }
 

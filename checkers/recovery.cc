@@ -146,6 +146,13 @@ Result check_recovery(const Trial& trial) {
   for (const Operation& operation : trial.operations.all()) {
     if (!headway.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
+    if (trial.history.test.workload == "kafka") {  // its values name the keys
+      if (operation.f() == "send") keys[operation.argument()["key"].string()].note(operation);
+      for (const auto& [key, offset] : operation.argument().map()) {
+        if (operation.final()) keys[key].note(operation);
+      }
+      continue;
+    }
     if (operation.f() != "txn") keys[operation.key()].note(operation);
     for (const KeyStep& step : steps_of(operation)) {
       if (step.writes || operation.final()) keys[step.key].note(operation);

@@ -92,7 +92,9 @@ add_library(harness_lib STATIC
   serve/runs.cc
   serve/site.cc
   run/final_reads.cc
-  run/write_probe.cc)
+  run/write_probe.cc
+  maelstrom/own_timers.cc
+  maelstrom/topology.cc)
 target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_web nemesis workloads checkers
   PRIVATE harness_maelstrom_process node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
@@ -158,7 +160,8 @@ add_library(harness_cli STATIC
   cli/target.cc
   cli/text.cc
   cli/up.cc
-  cli/exports.cc)
+  cli/exports.cc
+  cli/test.cc)
 target_compile_definitions(harness_cli PRIVATE DYNAMOCS_VERSION="${PROJECT_VERSION}")
 target_link_libraries(harness_cli
   PUBLIC harness_lib harness_explore harness_reconcile node_core nlohmann_json::nlohmann_json

@@ -32,9 +32,8 @@ std::string what_does_not_fit(const Settings& settings) {
   if (none && settings.nemeses.size() > 1) {
     return fmt::format("the nemesis none excludes all others: got {}", fmt::join(settings.nemeses, ","));
   }
-  if (!settings.partition_shape.empty()) {
-    if (std::string unknown = unknown_name("partition shape", settings.partition_shape, partition_shapes());
-        !unknown.empty())
+  for (const std::string& shape : shapes_in(settings.partition_shape)) {
+    if (std::string unknown = unknown_name("partition shape", shape, partition_shapes()); !unknown.empty())
       return unknown;
   }
   const std::string& targets = settings.kill_targets;

@@ -64,6 +64,18 @@ Partition one_way(const Nodes& nodes, size_t senders) {
   return in_order(std::move(partition));
 }
 
+std::vector<std::string> shapes_in(const std::string& list) {
+  std::vector<std::string> names(list.empty() ? 0 : 1);
+  for (const char c : list) {
+    if (c == ',') {
+      names.emplace_back();
+    } else {
+      names.back() += c;
+    }
+  }
+  return names;
+}
+
 size_t least_nodes(std::string_view shape) {
   if (shape == "majorities-ring") return 4;
   if (shape == "bridge") return 3;

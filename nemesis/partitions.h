@@ -35,4 +35,7 @@ Partition one_way(const std::vector<std::string>& nodes, size_t senders);
 // The least number of nodes for a shape of partition_shapes() (nemesis.h), by name.
 size_t least_nodes(std::string_view shape);
 
+// The names in "halves,bridge". Each comma has one on either side, which may be empty.
+std::vector<std::string> shapes_in(const std::string& list);
+
 }  // namespace nemesis

@@ -15,7 +15,8 @@ add_library(workloads STATIC
   register.cc
   transactions.cc
   unique_ids.cc
-  workload.cc)
+  workload.cc
+  kafka.cc)
 target_link_libraries(workloads PUBLIC checkers)
 # The table: a program may bring its own.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -23,6 +23,7 @@ WorkloadInfo txn_register();
 WorkloadInfo txn_list_append();
 WorkloadInfo txn_rw_register();
 WorkloadInfo bank();
+WorkloadInfo kafka();
 
 const std::vector<WorkloadInfo>& all_workloads() {
   static const std::vector<WorkloadInfo> all = {
@@ -50,6 +51,8 @@ const std::vector<WorkloadInfo>& all_workloads() {
       txn_list_append(),
       txn_rw_register(),
       bank(),
+      // Of Maelstrom's nodes alone.
+      kafka(),
   };
   return all;
 }

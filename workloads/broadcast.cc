@@ -10,15 +10,19 @@ constexpr int kShareOfReads = 30;
 
 class Broadcast : public Workload {
  public:
-  Broadcast(const Load& load, const char* key) : sets_(find_workload("set")->make(load)), key_(key) {}
+  Broadcast(const Load& load, const char* key)
+      : sets_(find_workload("set")->make(load)),
+        key_(key),
+        read_percent_(load.half_reads ? 50 : kShareOfReads),
+        first_(load.zeros ? 0 : 1) {}
 
   Operation next(int64_t process, Random& random) override {
-    if (drawn_ > 0 && random.chance(kShareOfReads)) return bind(process, read_of(Operation::Kind::kSet, key_, false));
+    if (drawn_ > 0 && random.chance(read_percent_)) return bind(process, read_of(Operation::Kind::kSet, key_, false));
     Operation add;
     add.kind = Operation::Kind::kSet;
     add.f = "add";
     add.key = key_;
-    add.value = checkers::Map{{"member", std::to_string(++drawn_)}};
+    add.value = checkers::Map{{"member", std::to_string(first_ + drawn_++)}};
     return bind(process, std::move(add));
   }
 
@@ -33,6 +37,8 @@ class Broadcast : public Workload {
  private:
   std::unique_ptr<Workload> sets_;
   const std::string key_;
+  const int read_percent_;
+  const int64_t first_;  // element
   int64_t drawn_ = 0;
 };
 

@@ -56,7 +56,8 @@ void KeyPool::open(Slot& slot, Random& random) {
   slot.left = range.least + static_cast<int>(random.below(width));
   const std::string group =
       options_.keys_a_slot == 0 ? "" : "." + std::to_string((number - 1) / static_cast<size_t>(options_.keys_a_slot));
-  slot.key = (group.empty() ? options_.prefix : "{" + options_.prefix + group + "}") + ":" + std::to_string(number);
+  slot.key = (group.empty() ? options_.prefix : "{" + options_.prefix + group + "}") + ":" +
+             std::to_string(options_.from_zero ? number - 1 : number);
   cold_keys_ += slot.cold;
   keys_.push_back(slot.key);
 }

@@ -27,6 +27,7 @@ class KeyPool {
     Range operations{100, 500};       // of a key that may be read
     Range cold_operations{100, 500};  // of one that may not
     int keys_a_slot = 0;              // so many keys, one after another, have a hash tag in common; 0: none has one
+    bool from_zero = false;           // the names begin with prefix:0
   };
   // As the shape of a run has it; the ranges are those of keys that it leaves alone.
   static Options shaped(Options options, const Shape& shape);

@@ -6,17 +6,25 @@
 namespace workloads {
 namespace {
 
-constexpr int kCasPercent = 50;  // of the writes
+constexpr int kCasPercent = 60;    // of the writes
+constexpr int kBlindPercent = 40;  // of these
 
-// Values count up from 1. A cas expects the value that was acknowledged last, so that most succeed, and those that
-// overlap compete.
+// The values of a key count up from 0. A cas mostly expects the value that was acknowledged last, so that it succeeds
+// unless another one competes. A blind one expects the value before that, and one on a new key expects 0: these show a
+// store that does not compare.
 class CasRegisters : public Workload {
  public:
   explicit CasRegisters(std::unique_ptr<Workload> registers) : registers_(std::move(registers)) {}
 
   Operation next(int64_t process, Random& random) override {
     Operation operation = registers_->next(process, random);
-    if (operation.f == "write" && latest_.contains(operation.key) && random.chance(kCasPercent)) operation.f = "cas";
+    if (operation.f == "write") {
+      const bool is_new = !latest_.contains(operation.key);
+      if (random.chance(is_new ? kCasPercent / 4 : kCasPercent)) {
+        operation.f = "cas";
+        operation.blind = random.chance(kBlindPercent);
+      }
+    }
     return numbered(std::move(operation));
   }
   Operation bind(int64_t process, Operation drawn) override {
@@ -27,7 +35,8 @@ class CasRegisters : public Workload {
                  const checkers::Value& value) override {
     registers_->completed(process, operation, outcome, value);
     if (outcome != checkers::EventType::kOk || operation.f == "read") return;
-    latest_[operation.key] = (operation.f == "cas" ? operation.value.list().back() : operation.value).string();
+    latest_[operation.key] =
+        std::stoll((operation.f == "cas" ? operation.value.list().back() : operation.value).string());
   }
   std::vector<std::string> written_keys() const override { return registers_->written_keys(); }
   Operation final_read(const std::string& key) const override { return registers_->final_read(key); }
@@ -36,16 +45,18 @@ class CasRegisters : public Workload {
  private:
   Operation numbered(Operation operation) {
     if (operation.f == "read") return operation;
-    operation.value = std::to_string(++values_);
+    operation.value = std::to_string(values_[operation.key]++);
     if (operation.f == "write") return operation;
     const auto latest = latest_.find(operation.key);
-    operation.value = checkers::List{latest == latest_.end() ? "0" : latest->second, operation.value};
+    const int64_t expected = latest == latest_.end() ? 0 : latest->second - (operation.blind ? 1 : 0);
+    operation.value = checkers::List{std::to_string(expected), operation.value};
     return operation;
   }
 
   std::unique_ptr<Workload> registers_;
-  std::map<std::string, std::string> latest_;  // by key
-  int64_t values_ = 0;
+  // By key.
+  std::map<std::string, int64_t> latest_;  // acknowledged value
+  std::map<std::string, int64_t> values_;  // how many were sent
 };
 
 }  // namespace

@@ -106,7 +106,9 @@ WorkloadInfo lock() {
           .data = Operation::Kind::kLock,
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Lock>(load); },
           .mode = "lin",
-          .keys_per_client = 0.5};
+          .keys_per_client = 0.5,
+          // A store can only forget a lock that is held when the fault comes. Of several, some nearly always are.
+          .least_keys = 5};
 }
 
 }  // namespace workloads

@@ -12,15 +12,19 @@ class OneCounter : public Workload {
  public:
   enum class Kind { kGrows, kShrinks, kRetried };
 
-  OneCounter(const Load& load, Kind kind) : counters_(find_workload("counter")->make(load)), kind_(kind) {}
+  OneCounter(const Load& load, Kind kind)
+      : counters_(find_workload("counter")->make(load)),
+        kind_(kind),
+        read_percent_(load.half_reads ? 50 : kReads),
+        least_(load.zeros && kind != Kind::kRetried ? 0 : 1) {}
 
   Operation next(int64_t process, Random& random) override {
-    if (random.chance(kReads)) return bind(process, read_of(Operation::Kind::kCounter, kKey, false));
+    if (random.chance(read_percent_)) return bind(process, read_of(Operation::Kind::kCounter, kKey, false));
     Operation add;
     add.kind = Operation::Kind::kCounter;
     add.f = "add";
     add.key = kKey;
-    const auto amount = static_cast<int64_t>(1 + random.below(kMost));
+    const auto amount = static_cast<int64_t>(least_ + random.below(kMost - least_ + 1));
     add.value = kind_ == Kind::kShrinks && random.chance(kDecrements) ? -amount : amount;
     return bind(process, std::move(add));
   }
@@ -42,6 +46,8 @@ class OneCounter : public Workload {
 
   std::unique_ptr<Workload> counters_;
   const Kind kind_;
+  const int read_percent_;
+  const uint64_t least_;  // amount
 };
 
 template <OneCounter::Kind kind>

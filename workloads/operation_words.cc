@@ -33,7 +33,7 @@ constexpr Form kForms[] = {
     {Kind::kCounter, "read", "counter.read", ""},
     {Kind::kRegister, "write", "register.write", "[blind] [identified]"},
     {Kind::kRegister, "read", "register.read", ""},
-    {Kind::kRegister, "cas", "register.cas", ""},
+    {Kind::kRegister, "cas", "register.cas", "[blind]"},
     {Kind::kSet, "add", "set.add", "MEMBER"},
     {Kind::kSet, "remove", "set.remove", "MEMBER [unseen]"},
     {Kind::kSet, "read", "set.read", ""},
@@ -43,10 +43,14 @@ constexpr Form kForms[] = {
     {Kind::kLock, "release", "lock.release", ""},
     {Kind::kEcho, "echo", "echo.echo", ""},
     {Kind::kUniqueIds, "generate", "unique-ids.generate", ""},
-    {Kind::kAppend, "txn", "append.txn", "r KEY or append KEY, up to 100 of them, keys from 1", ""},
-    {Kind::kTxnRegister, "txn", "txn-register.txn", "r KEY or w KEY, up to 100 of them, keys from 1", ""},
+    {Kind::kAppend, "txn", "append.txn", "r KEY or append KEY, up to 100 of them, keys from 0", ""},
+    {Kind::kTxnRegister, "txn", "txn-register.txn", "r KEY or w KEY, up to 100 of them, keys from 0", ""},
     {Kind::kBank, "transfer", "bank.transfer", "FROM TO AMOUNT, of two accounts from 1 to 8", ""},
     {Kind::kBank, "read", "bank.read", "", ""},
+    {Kind::kKafka, "send", "kafka.send", "KEY", ""},
+    {Kind::kKafka, "poll", "kafka.poll", "KEY …", ""},
+    {Kind::kKafka, "commit", "kafka.commit", "KEY …", ""},
+    {Kind::kKafka, "assign", "kafka.assign", "KEY …", ""},
 };
 
 tl::unexpected<std::string> expected(const Form& form) {
@@ -59,7 +63,7 @@ std::optional<int64_t> number_of(const std::string& word) {
   int64_t number = 0;
   const char* end = word.data() + word.size();
   const auto [rest, error] = std::from_chars(word.data(), end, number);
-  if (error != std::errc() || rest != end || number == 0 || number > kLargest || number < -kLargest) return {};
+  if (error != std::errc() || rest != end || number > kLargest || number < -kLargest) return {};
   return number;
 }
 
@@ -75,7 +79,7 @@ std::optional<Value> steps_of(const Words& words, std::string_view write) {
   List steps;
   for (size_t i = 0; i + 1 < words.size(); i += 2) {
     const auto key = number_of(words[i + 1]);
-    if (!key || *key < 1 || (words[i] != "r" && words[i] != write)) return {};
+    if (!key || *key < 0 || (words[i] != "r" && words[i] != write)) return {};
     steps.push_back(List{words[i], *key, Value()});
   }
   if (words.size() % 2 != 0 || steps.empty() || steps.size() > kMostSteps) return {};
@@ -92,14 +96,23 @@ std::optional<Value> transfer_of(const Words& words) {
   return Map{{"from", *from}, {"to", *to}, {"amount", *amount}};
 }
 
+// Messages and offsets are bound.
+std::optional<Value> logs_of(const Words& keys, bool sends) {
+  if (sends) return keys.size() == 1 ? std::optional<Value>(Map{{"key", keys[0]}}) : std::nullopt;
+  Value offsets = Map{};
+  for (const std::string& key : keys) offsets.set(key, 0);
+  return offsets;
+}
+
 // What says itself which keys it is about.
 tl::expected<Operation, std::string> parse_of_several_keys(const Form& form, const Words& operands) {
   Operation operation;
   operation.kind = form.kind;
   operation.f = form.f;
   if (form.f == "read") return operands.empty() ? tl::expected<Operation, std::string>(operation) : expected(form);
-  const auto value = form.kind == Kind::kBank ? transfer_of(operands)
-                                              : steps_of(operands, form.kind == Kind::kAppend ? "append" : "w");
+  const auto value = form.kind == Kind::kKafka  ? logs_of(operands, form.f == "send")
+                     : form.kind == Kind::kBank ? transfer_of(operands)
+                                                : steps_of(operands, form.kind == Kind::kAppend ? "append" : "w");
   if (!value) return expected(form);
   operation.value = *value;
   return operation;
@@ -110,7 +123,8 @@ std::string words_of_several_keys(const Operation& operation) {
   const auto add = [&words](const Value& word) {
     words += " " + (word.is_string() ? word.string() : std::to_string(word.integer()));
   };
-  for (const auto& [name, value] : operation.value.map()) add(value);
+  if (operation.f == "send") return " " + operation.value["key"].string();
+  for (const auto& [name, value] : operation.value.map()) add(operation.kind == Kind::kKafka ? Value(name) : value);
   for (const Value& step : operation.value.list()) {
     add(step.list()[0]);
     add(step.list()[1]);
@@ -139,7 +153,7 @@ std::string to_words(const Operation& operation) {
     case Kind::kCounter:
       return words + " " + std::to_string(operation.value.integer()) + (operation.unidentified ? " unidentified" : "");
     case Kind::kRegister:
-      if (operation.f == "cas") return words;
+      if (operation.f == "cas") return operation.blind ? words + " blind" : words;
       return words + (operation.blind ? " blind" : "") + (operation.identified ? " identified" : "");
     default:  // all that they say is bound
       return words;
@@ -167,7 +181,7 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
   } else if (form->operands.empty()) {
     if (!operands.empty()) return expected(*form);
   } else if (form->kind == Kind::kRegister) {
-    operation.identified = take(operands, "identified");
+    operation.identified = form->f == "write" && take(operands, "identified");
     operation.blind = take(operands, "blind");
     if (!operands.empty()) return expected(*form);
   } else if (form->kind == Kind::kCounter) {
@@ -177,7 +191,7 @@ tl::expected<Operation, std::string> parse_operation(const Words& words) {
     operation.value = *amount;
   } else if (form->kind == Kind::kCart && form->f == "add") {
     const auto quantity = operands.size() == 2 ? number_of(operands[1]) : std::nullopt;
-    if (!quantity) return expected(*form);
+    if (quantity.value_or(0) == 0) return expected(*form);
     operation.value = Map{{"item", operands[0]}, {"quantity", *quantity}};
   } else {
     operation.has_observed = form->f == "remove" && !take(operands, "unseen");

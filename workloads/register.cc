@@ -24,15 +24,16 @@ constexpr KeyPool::Range kOperations{60, 300};
 class Register : public Workload {
  public:
   // `stale_reads`: the store may answer with old values, so that no read before the end shows a lost write.
-  Register(int keys_at_once, Registers kind, const Shape& shape, bool stale_reads)
-      : kind_(kind),
+  Register(const Load& load, bool stale_reads)
+      : kind_(load.registers),
         stale_reads_(stale_reads),
         pool_(KeyPool::shaped({.prefix = "register",
-                               .keys_at_once = keys_at_once,
+                               .keys_at_once = load.keys_at_once,
                                .cold_percent = kColdPercent,
                                .operations = kOperations,
-                               .cold_operations = kColdWrites},
-                              shape)) {}
+                               .cold_operations = kColdWrites,
+                               .from_zero = load.zeros && load.registers == Registers::kLinear},
+                              load.shape)) {}
 
   Operation next(int64_t process, Random& random) override {
     const bool once = stale_reads_ && written_once_.is_next(random);
@@ -111,8 +112,7 @@ WorkloadInfo registers() {
               "value a key",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
-            return std::make_unique<Register>(load.keys_at_once, load.registers, load.shape,
-                                              load.registers == Registers::kPlain);
+            return std::make_unique<Register>(load, load.registers == Registers::kPlain);
           }};
 }
 
@@ -122,9 +122,7 @@ WorkloadInfo quorum_kv() {
   info.name = "quorum-kv";
   info.what = "registers whose reads show every write acknowledged before: the workload register, by majorities";
   info.mode = "strict";
-  info.make = [](const Load& load) -> std::unique_ptr<Workload> {
-    return std::make_unique<Register>(load.keys_at_once, load.registers, load.shape, false);
-  };
+  info.make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Register>(load, false); };
   return info;
 }
 

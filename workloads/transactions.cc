@@ -30,21 +30,27 @@ class Transactions : public Workload {
       : kind_(kind),
         least_life_(load.shape.key_life > 0 ? 1 : kLeastLife),
         most_life_(load.shape.key_life > 0 ? load.shape.key_life : kMostLife),
+        longest_(static_cast<size_t>(load.shape.txn_length)),
+        writes_per_key_(load.shape.writes_per_key),
         in_use_(static_cast<size_t>(load.keys_at_once)),
-        recent_(in_use_.size()) {}
+        recent_(in_use_.size()),
+        last_key_(load.zeros ? -1 : 0) {}
 
   Operation next(int64_t process, Random& random) override {
     List steps;
-    for (uint64_t left = 1 + random.below(kDrawnSteps); left > 0; --left) {
-      const int64_t key = pick(random);
+    for (uint64_t left = 1 + random.below(longest_ > 0 ? longest_ : kDrawnSteps); left > 0; --left) {
+      InUse& place = pick(random);
+      const int64_t key = place.key;
       const bool reads = random.chance(kTxnReadPercent);
       const bool on_lists = kind_ == Operation::Kind::kAppend;
       if (reads || (!on_lists && random.chance(kReadsFirstPercent))) steps.push_back(List{"r", key, Value()});
       if (!reads) steps.push_back(List{on_lists ? "append" : "w", key, Value()});
+      if (!reads && ++place.writes == writes_per_key_) place.left = 0;
     }
     if (kind_ == Operation::Kind::kTxnRegister && std::any_of(steps.begin(), steps.end(), is_write_step) &&
         written_once_.is_next(random))
       steps.insert(steps.begin(), Value(List{"w", ++last_key_, Value()}));
+    if (longest_ > 0 && steps.size() > longest_) steps.resize(longest_);
     return bind(process, transaction_of(std::move(steps)));
   }
 
@@ -85,18 +91,20 @@ class Transactions : public Workload {
   struct InUse {
     int64_t key = 0;
     int left = 0;  // 0: the next pick opens a new one
+    int writes = 0;
   };
 
-  int64_t pick(Random& random) {
+  InUse& pick(Random& random) {
     InUse& place = in_use_[random.below(in_use_.size())];
     if (place.left == 0) {
       place.key = ++last_key_;
+      place.writes = 0;
       place.left =
           least_life_ +
           static_cast<int>(random.below(static_cast<uint64_t>(most_life_) - static_cast<uint64_t>(least_life_) + 1));
     }
     --place.left;
-    return place.key;
+    return place;
   }
 
   Operation transaction_of(List steps) const {
@@ -109,10 +117,12 @@ class Transactions : public Workload {
 
   const Operation::Kind kind_;
   const int least_life_, most_life_;
+  const size_t longest_;      // 0: as transactions come
+  const int writes_per_key_;  // 0: any number
   std::vector<InUse> in_use_;
   RecentWrites<int64_t> recent_;
   WrittenOnce written_once_{1};  // as one more step of a transaction, which competes with others as before
-  int64_t last_key_ = 0;
+  int64_t last_key_;
   KeyLog keys_;
   std::map<int64_t, int64_t> written_;  // values, by key
 };

@@ -36,6 +36,8 @@ std::string_view name_of(Operation::Kind data) {
       return "txn-register";
     case Operation::Kind::kBank:
       return "bank";
+    case Operation::Kind::kKafka:
+      return "kafka";
   }
   return "";
 }

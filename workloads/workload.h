@@ -28,7 +28,8 @@ struct Operation {
     kQueue,
     kAppend,
     kTxnRegister,
-    kBank
+    kBank,
+    kKafka
   } kind = Kind::kRegister;
   std::string f;
   std::string key;  // empty: of several, which `value` names
@@ -39,14 +40,14 @@ struct Operation {
   int64_t minus = 0;
   std::vector<std::string> observed;  // cart and set `remove`: tags that it carries as its context …
   bool has_observed = false;          // … if it carries one
-  bool blind = false;                 // register `write`: without reading first, so that it supersedes nothing
-  bool identified = false;            // register `write`: is to get a session, if the registers are linear
-  bool unidentified = false;          // counter `add`: is to get none, so that it may not be sent again
-  bool retried = false;               // counter `add`: where a request may say who sent it, it does, and is sent again
-  bool plain = false;                 // register: by GET and SET, one value a key; then a session makes it identified
-  bool segregated = false;            // cart: each item of it is under a key of its own …
-  std::vector<std::string> items;     // … of which a read asks these, one after another
-  bool ahead = false;                 // a read: was sent right behind the operation before it, without waiting for that
+  bool blind = false;              // register `write`: supersedes nothing; `cas`: expects another than the last value
+  bool identified = false;         // register `write`: is to get a session, if the registers are linear
+  bool unidentified = false;       // counter `add`: is to get none, so that it may not be sent again
+  bool retried = false;            // counter `add`: where a request may say who sent it, it does, and is sent again
+  bool plain = false;              // register: by GET and SET, one value a key; then a session makes it identified
+  bool segregated = false;         // cart: each item of it is under a key of its own …
+  std::vector<std::string> items;  // … of which a read asks these, one after another
+  bool ahead = false;              // a read: was sent right behind the operation before it, without waiting for that
   bool final = false;
 };
 
@@ -107,12 +108,13 @@ enum class CartLayout { kObject, kSegregated };
 //   cart.add KEY ITEM QUANTITY      cart.remove KEY ITEM [unseen]      cart.read KEY
 //   set.add KEY MEMBER              set.remove KEY MEMBER [unseen]     set.read KEY
 //   counter.add KEY AMOUNT [unidentified]               counter.read KEY
-//   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY
+//   register.write KEY [blind] [identified]             register.read KEY  register.cas KEY [blind]
 //   queue.enqueue KEY               queue.dequeue KEY
 //   lock.acquire KEY                lock.release KEY
 //   echo.echo KEY                   unique-ids.generate KEY
 //   append.txn r KEY append KEY …   txn-register.txn r KEY w KEY …      a transaction of these steps
 //   bank.transfer FROM TO AMOUNT    bank.read
+//   kafka.send KEY                  kafka.poll KEY …   kafka.commit KEY …   kafka.assign KEY …
 //
 // A read may end in `ahead`: sent right behind the client's operation before it.
 //
@@ -126,6 +128,8 @@ struct Shape {
   int key_life = 0;              // a key is retired after at most so many operations; 0: after some hundred
   int items = 0;                 // of a cart or set: so many different ones, 1 or more; 0: all that there are
   int unidentified_percent = 0;  // of the additions to a counter
+  int txn_length = 0;            // steps of a transaction, at most; 0: as they come
+  int writes_per_key = 0;  // of transactions and logs: a key is retired after so many writes; 0: by its life alone
   friend bool operator==(const Shape&, const Shape&) = default;
 };
 
@@ -137,8 +141,10 @@ struct Load {
   Registers registers = Registers::kSiblings;
   CartLayout layout = CartLayout::kObject;
   Shape shape = {};
-  bool cas = false;  // the store has compare-and-set
-  bool tags = true;  // reads of a set tell which additions they show, not only which members
+  bool cas = false;         // the store has compare-and-set
+  bool tags = true;         // reads of a set tell which additions they show, not only which members
+  bool zeros = false;       // 0 occurs as a key, a value and an amount: programs take it for "none" by mistake
+  bool half_reads = false;  // of a single set or counter, as in Maelstrom; else there are fewer
 };
 
 // A workload on a kind of data that there is already is one file, and a line in all.cc.
@@ -155,6 +161,7 @@ struct WorkloadInfo {
   // Keys in use at a time for each client, unless a run says how many. With more each sees fewer operations; with
   // fewer, clients quarrel all the time. Two a client keeps both concurrent and separate writes frequent.
   double keys_per_client = 2;
+  int least_keys = 1;  // in use at a time, however few clients there are
 };
 const std::vector<WorkloadInfo>& all_workloads();
 const WorkloadInfo* find_workload(std::string_view name);  // null: there is none

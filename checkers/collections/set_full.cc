@@ -6,6 +6,7 @@
 
 #include "checkers/collections/growing_set.h"
 #include "checkers/explain.h"
+#include "checkers/messages.h"
 #include "checkers/reads/seen_too_early.h"
 #include "checkers/trial.h"
 #include "checkers/value_ids.h"
@@ -24,6 +25,8 @@ class GrowingSets {
   }
 
   Result check();
+  // Elements are the members of a run's sets, whatever their tags are.
+  void take_members() { members_ = true; }
 
  private:
   struct Element {
@@ -37,6 +40,7 @@ class GrowingSets {
     const std::string& f = operation.f();
     return f == "add" || f == "broadcast" || f == "write";
   }
+  const Value& element_in(const Value& value) const { return members_ ? value["member"] : value; }
   bool fits(const KeyOperations& key);
   void load(const KeyOperations& key);
   void load_read(const Operation& read);
@@ -50,6 +54,7 @@ class GrowingSets {
 
   const Trial& trial_;
   const bool strong_;
+  bool members_ = false;
   Result result_;
   Findings findings_;
 
@@ -81,7 +86,7 @@ bool GrowingSets::fits(const KeyOperations& key) {
       unfit_ = fmt::format("operations \"{}\": only add (broadcast, write) and read are judged", operation->f());
     } else if (adds(*operation) && operation->argument().is_null()) {
       unfit_ = "additions do not say what they add";
-    } else if (adds(*operation) && operation->argument().is_map()) {
+    } else if (adds(*operation) && element_in(operation->argument()).is_map()) {
       unfit_ = "additions have tags: the checker set judges these";
     } else if (operation->f() == "read" && operation->ok() && !operation->result().is_list() &&
                !operation->result().is_null()) {
@@ -102,8 +107,8 @@ void GrowingSets::load(const KeyOperations& key) {
   std::vector<Element> found;  // by id
   for (const Operation* operation : key.operations) {
     if (!adds(*operation)) continue;
-    const size_t id = ids_.id(operation->argument());
-    if (id == found.size()) found.push_back({&operation->argument(), operation, kNever});
+    const size_t id = ids_.id(element_in(operation->argument()));
+    if (id == found.size()) found.push_back({&element_in(operation->argument()), operation, kNever});
     Element& element = found[id];
     if (element.add->failed() && !operation->failed()) element.add = operation;
     if (operation->ok()) element.acknowledged = std::min(element.acknowledged, operation->returned);
@@ -135,7 +140,8 @@ void GrowingSets::load_read(const Operation& read) {
   loaded.returned = read.returned;
   loaded.shown = Bitmap(set_.adds.size());
   Bitmap twice(set_.adds.size());
-  for (const Value& value : read.result().list()) {
+  for (const Value& shown : read.result().list()) {
+    const Value& value = element_in(shown);
     const uint32_t id = ids_.find(value);
     const size_t place = id != kNoNumber ? places_[id] : elements_.size();
     const bool in_set = place < set_.adds.size();
@@ -320,6 +326,13 @@ void GrowingSets::summarize() {
 }  // namespace
 
 Result check_set_full(const Trial& trial) { return GrowingSets(trial, "set-full", false).check(); }
+
+Value stable_latencies(const Trial& trial) {
+  GrowingSets sets(trial, "set-full", false);
+  sets.take_members();
+  return sets.check().details["stable_after_ns"];
+}
+
 Result check_strong_set(const Trial& trial) { return GrowingSets(trial, "strong-set", true).check(); }
 
 }  // namespace checkers

@@ -21,6 +21,11 @@ std::string_view durability_rule(const std::string& workload, const Terms& terms
   return "";
 }
 
+// Maelstrom's workloads of transactions promise a model of isolation, and not that nodes ever agree.
+bool some_nodes_may_miss(const TestInfo& test) {
+  return test.has("standard-streams") && (test.workload == "append" || test.workload == "txn-register");
+}
+
 std::string durability_summary(const DurabilityTally& tally) {
   const bool bank = tally.trial.history.test.workload == "bank";
   if (!tally.unfit.empty()) return tally.unfit;
@@ -54,7 +59,7 @@ bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
-  if (!trial.terms.finals_complete) {
+  if (!trial.terms.finals_complete || (missed.size() < reads && some_nodes_may_miss(trial.history.test))) {
     ++lost_as_expected;
     return;
   }
@@ -117,6 +122,10 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Terms& term
     rows.push_back({"durability", Status::kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
     rows.push_back({"durability", Status::kNotJudged, "writes that lost disks may have taken"});
+  }
+  if (some_nodes_may_miss(test)) {
+    rows.push_back({"durability", Status::kExpected,
+                    "some nodes may miss a write that another one shows: Maelstrom's transactions need not converge"});
   }
   if (test.workload != "append" && test.workload != "bank" && wrong_clocks_choose(test, terms)) {
     rows.push_back({"durability", Status::kExpected,

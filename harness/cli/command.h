@@ -24,6 +24,7 @@ using CarryOut = std::function<int()>;
 
 // Each describes its command to `app`.
 CarryOut add_run(CLI::App& app, SteadyClock::time_point began);
+CarryOut add_test(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_fuzz(CLI::App& app);
 CarryOut add_reconcile(CLI::App& app);  // of `harness fuzz`
 CarryOut add_placement(CLI::App& app);  // of `harness fuzz`
@@ -51,6 +52,9 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 // `arguments` of a command that takes --schedule FILE: with what the file's header says before what was typed. What was
 // typed goes before. The error names the file and the reason.
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
+
+// Carries out `harness run` with these flags; returns its exit code.
+int run_command(const TypedFlags& flags, SteadyClock::time_point began);
 
 // Parses the arguments of `harness run` (without those two words).
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments);

@@ -45,6 +45,8 @@ std::vector<Command> all_commands(SteadyClock::time_point began) {
   return {
       {"run", "run a cluster under faults, and check what it did",
        [began](CLI::App& app) { return add_run(app, began); }},
+      {"test", "test a node for Maelstrom, by Maelstrom's command line",
+       [began](CLI::App& app) { return add_test(app, began); }},
       {"fuzz", "search simulated runs for failures, and shrink them", add_fuzz},
       {"matrix", "what each mode costs under each kind of fault", add_matrix},
       {"explore", "try every order of a few operations", add_explore},
@@ -112,7 +114,9 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
     if (app.get_subcommands().empty()) return complain(kBadArguments, unknown_command(app, argv[1]));
     return complain(kBadArguments, fmt::format("{} ({} --help shows the flags)", error.what(), typed_command(app)));
   }
-  if (const std::vector<std::string> unknown = app.remaining(true); !unknown.empty()) {
+  std::vector<std::string> unknown = app.remaining(true);
+  std::erase(unknown, "--");  // it ends the flags
+  if (!unknown.empty()) {
     return complain(kBadArguments, fmt::format("unknown argument \"{}\" ({} --help shows the flags)", unknown.front(),
                                                typed_command(app)));
   }

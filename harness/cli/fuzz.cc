@@ -45,7 +45,15 @@ struct FuzzFlags {
   std::string shrink_time = "30s";
   std::string store = "store";
   bool json = false;
+  TypedFlags of_runs;
 };
+
+// The flags of `harness run` that a search takes for all its seeds.
+bool is_for_all_seeds(const RunFlag& flag) {
+  constexpr std::string_view kOthers[] = {"model", "max-txn-length", "max-writes-per-key", "convergence-limit"};
+  return (flag.group == kProgramFlags && flag.write != nullptr) ||
+         std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
+}
 
 using Clock = std::chrono::steady_clock;
 constexpr std::chrono::milliseconds kUsualTime{60'000};
@@ -105,6 +113,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   tried.cluster.bug = frame.bug;
   tried.cluster.mend = frame.mend;
   if (frame.time_limit) tried.time_limit = *frame.time_limit;
+  frame.flags = flags.of_runs;
+  if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());
   if (auto valid = validate(tried, system); !valid) return tl::unexpected(valid.error());
   if (!frame.mode.empty() && frame.mode != "sloppy" && frame.mode != "strict" && frame.mode != "lin") {
     return tl::unexpected(fmt::format("--mode \"{}\": there are sloppy, strict, lin", frame.mode));
@@ -169,6 +179,8 @@ std::string search_again(const FuzzFlags& flags, uint64_t seed) {
   add("mend", flags.mend, usual.mend);
   add("time-limit", flags.time_limit, usual.time_limit);
   add("require-availability", flags.require_availability, usual.require_availability);
+  for (const auto& [flag, value] : flags.of_runs)
+    command += " --" + flag + (value.empty() ? "" : " " + shell_quoted(value));
   return command + fmt::format(" --seed {} --runs 1", seed);
 }
 
@@ -327,6 +339,7 @@ and, without --sim, against real processes.
       ->capture_default_str();
   app.add_option("--store", f.store, "folder for what is found")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  add_run_flags(app, f.of_runs, is_for_all_seeds);
   CLI::App* reconcile = app.add_subcommand("reconcile", "search for histories that a reconciler merges wrongly");
   CLI::App* placement = app.add_subcommand("placement", "search for clusters in which a program misplaces keys");
   return [flags, reconcile, merge = add_reconcile(*reconcile), placement, place = add_placement(*placement)] {

@@ -71,11 +71,16 @@ namespace {
 bool repeats(const RunSettings& settings, const System& system, const RunResult& result, Terminal& terminal) {
   if (result.said.empty() || Signals::interrupted()) return true;
   constexpr std::chrono::seconds kShort{5};  // what programs do otherwise they mostly do at once
-  const std::string difference = first_difference(settings, system, result.said, kShort);
+  // A timer that is slower than the time to settle would not have helped in real time either.
+  const Millis listen =
+      result.verdict == checkers::Verdict::kValid ? Millis(0) : settings.convergence_limit + std::chrono::seconds(1);
+  const std::string difference = first_difference(settings, system, result.said, kShort, listen);
   if (difference.empty()) return true;
   terminal.print_line("  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " + wrap(difference, 18));
   return false;
 }
+
+}  // namespace
 
 int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
   const auto target = flags.find("target");
@@ -105,8 +110,6 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
     return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));
   }
 }
-
-}  // namespace
 
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments) {
   const std::string flag = "--schedule";

@@ -101,8 +101,10 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   phases.look_and_read();
   phases.power_cycle();
   if (!phases.ended()) simulation.finish_long_exchanges();
+  if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   if (called_off() || (phases.ended() && !simulation.over_budget())) return failed("interrupted");
   for (checkers::NodeExit& broken : simulation.broken_contracts()) recorder.add(std::move(broken));
+  if (programs != nullptr) recorder.add(messages_record(*programs, settings.programs));
   recorder.phase("end");
   auto history = recorder.finish();
   if (!history) return tl::unexpected(history.error());

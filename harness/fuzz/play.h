@@ -19,6 +19,10 @@
 
 namespace harness {
 
+namespace maelstrom {
+class Cluster;
+}
+
 // A kind of failure: which checker said it, and which anomaly it named. Two runs that fail in the same class are taken
 // to show the same bug.
 struct FailureClass {
@@ -49,6 +53,8 @@ struct PlayOptions {
   std::filesystem::path directory = {};  // keep the history there, and the logs of programs; empty: nowhere
   // Asked after each event, where nodes are programs, with what they have written so far: true ends the play.
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
+  // Called when the play is over or was ended, where nodes are programs. They still run.
+  std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
 };
 
 // `settings` are valid and simulated. A run that passes its budget has failed, and is judged as far as it came. The

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/fuzz/play.h"
+#include "harness/maelstrom/own_timers.h"
 #include "harness/report/terminal.h"
 #include "harness/run/signals.h"
 
@@ -45,7 +46,7 @@ std::string difference_between(const Said* first, const Said* again) {
 }
 
 std::string first_difference(const RunSettings& settings, const System& system, const std::vector<Said>& said,
-                             std::chrono::milliseconds most) {
+                             std::chrono::milliseconds most, std::chrono::milliseconds listen) {
   const auto deadline = std::chrono::steady_clock::now() + most;
   size_t same = 0;
   std::string difference;
@@ -60,8 +61,15 @@ std::string first_difference(const RunSettings& settings, const System& system, 
     enough = enough || !difference.empty() || std::chrono::steady_clock::now() > deadline;
     return enough;
   };
+  options.at_the_end = [&](maelstrom::Cluster& cluster) {
+    if (!difference.empty() || listen.count() == 0) return;
+    if (const auto unasked = maelstrom::written_unasked(cluster, listen)) {
+      difference = fmt::format("{} has a timer of its own, which virtual time does not fire: left alone, it wrote {}",
+                               unasked->node, excerpt(unasked->line, ""));
+    }
+  };
   const auto played = play(settings, system, options);
-  if (enough || Signals::interrupted()) return difference;
+  if (enough || !difference.empty() || Signals::interrupted()) return difference;
   if (!played) return "the second time " + played.error();
   return same < said.size() ? difference_between(&said[same], nullptr) : "";
 }

@@ -13,9 +13,11 @@
 namespace harness {
 
 // Plays a run once more, for `most` of real time at most. `said`: what its programs wrote the first time. In words the
-// first message that is another one now; empty: none was.
+// first message that is another one now; empty: none was. `listen`: for so long after it, a message that a program
+// writes by a timer of its own is a difference, too (maelstrom/own_timers.h).
 std::string first_difference(const RunSettings& settings, const System& system,
-                             const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most);
+                             const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most,
+                             std::chrono::milliseconds listen = {});
 
 // What its author can do about it.
 inline constexpr const char* kHowToRepeat =

@@ -365,7 +365,7 @@ class Shrinker {
   // Nodes that no line names any more.
   void fewer_nodes() {
     while (settings_.nodes > 2) {
-      const std::string last = "n" + std::to_string(settings_.nodes);
+      const std::string last = node_names(settings_.nodes, settings_.programs.first_node).back();
       RunSettings settings = settings_;
       --settings.nodes;
       count_replicas(settings);
@@ -376,7 +376,7 @@ class Shrinker {
           drop_node(*fault, last);
           if (fault->action == Action::kPartition && fault->cuts.empty()) continue;
         } else if (auto& operation = std::get<OperationEvent>(line); operation.node == last) {
-          operation.node = "n1";
+          operation.node = node_names(1, settings_.programs.first_node).front();
         }
         lines.push_back(std::move(line));
       }

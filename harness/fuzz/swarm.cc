@@ -183,6 +183,7 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     }
     draw_load(s, frame, random);
     draw_nemeses(s, frame, system, random);
+    (void)read_flags(frame.flags, s);
     s.cluster.spares = spares_needed(s);
     // Some draws contradict each other, or leave no time for a fault: then again.
     if (!is_possible(s, system)) continue;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/run/run_flags.h"
 #include "harness/run/settings.h"
 
 namespace harness {
@@ -23,6 +24,7 @@ struct SwarmFrame {
   std::vector<std::string> program;  // of the user's own, where the system runs one; then there is a workload, too
   std::optional<Millis> time_limit;  // of the main phase
   std::optional<double> require_availability;  // least share of operations that is answered in every run
+  TypedFlags flags;                            // further flags of `harness run` that every seed has; they can be read
 };
 
 // Faults of one kind follow each other no faster than this, as a mean.

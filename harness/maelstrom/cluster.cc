@@ -7,6 +7,7 @@
 #include <fstream>
 
 #include "checkers/formats/json.h"
+#include "harness/maelstrom/topology.h"
 #include "harness/sim/random.h"
 #include "node/wire/message.h"
 #include "node/wire/resp.h"
@@ -22,7 +23,10 @@ namespace {
 
 constexpr std::chrono::seconds kLongestStep{10};
 constexpr std::chrono::microseconds kWayToService{500};
+// A node that does not answer `topology` is taken to be ready after this time, unless the rules are strict.
+constexpr std::chrono::seconds kTopologyPatience{1};
 constexpr const char* kHarness = "c0";       // as a client: who initialises nodes
+constexpr int kInitId = 1, kTopologyId = 2;  // its msg_ids
 constexpr size_t kMostRemembered = 100'000;  // lines: those in which two runs differ come early
 constexpr size_t kMostRememberedBytes = 64u << 20;
 
@@ -32,6 +36,19 @@ node::Packet packet_of(const std::string& from, const std::string& line) {
 }
 
 std::string client_name(node::ClientId client) { return fmt::format("c{}", client); }
+
+bool is_client_name(const std::string& name) {
+  return name.size() > 1 && name[0] == 'c' && name.find_first_not_of("0123456789", 1) == std::string::npos;
+}
+
+// The line of a message as it arrives: with the `id` that the network gives it.
+std::string with_id(std::string line, Value message, int64_t id) {
+  if (std::none_of(message.map().begin(), message.map().end(), [](const auto& field) { return field.first == "id"; })) {
+    return line.insert(line.find('{') + 1, fmt::format("\"id\":{},", id));
+  }
+  message.set("id", id);
+  return checkers::to_json(message);
+}
 
 node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) {
   std::string resp;
@@ -91,6 +108,26 @@ Service* Cluster::service(const std::string& name) {
   return known == services_.end() ? nullptr : &known->second;
 }
 
+int64_t Cluster::sent(const std::string& src, const std::string& dest) {
+  if (src != "clock" && dest != "clock")
+    ++(is_client_name(src) || is_client_name(dest) ? client_messages_ : server_messages_);
+  return static_cast<int64_t>(messages_++);
+}
+
+bool Cluster::is_node(const std::string& name) const {
+  return std::find(setup_.names.begin(), setup_.names.end(), name) != setup_.names.end();
+}
+
+void Cluster::note_malformed(std::string words) {
+  if (malformed_++ == 0) first_malformed_ = std::move(words);
+}
+
+std::string Cluster::malformed() const {
+  if (malformed_ == 0) return "";
+  return fmt::format("Malformed answers, whose operations count as of unknown outcome: {}. The first: {}.", malformed_,
+                     first_malformed_);
+}
+
 void Cluster::hear(Instant now, const std::string& node, const std::string& line) {
   if (!setup_.virtual_time || said_.size() >= kMostRemembered || said_bytes_ >= kMostRememberedBytes) return;
   said_.push_back({now, node, line});
@@ -132,7 +169,7 @@ Effects Node::step(Instant now, node::WallTime /*wall*/, node::Input&& input) {
   if (std::holds_alternative<node::Start>(input)) {
     start(effects);
   } else if (const auto* request = std::get_if<node::ClientRequest>(&input)) {
-    ask(*request, effects);
+    ask(*request, now, effects);
   } else if (const auto* message = std::get_if<node::PeerMessage>(&input)) {
     node::Message decoded;
     if (node::decode(message->packet, decoded)) deliver(std::get<node::Forward>(decoded.body).words.front());
@@ -190,22 +227,37 @@ void Node::start(Effects& effects) {
     if (each != name()) links.to.emplace_back(each, each);
   }
   effects.emplace_back(std::move(links));
-  init_ = ++last_message_;
-  tell(kHarness, Map{{"type", "init"}, {"msg_id", init_}, {"node_id", name()}, {"node_ids", std::move(all)}});
-  if (!setup.dialect.has_topology()) return;
-  // Everybody is everybody's neighbour.
-  Map topology;
-  for (const std::string& each : setup.names) {
-    checkers::List neighbours;
-    for (const std::string& other : setup.names) {
-      if (other != each) neighbours.emplace_back(other);
-    }
-    topology.emplace_back(each, std::move(neighbours));
-  }
-  tell(kHarness, Map{{"type", "topology"}, {"msg_id", ++last_message_}, {"topology", std::move(topology)}});
+  tell(kHarness, Map{{"type", "init"}, {"msg_id", kInitId}, {"node_id", name()}, {"node_ids", std::move(all)}});
 }
 
-void Node::ask(const node::ClientRequest& request, Effects& effects) {
+// `topology` comes only after `init_ok`: a node with a thread for each message would take it before it has a name.
+void Node::go_on_starting(const Value& body, Instant now, Effects& effects) {
+  const bool of_init = stage_ == Stage::kInit;
+  if (stage_ == Stage::kReady || body["in_reply_to"].integer() != (of_init ? kInitId : kTopologyId)) return;
+  const Cluster::Setup& setup = cluster_.setup();
+  const bool refused = body["type"].string() != (of_init ? "init_ok" : "topology_ok");
+  const std::string flaw = of_init || refused ? "" : setup.dialect.flaw_of(body, "topology");
+  if ((refused && of_init) || (setup.strict && (refused || !flaw.empty()))) {
+    return give_up(effects, fmt::format("it answered {} with {}{}{}", of_init ? "init" : "topology",
+                                        checkers::to_json(body).substr(0, 200), flaw.empty() ? "" : ": ", flaw));
+  }
+  stage_ = of_init && setup.dialect.has_topology() ? Stage::kTopology : Stage::kReady;
+  if (stage_ == Stage::kReady) return;
+  topology_sent_ = now;
+  later_.emplace(now, [this, &setup](Instant) {
+    tell(kHarness,
+         Map{{"type", "topology"}, {"msg_id", kTopologyId}, {"topology", topology_of(setup.topology, setup.names)}});
+  });
+}
+
+std::string Node::why_not_ready(Instant now) const {
+  if (stage_ == Stage::kInit) return "init is not answered yet";
+  const bool waits =
+      stage_ == Stage::kTopology && (cluster_.setup().strict || now - topology_sent_ < kTopologyPatience);
+  return waits ? "topology is not answered yet" : "";
+}
+
+void Node::ask(const node::ClientRequest& request, Instant now, Effects& effects) {
   Value operation;
   const std::string& words = request.words.front();
   if (!checkers::JsonReader(words).read(operation) || operation["f"].string() == "remove") {
@@ -213,21 +265,22 @@ void Node::ask(const node::ClientRequest& request, Effects& effects) {
         reply(request.client, request.ticket, Map{{"type", "fail"}, {"error", "Maelstrom has no such operation"}}));
     return;
   }
-  if (!initialised_ || operation["f"].string() == "ping") {
-    const Value answer =
-        initialised_ ? Map{{"type", "ok"}} : Map{{"type", "fail"}, {"error", "init is not answered yet"}};
+  if (const std::string why = why_not_ready(now); !why.empty() || operation["f"].string() == "ping") {
+    const Value answer = why.empty() ? Map{{"type", "ok"}} : Map{{"type", "fail"}, {"error", why}};
     effects.push_back(reply(request.client, request.ticket, answer));
     return;
   }
-  asked_[++last_message_] = {request.client, request.ticket, operation["f"].string() == "read"};
+  const std::string client = client_name(request.client);
+  const int64_t number = cluster_.next_request_of(client);
   Value body = cluster_.setup().dialect.body_of(operation);
-  body.set("msg_id", last_message_);
-  tell(client_name(request.client), std::move(body));
+  asked_[{client, number}] = {request.client, request.ticket, body["type"].string()};
+  body.set("msg_id", number);
+  tell(client, std::move(body));
 }
 
 void Node::tell(const std::string& from, Value body) {
-  cluster_.sent();
-  deliver(checkers::to_json(Map{{"src", from}, {"dest", name()}, {"body", std::move(body)}}));
+  const int64_t id = cluster_.sent(from, name());
+  deliver(checkers::to_json(Map{{"id", id}, {"src", from}, {"dest", name()}, {"body", std::move(body)}}));
 }
 
 void Node::deliver(const std::string& line) {
@@ -252,7 +305,6 @@ void Node::take_lines(Instant now, Effects& effects) {
 }
 
 void Node::route(const std::string& line, Instant now, Effects& effects) {
-  cluster_.sent();
   cluster_.hear(now, name(), line);
   Value message;
   if (checkers::JsonReader reader(line); !reader.read(message) || !reader.end() || !message["dest"].is_string()) {
@@ -262,32 +314,55 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
                         line.substr(0, 200)));
     return;
   }
-  cluster_.on_message("send", line);
+  if (const std::string flaw = flaw_of_envelope(message); !flaw.empty()) {
+    return give_up(effects, fmt::format("it wrote {}: {}", line.substr(0, 200), flaw));
+  }
   const std::string& dest = message["dest"].string();
-  const std::vector<std::string>& names = cluster_.setup().names;
-  if (std::find(names.begin(), names.end(), dest) != names.end()) {
-    effects.push_back(node::Send{dest, packet_of(name(), line)});
+  const std::string sent = with_id(line, message, cluster_.sent(message["src"].string(), dest));
+  cluster_.on_message("send", sent);
+  if (cluster_.is_node(dest)) {
+    effects.push_back(node::Send{dest, packet_of(name(), sent)});
     return;
   }
   ++unseen_messages_;
   if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
-  } else if (dest.starts_with("c")) {
+  } else if (dest == kHarness) {
+    go_on_starting(message["body"], now, effects);
+  } else if (is_client_name(dest)) {
     answer(dest, message["body"], effects);
   } else {
     give_up(effects, fmt::format("it wrote to {}: there are {}, lin-kv, seq-kv, lww-kv, lin-tso and clock", dest,
-                                 fmt::join(names, ", ")));
+                                 fmt::join(cluster_.setup().names, ", ")));
   }
+}
+
+// A node may pass a message on under the name of its sender.
+std::string Node::flaw_of_envelope(const Value& message) const {
+  const std::string& src = message["src"].string();
+  if (!cluster_.is_node(src) && !is_client_name(src) && cluster_.service(src) == nullptr) {
+    return fmt::format("\"src\" must be its name, \"{}\", as `init` has told it", name());
+  }
+  for (const auto& [field, value] : message.map()) {
+    const bool known = field == "src" || field == "dest" || field == "body" || (field == "id" && value.is_int());
+    if (cluster_.setup().strict && !known)
+      return fmt::format("Maelstrom allows no such field \"{}\" beside the body", field);
+  }
+  return "";
 }
 
 // Any node may answer a client, as a leader does to whom the request was passed on.
 void Node::answer(const std::string& dest, const Value& body, Effects& effects) {
-  if (body["type"].string() == "init_ok" && body["in_reply_to"].integer() == init_) initialised_ = true;
+  const Dialect& dialect = cluster_.setup().dialect;
   for (const auto& [number, node] : cluster_.running()) {
-    const auto asked = node->asked_.find(body["in_reply_to"].integer());
-    if (asked == node->asked_.end() || client_name(asked->second.client) != dest) continue;
-    const auto& [client, ticket, reads] = asked->second;
-    effects.push_back(reply(client, ticket, cluster_.setup().dialect.outcome_of(body, reads)));
+    const auto asked = node->asked_.find({dest, body["in_reply_to"].integer()});
+    if (asked == node->asked_.end()) continue;
+    const auto& [client, ticket, type] = asked->second;
+    if (const std::string flaw = dialect.flaw_of(body, type); !flaw.empty()) {
+      cluster_.note_malformed(
+          fmt::format("{} answered {} with {}, and {}", name(), type, checkers::to_json(body).substr(0, 200), flaw));
+    }
+    effects.push_back(reply(client, ticket, dialect.outcome_of(body, type)));
     node->asked_.erase(asked);
     return;
   }
@@ -300,15 +375,20 @@ void Node::serve(const std::string& service, const Value& body, Instant now) {
     tell(service, std::move(answer));
   };
   if (service == "clock") {
+    if (body["type"].string() == "error") return;  // to the answer before: a node's "I do not know sleep_ok"
     const auto time = std::chrono::duration_cast<node::Duration>(std::chrono::duration<double, std::milli>(
         body["ms"].is_double() ? body["ms"].number() : static_cast<double>(body["ms"].integer())));
     later_.emplace(now + time, [reply](Instant) { reply(Map{{"type", "sleep_ok"}}); });
     return;
   }
   const uint64_t drawn = sim::draw(cluster_.setup().seed, {static_cast<uint64_t>(number_), ++served_});
-  later_.emplace(now + kWayToService, [this, service, body, reply, drawn](Instant then) {
+  const auto way = [this, drawn](uint64_t direction) {
+    return kWayToService + cluster_.setup().delay.of(sim::draw(drawn, {direction}));
+  };
+  later_.emplace(now + way(0), [this, service, body, reply, drawn, way](Instant then) {
     Value answer = cluster_.service(service)->answer(name(), body, drawn);
-    later_.emplace(then + kWayToService, [reply, answer = std::move(answer)](Instant) { reply(answer); });
+    if (answer.is_null()) return;
+    later_.emplace(then + way(1), [reply, answer = std::move(answer)](Instant) { reply(answer); });
   });
 }
 

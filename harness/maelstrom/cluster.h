@@ -32,6 +32,9 @@ class Cluster {
     bool virtual_time = false;
     Dialect dialect;
     int memory_mb = 0;  // of each node; 0: the default
+    std::string topology = "total";
+    sim::Delay delay = {};  // of messages to and from services
+    bool strict = false;    // messages have no more fields than Maelstrom allows, and `topology` must be answered
   };
   explicit Cluster(Setup setup);
   Cluster(const Cluster&) = delete;
@@ -48,9 +51,21 @@ class Cluster {
   // By their numbers.
   const std::map<int, Node*>& running() const { return running_; }
 
-  // Messages so far, each counted once when it was sent: between nodes, and of clients and services to and from them.
+  // Messages so far, each counted once when it was sent. Those to and from the service clock are neither of servers nor
+  // of clients: Maelstrom has no such service.
   uint64_t messages() const { return messages_; }
-  void sent() { ++messages_; }
+  uint64_t server_messages() const { return server_messages_; }
+  uint64_t client_messages() const { return client_messages_; }
+  // Counts one, and returns its `id`.
+  int64_t sent(const std::string& src, const std::string& dest);
+  bool is_node(const std::string& name) const;
+  // Each client numbers its requests from 1.
+  int64_t next_request_of(const std::string& client) { return ++requests_[client]; }
+
+  // How many answers to clients were malformed, and the first of them in words; empty if none was.
+  std::string malformed() const;
+  void note_malformed(std::string words);
+
   // Called with each line that a node writes ("send") or is handed ("receive").
   std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
 
@@ -69,7 +84,10 @@ class Cluster {
   const Setup setup_;
   std::map<std::string, Service> services_;
   std::map<int, Node*> running_;
-  uint64_t messages_ = 0;
+  uint64_t messages_ = 0, server_messages_ = 0, client_messages_ = 0;
+  std::map<std::string, int64_t> requests_;  // by client
+  uint64_t malformed_ = 0;
+  std::string first_malformed_;
   std::vector<Said> said_;
   size_t said_bytes_ = 0;
   std::string refusal_;
@@ -95,15 +113,18 @@ class Node : public sim::Program {
   struct Asked {
     node::ClientId client = 0;
     uint64_t ticket = 0;
-    bool reads = false;
+    std::string type;
   };
   void start(node::Effects& effects);
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
-  void ask(const node::ClientRequest& request, node::Effects& effects);
+  void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);
   void due(node::Instant now);
   void take_lines(node::Instant now, node::Effects& effects);
   void route(const std::string& line, node::Instant now, node::Effects& effects);
+  std::string flaw_of_envelope(const checkers::Value& message) const;
   void answer(const std::string& dest, const checkers::Value& body, node::Effects& effects);
+  void go_on_starting(const checkers::Value& body, node::Instant now, node::Effects& effects);
+  std::string why_not_ready(node::Instant now) const;
   void serve(const std::string& service, const checkers::Value& body, node::Instant now);
   void tell(const std::string& from, checkers::Value body);
   void deliver(const std::string& line);
@@ -115,10 +136,9 @@ class Node : public sim::Program {
   const std::vector<std::string> command_;
   std::unique_ptr<LineProcess> process_;
   std::vector<std::string> lines_;
-  std::map<int64_t, Asked> asked_;  // by msg_id
-  int64_t last_message_ = 0;
-  int64_t init_ = 0;  // number of that message, whose answer makes it a node
-  bool initialised_ = false;
+  std::map<std::pair<std::string, int64_t>, Asked> asked_;              // by client and msg_id
+  enum class Stage { kInit, kTopology, kReady } stage_ = Stage::kInit;  // which answer is awaited
+  node::Instant topology_sent_{0};
   bool given_up_ = false;
   std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // what services do
   uint64_t served_ = 0;

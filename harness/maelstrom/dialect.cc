@@ -12,9 +12,68 @@ namespace harness::maelstrom {
 using checkers::Map;
 using checkers::Value;
 
-Dialect::Dialect(std::string_view workload)
+namespace {
+
+// Go writes an empty slice as null, and Maelstrom takes it.
+bool is_sequence(const Value& value) { return value.is_list() || value.is_null(); }
+bool is_whole(const Value& value) { return value.is_int(); }
+
+bool is_log(const Value& value) {
+  const auto is_entry = [](const Value& pair) { return pair.list().size() == 2 && pair.list()[0].is_int(); };
+  return is_sequence(value) && std::all_of(value.list().begin(), value.list().end(), is_entry);
+}
+
+template <bool (*fits)(const Value&)>
+bool is_map_of(const Value& value) {
+  return value.is_map() &&
+         std::all_of(value.map().begin(), value.map().end(), [](const auto& each) { return fits(each.second); });
+}
+
+}  // namespace
+
+// What an answer carries.
+struct Dialect::Field {
+  std::string_view name = {};            // empty: nothing
+  bool (*fits)(const Value&) = nullptr;  // null: any value does
+  std::string_view form = {};
+};
+
+Dialect::Field Dialect::field_of_answer(const std::string& asked) const {
+  if (asked == "echo") return {"echo"};
+  if (asked == "generate") return {"id"};
+  if (asked == "txn") return {"txn", is_sequence, "a list of steps"};
+  if (asked == "send") return {"offset", is_whole, "a whole number"};
+  if (asked == "poll") return {"msgs", is_map_of<is_log>, "an object with a list of [offset, message] for each key"};
+  if (asked == "list_committed_offsets")
+    return {"offsets", is_map_of<is_whole>, "an object with an offset for each key"};
+  if (asked != "read") return {};
+  if (keyed_) return {"value"};
+  if (counter_) return {"value", is_whole, "a whole number"};
+  return {broadcast_ ? "messages" : "value", is_sequence, "a list"};
+}
+
+std::string Dialect::flaw_of(const Value& body, const std::string& asked) const {
+  const std::string& type = body["type"].string();
+  if (type == "error") return "";
+  if (type != asked + "_ok") return fmt::format("its type is {}, not \"{}_ok\"", to_json(body["type"]), asked);
+  const Field field = field_of_answer(asked);
+  bool has_field = field.name.empty();
+  for (const auto& [name, value] : body.map()) {
+    if (!field.name.empty() && name == field.name) {
+      has_field = true;
+      if (field.fits != nullptr && !field.fits(value)) return fmt::format("\"{}\" must be {}", name, field.form);
+    } else if (strict_ && name != "type" && name != "in_reply_to" && !(name == "msg_id" && value.is_int())) {
+      return fmt::format("Maelstrom allows no field \"{}\":{} in it", name, to_json(value).substr(0, 40));
+    }
+  }
+  return has_field ? "" : fmt::format("it has no field \"{}\"", field.name);
+}
+
+Dialect::Dialect(std::string_view workload, bool strict)
     : broadcast_(workload == "broadcast"),
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),
+      counter_(workloads::kind_of(workload) == workloads::Operation::Kind::kCounter),
+      strict_(strict),
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv") {}
 
 // What a schedule has named otherwise stays a text.
@@ -37,6 +96,13 @@ Value Dialect::body_of(const Value& operation) const {
   const std::string& f = operation["f"].string();
   const Value& value = operation["value"];
   if (f == "add" && broadcast_) return Map{{"type", "broadcast"}, {"message", for_node(value)}};
+  if (f == "send") return Map{{"type", f}, {"key", value["key"]}, {"msg", value["msg"]}};
+  if (f == "poll" || f == "commit") return Map{{"type", f == "poll" ? "poll" : "commit_offsets"}, {"offsets", value}};
+  if (f == "assign") {
+    checkers::List keys;
+    for (const auto& [key, offset] : value.map()) keys.emplace_back(key);
+    return Map{{"type", "list_committed_offsets"}, {"keys", std::move(keys)}};
+  }
   Value body(Map{{"type", f}});
   if (keyed_) body.set("key", for_node(operation["key"], "register:"));
   if (f == "txn" || f == "echo") {
@@ -53,19 +119,21 @@ Value Dialect::body_of(const Value& operation) const {
   return body;
 }
 
-Value Dialect::outcome_of(const Value& body, bool of_read) const {
+Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
+  if (const std::string flaw = flaw_of(body, asked); !flaw.empty()) {
+    return Map{{"type", "info"}, {"error", "malformed answer: " + flaw}};
+  }
   if (body["type"].string() != "error") {
-    for (const char* answer : {"messages", "id", "echo", "txn", "value"}) {
-      if (!body[answer].is_null()) return Map{{"type", "ok"}, {"value", for_client(body[answer])}};
-    }
-    // Go writes an empty slice as null.
-    return Map{{"type", "ok"}, {"value", numbers_ && !keyed_ ? Value(checkers::List{}) : Value()}};
+    const Field field = field_of_answer(asked);
+    const Value& value = body[field.name];
+    const bool empty_list = value.is_null() && field.fits == is_sequence;
+    return Map{{"type", "ok"}, {"value", empty_list ? Value(checkers::List{}) : for_client(value)}};
   }
   constexpr int64_t kKeyDoesNotExist = 20;
   // These say that nothing happened. After any other, a node's own included, it may have.
   constexpr int64_t kDefinite[] = {1, 10, 11, 12, 14, kKeyDoesNotExist, 21, 22, 30};
   const int64_t code = body["code"].integer();
-  if (code == kKeyDoesNotExist && of_read) return Map{{"type", "ok"}, {"value", Value()}};
+  if (code == kKeyDoesNotExist && asked == "read" && keyed_) return Map{{"type", "ok"}, {"value", Value()}};
   const bool definite = std::find(std::begin(kDefinite), std::end(kDefinite), code) != std::end(kDefinite);
   const std::string text = body["text"].is_string() ? body["text"].string() : fmt::format("error {}", code);
   return Map{{"type", definite ? "fail" : "info"}, {"error", text}, {"refused", true}};

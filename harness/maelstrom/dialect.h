@@ -1,6 +1,7 @@
 // Translates between what clients ask and hear (systems/program/json_script.h) and the bodies of Maelstrom's messages.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "checkers/value.h"
@@ -9,18 +10,26 @@ namespace harness::maelstrom {
 
 class Dialect {
  public:
-  explicit Dialect(std::string_view workload);
+  // `strict`: an answer may have no field beside those of the protocol.
+  explicit Dialect(std::string_view workload, bool strict = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
-  checkers::Value outcome_of(const checkers::Value& body, bool of_read) const;
+  // `asked`: the type of the request. The outcome of a malformed answer is unknown.
+  checkers::Value outcome_of(const checkers::Value& body, const std::string& asked) const;
+  // What is wrong with the form of an answer; empty if nothing is, or if it is an error.
+  std::string flaw_of(const checkers::Value& body, const std::string& asked) const;
   bool has_topology() const { return broadcast_; }  // nodes are told who is whose neighbour
 
  private:
+  struct Field;
+  Field field_of_answer(const std::string& asked) const;
   checkers::Value for_node(const checkers::Value& text, std::string_view prefix = "") const;
   checkers::Value for_client(const checkers::Value& value) const;
 
   bool broadcast_;
   bool keyed_;
+  bool counter_;
+  bool strict_;
   // Keys, values and messages are texts in a history. Maelstrom sends integers, and nodes in typed languages rely on
   // it.
   bool numbers_;

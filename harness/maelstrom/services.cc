@@ -9,10 +9,26 @@ using checkers::Value;
 
 namespace {
 
-constexpr int kNotSupported = 10, kNoSuchKey = 20, kOtherValue = 22;
-constexpr size_t kMostLag = 8;  // requests, where the last write wins
+constexpr int kNoSuchKey = 20, kOtherValue = 22;
+constexpr size_t kMostLag = 31;  // writes, of the state that a sequential store shows
 
-Value error(int code, const char* text) { return Map{{"type", "error"}, {"code", code}, {"text", text}}; }
+Value error(int code, const std::string& text) { return Map{{"type", "error"}, {"code", code}, {"text", text}}; }
+
+struct KvStep {
+  Value answer;
+  const Value* written = nullptr;  // part of the request
+};
+
+// A read, write or cas of a key that holds `held`, or nothing. `may_create`: a cas knows create_if_not_exists.
+KvStep step_of(const Value& request, const Value* held, bool may_create) {
+  const std::string& type = request["type"].string();
+  if (type == "write") return {Map{{"type", "write_ok"}}, &request["value"]};
+  const bool creates = type == "cas" && may_create && request["create_if_not_exists"].boolean();
+  if (held == nullptr && !creates) return {error(kNoSuchKey, "key does not exist")};
+  if (type == "read") return {Map{{"type", "read_ok"}, {"value", *held}}};
+  if (held == nullptr || *held == request["from"]) return {Map{{"type", "cas_ok"}}, &request["to"]};
+  return {error(kOtherValue, "current value " + to_json(*held) + " is not " + to_json(request["from"]))};
+}
 
 }  // namespace
 
@@ -25,36 +41,46 @@ const Value* Service::value_at(const std::string& key, size_t writes) const {
   return later == values.begin() ? nullptr : &std::prev(later)->second;
 }
 
-void Service::write(const std::string& client, const std::string& key, Value value) {
-  values_[key].emplace_back(++writes_, std::move(value));
-  seen_[client] = writes_;
-}
-
 Value Service::answer(const std::string& client, const Value& request, uint64_t draw) {
-  const std::string key = checkers::to_json(request["key"]);
   const std::string& type = request["type"].string();
   if (kind_ == Kind::kTimestamps) {
-    if (type != "ts") return error(kNotSupported, "there is only ts");
-    return Map{{"type", "ts_ok"}, {"ts", static_cast<int64_t>(writes_++)}};
+    return type == "ts" ? Value(Map{{"type", "ts_ok"}, {"ts", static_cast<int64_t>(writes_++)}}) : Value();
   }
-  size_t latest = writes_;
-  if (kind_ == Kind::kLastWriteWins) latest -= std::min<size_t>(writes_++, draw % kMostLag);
-  if (type == "read") {
-    size_t& seen = seen_[client];
-    seen = kind_ == Kind::kSequential ? seen + draw % (latest - seen + 1) : latest;
-    const Value* value = value_at(key, seen);
-    return value == nullptr ? error(kNoSuchKey, "key does not exist") : Map{{"type", "read_ok"}, {"value", *value}};
+  if (type != "read" && type != "write" && type != "cas") return {};
+  return kind_ == Kind::kLastWriteWins ? answer_by_a_replica(request, draw) : answer_in_order(client, request, draw);
+}
+
+Value Service::answer_in_order(const std::string& client, const Value& request, uint64_t draw) {
+  const std::string key = checkers::to_json(request["key"]);
+  size_t& seen = seen_[client];
+  if (kind_ == Kind::kSequential) {
+    const size_t oldest = std::max(seen, writes_ - std::min(writes_, kMostLag));
+    seen = oldest + draw % (writes_ - oldest + 1);
+    const Value* held = value_at(key, seen);
+    const KvStep step = step_of(request, held, true);
+    if (step.written == nullptr || (held != nullptr && *held == *step.written)) return step.answer;
   }
-  if (type == "write") {
-    write(client, key, request["value"]);
-    return Map{{"type", "write_ok"}};
+  const KvStep step = step_of(request, value_at(key, writes_), true);
+  if (step.written != nullptr) values_[key].emplace_back(++writes_, *step.written);
+  seen = writes_;
+  return step.answer;
+}
+
+Value Service::answer_by_a_replica(const Value& request, uint64_t draw) {
+  const Replica& source = replicas_[draw % 2];
+  Replica &merged = replicas_[draw / 2 % 2], &asked = replicas_[draw / 4 % 2];
+  if (&source != &merged) {
+    merged.clock = std::max(merged.clock, source.clock);
+    for (const auto& [key, theirs] : source.values) {
+      auto& ours = merged.values.try_emplace(key, theirs).first->second;
+      if (ours.first <= theirs.first) ours = theirs;
+    }
   }
-  if (type != "cas") return error(kNotSupported, "there are read, write and cas");
-  const Value* value = value_at(key, latest);
-  if (value == nullptr && !request["create_if_not_exists"].boolean()) return error(kNoSuchKey, "key does not exist");
-  if (value != nullptr && !(*value == request["from"])) return error(kOtherValue, "the key holds another value");
-  write(client, key, request["to"]);
-  return Map{{"type", "cas_ok"}};
+  const std::string key = checkers::to_json(request["key"]);
+  const auto held = asked.values.find(key);
+  const KvStep step = step_of(request, held == asked.values.end() ? nullptr : &held->second.second, false);
+  if (step.written != nullptr) asked.values[key] = {asked.clock++, *step.written};
+  return step.answer;
 }
 
 }  // namespace harness::maelstrom

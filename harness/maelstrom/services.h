@@ -1,10 +1,10 @@
 // The services that Maelstrom lends to nodes: three key-value stores, and one that hands out timestamps.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -16,25 +16,32 @@ class Service {
  public:
   enum class Kind {
     kLinearizable,
-    kSequential,     // shows old states to whoever has not written lately
-    kLastWriteWins,  // shows old states to anybody, and compares a cas with them
+    kSequential,     // a request that changes nothing may act on an old state, but on none older than its client's last
+    kLastWriteWins,  // two replicas that merge at random; a request goes to either
     kTimestamps,
   };
   explicit Service(Kind kind) : kind_(kind) {}
 
-  // The body of the answer to a request of `client`, but for the number that it answers. `draw`: any number, by which
-  // an old state is chosen.
+  // The body of the answer to a request of `client`, without `in_reply_to`. Null: the service does not know that type
+  // of request, and does not answer. `draw`: any number, by which an old state or a replica is chosen.
   checkers::Value answer(const std::string& client, const checkers::Value& request, uint64_t draw);
 
  private:
+  struct Replica {
+    int64_t clock = 0;
+    std::map<std::string, std::pair<int64_t, checkers::Value>> values;  // each with the clock of its write
+  };
+
+  checkers::Value answer_in_order(const std::string& client, const checkers::Value& request, uint64_t draw);
+  checkers::Value answer_by_a_replica(const checkers::Value& request, uint64_t draw);
   // What the key held when so many writes had been made; null: nothing.
   const checkers::Value* value_at(const std::string& key, size_t writes) const;
-  void write(const std::string& client, const std::string& key, checkers::Value value);
 
   const Kind kind_;
-  size_t writes_ = 0;  // where the last write wins, every request counts: so what is old passes
+  size_t writes_ = 0;
   std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;  // each since which write
   std::map<std::string, size_t> seen_;                                             // by client: so many writes
+  std::array<Replica, 2> replicas_;
 };
 
 }  // namespace harness::maelstrom

@@ -1,5 +1,8 @@
 #include "harness/maelstrom/simulated.h"
 
+#include "checkers/looks.h"
+#include "checkers/messages.h"
+
 namespace harness {
 
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs) {
@@ -10,18 +13,39 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   const bool programs = system.can("standard-streams");
   if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
   if (programs) {
+    const ProgramSettings& rules = settings.programs;
     setup.audited = false;  // those rules are of the built-in store
-    made.cluster =
-        std::make_unique<maelstrom::Cluster>(maelstrom::Cluster::Setup{.names = node_names(nodes),
-                                                                       .seed = settings.cluster.seed,
-                                                                       .logs = logs,
-                                                                       .virtual_time = settings.sim,
-                                                                       .dialect = maelstrom::Dialect(settings.workload),
-                                                                       .memory_mb = settings.memory_mb});
+    made.cluster = std::make_unique<maelstrom::Cluster>(
+        maelstrom::Cluster::Setup{.names = node_names(nodes, rules.first_node),
+                                  .seed = settings.cluster.seed,
+                                  .logs = logs,
+                                  .virtual_time = settings.sim,
+                                  .dialect = maelstrom::Dialect(settings.workload, rules.as_maelstrom),
+                                  .memory_mb = settings.memory_mb,
+                                  .topology = rules.topology.empty() ? "total" : rules.topology,
+                                  .delay = setup.network.delay,
+                                  .strict = rules.as_maelstrom});
     inhabitants = made.cluster->inhabitants();
   }
   made.simulation = std::make_unique<sim::Simulation>(setup, nodes, inhabitants);
   return made;
+}
+
+checkers::Event messages_record(const maelstrom::Cluster& cluster, const ProgramSettings& settings) {
+  checkers::Event event;
+  event.type = checkers::EventType::kInfo;
+  event.process = checkers::kNemesisProcess;
+  event.f = checkers::kMessagesRecord;
+  const auto set = [&event](std::string_view field, checkers::Value value) {
+    event.value.set(std::string(field), std::move(value));
+  };
+  set(checkers::kServerMessages, static_cast<int64_t>(cluster.server_messages()));
+  set(checkers::kClientMessages, static_cast<int64_t>(cluster.client_messages()));
+  if (settings.most_msgs_per_op > 0) set(checkers::kMostMessagesPerOperation, settings.most_msgs_per_op);
+  if (settings.most_median_latency > Millis(0))
+    set(checkers::kMostMedianLatency, int64_t{settings.most_median_latency.count()});
+  if (settings.most_latency > Millis(0)) set(checkers::kMostLatency, int64_t{settings.most_latency.count()});
+  return event;
 }
 
 }  // namespace harness

@@ -35,10 +35,8 @@ constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 // How many keys the workload uses at once.
 int keys_at_once(const RunSettings& settings) {
   if (settings.keys > 0) return settings.keys;
-  const double each = workloads::find_workload(settings.workload)->keys_per_client;
-  // A store can only forget a lock that is held when the fault comes. Of several, some nearly always are.
-  const int least = data_of(settings) == "lock" ? 5 : 1;
-  return std::max(least, static_cast<int>(each * settings.concurrency));
+  const workloads::WorkloadInfo& workload = *workloads::find_workload(settings.workload);
+  return std::max(workload.least_keys, static_cast<int>(workload.keys_per_client * settings.concurrency));
 }
 
 // Most members have kept their disks through these faults, however few were left: they can agree on a change.
@@ -67,7 +65,9 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                                              .layout = cart_layout(settings.cluster),
                                                              .shape = settings.shape,
                                                              .cas = system.can("cas"),
-                                                             .tags = system.can("contexts")})),
+                                                             .tags = system.can("contexts"),
+                                                             .zeros = system.can("standard-streams"),
+                                                             .half_reads = settings.programs.as_maelstrom})),
       roster_(environment.hosts.hosts(), settings.cluster.spares),
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                          roster_)),
@@ -76,8 +76,9 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                            cart_layout(settings.cluster) == workloads::CartLayout::kSegregated)) {
   const ClusterSettings& cluster = settings_.cluster;
   if (listed) {
-    operations_ = std::make_unique<ListedOperations>(*workload_, schedule.operations, settings_.concurrency,
-                                                     node_names(settings_.nodes + cluster.spares));
+    operations_ =
+        std::make_unique<ListedOperations>(*workload_, schedule.operations, settings_.concurrency,
+                                           node_names(settings_.nodes + cluster.spares, settings_.programs.first_node));
   } else {
     operations_ = std::make_unique<DrawnOperations>(
         *workload_, DrawnOperations::Options{.clients = settings_.concurrency,
@@ -291,16 +292,17 @@ void Phases::report_stalled_changes() {
 
 // Dumps come before the final reads: reads repair, and would hide a replica that stayed behind.
 void Phases::look_and_read() {
-  if (ended() || stopped_early_) return;
+  if (ended() || stopped_early_ || !has_final_reads(settings_)) return;
   const std::vector<std::string> keys = workload_->written_keys();
+  const Millis settling = system_.can("standard-streams") ? settings_.convergence_limit : system_.settles_within();
   if (capable("dump")) {
     show("converging");
     // Who waits for a dead node waits in vain.
     const auto limit = silent_.empty() ? settings_.convergence_limit : Millis(0);
     dump_stage("before-reads", environment_.loop.now() + limit, true);
-  } else if (const Millis time = system_.settles_within(); time > Millis(0) && !keys.empty()) {
+  } else if (settling > Millis(0) && !keys.empty()) {
     show("converging");
-    environment_.loop.run_until([this] { return ended(); }, healed_ + time);
+    environment_.loop.run_until([this] { return ended(); }, healed_ + settling);
   }
   if (ended()) return;
   // A sloppy read turns to other nodes while homes seem away. So soon after the faults they may seem so though they are

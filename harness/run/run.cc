@@ -11,6 +11,7 @@
 #include <set>
 
 #include "harness/dashboard/dashboard.h"
+#include "harness/maelstrom/log_follower.h"
 #include "harness/maelstrom/message_log.h"
 #include "harness/maelstrom/simulated.h"
 #include "harness/report/html_report.h"
@@ -68,6 +69,7 @@ class Run {
   Status make_simulation();
   Status log_changes();
   void log_messages();
+  void print_new_logs();
   std::string messages_fact();
   Status make_real_hosts();
   Status check_faults_are_possible();
@@ -101,6 +103,7 @@ class Run {
   std::ofstream trace_;
   std::vector<std::ofstream> changes_;  // by node
   std::unique_ptr<maelstrom::MessageLog> messages_;
+  std::map<std::string, maelstrom::LogFollower> followed_;  // by node, with --log-stderr
   std::unique_ptr<maelstrom::Cluster> cluster_;
   std::unique_ptr<sim::Simulation> simulation_;
   // Of a real one.
@@ -218,7 +221,18 @@ void Run::log_messages() {
   messages_ = std::make_unique<maelstrom::MessageLog>(directory_ / kMessagesFile);
   cluster_->on_message = [this](std::string_view type, std::string_view line) {
     if (recorder_) messages_->add(phases_->started() ? recorder_->now() : checkers::Nanos{0}, type, line);
+    if (type == "send" ? settings_.programs.log_sent : settings_.programs.log_received) {
+      progress_.note(fmt::format("{} {}", type, line));
+    }
   };
+  if (!settings_.programs.log_stderr) return;
+  for (const auto& [node, log] : logs_) followed_.emplace(node, log);
+}
+
+void Run::print_new_logs() {
+  for (auto& [node, log] : followed_) {
+    for (const std::string& line : log.new_lines()) progress_.note(fmt::format("{}: {}", node, line));
+  }
 }
 
 std::string Run::messages_fact() {
@@ -313,6 +327,7 @@ Status Run::check_faults_are_possible() {
 Phases::Watcher Run::watcher() {
   Phases::Watcher watcher;
   watcher.state = [this](const Progress::State& state) {
+    print_new_logs();
     progress_.update(state);
     if (dashboard_) dashboard_->show(state);
   };
@@ -358,6 +373,8 @@ void Run::stop_nodes() {
 tl::expected<RunResult, RunError> Run::conclude() {
   environment_->loop.on_tick(nullptr);
   look_for_crash_reports();
+  print_new_logs();
+  if (cluster_) recorder_->add(messages_record(*cluster_, settings_.programs));
   recorder_->phase("end");
   recorder_->lateness(environment_->loop.lateness());
   clock_zero_ = recorder_->clock_zero();
@@ -451,6 +468,7 @@ std::vector<std::string> Run::notes() const {
     notes.emplace_back(
         "The run was ended at its budget (docs/fuzzing.md), so the rest is judged only as far as it came.");
   }
+  if (cluster_ && !cluster_->malformed().empty()) notes.push_back(cluster_->malformed());
   if (settings_.live) notes.push_back(live_note(live_, phases_->stopped_early()));
   for (const std::string& failed : phases_->faults().failures())
     notes.push_back("A fault could not be carried out: " + failed);

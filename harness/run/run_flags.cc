@@ -28,6 +28,8 @@ auto& field(Settings& settings, T Owner::*member) {
     return settings.cluster.*member;
   } else if constexpr (std::is_same_v<Owner, workloads::Shape>) {
     return settings.shape.*member;
+  } else if constexpr (std::is_same_v<Owner, ProgramSettings>) {
+    return settings.programs.*member;
   } else {
     return settings.*member;
   }
@@ -87,6 +89,19 @@ RunFlag duration(RunFlag flag, Millis Owner::*member) {
   return flag;
 }
 
+// Said unless it is 0. A plain number means milliseconds, as in Maelstrom.
+RunFlag milliseconds_of(RunFlag flag, Millis ProgramSettings::*member) {
+  flag = duration(std::move(flag), member);
+  flag.read = [read = flag.read](RunSettings& settings, const std::string& typed) {
+    const bool plain = !typed.empty() && typed.find_first_not_of("0123456789") == std::string::npos;
+    return read(settings, plain ? typed + "ms" : typed);
+  };
+  flag.write = [member, write = flag.write](const RunSettings& settings) {
+    return settings.programs.*member == Millis(0) ? std::nullopt : write(settings);
+  };
+  return flag;
+}
+
 // Sets the member to `on`; said when it is so.
 template <typename Owner, typename T>
 RunFlag choice(RunFlag flag, T Owner::*member, T on) {
@@ -127,6 +142,19 @@ RunFlag outside(RunFlag flag, Member RunSettings::*member) {
       settings.*member = typed;
     }
     return {};
+  };
+  return flag;
+}
+
+RunFlag unwritten(RunFlag flag) {
+  flag.write = nullptr;
+  return flag;
+}
+
+RunFlag first_node(RunFlag flag) {
+  flag = number(std::move(flag), &ProgramSettings::first_node);
+  flag.write = [](const RunSettings& s) {
+    return s.programs.first_node == 1 ? std::nullopt : Written(std::to_string(s.programs.first_node));
   };
   return flag;
 }
@@ -319,12 +347,18 @@ std::vector<RunFlag> make_flags() {
       number({"unidentified", "PERCENT", kLoad,
               "counters: share of increments without identity, which are never retried (default 0)"},
              &Shape::unidentified_percent),
+      number({"max-txn-length", "COUNT", kLoad, "transactions: steps of one, at most (default: as they come, up to 9)"},
+             &Shape::txn_length),
+      number({"max-writes-per-key", "COUNT", kLoad,
+              "transactions and kafka: writes to a key before it is retired (default: kafka 16)"},
+             &Shape::writes_per_key),
       text({"coordination", "WHO", kLoad,
             "server: each client asks one node for all keys; client: it asks a home of the key (default server)"},
            &RunSettings::coordination),
       duration({"nemesis-interval", "TIME", kLoad, "mean time between two faults of a kind (default 4s)"},
                &RunSettings::nemesis_interval),
-      text({"partition", "SHAPE", kLoad, "isolate-one, halves, majorities-ring, bridge or one-way (default: drawn)"},
+      text({"partition", "SHAPE", kLoad,
+            "isolate-one, halves, majorities-ring, bridge, one-way; or some of them (default: all)"},
            &RunSettings::partition_shape),
       text({"kill", "TARGETS", kLoad, "how many nodes at once: one, minority or all (default: drawn)"},
            &RunSettings::kill_targets),
@@ -339,7 +373,7 @@ std::vector<RunFlag> make_flags() {
             "transactions: how they must be isolated, as in snapshot-isolation (default: as the target promises)"},
            &Cluster::isolation),
       duration({"convergence-limit", "TIME", kVerdict,
-                "replicas must be equal this long after the last fault (default 30s)"},
+                "replicas must be equal this long after the last fault (default 30s; Maelstrom's nodes 5s)"},
                &RunSettings::convergence_limit),
       {.name = "require-availability",
        .argument = "SHARE",
@@ -360,6 +394,35 @@ std::vector<RunFlag> make_flags() {
        .write = [](const RunSettings& s) { return s.live && !s.fail_fast ? Written("") : std::nullopt; }},
       choice({"fail-fast", "", kVerdict, "the same, and stop the run at the first violation"}, &RunSettings::fail_fast,
              true),
+      // ---- Maelstrom's nodes
+      choice({"as-maelstrom", "", kProgramFlags,
+              "Maelstrom's rules for fields, reads and final reads, as harness test has them"},
+             &ProgramSettings::as_maelstrom, true),
+      first_node({"first-node", "NUMBER", kProgramFlags, "0: the nodes are n0, n1, … (default 1)"}),
+      text({"topology", "SHAPE", kProgramFlags,
+            "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default total)"},
+           &ProgramSettings::topology),
+      milliseconds_of(
+          {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},
+          &ProgramSettings::latency),
+      text(
+          {"latency-dist", "TYPE", kProgramFlags, "of that delay: constant, uniform or exponential (default constant)"},
+          &ProgramSettings::latency_dist),
+      number({"require-msgs-per-op", "COUNT", kProgramFlags,
+              "most messages between servers per operation (default: reported only)"},
+             &ProgramSettings::most_msgs_per_op),
+      milliseconds_of({"require-median-latency", "MILLIS", kProgramFlags,
+                       "broadcast and g-set: limit of the median stable latency"},
+                      &ProgramSettings::most_median_latency),
+      milliseconds_of(
+          {"require-max-latency", "MILLIS", kProgramFlags, "broadcast and g-set: limit of the largest stable latency"},
+          &ProgramSettings::most_latency),
+      unwritten(choice({"log-stderr", "", kProgramFlags, "print what nodes write to their standard error"},
+                       &ProgramSettings::log_stderr, true)),
+      unwritten(choice({"log-net-send", "", kProgramFlags, "print each message that a node sends"},
+                       &ProgramSettings::log_sent, true)),
+      unwritten(choice({"log-net-recv", "", kProgramFlags, "print each message that a node receives"},
+                       &ProgramSettings::log_received, true)),
       // ---- Output
       outside({.name = "store", .argument = "DIR", .group = kOutput, .help = "folder for runs", .usual = "store"},
               &RunSettings::store),
@@ -389,14 +452,19 @@ const std::vector<RunFlag>& run_flags() {
   return all;
 }
 
-tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
-  RunSettings s = default_settings(system);
-  const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
+tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings) {
   for (const RunFlag& flag : run_flags()) {
     const auto value = typed.find(flag.name);
     if (value == typed.end()) continue;
-    if (auto read = flag.read(s, value->second); !read) return tl::unexpected(read.error());
+    if (auto read = flag.read(settings, value->second); !read) return tl::unexpected(read.error());
   }
+  return {};
+}
+
+tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system) {
+  RunSettings s = default_settings(system);
+  const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
+  if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
   // What follows from some flags where others were not typed.
   const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
   if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;

@@ -27,11 +27,15 @@ struct RunFlag {
   std::string_view usual = {};  // for --help, where `help` does not say it
   std::string_view letter = {};
 };
+inline constexpr std::string_view kProgramFlags = "Maelstrom's nodes";  // a group
 // In the order in which they are read: what another one counts by comes before it.
 const std::vector<RunFlag>& run_flags();
 
 // What was typed, by name.
 using TypedFlags = std::map<std::string, std::string, std::less<>>;
+
+// Sets what was typed, and nothing that follows from it.
+tl::expected<void, std::string> read_flags(const TypedFlags& typed, RunSettings& settings);
 
 // The settings that these flags ask for, with the target's own where nothing was typed.
 tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, const System& system);

@@ -11,11 +11,14 @@
 #include <fstream>
 #include <system_error>
 
+#include "checkers/coverage.h"
 #include "checkers/effects.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
+#include "harness/maelstrom/topology.h"
 #include "harness/run/duration.h"
 #include "harness/sim/world.h"
+#include "nemesis/partitions.h"
 #include "workloads/workload.h"
 
 namespace harness {
@@ -80,9 +83,8 @@ Status check_names(const RunSettings& s) {
     if (auto known = check_name("bug", std::string(bug_behind(s.cluster.bug)), all_bugs()); !known) return known;
   }
   if (auto known = check_word("coordination", s.coordination, {"client", "server"}); !known) return known;
-  if (!s.partition_shape.empty()) {
-    if (auto known = check_name("partition shape", s.partition_shape, nemesis::partition_shapes()); !known)
-      return known;
+  for (const std::string& shape : nemesis::shapes_in(s.partition_shape)) {
+    if (auto known = check_name("partition shape", shape, nemesis::partition_shapes()); !known) return known;
   }
   if (!s.kill_targets.empty()) {
     if (auto known = check_word("kill target", s.kill_targets, {"one", "minority", "all"}); !known) return known;
@@ -224,7 +226,7 @@ constexpr Millis kLate{1000};
 // Every line names what there is, and comes before the end.
 Status check_schedule(const RunSettings& s, const System& system) {
   if (!s.schedule) return {};
-  const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares);
+  const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares, s.programs.first_node);
   const auto check = [&](Millis at, const std::string& line, const std::string& node) -> Status {
     if (at > s.time_limit + kLate) {
       return tl::unexpected(
@@ -232,7 +234,7 @@ Status check_schedule(const RunSettings& s, const System& system) {
     }
     if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
     return tl::unexpected(
-        fmt::format("schedule: \"{}\" names {}, and the nodes are n1 to {}", line, node, nodes.back()));
+        fmt::format("schedule: \"{}\" names {}, and the nodes are {} to {}", line, node, nodes.front(), nodes.back()));
   };
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
     if (!has_world(s, system) && nemesis::only_simulated(fault.action)) {
@@ -353,8 +355,20 @@ Status check_shape(const RunSettings& s) {
     return tl::unexpected(fmt::format("--unidentified {} has no effect: the workload is {}, and it is for counters",
                                       s.shape.unidentified_percent, s.workload));
   }
+  if (s.shape.txn_length != 0 && !has_transactions(s)) {
+    return tl::unexpected(
+        fmt::format("--max-txn-length {} has no effect: the workload is {}, and it is for transactions",
+                    s.shape.txn_length, s.workload));
+  }
+  if (s.shape.writes_per_key != 0 && !has_transactions(s) && data_of(s) != "kafka") {
+    return tl::unexpected(
+        fmt::format("--max-writes-per-key {} has no effect: the workload is {}, and it is for transactions and kafka",
+                    s.shape.writes_per_key, s.workload));
+  }
   return first_error(
-      {check_range("keys", s.keys, 0, kMaxKeys), check_range("keys-a-slot", s.shape.keys_a_slot, 0, kMaxKeys),
+      {check_range("max-txn-length", s.shape.txn_length, 0, 100),
+       check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
+       check_range("keys", s.keys, 0, kMaxKeys), check_range("keys-a-slot", s.shape.keys_a_slot, 0, kMaxKeys),
        check_range("key-life", s.shape.key_life, 0, 1'000'000), check_range("items", s.shape.items, 0, 100),
        check_range("unidentified", s.shape.unidentified_percent, 0, 100)});
 }
@@ -388,6 +402,39 @@ Status check_times(const RunSettings& s) {
   return {};
 }
 
+Status check_programs(const RunSettings& s, const System& system) {
+  const ProgramSettings& p = s.programs;
+  if (p == ProgramSettings{}) return {};
+  if (!system.can("standard-streams")) {
+    return tl::unexpected(fmt::format("the flags for Maelstrom's nodes have no effect: the target is {}", s.target));
+  }
+  const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
+  if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
+    return tl::unexpected(
+        fmt::format("the workload {} has no stable latencies to limit: broadcast and g-set have", s.workload));
+  }
+  if (!(p.most_msgs_per_op >= 0 && p.most_msgs_per_op <= 1e9)) {
+    return tl::unexpected(fmt::format("require-msgs-per-op {} is not between 0 and 1000000000", p.most_msgs_per_op));
+  }
+  return first_error(
+      {check_range("first-node", p.first_node, 0, 1), check_range("latency in ms", p.latency.count(), 0, 60'000),
+       p.topology.empty() ? Status() : check_word("topology", p.topology, maelstrom::kTopologies),
+       p.latency_dist.empty()
+           ? Status()
+           : check_word("distribution of latencies", p.latency_dist, {"constant", "uniform", "exponential"})});
+}
+
+// As a promise; empty if there are none.
+std::string limits_of_messages(const ProgramSettings& p) {
+  std::vector<std::string> limits;
+  if (p.most_msgs_per_op > 0)
+    limits.push_back(fmt::format("{} messages between servers per operation", p.most_msgs_per_op));
+  if (p.most_median_latency > Millis(0))
+    limits.push_back("a median stable latency of " + to_flag(p.most_median_latency));
+  if (p.most_latency > Millis(0)) limits.push_back("a stable latency of " + to_flag(p.most_latency));
+  return limits.empty() ? "" : fmt::format("at most {}", fmt::join(limits, ", "));
+}
+
 // What the nemeses, or the lines of a schedule, might do to a node's data: promises are made accordingly.
 std::vector<std::string> effects_of(const RunSettings& s) {
   using checkers::Effect;
@@ -416,6 +463,7 @@ RunSettings default_settings(const System& system) {
   settings.cluster = system.default_settings();
   settings.nodes = system.default_nodes();
   settings.memory_mb = system.memory_mb();
+  if (system.can("standard-streams")) settings.convergence_limit = system.settles_within();
   settings.concurrency = kClientsPerNode * settings.nodes;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
     settings.workload = workload.name;
@@ -425,12 +473,12 @@ RunSettings default_settings(const System& system) {
 }
 
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system) {
-  return first_error({check_names(settings), check_mended(settings, system), check_nemeses(settings, system),
-                      check_quorums(settings, system), check_times(settings), check_upgrade(settings),
-                      check_shape(settings), check_world(settings, system), check_schedule(settings, system),
-                      check_members(settings, system), check_retries(settings, system),
-                      check_coordination(settings, system), check_isolation(settings, system),
-                      system.check(settings.cluster, data_of(settings), settings.nodes)});
+  return first_error(
+      {check_names(settings), check_mended(settings, system), check_nemeses(settings, system),
+       check_quorums(settings, system), check_times(settings), check_upgrade(settings), check_shape(settings),
+       check_world(settings, system), check_schedule(settings, system), check_members(settings, system),
+       check_retries(settings, system), check_coordination(settings, system), check_isolation(settings, system),
+       check_programs(settings, system), system.check(settings.cluster, data_of(settings), settings.nodes)});
 }
 
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system) {
@@ -492,10 +540,16 @@ int spares_needed(const RunSettings& settings) {
   return last - settings.nodes;
 }
 
-std::vector<std::string> node_names(int nodes) {
+std::vector<std::string> node_names(int nodes, int first) {
   std::vector<std::string> names;
-  for (int i = 1; i <= nodes; ++i) names.push_back(fmt::format("n{}", i));
+  for (int i = 0; i < nodes; ++i) names.push_back(fmt::format("n{}", first + i));
   return names;
+}
+
+bool has_final_reads(const RunSettings& settings) {
+  constexpr std::string_view kWithout[] = {"echo", "unique-ids", "lin-kv", "txn-list-append", "txn-rw-register"};
+  return !settings.programs.as_maelstrom ||
+         std::find(std::begin(kWithout), std::end(kWithout), settings.workload) == std::end(kWithout);
 }
 
 sim::WorldSetup world_setup(const RunSettings& settings) {
@@ -506,6 +560,12 @@ sim::WorldSetup world_setup(const RunSettings& settings) {
   setup.shortest_sync = settings.world.shortest_sync;
   setup.longest_sync = settings.world.longest_sync;
   setup.network.drawn = settings.world.drawn;
+  using Distribution = sim::Delay::Distribution;
+  const std::string& distribution = settings.programs.latency_dist;
+  setup.network.delay = {settings.programs.latency, distribution == "uniform"       ? Distribution::kUniform
+                                                    : distribution == "exponential" ? Distribution::kExponential
+                                                                                    : Distribution::kConstant};
+  setup.first_number = settings.programs.first_node;
   setup.audited = settings.cluster.mend.empty();  // what students write is judged by what clients see
   return setup;
 }
@@ -513,7 +573,7 @@ sim::WorldSetup world_setup(const RunSettings& settings) {
 nemesis::Settings nemesis_settings(const RunSettings& settings) {
   nemesis::Settings out;
   out.nemeses = settings.nemeses;
-  out.nodes = node_names(settings.nodes);
+  out.nodes = node_names(settings.nodes, settings.programs.first_node);
   for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
   out.least_members = static_cast<size_t>(settings.cluster.replicas);
   out.seed = settings.cluster.seed;
@@ -540,7 +600,7 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   test.effects = effects_of(settings);
   test.system = system.name();
   test.seed = settings.cluster.seed;
-  test.nodes = node_names(settings.nodes);
+  test.nodes = node_names(settings.nodes, settings.programs.first_node);
   test.replicas = settings.cluster.replicas;
   test.read_quorum = settings.cluster.read_quorum;
   test.write_quorum = settings.cluster.write_quorum;
@@ -565,10 +625,14 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
                                            [](const std::string& c) { return c == "siblings" || c == "contexts"; }),
                             test.capabilities.end());
   }
+  if (!has_final_reads(settings)) test.capabilities.emplace_back(checkers::kNoFinalReads);
   test.bug = settings.cluster.bug;
   test.require_availability = settings.require_availability;
   test.convergence_limit = settings.convergence_limit;
   test.promises = checkers::derive_promises(test);
+  if (const std::string limits = limits_of_messages(settings.programs); !limits.empty()) {
+    test.promises.push_back({"messages", checkers::Promise::Status::kPromised, limits});
+  }
   return test;
 }
 

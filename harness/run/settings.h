@@ -31,6 +31,24 @@ struct WorldSettings {
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
+// Of nodes that speak Maelstrom's protocol (docs/maelstrom.md).
+struct ProgramSettings {
+  int first_node = 1;         // the number in its name: n1, or n0
+  std::string topology;       // out of maelstrom::kTopologies; empty: total
+  Millis latency{0};          // mean, of messages between nodes and services, beside that of the world
+  std::string latency_dist;   // uniform or exponential; constant or empty
+  bool as_maelstrom = false;  // Maelstrom's rules, where ours differ on purpose
+  // Limits of the checker `messages`; 0: none.
+  double most_msgs_per_op = 0;
+  Millis most_median_latency{0};
+  Millis most_latency{0};
+  // What is printed while the run goes on.
+  bool log_stderr = false;
+  bool log_sent = false;
+  bool log_received = false;
+  friend bool operator==(const ProgramSettings&, const ProgramSettings&) = default;
+};
+
 struct RunSettings {
   std::string workload = "cart";                // out of workloads::all_workloads()
   std::vector<std::string> nemeses = {"none"};  // out of nemesis::all_nemeses()
@@ -56,14 +74,15 @@ struct RunSettings {
   std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
   bool sim = false;                            // in the simulated world, on virtual time
   WorldSettings world;                         // of a simulated run
-  std::optional<nemesis::Schedule> schedule;   // its operations and faults instead of drawn ones
-  std::filesystem::path schedule_file;         // where it was read, for the command line
-  std::filesystem::path trace;                 // of a simulated run: a line for each event; empty: none
-  bool json = false;                           // results on standard output, all else on standard error
-  bool keep_running = false;                   // leave the cluster up after the verdict until ctrl-C
-  std::optional<std::string> dashboard;        // show the run in a browser, at this address; empty: the usual one
-  bool live = false;                           // judge what can be judged while the run goes on …
-  bool fail_fast = false;                      // … and end it at the first violation
+  ProgramSettings programs;
+  std::optional<nemesis::Schedule> schedule;  // its operations and faults instead of drawn ones
+  std::filesystem::path schedule_file;        // where it was read, for the command line
+  std::filesystem::path trace;                // of a simulated run: a line for each event; empty: none
+  bool json = false;                          // results on standard output, all else on standard error
+  bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
+  std::optional<std::string> dashboard;       // show the run in a browser, at this address; empty: the usual one
+  bool live = false;                          // judge what can be judged while the run goes on …
+  bool fail_fast = false;                     // … and end it at the first violation
   bool verbose = false;
 };
 
@@ -96,7 +115,10 @@ void count_replicas(RunSettings& settings);
 // How many nodes, numbered behind the others, do not run at first and join: what the nemesis membership or the schedule
 // needs.
 int spares_needed(const RunSettings& settings);
-std::vector<std::string> node_names(int nodes);  // n1, n2, …
+std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
+
+// False where Maelstrom's rules are asked for, and it has none.
+bool has_final_reads(const RunSettings& settings);
 
 // How the workloads register and cart go about it.
 workloads::Registers registers(const ClusterSettings& cluster);

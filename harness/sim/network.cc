@@ -1,11 +1,21 @@
 #include "harness/sim/network.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace harness::sim {
 
 namespace {
 enum NetworkPurpose : uint64_t { kMessageLoss, kDoubling, kLatency };
+}
+
+Duration Delay::of(uint64_t drawn) const {
+  const double share =
+      static_cast<double>(draw(drawn, {kLatency}) >> 11) / static_cast<double>(uint64_t{1} << 53);  // below 1
+  const double factor = distribution == Distribution::kConstant  ? 1
+                        : distribution == Distribution::kUniform ? 2 * share
+                                                                 : -std::log1p(-share);
+  return std::chrono::duration_cast<Duration>(std::chrono::duration<double, std::milli>(mean) * factor);
 }
 
 void Network::resize(int nodes) {
@@ -37,11 +47,13 @@ Network::Arrivals Network::send(Instant now, uint64_t identity, int from, int to
     const uint64_t latency = drawn(kLatency + static_cast<uint64_t>(copy));
     const uint64_t spread = setup_.drawn.has(latency) ? latency % width : 0;
     Instant arrival = now + setup_.shortest + Duration(spread) + way.extra;
-    if (setup_.in_order) arrival = std::max(arrival, way.last_arrival);
+    if (setup_.delay.mean.count() > 0) arrival += setup_.delay.of(latency);
+    if (setup_.in_order && setup_.delay.distribution == Delay::Distribution::kConstant)
+      arrival = std::max(arrival, way.last_arrival);
     way.last_arrival = std::max(arrival, way.last_arrival);
     arrivals.at[copy] = arrival;
   }
-  disturbed_ += arrivals.count > 1 || arrivals.at[0] < latest_before ? 1 : 0;
+  disturbed_ += arrivals.count > 1 || (!setup_.in_order && arrivals.at[0] < latest_before) ? 1 : 0;
   delayed_ += way.extra > Duration(0) ? 1 : 0;
   return arrivals;
 }

@@ -20,6 +20,16 @@ namespace harness::sim {
 using node::Duration;
 using node::Instant;
 
+// A time that messages take beside that of the network itself, as Maelstrom draws it.
+struct Delay {
+  enum class Distribution { kConstant, kUniform, kExponential };
+  std::chrono::milliseconds mean{0};
+  Distribution distribution = Distribution::kConstant;  // any other lets messages overtake each other
+
+  Duration of(uint64_t drawn) const;
+  friend bool operator==(const Delay&, const Delay&) = default;
+};
+
 struct NetworkSetup {
   Duration shortest = std::chrono::microseconds(200);
   Duration longest = std::chrono::milliseconds(2);
@@ -27,6 +37,7 @@ struct NetworkSetup {
   int lost_percent = 0;
   int doubled_percent = 0;
   bool in_order = true;  // per pair of nodes; else each message is as late as it was drawn
+  Delay delay = {};
 };
 
 class Network {

@@ -149,7 +149,7 @@ class SimConnection : public Connection {
   void lose(const std::string& why) {
     outcome_ = {};
     outcome_.loss = written_ ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
-    outcome_.why = World::name(node_) + ": " + why;
+    outcome_.why = world_.name_of(node_) + ": " + why;
     world_.arm(end_, world_.now() + latency(kBack));
   }
 
@@ -159,7 +159,7 @@ class SimConnection : public Connection {
     disconnect();
     outcome_ = {};
     outcome_.loss = written_ ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
-    outcome_.why = World::name(node_) + ": no answer within " + std::to_string(timeout_.count()) + " ms";
+    outcome_.why = world_.name_of(node_) + ": no answer within " + std::to_string(timeout_.count()) + " ms";
     finish();
   }
 

@@ -20,7 +20,7 @@ SimHosts::SimHosts(World& world, MakeProgram program, bool real_time, std::funct
     : world_(world), program_(std::move(program)), real_time_(real_time), on_exit_(std::move(on_exit)) {
   for (int node = 0; node < world.size(); ++node) {
     Host host;
-    host.name = World::name(node);
+    host.name = world.name_of(node);
     host.ip = "10.0.0." + std::to_string(node + 1);
     host.port = kPort;
     host.storage_ip = host.ip;
@@ -28,7 +28,7 @@ SimHosts::SimHosts(World& world, MakeProgram program, bool real_time, std::funct
     host.directory = "simulated";
     hosts_.push_back(host);
   }
-  world.on_halt([this](int node, const node::Halt& halt) { on_exit_({World::name(node), halt.code, 0, false}); });
+  world.on_halt([this](int node, const node::Halt& halt) { on_exit_({world_.name_of(node), halt.code, 0, false}); });
 }
 
 SimHosts::~SimHosts() = default;

@@ -7,16 +7,16 @@ namespace harness::sim {
 namespace {
 
 // Every node gets its real options from the command line by which it is started.
-std::vector<node::Options> named_only(int nodes) {
+std::vector<node::Options> named_only(int nodes, int first_number) {
   std::vector<node::Options> all(static_cast<size_t>(nodes));
-  for (int node = 0; node < nodes; ++node) all[static_cast<size_t>(node)].name = World::name(node);
+  for (int node = 0; node < nodes; ++node) all[static_cast<size_t>(node)].name = World::name(node + first_number - 1);
   return all;
 }
 
 }  // namespace
 
 Simulation::Simulation(const WorldSetup& setup, int nodes, const Inhabitants& inhabitants)
-    : world_(setup, named_only(nodes)),
+    : world_(setup, named_only(nodes, setup.first_number)),
       loop_(inhabitants.loop ? inhabitants.loop(world_) : std::make_unique<SimLoop>(world_)),
       hosts_(world_, inhabitants.program, inhabitants.loop != nullptr,
              [this](const ProcessEnd& end) {
@@ -40,7 +40,7 @@ std::vector<checkers::NodeExit> Simulation::broken_contracts() const {
   }
   if (const auto& over = world_.over_budget()) {
     exits.push_back(
-        checkers::NodeExit::broken_rule(World::name(over->node), std::string(checkers::kOverBudget) + over->what));
+        checkers::NodeExit::broken_rule(world_.name_of(over->node), std::string(checkers::kOverBudget) + over->what));
   }
   return exits;
 }

@@ -149,7 +149,7 @@ void World::crash(int node) {
     }
   }
   for (int other = 0; other < size(); ++other) {
-    const bool linked = running(other) && node::contains(machine(other).links, name(node));
+    const bool linked = running(other) && node::contains(machine(other).links, name_of(node));
     if (linked) link_changes(other, node, false);
   }
   for (const OnReply& tell : broken) tell(nullptr);
@@ -329,14 +329,14 @@ void World::happen(Event& event) {
       if (network_.is_cut(event.from, event.node)) return;  // nobody hears of it
       m.broken_links.insert(event.from);
       if (running(event.from)) link_changes(event.node, event.from, true);  // it is back already
-      return input(event.node, node::LinkChanged{name(event.from), false});
+      return input(event.node, node::LinkChanged{name_of(event.from), false});
     case Event::Kind::kLinkUp:
       if (!running(event.from) || m.broken_links.count(event.from) == 0) return;
       if (network_.is_cut(event.from, event.node) || network_.is_cut(event.node, event.from)) {
         return link_changes(event.node, event.from, true);
       }
       m.broken_links.erase(event.from);
-      return input(event.node, node::LinkChanged{name(event.from), true});
+      return input(event.node, node::LinkChanged{name_of(event.from), true});
     case Event::Kind::kAlarm:
       if (event.number == m.alarm) input(event.node, node::Alarm{});
       return;
@@ -400,8 +400,8 @@ void World::check_budget(int node) {
   std::string what = budget_->check(now_);
   if (what.empty()) return;
   what += ". That was " + std::to_string(now_ / std::chrono::milliseconds(1)) + " ms after the nodes were started";
-  what += arriving_ == nullptr ? ", in a step of " + name(node)
-                               : ", when " + name(node) + " received a message from " + name(arriving_->from);
+  what += arriving_ == nullptr ? ", in a step of " + name_of(node)
+                               : ", when " + name_of(node) + " received a message from " + name_of(arriving_->from);
   over_budget_ = OverBudget{node, std::move(what)};
 }
 
@@ -542,7 +542,7 @@ void World::await_sync(int node) {
 }
 
 void World::broke(int node, const std::string& rule) {
-  std::string violation = name(node) + " " + rule;
+  std::string violation = name_of(node) + " " + rule;
   if (!node::contains(violations_, violation)) violations_.push_back(std::move(violation));
 }
 

@@ -46,6 +46,7 @@ struct WorldSetup {
   Duration longest_sync = std::chrono::milliseconds(2);
   bool audited = false;                              // the rules of audit.h and quorums.h are watched, too
   std::optional<BudgetSetup> budget = std::nullopt;  // none: nodes may go on without end
+  int first_number = 1;                              // in the name of node 0
 };
 
 // What a node stores in, where that is more than a disk (redis_host.h).
@@ -61,7 +62,7 @@ class World {
   using Ticket = uint64_t;
   using Call = std::function<void()>;
 
-  // Nodes 0, 1, … with these options; none of them runs yet. Their names are those of name().
+  // Nodes 0, 1, … with these options; none of them runs yet. Their names are those of name_of().
   World(const WorldSetup& setup, std::vector<node::Options> nodes);
   virtual ~World() = default;
   World(const World&) = delete;
@@ -74,6 +75,7 @@ class World {
 
   int size() const { return static_cast<int>(machines_.size()); }
   static std::string name(int node) { return "n" + std::to_string(node + 1); }
+  std::string name_of(int node) const { return name(node + setup_.first_number - 1); }  // in this world
   Instant now() const { return now_; }
   uint64_t hash() const { return hash_; }
   uint64_t events() const { return events_done_; }  // steps of cores so far

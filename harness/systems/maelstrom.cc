@@ -33,7 +33,8 @@ class Maelstrom : public System {
     if (!settings.bug.empty()) {
       return tl::unexpected(fmt::format("bug \"{}\": bugs are planted in dynamo-node alone", settings.bug));
     }
-    if (auto taken = takes(data, {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register"});
+    if (auto taken =
+            takes(data, {"counter", "register", "set", "echo", "unique-ids", "append", "txn-register", "kafka"});
         !taken)
       return taken;
     if (settings.program.empty()) return {};  // it will be asked for

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "nemesis/draft.h"
 
 namespace nemesis::faults {
@@ -22,9 +24,10 @@ void draw_partitions(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("partition", settings.seed);
   Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  const std::vector<std::string> named = shapes_in(settings.partition_shape);
   std::vector<std::string_view> shapes;
   for (const PartitionShape& shape : partition_shapes()) {
-    const bool wanted = settings.partition_shape.empty() || settings.partition_shape == shape.name;
+    const bool wanted = named.empty() || std::find(named.begin(), named.end(), shape.name) != named.end();
     if (wanted && settings.nodes.size() >= least_nodes(shape.name)) shapes.push_back(shape.name);
   }
   while (const std::optional<Span> span = track.next()) {
@@ -42,7 +45,9 @@ void draw_partitions(Draft& draft) {
 
 std::string why_no_partition(const Settings& settings) {
   const std::string& shape = settings.partition_shape;
-  const size_t count = settings.nodes.size(), least = least_nodes(shape);
+  const size_t count = settings.nodes.size();
+  size_t least = shape.empty() ? least_nodes(shape) : SIZE_MAX;
+  for (const std::string& one : shapes_in(shape)) least = std::min(least, least_nodes(one));
   if (count >= least) return "";
   return fmt::format("a partition{} needs at least {} nodes, there {} {}", shape.empty() ? "" : " of shape " + shape,
                      least, count == 1 ? "is" : "are", count);

@@ -38,7 +38,8 @@ add_executable(checkers_test
   siblings_property_test.cc
   subject_test.cc
   value_test.cc
-  looks_test.cc)
+  looks_test.cc
+  kafka_test.cc)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)

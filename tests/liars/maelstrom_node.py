@@ -9,6 +9,8 @@ import sys
 
 from store import OK, Json, Store, refusal
 
+FIELDS = {"generate": "id", "echo": "echo", "txn": "txn", "send": "offset", "poll": "msgs", "list_committed_offsets": "offsets"}
+
 lie, workload = sys.argv[1:]
 store = Store(lie, "")
 counted: set[str] = set()  # ids of requests
@@ -16,10 +18,11 @@ counted: set[str] = set()  # ids of requests
 
 def operation_of(body: Json) -> Json:
     kind = "counter" if workload.endswith("counter") else "set" if workload in ("broadcast", "g-set") else "register"
+    kind = "log" if workload == "kafka" else kind
     key = f"{kind}:{str(body.get('key', '')).rpartition(':')[2]}"
     if body["type"] == "cas":
         return {"f": "cas", "key": key, "value": [body["from"], body["to"]]}
-    fields = ("message", "element", "delta", "value", "echo", "txn")
+    fields = ("message", "element", "delta", "value", "echo", "txn", "msg", "offsets")
     value = next((body[field] for field in fields if field in body), None)
     return {"f": "add" if body["type"] == "broadcast" else body["type"], "key": key, "value": value}
 
@@ -27,6 +30,10 @@ def operation_of(body: Json) -> Json:
 def answer(body: Json) -> Json:
     if lie == "never-recovers" and store.requests >= 100:  # it has no disk, and is not killed: it just stops serving
         return refusal("no quorum")
+    if body["type"] == "commit_offsets":
+        return OK
+    if body["type"] == "list_committed_offsets":  # to say nothing is safe
+        return OK | {"value": dict.fromkeys(body["keys"], 1000) if lie == "commits-unasked" else {}}
     if body.get("request_id") in counted:
         return OK
     if "request_id" in body:
@@ -43,7 +50,7 @@ for message in map(json.loads, sys.stdin):
             print(json.dumps(message | {"dest": "n1"}), flush=True)
             continue
         outcome = answer(body)
-        field = {"generate": "id", "echo": "echo", "txn": "txn"}.get(body["type"], "value")
+        field = FIELDS.get(body["type"], "value")
         if outcome["type"] == "ok":
             reply["messages" if workload == "broadcast" else field] = outcome.get("value")
         else:

@@ -50,7 +50,8 @@ def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
 def maelstrom_flags(workload: str, lie: str) -> list[str]:
     program = f"'{HERE / 'maelstrom_node.py'}' {lie} {workload}"
     flags = ["--sim", "--target", "maelstrom", "--bin", program, "--workload", workload, "--nodes", "3"]
-    return flags + ["--time-limit", "2s"] + (["--model", "read-committed"] if workload.startswith("txn") else [])
+    weak = workload.startswith("txn") and lie != "stale-replica"  # only the order of time forbids a stale node here
+    return flags + ["--time-limit", "2s"] + (["--model", "read-committed"] if weak else [])
 
 
 def run(harness: str, row: str, lie: str, layout: str = "all") -> Run:

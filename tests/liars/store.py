@@ -15,12 +15,14 @@ def refusal(why: str) -> Json:
 def writes(operation: Json) -> bool:
     if operation["f"] == "txn":
         return any(step[0] != "r" for step in operation["value"])
-    return operation["f"] not in ("read", "echo") and not operation.get("key", "").endswith(":ping")
+    return operation["f"] not in ("read", "echo", "poll") and not operation.get("key", "").endswith(":ping")
 
 
 def key_numbers(operation: Json) -> list[int]:
     if operation["f"] == "txn":
         return [step[1] for step in operation["value"]]
+    if operation["f"] == "poll":
+        return [int(key) for key in operation["value"]]
     number = operation.get("key", "").rpartition(":")[2]
     return [int(number)] if number.isdigit() else []
 
@@ -65,6 +67,12 @@ class Data:
                 if values.get(key) != value[0]:
                     return refusal("it has another value")
                 values[key] = value[1]
+            case _, "send":
+                log = values.setdefault(key, [])
+                log.append([len(log), value])
+                return OK | {"value": len(log) - 1}
+            case _, "poll":
+                return OK | {"value": {name: values.get(f"log:{name}", [])[at:] for name, at in value.items()}}
             case _, "enqueue":
                 values.setdefault(key, []).append(value)
             case _, "dequeue":

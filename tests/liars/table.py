@@ -72,6 +72,11 @@ LOCK = KEYS | {
     "applies-refused": STUCK_OR_TWO_HOLDERS,
 }
 IDS = ANY | losses("unique-ids", "^duplicate id")
+KAFKA = KEYS | losses("kafka", "^(lost message|two messages at one offset)") | {
+    "applies-refused": {"kafka": "^failed send"},
+    "applies-twice": {"kafka": "^duplicate message"},
+    "commits-unasked": {"kafka": "^offset that nobody committed"},
+}
 ECHO = ANY | {"garbles": {"echo": "^another answer"}}
 
 OLD_READS = {"quorum-reads": "stale|below|above|miss"}
@@ -111,10 +116,11 @@ MAELSTROM: dict[str, Row] = {
     "retried-counter": ONE_COUNTER,
     "lin-kv": without_disk(LINEARIZABLE),
     "quorum-kv": without_disk(QUORUM_REGISTER),
-    "txn-list-append": without_disk(APPEND),
-    "txn-rw-register": without_disk(TXN_REGISTER),
+    "txn-list-append": without_disk(APPEND) | {"stale-replica": {"list-append": "realtime"}},
+    "txn-rw-register": without_disk(TXN_REGISTER) | {"stale-replica": {"rw-register": "realtime"}},
     "unique-ids": without_disk(IDS),
     "echo": ECHO,
+    "kafka": without_disk(KAFKA),
 }
 
 # Only the built-in store has carts. Its liars are the planted bugs (tests/system/bugs_test.cc).

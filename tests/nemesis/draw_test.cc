@@ -210,6 +210,18 @@ TEST(Draw, PartitionsTakeEveryShapeAndAFixedOneAlone) {
   }
 }
 
+TEST(Draw, PartitionsTakeTheShapesOfAListThatFit) {
+  const auto schedule = draw_schedule({.nemeses = {"partition"},
+                                       .nodes = {"n1", "n2", "n3"},
+                                       .seed = 1,
+                                       .time_limit = Millis(100'000),
+                                       .partition_shape = "halves,bridge,majorities-ring"});
+  ASSERT_TRUE(schedule) << schedule.error();
+  std::set<std::string> shapes;
+  for (const FaultEvent& event : schedule->faults) shapes.insert(event.shape);
+  EXPECT_EQ(shapes, (std::set<std::string>{"", "bridge", "halves"}));
+}
+
 TEST(Draw, TwoNodesArePartitionedOnlyInShapesThatTheyCanTake) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     for (const FaultEvent& event : only(drawn(settings_for({"partition"}, seed, 2)), {Action::kPartition})) {

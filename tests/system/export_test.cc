@@ -56,6 +56,8 @@ Recipe recipe_of(Kind kind) {
       return {transactions, "[:w ", "txn", step(nullptr), step(-1)};
     case Kind::kBank:
       return {transactions, ":f :read, :value {1 ", "read", nullptr, json::parse(R"({"1":1})")};
+    case Kind::kKafka:
+      return {"maelstrom/kafka.py", ":f :poll", "poll", json::parse(R"({"0":0})"), json::parse(R"({"0":[[0,-1]]})")};
   }
   return {};
 }
@@ -176,6 +178,8 @@ TEST_P(ExportOfWorkload, HasJepsensFormAndComesBackWithItsVerdict) {
   Words flags = {"--workload", GetParam(), "--time-limit", "2s", "--rate", "100"};
   if (recipe.target.empty()) {
     flags.insert(flags.end(), {"--sim", "--nemesis", "partition", "--nemesis-interval", "500ms"});
+  } else if (recipe.target.starts_with("maelstrom/")) {
+    flags.insert(flags.end(), {"--sim", "--target", "maelstrom", "--bin", std::string(EXAMPLES) + "/" + recipe.target});
   } else {
     flags.insert(flags.end(), {"--target", std::string(EXAMPLES) + "/" + recipe.target, "--concurrency", "2"});
   }

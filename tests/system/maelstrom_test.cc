@@ -3,6 +3,7 @@
 
 #include <fstream>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "harness/hosts/command.h"
@@ -16,7 +17,7 @@ class Maelstrom : public testing::TestWithParam<bool> {
  protected:
   Ended run(const std::string& program, std::vector<std::string> flags, const std::string& seed = "1") const {
     flags.insert(flags.begin(), {"run", "--target", "maelstrom", "--bin", program, "--time-limit", "3s", "--rate", "50",
-                                 "--nemesis-interval", "1s", "--seed", seed});
+                                 "--nemesis-interval", "1s", "--convergence-limit", "3s", "--seed", seed});
     if (GetParam()) flags.emplace_back("--sim");
     return workshop.run(flags);
   }
@@ -165,8 +166,174 @@ TEST_P(Maelstrom, ThoseOfNodesThatDoNotAskEachOtherAreNot) {
   EXPECT_NE(ended.output.find("INVALID   list-append"), std::string::npos) << ended.output;
 }
 
+TEST_P(Maelstrom, ACasThatComparesNothingIsFoundWithoutARace) {
+  const Ended ended = run(script("blind.py", R"(#!/usr/bin/env python3
+import json, sys
+values = {}
+for message in map(json.loads, sys.stdin):
+    body = message["body"]
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": values.get(body.get("key"))}
+    if body["type"] == "cas" and body["key"] not in values:
+        reply |= {"type": "error", "code": 20}
+    elif body["type"] in ("write", "cas"):
+        values[body["key"]] = body.get("to", body.get("value"))
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+)"),
+                          {"--workload", "lin-kv", "--nodes", "1", "--concurrency", "1", "--time-limit", "1s",
+                           "--convergence-limit", "100ms"});
+  EXPECT_NE(ended.output.find("INVALID   linearizable"), std::string::npos) << ended.output << ended.errors;
+}
+
+TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedInRealTime) {
+  const std::string timed =
+      changed("broadcast.py", R"(self.send("clock", {"type": "sleep", "ms": RETRY_MS}))",
+              R"(__import__("threading").Timer(1.5, self.handle, ("clock", {"type": "sleep_ok"})).start())");
+  const Ended ended =
+      run(timed, {"--workload", "broadcast", "--nodes", "2", "--time-limit", "200ms", "--convergence-limit", "4s"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  EXPECT_EQ(ended.output.find("not repeatable") != std::string::npos, GetParam()) << ended.output;
+}
+
 INSTANTIATE_TEST_SUITE_P(Targets, Maelstrom, testing::Bool(),
                          [](const auto& test) { return test.param ? "Simulated" : "RealTime"; });
+
+// Floods along its topology, and ends if it is not told what Maelstrom would tell it. An argument makes it wrong.
+constexpr const char* kFlooder = R"(#!/usr/bin/env python3
+import json, select, sys
+flaw, seen, asked = "".join(sys.argv[1:]), set(), {}
+def send(dest, **body):
+    print(json.dumps({"src": "" if flaw == "src" else me, "dest": dest, "body": body}), flush=True)
+for message in map(json.loads, sys.stdin):
+    src, body, kind = message["src"], message["body"], message["body"]["type"]
+    assert "id" in message
+    if src.startswith("c") and kind not in ("init", "topology"):
+        assert body["msg_id"] == asked.get(src, 0) + 1
+        asked[src] = body["msg_id"]
+    if kind == "init":
+        assert body["node_ids"][0] == "n0" and not select.select([0], [], [], 0)[0]
+        me = body["node_id"]
+        print("I am", me, file=sys.stderr, flush=True)
+    if kind == "topology":
+        neighbours = body["topology"][me]
+    if kind == "broadcast" and body["message"] not in seen:
+        seen.add(body["message"])
+        for other in sorted(set(neighbours) - {src}):
+            send(other, type="broadcast", message=body["message"])
+    more = {"messages": sorted(seen)} if kind == "read" else {"more": 1} if flaw == "field" and kind == "broadcast" else {}
+    if "msg_id" in body:
+        send(src, type=kind + "_ok", in_reply_to=body["msg_id"], **more)
+)";
+
+// Maelstrom's command line.
+class HarnessTest : public testing::Test {
+ protected:
+  Ended test(const std::string& program, std::vector<std::string> flags) const {
+    flags.insert(flags.begin(),
+                 {"test", "--bin", program, "--sim", "--seed", "1", "--time-limit", "3", "--rate", "50"});
+    return workshop_.run(flags);
+  }
+  Ended flood(std::vector<std::string> flags) const {
+    const std::filesystem::path file = workshop_.path() / "a flooder.py";
+    std::ofstream(file) << kFlooder;
+    std::filesystem::permissions(file, std::filesystem::perms::owner_all);
+    flags.insert(flags.begin(), {"-w", "broadcast", "--node-count", "4"});
+    return test(file, flags);
+  }
+  static std::string example(const std::string& name) { return std::string(EXAMPLES) + "/maelstrom/" + name; }
+
+  const Workshop workshop_;
+};
+
+TEST_F(HarnessTest, CountsMessagesAndLatenciesAsMaelstromDoes) {
+  const Ended ended = flood({"--topology", "line", "--latency", "100", "--rate", "100", "--json"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.errors;
+  const nlohmann::json results = nlohmann::json::parse(ended.output);
+  nlohmann::json figures;
+  for (const nlohmann::json& result : results.at("results")) {
+    if (result.at("checker") == "messages") figures = result.at("details");
+  }
+  // Half of the operations are broadcasts, each of which takes three messages and at most three hops.
+  EXPECT_NEAR(figures.at("servers_msgs_per_op").get<double>(), 1.5, 0.25);
+  EXPECT_NEAR(figures.at("stable_latencies_ns").at("max").get<double>(), 275e6, 30e6);
+}
+
+TEST_F(HarnessTest, ALimitIsAVerdictAlsoWhenTheHistoryIsCheckedAgain) {
+  EXPECT_EQ(flood({"--latency", "100", "--require-msgs-per-op", "4", "--require-max-latency", "250"}).exit_code, 0);
+  const Ended slow = flood({"--latency", "100", "--topology", "line", "--require-max-latency", "250"});
+  EXPECT_NE(slow.output.find("INVALID   messages"), std::string::npos) << slow.output << slow.errors;
+  EXPECT_EQ(workshop_.run({"check", workshop_.store() / "latest"}).exit_code, 1);
+}
+
+TEST_F(HarnessTest, WhatMaelstromRefusesIsRefusedWithItsReason) {
+  const Ended field = flood({"field"});
+  EXPECT_EQ(field.exit_code, 2) << field.output << field.errors;
+  EXPECT_NE(field.output.find("Malformed answers"), std::string::npos) << field.output;
+  const Ended src = flood({"--", "src"});
+  EXPECT_NE(src.errors.find("\"src\" must be its name"), std::string::npos) << src.errors;
+}
+
+TEST_F(HarnessTest, RepeatsAndPrintsLogs) {
+  const Ended ended = flood({"--test-count", "2", "--log-stderr", "--log-net-recv", "--time-limit", "0.5", "--latency",
+                             "5", "--latency-dist", "exponential"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  for (const char* text : {"n3: I am n3", "receive {\"id\":", "seed 2"})
+    EXPECT_NE(ended.output.find(text), std::string::npos) << text;
+}
+
+TEST_F(HarnessTest, KafkaRunsByThePublishedLineAndAgainByItsSchedule) {
+  const Ended ended =
+      test(example("kafka.py"), {"-w", "kafka", "--node-count", "2", "--concurrency", "2n", "--nemesis", "partition"});
+  ASSERT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  const Ended again =
+      workshop_.run({"run", "--sim", "--schedule", std::filesystem::canonical(workshop_.store() / "latest")});
+  const auto trace = [](const Ended& run) { return run.output.substr(run.output.find("  trace "), 40); };
+  EXPECT_EQ(trace(again), trace(ended)) << again.errors;
+}
+
+// Nodes that tell each other nothing are read committed, and Maelstrom asks no more of them.
+TEST_F(HarnessTest, TransactionsHaveNoFinalReads) {
+  std::ifstream in(example("transactions.py"));
+  std::string text(std::istreambuf_iterator<char>(in), {});
+  const std::string condition = "if self.name == self.first:";
+  const std::filesystem::path alone = workshop_.path() / "alone.py";
+  std::ofstream(alone) << text.replace(text.find(condition), condition.size(), "if True:");
+  std::filesystem::permissions(alone, std::filesystem::perms::owner_all);
+  const std::vector<std::string> flags = {"-w",        "txn-rw-register", "--node-count",   "2",
+                                          "--nemesis", "partition",       "--availability", "total"};
+  EXPECT_EQ(test(alone, flags).exit_code, 1);
+  std::vector<std::string> weaker = flags;
+  weaker.insert(weaker.end(), {"--consistency-models", "read-uncommitted,read-committed"});
+  const Ended ended = test(alone, weaker);
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+  EXPECT_NE(ended.output.find("isolated as read-committed"), std::string::npos) << ended.output;
+}
+
+TEST_F(HarnessTest, BadFlagsAreNamed) {
+  const std::pair<std::vector<std::string>, const char*> bad[] = {
+      {{"--topology", "ring"}, "unknown topology \"ring\""},
+      {{"--latency-dist", "normal"}, "constant, uniform, exponential"},
+      {{"--latency", "soon"}, "--latency"},
+      {{"--rate", "0"}, "--rate 0"},
+      {{"--availability", "most"}, "a share from 0 to 1"},
+      {{"--consistency-models", "strong"}, "unknown model \"strong\""},
+      {{"-w", "echo", "--require-max-latency", "5"}, "no stable latencies"},
+      {{"--nodecount", "3"}, "unknown argument"},
+  };
+  for (const auto& [flags, words] : bad) {
+    const Ended ended = flood(flags);
+    EXPECT_EQ(ended.exit_code, 254) << words;
+    EXPECT_NE(ended.errors.find(words), std::string::npos) << ended.errors;
+  }
+}
+
+TEST(Targets, ASearchTakesAModelAndTheFlagsOfMaelstromsNodes) {
+  const Workshop workshop;
+  const Ended ended =
+      workshop.run({"fuzz", "--target", "maelstrom", "--bin", std::string(EXAMPLES) + "/maelstrom/transactions.py",
+                    "--workload", "txn-rw-register", "--model", "read-committed", "--first-node", "0", "--latency", "5",
+                    "--nemesis", "partition", "--runs", "1", "--time-limit", "1s"});
+  EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
+}
 
 TEST(Targets, ASimulatedProgramDoesTheSameAgain) {
   const Workshop workshop;

@@ -63,15 +63,36 @@ TEST(Bank, TransfersGoFromOneAccountToAnother) {
   EXPECT_EQ(used, (std::set<int64_t>{1, 2, 3, 4, 5, 6, 7, 8}));
 }
 
+TEST(Transactions, KeepToTheLengthAndTheWritesPerKeyThatAreAskedFor) {
+  for (const char* name : {"append", "txn-register"}) {
+    const auto workload =
+        make_workload(name, {.keys_at_once = 3, .shape = {.txn_length = 2, .writes_per_key = 5}, .zeros = true});
+    Random random(1);
+    size_t longest = 0;
+    int64_t least_key = 1, most_writes = 0;
+    for (int i = 0; i < 1000; ++i) {
+      const Operation operation = workload->next(0, random);
+      longest = std::max(longest, operation.value.list().size());
+      for (const checkers::Value& step : operation.value.list()) {
+        least_key = std::min(least_key, step.list()[1].integer());
+        most_writes = std::max(most_writes, step.list()[2].integer());  // the values of a key count from 1
+      }
+    }
+    EXPECT_EQ(longest, 2U) << name;
+    EXPECT_EQ(least_key, 0) << name;
+    EXPECT_EQ(most_writes, 5) << name;
+  }
+}
+
 TEST(OperationWords, ATransactionsStepsAreAKeyEach) {
   const auto parsed = parse_operation({"append.txn", "r", "3", "append", "4"});
   ASSERT_TRUE(parsed) << parsed.error();
   EXPECT_EQ(to_json(make_workload("append", {})->bind(0, *parsed).value), R"([["r",3,null],["append",4,1]])");
-  const std::string expected = "append.txn: expected r KEY or append KEY, up to 100 of them, keys from 1";
+  const std::string expected = "append.txn: expected r KEY or append KEY, up to 100 of them, keys from 0";
   for (const std::vector<std::string>& wrong : std::vector<std::vector<std::string>>{{"append.txn"},
                                                                                      {"append.txn", "r"},
                                                                                      {"append.txn", "w", "3"},
-                                                                                     {"append.txn", "r", "0"},
+                                                                                     {"append.txn", "r", "-1"},
                                                                                      {"append.txn", "r", "x"}}) {
     const auto refused = parse_operation(wrong);
     ASSERT_FALSE(refused);

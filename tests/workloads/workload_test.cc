@@ -132,6 +132,21 @@ TEST(Workloads, TheKeyWrittenLastBeforeAFaultIsNeverDrawnAgain) {
   }
 }
 
+TEST(Workloads, ZeroOccursWhereItIsAskedFor) {
+  const std::pair<const char*, const char*> zeros[] = {{"broadcast", "set.add broadcast 0"},
+                                                       {"g-counter", "counter.add counter 0"},
+                                                       {"lin-kv", "register.read register:0"}};
+  for (const auto& [name, words] : zeros) {
+    for (const bool asked : {false, true}) {
+      const auto workload = make_workload(name, {.registers = Registers::kLinear, .zeros = asked});
+      Random random(1);
+      bool occurs = false;
+      for (int i = 0; i < 100; ++i) occurs = to_words(workload->next(0, random)) == words || occurs;
+      EXPECT_EQ(occurs, asked) << name;
+    }
+  }
+}
+
 TEST(Workloads, AnUnknownNameMakesNone) { EXPECT_EQ(make_workload("stack", {}), nullptr); }
 
 // Histories stay reproducible across compilers and versions. (Splitmix64, from its first value for this seed on.)

@@ -29,7 +29,7 @@ constexpr int kAttempts = 3;  // of an increment that nodes know again
 
 // Operations that ask for something. The others are acknowledged, and an answer says no more.
 bool asks(const Operation& operation) {
-  constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn"};
+  constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn", "send", "poll", "assign"};
   return std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
 }
 
@@ -92,6 +92,12 @@ Parsed read_value(const Operation& operation, const Value& value) {
       return value.is_null() || value.is_string() ? Parsed(value) : expected("a text or null", value);
     case Kind::kUniqueIds:
       return value.is_null() ? expected("an id", value) : Parsed(value);
+    case Kind::kKafka: {  // the form of these answers is checked where they arrive (maelstrom/dialect.h)
+      if (operation.f != "send") return value;
+      Value sent = operation.value;
+      sent.set("offset", value);
+      return sent;
+    }
     case Kind::kEcho:
     case Kind::kLock:
       return value;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/formats/json.h"
+#include "harness/maelstrom/topology.h"
 
 namespace harness::maelstrom {
 namespace {
@@ -17,10 +18,12 @@ std::string sent(const char* workload, const char* operation) {
   return to_json(Dialect(workload).body_of(from_json(operation)));
 }
 std::string found(const char* workload, const char* body) {
-  return to_json(Dialect(workload).outcome_of(from_json(body), true)["value"]);
+  return to_json(Dialect(workload).outcome_of(from_json(body), "read")["value"]);
 }
 std::string after_error(int code, bool of_read) {
-  return Dialect("lin-kv").outcome_of(checkers::Map{{"type", "error"}, {"code", code}}, of_read)["type"].string();
+  return Dialect("lin-kv")
+      .outcome_of(checkers::Map{{"type", "error"}, {"code", code}}, of_read ? "read" : "write")["type"]
+      .string();
 }
 
 TEST(Dialect, SendsIntegersWhereMaelstromDoes) {
@@ -48,6 +51,51 @@ TEST(Dialect, OnlyDefiniteErrorsSayThatNothingHappened) {
   for (const int code : {11, 20, 22}) EXPECT_EQ(after_error(code, false), "fail") << code;
   for (const int code : {0, 13, 1000}) EXPECT_EQ(after_error(code, false), "info") << code;
   EXPECT_EQ(after_error(20, true), "ok");
+}
+
+TEST(Dialect, OnlyAKeyCanBeMissing) {
+  const checkers::Value missing = checkers::Map{{"type", "error"}, {"code", 20}};
+  EXPECT_EQ(Dialect("g-counter").outcome_of(missing, "read")["type"].string(), "fail");
+}
+
+TEST(Dialect, AMalformedAnswerLeavesTheOutcomeOpen) {
+  const struct {
+    const char *workload, *asked, *body, *flaw;
+  } answers[] = {
+      {"lin-kv", "write", R"({"type":"cas_ok"})", R"(its type is "cas_ok", not "write_ok")"},
+      {"lin-kv", "read", R"({"type":"read_ok"})", R"(it has no field "value")"},
+      {"broadcast", "read", R"({"type":"read_ok","value":[]})", R"(it has no field "messages")"},
+      {"g-counter", "read", R"({"type":"read_ok","value":1.5})", R"("value" must be a whole number)"},
+      {"kafka", "send", R"({"type":"send_ok","offset":"1"})", R"("offset" must be a whole number)"},
+      {"kafka", "poll", R"({"type":"poll_ok","msgs":{"1":[5]}})", R"("msgs" must be an object with a list)"},
+  };
+  for (const auto& answer : answers) {
+    const checkers::Value outcome = Dialect(answer.workload).outcome_of(from_json(answer.body), answer.asked);
+    EXPECT_EQ(outcome["type"].string(), "info") << answer.body;
+    EXPECT_NE(outcome["error"].string().find(answer.flaw), std::string::npos) << to_json(outcome);
+  }
+}
+
+TEST(Dialect, OnlyStrictRulesForbidFurtherFields) {
+  const checkers::Value body = from_json(R"({"type":"add_ok","in_reply_to":1,"msg_id":4,"delta":2})");
+  EXPECT_EQ(Dialect("g-counter").flaw_of(body, "add"), "");
+  EXPECT_EQ(Dialect("g-counter", true).flaw_of(body, "add"), R"(Maelstrom allows no field "delta":2 in it)");
+}
+
+TEST(Dialect, SpeaksKafka) {
+  EXPECT_EQ(sent("kafka", R"({"f":"send","value":{"key":"3","msg":0}})"), R"({"type":"send","key":"3","msg":0})");
+  EXPECT_EQ(sent("kafka", R"({"f":"commit","value":{"3":7}})"), R"({"type":"commit_offsets","offsets":{"3":7}})");
+  EXPECT_EQ(sent("kafka", R"({"f":"assign","value":{"3":7}})"), R"({"type":"list_committed_offsets","keys":["3"]})");
+}
+
+TEST(Topology, HasMaelstromsShapes) {
+  const std::vector<std::string> names = {"a", "b", "c", "d", "e"};
+  EXPECT_EQ(to_json(topology_of("grid", names)),
+            R"({"a":["d","b"],"b":["e","c","a"],"c":["b"],"d":["a","e"],"e":["b","d"]})");
+  EXPECT_EQ(to_json(topology_of("line", names)), R"({"a":["b"],"b":["a","c"],"c":["b","d"],"d":["c","e"],"e":["d"]})");
+  EXPECT_EQ(to_json(topology_of("tree", names)), R"({"a":["b","c"],"b":["a","d","e"],"c":["a"],"d":["b"],"e":["b"]})");
+  EXPECT_EQ(to_json(topology_of("tree3", names)["a"]), R"(["b","c","d"])");
+  EXPECT_EQ(to_json(topology_of("total", names)["c"]), R"(["a","b","d","e"])");
 }
 
 }  // namespace

@@ -1,0 +1,17 @@
+// The checker `kafka`: logs of messages at offsets, which consumers poll and commit (docs/verdicts.md).
+#pragma once
+
+#include <string_view>
+
+#include "checkers/verdict.h"
+
+namespace checkers {
+
+struct Trial;
+
+inline constexpr std::string_view kKafkaPromise =
+    "a message has one offset and an offset one message; polls miss none and do not go back, until a node is killed";
+
+Result check_kafka(const Trial& trial);
+
+}  // namespace checkers

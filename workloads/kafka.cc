@@ -1,0 +1,153 @@
+// Logs as in Kafka, and in Maelstrom's workload of that name. Producers append messages and are told their offsets.
+// Consumers are assigned to some logs, poll them from where they have got to, and commit what they have polled.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "workloads/common.h"
+#include "workloads/key_log.h"
+
+namespace workloads {
+namespace {
+
+using Offsets = std::map<std::string, int64_t>;  // by key
+
+constexpr int kAssignPercent = 12;
+constexpr int kSendPercent = 50;  // of the other operations
+constexpr int kUsualSends = 16;   // to a key
+constexpr uint64_t kMostAssigned = 4;
+// Final polls of a key for each of its messages, through all nodes. A node that ignores offsets must not be asked for
+// ever.
+constexpr int64_t kMostFinalPolls = 50;
+
+// The highest offset among the [offset, message] of a log; -1 if there are none.
+int64_t last_offset_in(const checkers::Value& messages) {
+  int64_t last = -1;
+  for (const checkers::Value& pair : messages.list()) last = std::max(last, pair.list().front().integer());
+  return last;
+}
+
+class Kafka : public Workload {
+ public:
+  explicit Kafka(const Load& load)
+      : sends_per_key_(load.shape.writes_per_key > 0 ? load.shape.writes_per_key : kUsualSends) {
+    while (next_key_ < load.keys_at_once) in_use_.push_back(std::to_string(next_key_++));
+  }
+
+  Operation next(int64_t process, Random& random) override {
+    const Consumer& consumer = consumers_[process];
+    if (!consumer.uncommitted.empty()) return bind(process, operation_on("commit", consumer.uncommitted));
+    if (consumer.next.empty() || random.chance(kAssignPercent)) {
+      Offsets keys;
+      for (uint64_t left = 1 + random.below(kMostAssigned); left > 0; --left)
+        keys[in_use_[random.below(in_use_.size())]];
+      return bind(process, operation_on("assign", keys));
+    }
+    if (!random.chance(kSendPercent)) return bind(process, operation_on("poll", consumer.next));
+    std::string& key = in_use_[random.below(in_use_.size())];
+    Operation send = operation_on("send", {});
+    send.value.set("key", key);
+    if (logs_[key].sent + 1 >= sends_per_key_) key = std::to_string(next_key_++);
+    return bind(process, std::move(send));
+  }
+
+  // The messages of a key count up from 0. Offsets are those that the process has got to.
+  Operation bind(int64_t process, Operation drawn) override {
+    if (drawn.f == "send") {
+      const std::string key = drawn.value["key"].string();
+      keys_.note(key);
+      drawn.value.set("msg", logs_[key].sent++);
+      return drawn;
+    }
+    Consumer& consumer = consumers_[process];
+    Offsets offsets;
+    for (const auto& [key, unbound] : drawn.value.map()) {
+      const auto known = consumer.next.find(key);
+      const int64_t next = known == consumer.next.end() ? 0 : known->second;
+      if (drawn.f != "commit") {
+        offsets[key] = next;
+      } else if (next > 0) {
+        offsets[key] = next - 1;
+      }
+    }
+    if (drawn.f == "assign") consumer.next = offsets;
+    if (drawn.f == "commit") consumer.uncommitted.clear();
+    return operation_on(drawn.f, offsets);
+  }
+
+  void completed(int64_t process, const Operation& operation, checkers::EventType outcome,
+                 const checkers::Value& value) override {
+    if (outcome == checkers::EventType::kInfo) consumers_.erase(process);
+    if (outcome != checkers::EventType::kOk || operation.final) return;
+    if (operation.f == "send") {
+      int64_t& end = logs_[value["key"].string()].end;
+      end = std::max(end, value["offset"].integer());
+    } else if (operation.f == "poll") {
+      Consumer& consumer = consumers_[process];
+      for (const auto& [key, from] : operation.value.map()) {
+        const int64_t last = last_offset_in(value[key]);
+        if (last < from.integer() || last == INT64_MAX) continue;
+        consumer.next[key] = last + 1;
+        consumer.uncommitted[key] = last;
+      }
+    }
+  }
+
+  std::vector<std::string> written_keys() const override { return keys_.keys(); }
+
+  // Each node is polled from the beginning, until it has no more or has shown the last acknowledged message.
+  Operation final_read(const std::string& key) const override {
+    Operation poll = operation_on("poll", {{key, std::exchange(final_offset_, 0)}});
+    poll.final = true;
+    return poll;
+  }
+  bool has_more(const std::string& key, const checkers::Value& value) override {
+    Log& log = logs_[key];
+    const int64_t last = last_offset_in(value[key]);
+    if (last < 0 || last >= log.end || ++log.final_polls > kMostFinalPolls * log.sent) return false;
+    final_offset_ = last + 1;
+    return true;
+  }
+
+ private:
+  struct Log {
+    int64_t sent = 0;
+    int64_t end = -1;  // the highest offset that a send was told
+    int64_t final_polls = 0;
+  };
+  struct Consumer {
+    Offsets next;  // of the keys that it is assigned to
+    Offsets uncommitted;
+  };
+
+  static Operation operation_on(const std::string& f, const Offsets& offsets) {
+    Operation operation;
+    operation.kind = Operation::Kind::kKafka;
+    operation.f = f;
+    checkers::Map value;
+    for (const auto& [key, offset] : offsets) value.emplace_back(key, offset);
+    operation.value = std::move(value);
+    return operation;
+  }
+
+  const int sends_per_key_;
+  int next_key_ = 0;
+  std::vector<std::string> in_use_;
+  KeyLog keys_;
+  std::map<std::string, Log> logs_;
+  std::map<int64_t, Consumer> consumers_;  // by process
+  mutable int64_t final_offset_ = 0;       // from has_more() to the final_read() that follows it at once
+};
+
+}  // namespace
+
+WorkloadInfo kafka() {
+  return {.name = "kafka",
+          .what = "logs that are appended to, polled and committed; for Maelstrom's nodes",
+          .data = Operation::Kind::kKafka,
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Kafka>(load); },
+          .keys_per_client = 1,
+          .least_keys = 3};
+}
+
+}  // namespace workloads
