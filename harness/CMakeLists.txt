@@ -94,7 +94,8 @@ add_library(harness_lib STATIC
   run/final_reads.cc
   run/write_probe.cc
   maelstrom/own_timers.cc
-  maelstrom/topology.cc)
+  maelstrom/topology.cc
+  maelstrom/message_picture.cc)
 target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_web nemesis workloads checkers
   PRIVATE harness_maelstrom_process node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)

@@ -91,8 +91,10 @@ void add_nemesis(const TestFlags& flags, size_t nodes, TypedFlags& run) {
   if (nodes == 1) std::erase(nemeses, "partition");  // it cuts nothing
   if (nemeses.empty()) return;
   run["nemesis"] = fmt::format("{}", fmt::join(nemeses, ","));
+  // Maelstrom's shapes. A ring leaves a path between all nodes, so that gossip would pass without trying again.
+  const bool gossips = flags.workload == "broadcast" || flags.workload == "g-set";
   if (std::count(nemeses.begin(), nemeses.end(), "partition") > 0)
-    run["partition"] = "isolate-one,halves,majorities-ring";
+    run["partition"] = gossips ? "isolate-one,halves" : "isolate-one,halves,majorities-ring";
   run["nemesis-interval"] = as_milliseconds(std::min(2 * flags.nemesis_interval, flags.time_limit));
 }
 

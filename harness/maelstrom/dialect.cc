@@ -23,6 +23,17 @@ bool is_log(const Value& value) {
   return is_sequence(value) && std::all_of(value.list().begin(), value.list().end(), is_entry);
 }
 
+// Go answers 0 for a key that was never written. No transaction writes 0, and Maelstrom's checker passes over it.
+Value zeros_as_unwritten(const Value& answer) {
+  checkers::List steps;
+  for (const Value& step : answer.list()) {
+    const checkers::List& words = step.list();
+    const bool reads_zero = words.size() == 3 && words[0].string() == "r" && words[2] == Value(0);
+    steps.push_back(reads_zero ? Value(checkers::List{words[0], words[1], Value()}) : step);
+  }
+  return steps;
+}
+
 template <bool (*fits)(const Value&)>
 bool is_map_of(const Value& value) {
   return value.is_map() &&
@@ -125,7 +136,7 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
   }
   if (body["type"].string() != "error") {
     const Field field = field_of_answer(asked);
-    const Value& value = body[field.name];
+    const Value value = strict_ && asked == "txn" ? zeros_as_unwritten(body["txn"]) : body[field.name];
     const bool empty_list = value.is_null() && field.fits == is_sequence;
     return Map{{"type", "ok"}, {"value", empty_list ? Value(checkers::List{}) : for_client(value)}};
   }

@@ -10,7 +10,8 @@ namespace harness::maelstrom {
 
 class Dialect {
  public:
-  // `strict`: an answer may have no field beside those of the protocol.
+  // `strict`: by Maelstrom's rules. An answer may have no field beside those of the protocol, and a transaction may
+  // read 0 for null.
   explicit Dialect(std::string_view workload, bool strict = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;

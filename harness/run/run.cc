@@ -13,6 +13,7 @@
 #include "harness/dashboard/dashboard.h"
 #include "harness/maelstrom/log_follower.h"
 #include "harness/maelstrom/message_log.h"
+#include "harness/maelstrom/message_picture.h"
 #include "harness/maelstrom/simulated.h"
 #include "harness/report/html_report.h"
 #include "harness/report/progress.h"
@@ -103,6 +104,7 @@ class Run {
   std::ofstream trace_;
   std::vector<std::ofstream> changes_;  // by node
   std::unique_ptr<maelstrom::MessageLog> messages_;
+  std::unique_ptr<maelstrom::MessagePicture> picture_;
   std::map<std::string, maelstrom::LogFollower> followed_;  // by node, with --log-stderr
   std::unique_ptr<maelstrom::Cluster> cluster_;
   std::unique_ptr<sim::Simulation> simulation_;
@@ -219,7 +221,9 @@ Status Run::make_simulation() {
 
 void Run::log_messages() {
   messages_ = std::make_unique<maelstrom::MessageLog>(directory_ / kMessagesFile);
+  picture_ = std::make_unique<maelstrom::MessagePicture>(cluster_->setup().names);
   cluster_->on_message = [this](std::string_view type, std::string_view line) {
+    picture_->add(type, line);
     if (recorder_) messages_->add(phases_->started() ? recorder_->now() : checkers::Nanos{0}, type, line);
     if (type == "send" ? settings_.programs.log_sent : settings_.programs.log_received) {
       progress_.note(fmt::format("{} {}", type, line));
@@ -237,8 +241,10 @@ void Run::print_new_logs() {
 
 std::string Run::messages_fact() {
   if (!cluster_) return "";
-  const std::string lack = messages_->flush();
-  return fmt::format("{}, in {}{}", with_commas(static_cast<int64_t>(cluster_->messages())),
+  std::string lack = messages_->flush();
+  const auto drawn = write_file(directory_ / "messages.svg", picture_->svg());
+  if (!drawn && lack.empty()) lack = drawn.error();
+  return fmt::format("{}, in {} and .svg{}", with_commas(static_cast<int64_t>(cluster_->messages())),
                      shown(directory_ / kMessagesFile), lack.empty() ? "" : "; " + lack);
 }
 

@@ -82,6 +82,12 @@ TEST(Dialect, OnlyStrictRulesForbidFurtherFields) {
   EXPECT_EQ(Dialect("g-counter", true).flaw_of(body, "add"), R"(Maelstrom allows no field "delta":2 in it)");
 }
 
+TEST(Dialect, OnlyMaelstromsRulesTakeAReadOfZeroForOneOfNothing) {
+  const checkers::Value body = from_json(R"({"type":"txn_ok","txn":[["r",0,0],["r",1,2]]})");
+  EXPECT_EQ(to_json(Dialect("txn-rw-register", true).outcome_of(body, "txn")["value"]), R"([["r",0,null],["r",1,2]])");
+  EXPECT_EQ(Dialect("txn-rw-register").outcome_of(body, "txn")["value"], body["txn"]);
+}
+
 TEST(Dialect, SpeaksKafka) {
   EXPECT_EQ(sent("kafka", R"({"f":"send","value":{"key":"3","msg":0}})"), R"({"type":"send","key":"3","msg":0})");
   EXPECT_EQ(sent("kafka", R"({"f":"commit","value":{"3":7}})"), R"({"type":"commit_offsets","offsets":{"3":7}})");
