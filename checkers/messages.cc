@@ -11,6 +11,9 @@
 namespace checkers {
 namespace {
 
+// A harness that hands messages on later than this causes latencies and retries of its own.
+constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
+
 const Event* record_of_messages(const Trial& trial) {
   const std::vector<const Event*>& records = trial.operations.faults();
   const auto found =
@@ -71,11 +74,13 @@ Result check_messages(const Trial& trial) {
   for (const auto& limit : limits) {
     const Value& most = counted[limit.field];
     if (most.is_null()) continue;
-    // A starved harness hands messages on late.
-    if (limit.figure.is_null() || (limit.field != kMostMessagesPerOperation && trial.starved())) {
+    const bool exceeded = !limit.figure.is_null() && as_double(limit.figure) > as_double(most);
+    if (limit.figure.is_null() || (exceeded && trial.history.lateness > kTooLateToMeasure)) {
       result.verdict = Verdict::kUnknown;
       result.summary += fmt::format("; the {} could not be measured", limit.words);
-    } else if (as_double(limit.figure) > as_double(most)) {
+      if (exceeded)
+        result.summary += " on a machine so busy that messages were " + duration(trial.history.lateness) + " late";
+    } else if (exceeded) {
       findings.add([&] {
         Witness witness;
         witness.anomaly = limit.anomaly;

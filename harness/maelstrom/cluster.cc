@@ -62,11 +62,16 @@ class PacedLoop : public sim::SimLoop {
   PacedLoop(sim::World& world, Cluster& cluster)
       : SimLoop(world), world_(world), cluster_(cluster), began_(std::chrono::steady_clock::now()) {}
 
+  std::chrono::nanoseconds lateness() const override { return lateness_; }
+
  private:
   Instant clock() const { return std::chrono::steady_clock::now() - began_; }
 
   bool advance(Instant end) override {
-    if (world_.advance(std::min(clock(), end))) return true;
+    const Instant now = clock();
+    // The start of many programs takes its time, and does no harm.
+    if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(world_.next(), end));
+    if (world_.advance(std::min(now, end))) return true;
     if (world_.now() >= end) return false;
     std::vector<pollfd> streams;
     std::vector<int> nodes;
@@ -92,6 +97,7 @@ class PacedLoop : public sim::SimLoop {
   sim::World& world_;
   Cluster& cluster_;
   const std::chrono::steady_clock::time_point began_;
+  std::chrono::nanoseconds lateness_{0};
 };
 
 }  // namespace

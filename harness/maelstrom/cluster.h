@@ -61,6 +61,7 @@ class Cluster {
   bool is_node(const std::string& name) const;
   // Each client numbers its requests from 1.
   int64_t next_request_of(const std::string& client) { return ++requests_[client]; }
+  bool has_had_requests() const { return !requests_.empty(); }
 
   // How many answers to clients were malformed, and the first of them in words; empty if none was.
   std::string malformed() const;

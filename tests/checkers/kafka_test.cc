@@ -35,6 +35,7 @@ class OneClient {
     return add(kNemesisProcess, EventType::kInfo, f, value, {});
   }
 
+  void was_late(Nanos lateness) { history_.lateness = lateness; }
   Result judged_by(const char* checker) const { return judge(history_, {.only = {checker}}).results.at(0); }
   // The first anomaly, or the verdict.
   std::string kafka() const {
@@ -95,11 +96,12 @@ TEST(Kafka, IsJudgedUntilANodeLosesItsMemory) {
 }
 
 // Four operations. The element is acknowledged at 1 ms, and last missed by the read that begins at 4 ms.
-Result figures_with(const std::string& limits) {
+Result figures_with(const std::string& limits, Nanos lateness = {}) {
   const std::string element = R"({"member":"0"})";
   OneClient run("set");
   run.does("add", element, element).does("read", "null", "[]").does("read", "null", "[]");
   run.does("read", "null", "[" + element + "]").record("messages", R"({"servers":10,"clients":8)" + limits + "}");
+  run.was_late(lateness);
   return run.judged_by("messages");
 }
 
@@ -116,6 +118,7 @@ TEST(Messages, ALimitMakesAVerdict) {
   for (const char* limit :
        {R"(,"require_msgs_per_op":2)", R"(,"require_median_latency_ms":2)", R"(,"require_max_latency_ms":2)"}) {
     EXPECT_EQ(figures_with(limit).verdict, Verdict::kInvalid) << limit;
+    EXPECT_EQ(figures_with(limit, std::chrono::milliseconds(200)).verdict, Verdict::kUnknown) << limit;
   }
 }
 
