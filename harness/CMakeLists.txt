@@ -104,12 +104,21 @@ find_package(rapidcheck REQUIRED CONFIG)
 add_library(harness_reconcile STATIC
   placement/program_placement.cc
   placement/search.cc
+  reconcile/generator.cc
   reconcile/json_program.cc
+  reconcile/history.cc
+  reconcile/laws.cc
+  reconcile/map_model.cc
+  reconcile/model.cc
   reconcile/node_reconciler.cc
+  reconcile/plan.cc
   reconcile/program_reconciler.cc
   reconcile/replay.cc
-  reconcile/search.cc)
-target_link_libraries(harness_reconcile PUBLIC harness_base node_core PRIVATE rapidcheck nlohmann_json::nlohmann_json fmt::fmt)
+  reconcile/search.cc
+  reconcile/shrink.cc
+  reconcile/states.cc
+  reconcile/story.cc)
+target_link_libraries(harness_reconcile PUBLIC harness_base node_core nlohmann_json::nlohmann_json PRIVATE rapidcheck fmt::fmt)
 
 add_library(harness_explore STATIC explore/explore.cc explore/tiny_world.cc)
 target_link_libraries(harness_explore PUBLIC harness_world PRIVATE nlohmann_json::nlohmann_json fmt::fmt)
@@ -162,7 +171,9 @@ add_library(harness_cli STATIC
   cli/text.cc
   cli/up.cc
   cli/exports.cc
-  cli/test.cc)
+  cli/test.cc
+  cli/reconcile_report.cc
+  bench/reconcile.cc)
 target_compile_definitions(harness_cli PRIVATE DYNAMOCS_VERSION="${PROJECT_VERSION}")
 target_link_libraries(harness_cli
   PUBLIC harness_lib harness_explore harness_reconcile node_core nlohmann_json::nlohmann_json

@@ -40,6 +40,7 @@ int bench_node(const BenchFlags& flags);
 int bench_sim(const BenchFlags& flags);
 int bench_sla(const BenchFlags& flags);
 int bench_scale(const BenchFlags& flags);
+int bench_reconcile(const BenchFlags& flags);
 int bench_report(const BenchFlags& flags);
 int bench_transactions(const BenchFlags& flags);
 

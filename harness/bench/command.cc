@@ -110,6 +110,12 @@ CarryOut add_bench(CLI::App& app) {
       ->check(CLI::Range(1, 100));
   maelstrom->add_option("--time-limit", f.time_limit, "length of each run (default 5s)")->type_name("TIME");
 
+  add("reconcile", "histories a second that fuzz reconcile tries, for a program in each of four languages",
+      bench_reconcile)
+      ->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
+      ->type_name("COUNT")
+      ->check(CLI::Range(1, 100));
+
   add("scale", "what gossip and a change of members cost as clusters grow", bench_scale);
 
   add("report", "how soon the report of a large run is written, and how fast it is in a browser", bench_report)

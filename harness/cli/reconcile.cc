@@ -2,77 +2,240 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
-#include <sstream>
+#include <fstream>
+#include <iostream>
 
+#include "checkers/formats/text_input.h"
+#include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
-#include "harness/cli/results.h"
-#include "harness/reconcile/search.h"
-#include "harness/report/terminal.h"
+#include "harness/cli/reconcile_report.h"
+#include "harness/reconcile/model.h"
+#include "harness/reconcile/plan.h"
+#include "harness/reconcile/replay.h"
+#include "harness/report/check_progress.h"
+#include "harness/run/duration.h"
 #include "harness/run/run.h"
 #include "harness/run/shell.h"
 #include "harness/run/signals.h"
+#include "harness/run/store.h"
 
 namespace harness {
 
 namespace {
 
 struct ReconcileFlags {
-  std::string kind = "all";
+  std::vector<std::string> kinds;
   std::string reconciler;  // a program and its arguments; empty: the node's own code
   int histories = 1000;
   int replicas = 3;
   uint64_t seed = 1;
+  bool local = false;
+  bool contexts = false;
+  std::string deltas;
+  std::vector<int64_t> amounts;
   bool no_removals = false;
   bool no_crashes = false;
   int state_limit = 0;
+  bool pure = false;
+  std::string timeout = "10s";
+  std::string time_limit;
+  std::string shrink_time = "10s";
+  std::string replay;
+  std::string store = "store";
   bool json = false;
 };
 
-int reconcile_command(const ReconcileFlags& flags) {
-  Signals signals;  // a program that ends must not end us by SIGPIPE
-  const std::vector<std::string> argv = words_of(flags.reconciler);
-  std::unique_ptr<Reconciler> reconciler = make_node_reconciler();
-  if (!argv.empty()) {
-    auto program = make_program_reconciler(argv);
-    if (!program) return complain(kBadArguments, "--reconciler: " + program.error());
-    reconciler = std::move(*program);
-  }
-  Terminal terminal(flags.json ? stderr : stdout);
-  checkers::List results;
-  const std::string who = argv.empty() ? "the node's own reconciliation" : argv[0];
-  bool known = false;
-  bool right = true;
-  for (const Kind kind : kKinds) {
-    if (flags.kind != "all" && flags.kind != name_of(kind)) continue;
-    known = true;
-    const std::string story = search_history(*reconciler, kind,
-                                             {.histories = flags.histories,
-                                              .seed = flags.seed,
-                                              .replicas = flags.replicas,
-                                              .removals = !flags.no_removals,
-                                              .crashes = !flags.no_crashes,
-                                              .state_limit = static_cast<size_t>(flags.state_limit)});
-    results.push_back(checkers::Map{{"kind", name_of(kind)},
-                                    {"histories", flags.histories},
-                                    {"replicas", flags.replicas},
-                                    {"wrong", story.empty() ? checkers::Value() : checkers::Value(story)}});
-    if (story.empty()) {
-      terminal.print_line(fmt::format("  {} {}: {} histories of {} replicas, all as the causal model says",
-                                      terminal.paint(Colour::kGreen, "✓"), name_of(kind), flags.histories,
-                                      flags.replicas));
-      continue;
+class ReconcileCommand {
+ public:
+  explicit ReconcileCommand(const ReconcileFlags& flags) : flags_(flags), terminal_(flags.json ? stderr : stdout) {}
+
+  int run() {
+    auto reports = start().and_then([this] { return flags_.replay.empty() ? search_all() : replay_file(); });
+    if (!reports) return complain(kBadArguments, defused(reports.error()));
+    reconcile::Json results = reconcile::Json::array();
+    int exit_code = 0;
+    for (const KindReport& report : *reports) {
+      results.push_back(to_json(report));
+      if (exit_code != 1 && report.exit_code() != 0) exit_code = report.exit_code();
     }
-    right = false;
-    terminal.print_line(
-        fmt::format("  {} {}: {} goes wrong in this history", terminal.paint(Colour::kRed, "✗"), name_of(kind), who));
-    std::istringstream lines(story);
-    for (std::string line; std::getline(lines, line);) terminal.print_line("      " + wrap(line, 8));
-    if (Signals::interrupted()) break;
+    if (flags_.json) std::cout << results.dump(2, ' ', false, reconcile::Json::error_handler_t::replace) << std::endl;
+    return exit_code;
   }
-  if (!known)
-    return complain(kBadArguments, fmt::format("--kind \"{}\": there are values, cart, counter, all", flags.kind));
-  if (flags.json) print_json(std::move(results));
-  return right ? 0 : 1;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Reports = tl::expected<std::vector<KindReport>, std::string>;
+
+  bool stopped() const { return Signals::interrupted() || Clock::now() > deadline_; }
+
+  // Reads the times among the flags, and starts the reconciler.
+  tl::expected<void, std::string> start() {
+    std::chrono::milliseconds timeout{};
+    std::chrono::milliseconds limit = std::chrono::hours(24 * 365);
+    for (const auto& [flag, text, time] :
+         {std::tuple("--timeout", &flags_.timeout, &timeout), std::tuple("--time-limit", &flags_.time_limit, &limit),
+          std::tuple("--shrink-time", &flags_.shrink_time, &shrink_time_)}) {
+      if (text->empty() && time == &limit) continue;
+      const auto parsed = parse_duration(*text);
+      if (!parsed) return tl::unexpected(fmt::format("{}: {}", flag, parsed.error()));
+      if (parsed->count() == 0 && time != &shrink_time_) return tl::unexpected(fmt::format("{} must be above 0", flag));
+      *time = *parsed;
+    }
+    end_ = deadline_ = Clock::now() + limit;
+
+    const std::vector<std::string> argv = words_of(flags_.reconciler);
+    reconciler_ = reconcile::make_node_reconciler();
+    if (argv.empty()) return {};
+    // A program that hangs should be found out within the time limit, with time left to shrink its history.
+    auto program = reconcile::make_program_reconciler(
+        argv,
+        {.timeout = std::min(timeout, limit / 3), .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
+    if (!program) return tl::unexpected("--reconciler: " + program.error());
+    reconciler_ = std::move(*program);
+    return {};
+  }
+
+  tl::expected<reconcile::Wishes, std::string> wishes() const {
+    reconcile::Wishes wishes{.kinds = flags_.kinds,
+                             .replicas = flags_.replicas,
+                             .amounts = flags_.amounts,
+                             .state_limit = static_cast<size_t>(flags_.state_limit)};
+    if (wishes.kinds == std::vector<std::string>{"all"}) wishes.kinds.clear();
+    if (flags_.local || flags_.contexts) wishes.local = flags_.local;
+    if (flags_.deltas.empty()) return wishes;
+    wishes.deltas = reconcile::deltas_named(flags_.deltas);
+    if (!wishes.deltas)
+      return tl::unexpected(fmt::format("--deltas \"{}\": there are causal, any, none", flags_.deltas));
+    return wishes;
+  }
+
+  Reports search_all() {
+    const auto plan =
+        wishes().and_then([this](const auto& wishes) { return reconcile::make_plan(*reconciler_, wishes); });
+    if (!plan) return tl::unexpected(plan.error());
+    std::vector<KindReport> reports;
+    for (const reconcile::Rules& rules : plan->searches) {
+      // Each kind gets an equal share of the time that is left.
+      const auto kinds_left = static_cast<int>(plan->searches.size() - reports.size());
+      deadline_ = Clock::now() + (end_ - Clock::now()) / kinds_left;
+      print_search(terminal_, reports.emplace_back(search(rules)));
+      if (Signals::interrupted()) break;
+    }
+    for (const std::string& kind : plan->lacking) {
+      terminal_.print_line(fmt::format("  - {}: not tried, since the program can neither read nor update one", kind));
+    }
+    return reports;
+  }
+
+  KindReport search(const reconcile::Rules& rules) {
+    CheckProgress progress(terminal_);
+    const auto show = [&](int histories, bool shrinking) {
+      if (flags_.json && !terminal_.interactive()) return;
+      progress.update(defused(rules.kind) + (shrinking ? ": shrinking history" : ""), static_cast<size_t>(histories),
+                      shrinking ? 0 : static_cast<size_t>(flags_.histories));
+    };
+    const reconcile::Drawing drawing{flags_.histories, flags_.seed, !flags_.no_removals, !flags_.no_crashes};
+    KindReport report{
+        rules, reconcile::search(*reconciler_, rules, drawing, {shrink_time_, [this] { return stopped(); }, show}),
+        flags_.reconciler, flags_.histories};
+    progress.clear();
+    report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
+    if (!report.found.smallest.failure) return report;
+    if (report.found.passes_locally && !flags_.contexts) {
+      report.hint =
+          "This history fails only by Dynamo's contract, in which an update carries what its client had read. If your "
+          "updates see what their replica holds, as in most CRDT libraries, add --local.";
+    }
+    // The verdict stands without the file.
+    if (const auto saved = save(report); !saved) complain(0, "the history was not saved: " + saved.error());
+    return report;
+  }
+
+  tl::expected<void, std::string> save(KindReport& report) {
+    constexpr size_t kLongestName = 100;
+    if (directory_.empty()) {
+      const auto made = create_run_directory(flags_.store, "reconcile", std::chrono::system_clock::now());
+      if (!made) return tl::unexpected(made.error());
+      directory_ = *made;
+    }
+    std::string name = report.rules.kind.substr(0, kLongestName);
+    std::replace_if(
+        name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+    std::error_code ignored;
+    while (std::filesystem::exists(directory_ / (name + ".json"), ignored)) name += '-';
+    const std::filesystem::path file = directory_ / (name + ".json");
+    const reconcile::History history{report.rules, steps_of(report.found.smallest), flags_.reconciler};
+    return write_file(file, to_file(history)).map([&] {
+      report.file = file.string();
+      std::vector<std::string> words{program_name(), "fuzz", "reconcile", "--replay", shown(file)};
+      if (!flags_.reconciler.empty()) words.insert(words.end(), {"--reconciler", flags_.reconciler});
+      if (flags_.pure) words.emplace_back("--pure");
+      report.again = command_of(words);
+    });
+  }
+
+  tl::expected<reconcile::History, std::string> read_file() const {
+    constexpr size_t kLargestFileMb = 64;
+    std::ifstream in(flags_.replay, std::ios::binary);
+    std::string text;
+    for (std::array<char, 1 << 16> block; in.read(block.data(), block.size()), in.gcount() > 0;) {
+      text.append(block.data(), static_cast<size_t>(in.gcount()));
+      if (text.size() > kLargestFileMb << 20)
+        return tl::unexpected(fmt::format("it is larger than {} MiB", kLargestFileMb));
+    }
+    if (!in.is_open() || in.bad()) return errno_error("cannot read it");
+    auto history = reconcile::parse_history(checkers::as_utf8(text));
+    if (!history) return history;
+    const std::string& kind = history->rules.kind;
+    const auto known = reconcile::kind_named(kind);
+    if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", kind, known.error()));
+    history->rules.local |= (*known)->contexts == reconcile::KindInfo::Contexts::kNever;
+    // A command is never run because a file names it.
+    if (flags_.reconciler.empty() && !history->reconciler.empty()) {
+      return tl::unexpected("name the program, too; it was found with --reconciler " +
+                            shell_quoted(history->reconciler));
+    }
+    return history;
+  }
+
+  Reports replay_file() {
+    const auto history = read_file();
+    if (!history) return tl::unexpected(fmt::format("--replay {}: {}", flags_.replay, history.error()));
+    KindReport report{history->rules, {}, flags_.reconciler, 1};
+    report.found.smallest = replay_exactly(*reconciler_, *history);
+    report.found.histories = stopped() ? 0 : 1;
+    if (stopped()) report.found.smallest.failure.reset();
+    print_replay(terminal_, report);
+    return std::vector{report};
+  }
+
+  const ReconcileFlags& flags_;
+  const Signals signals_;
+  Terminal terminal_;
+  std::chrono::milliseconds shrink_time_{};
+  Clock::time_point end_;       // of all searches
+  Clock::time_point deadline_;  // of the one that runs
+  std::unique_ptr<reconcile::Reconciler> reconciler_;
+  std::filesystem::path directory_;  // made at the first failure
+};
+
+std::string reconcile_footer() {
+  std::string text = R"(Examples
+  harness fuzz reconcile                                       the node's own code
+  harness fuzz reconcile --reconciler "python3 counter.py"     all kinds that this program has
+  harness fuzz reconcile --kind cart --local --reconciler ./my-set
+
+Random histories of updates, merges, deltas and crashes on several replicas of one key. After every step, what a replica
+shows must be what a model computes from the updates that it knows. The smallest history that fails is printed and saved.
+Writing such a program takes some 15 lines: docs/reconcile.md
+
+Kinds
+)";
+  for (const reconcile::KindInfo& kind : reconcile::kinds())
+    text += fmt::format("  {:<19}{}\n", kind.name, kind.summary);
+  return text +
+         fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold any of these but values, cart and laws; also maps") +
+         "\nExit codes: 0 right, 1 wrong, 2 unknown (stopped early, or no update had an effect), 254 bad arguments.\n";
 }
 
 }  // namespace
@@ -80,38 +243,54 @@ int reconcile_command(const ReconcileFlags& flags) {
 CarryOut add_reconcile(CLI::App& app) {
   auto flags = std::make_shared<ReconcileFlags>();
   ReconcileFlags& f = *flags;
-  app.footer(R"(Examples
-  harness fuzz reconcile                                       the node's own code
-  harness fuzz reconcile --kind cart --reconciler "./my-merge --verbose"
-
-Random histories of writes, additions, removals, increments, deliveries and crashes on several replicas of one key. What
-the reconciler shows must be what a brute-force model of causality expects, after every step and every order of merging.
-The smallest history that it gets wrong is told as a story. Writing such a program: docs/fuzzing.md
-
-With --state-limit the histories are long, and nobody crashes. At the end of each a client removes all that is in the cart,
-or replaces all values by one; the state that is left may take so many bytes of JSON.
-)");
-  app.add_option("--kind", f.kind, "what to merge: values, cart, counter or all")
-      ->type_name("KIND")
-      ->capture_default_str();
+  app.footer(reconcile_footer());
   app.add_option("--reconciler", f.reconciler, "a program that speaks JSON on its standard input and output")
       ->type_name("PROGRAM");
-  app.add_option("--histories", f.histories, "histories of each kind")
-      ->type_name("COUNT")
-      ->capture_default_str()
-      ->check(CLI::Range(1, 10'000'000));
-  app.add_option("--replicas", f.replicas, "replicas of the key")
-      ->type_name("COUNT")
-      ->capture_default_str()
-      ->check(CLI::Range(1, 10));
-  app.add_option("--seed", f.seed, "of all random choices")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--no-removals", f.no_removals, "nothing is removed from carts");
-  app.add_flag("--no-crashes", f.no_crashes, "no replica loses what it did not persist");
-  app.add_option("--state-limit", f.state_limit, "at most so much is left once all is removed or replaced")
-      ->type_name("BYTES")
-      ->check(CLI::Range(1, 1 << 20));
+  CLI::Option* local =
+      app.add_flag("--local", f.local, "an update sees what its replica holds, as in most CRDT libraries");
+  // A saved history has all of these in it.
+  const std::vector<CLI::Option*> of_a_search = {
+      local,
+      app.add_flag("--contexts", f.contexts, "an update carries what its client read (default for values, cart)")
+          ->excludes(local),
+      app.add_option("--kind", f.kinds, "what to merge, see below (default: all that the program has)")
+          ->delimiter(',')
+          ->type_name("KIND,…"),
+      app.add_option("--deltas", f.deltas, "deliver deltas: causal, any or none (default: as the program says)")
+          ->type_name("ORDER"),
+      app.add_option("--histories", f.histories, "histories of each kind")
+          ->type_name("COUNT")
+          ->capture_default_str()
+          ->check(CLI::Range(1, 10'000'000)),
+      app.add_option("--replicas", f.replicas, "replicas of the key; one is asked for no merge")
+          ->type_name("COUNT")
+          ->capture_default_str()
+          ->check(CLI::Range(1, reconcile::kMostReplicas)),
+      app.add_option("--seed", f.seed, "of all random choices")->type_name("NUMBER")->capture_default_str(),
+      app.add_option("--amounts", f.amounts, "the only amounts of increments, for example 1,-1")
+          ->delimiter(',')
+          ->type_name("NUMBER,…"),
+      app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
+      app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
+      app.add_option("--state-limit", f.state_limit, "at most so much is left once all is removed or replaced")
+          ->type_name("BYTES")
+          ->check(CLI::Range(1, 1 << 20))};
+  CLI::Option* replay =
+      app.add_option("--replay", f.replay, "replay a saved history instead of searching")->type_name("FILE");
+  for (CLI::Option* option : of_a_search) {
+    option->each([replay](const std::string&) {
+      if (replay->count() > 0) throw CLI::ValidationError("it does not go with --replay, whose file has the settings");
+    });
+  }
+  app.add_flag("--pure", f.pure, "use several processes, so that only states carry information");
+  app.add_option("--timeout", f.timeout, "for each answer of the program")->type_name("TIME")->capture_default_str();
+  app.add_option("--time-limit", f.time_limit, "for everything, shrinking included (default: none)")->type_name("TIME");
+  app.add_option("--shrink-time", f.shrink_time, "for shrinking each failure")
+      ->type_name("TIME")
+      ->capture_default_str();
+  app.add_option("--store", f.store, "folder for the histories that fail")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
-  return [flags] { return reconcile_command(*flags); };
+  return [flags] { return ReconcileCommand(*flags).run(); };
 }
 
 }  // namespace harness

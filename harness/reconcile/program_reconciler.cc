@@ -1,98 +1,88 @@
 // A reconciler that is another program.
-#include <nlohmann/json.hpp>
+#include <algorithm>
+#include <array>
+#include <random>
 
 #include "harness/reconcile/json_program.h"
 #include "harness/reconcile/reconciler.h"
 
-namespace harness {
+namespace harness::reconcile {
 
 namespace {
 
-using nlohmann::json;
+using std::chrono::milliseconds;
+
+constexpr int kRequestsOfAPureProcess = 5'000;
+constexpr milliseconds kShortestTimeout{250};
+constexpr int kTimeoutInSlowestAnswers = 4;
 
 class ProgramReconciler : public Reconciler {
  public:
-  explicit ProgramReconciler(std::unique_ptr<JsonProgram> program) : program_(std::move(program)) {}
+  ProgramReconciler(std::vector<std::string> argv, ProgramOptions options)
+      : argv_(std::move(argv)), options_(std::move(options)) {}
 
-  Result<State> write(const State& state, const std::string& actor, const std::string& context,
-                      const std::string& value) override {
-    json request = request_of("write", Kind::kValues, state);
-    request["actor"] = actor;
-    request["context"] = json::parse(context);
-    request["value"] = value;
-    return state_after(request);
-  }
-  Result<State> add(const State& state, const std::string& actor, const std::string& item,
-                    const std::string& tag) override {
-    json request = request_of("add", Kind::kCart, state);
-    request["actor"] = actor;
-    request["item"] = item;
-    request["tag"] = tag;
-    return state_after(request);
-  }
-  Result<State> remove(const State& state, const std::string& actor, const std::string& item,
-                       const std::set<std::string>& observed) override {
-    json request = request_of("remove", Kind::kCart, state);
-    request["actor"] = actor;
-    request["item"] = item;
-    request["observed"] = observed;
-    return state_after(request);
-  }
-  Result<State> increment(const State& state, const std::string& actor, int64_t amount) override {
-    json request = request_of("increment", Kind::kCounter, state);
-    request["actor"] = actor;
-    request["amount"] = amount;
-    return state_after(request);
-  }
-  Result<State> merge(Kind kind, const State& a, const State& b) override {
-    return state_after({{"op", "merge"}, {"kind", name_of(kind)}, {"a", json::parse(a)}, {"b", json::parse(b)}});
+  // In a process of its own, with no input after the request: a program that does not know it may fail in any way.
+  tl::expected<void, std::string> fetch_description() {
+    const auto program = JsonProgram::start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
+    if (!program) return tl::unexpected(program.error());
+    const auto answer = (*program)->ask_line(R"({"op":"describe"})", true);
+    if (answer && answer->contains("kinds")) description_ = *answer;
+    return {};
   }
 
-  Result<Shown> read(Kind kind, const State& state) override {
-    const json request = request_of("read", kind, state);
-    auto answer = program_->ask(request);
-    if (!answer) return tl::unexpected(answer.error());
-    Shown shown;
-    try {
-      if (kind == Kind::kValues) shown.values = answer->at("values").get<std::set<std::string>>();
-      if (kind == Kind::kCart) shown.cart = answer->at("items").get<std::map<std::string, std::set<std::string>>>();
-      if (kind == Kind::kCounter) shown.total = answer->at("total").get<int64_t>();
-      if (answer->contains("context")) {
-        const json& context = answer->at("context");
-        shown.context = context.dump();
-        shown.context_size = context.is_structured() ? context.size() : 0;
-      }
-    } catch (const json::exception& error) {
-      return tl::unexpected(program_->complaint(*answer, request, error.what()));
+  Json describe() override { return description_; }
+
+  tl::expected<Json, NoAnswer> ask(const std::string& request) override {
+    const auto began = std::chrono::steady_clock::now();
+    Process& process = processes_[options_.pure ? random_() % processes_.size() : 0];
+    if (options_.pure && ++process.requests > kRequestsOfAPureProcess) process = {};
+    if (!process.program) {
+      auto started = JsonProgram::start(
+          argv_, timeout(), {.name = "the program", .quiet = failures_expected_, .cancelled = options_.cancelled});
+      if (!started) return tl::unexpected(NoAnswer{started.error()});
+      process.program = std::move(*started);
     }
-    std::erase_if(shown.cart, [](const auto& item) { return item.second.empty(); });
-    return shown;
+    auto answer = process.program->ask_line(request);
+    if (!answer) {
+      NoAnswer error{answer.error(), process.program->timed_out()};
+      process = {};
+      return tl::unexpected(std::move(error));
+    }
+    slowest_ = std::max(slowest_, std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - began));
+    return std::move(*answer);
+  }
+
+  void expect_failures(bool expected) override {
+    if (std::exchange(failures_expected_, expected) != expected) processes_ = {};
   }
 
  private:
-  static json request_of(const char* op, Kind kind, const State& state) {
-    return {{"op", op}, {"kind", name_of(kind)}, {"state", json::parse(state)}};
+  struct Process {
+    std::unique_ptr<JsonProgram> program;  // started by its first request
+    int requests = 0;
+  };
+
+  milliseconds timeout() const {
+    if (!failures_expected_ || slowest_ == milliseconds(0)) return options_.timeout;
+    return std::min(options_.timeout, std::max(kShortestTimeout, kTimeoutInSlowestAnswers * slowest_));
   }
 
-  Result<State> state_after(const json& request) {
-    auto answer = program_->ask(request);
-    if (!answer) return tl::unexpected(answer.error());
-    if (!answer->contains("state")) {
-      return tl::unexpected(program_->complaint(*answer, request, "there is no \"state\""));
-    }
-    return answer->at("state").dump();
-  }
-
-  std::unique_ptr<JsonProgram> program_;
+  const std::vector<std::string> argv_;
+  const ProgramOptions options_;
+  Json description_;
+  std::array<Process, 2> processes_;
+  std::mt19937 random_;
+  milliseconds slowest_{0};  // of the answers so far, the start of a process included
+  bool failures_expected_ = false;
 };
 
 }  // namespace
 
 tl::expected<std::unique_ptr<Reconciler>, std::string> make_program_reconciler(const std::vector<std::string>& argv,
-                                                                               std::chrono::milliseconds patience) {
-  auto program = JsonProgram::start(argv, patience);
-  if (!program) return tl::unexpected(program.error());
-  return std::make_unique<ProgramReconciler>(std::move(*program));
+                                                                               const ProgramOptions& options) {
+  auto reconciler = std::make_unique<ProgramReconciler>(argv, options);
+  if (const auto fetched = reconciler->fetch_description(); !fetched) return tl::unexpected(fetched.error());
+  return reconciler;
 }
 
-}  // namespace harness
+}  // namespace harness::reconcile

@@ -1,26 +1,31 @@
-// Random histories for a reconciler, and the smallest that it gets wrong (RapidCheck draws and shrinks).
+// Replays random histories until one fails, and shrinks that one.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include <chrono>
+#include <functional>
 
-#include "harness/reconcile/reconciler.h"
+#include "harness/reconcile/generator.h"
+#include "harness/reconcile/outcome.h"
 
-namespace harness {
+namespace harness::reconcile {
 
-struct ReconcileSearch {
-  int histories = 1000;  // of each kind
-  uint64_t seed = 1;
-  int replicas = 3;
-  bool removals = true;  // of a cart
-  bool crashes = true;
-  // Bytes that a state may take once everything in it was removed or replaced; 0: any. It takes long histories to tell,
-  // and nobody crashes in them, since the name of each life has to be remembered.
-  size_t state_limit = 0;
+struct SearchLimits {
+  std::chrono::milliseconds shrinking = std::chrono::seconds(10);
+  // Asked after each history. The history after which it says true does not count: its last request may have been cut
+  // off.
+  std::function<bool()> stop = [] { return false; };
+  std::function<void(int histories, bool shrinking)> progress = [](int, bool) {};
 };
 
-// Empty: it got all of them right. Else the story of the smallest history that it got wrong, or one sentence about a
-// state that is too large.
-std::string search_history(Reconciler& reconciler, Kind kind, const ReconcileSearch& search);
+struct Findings {
+  int histories = 0;  // that were tried
+  Coverage coverage;
+  Outcome smallest;  // has no failure if none was found
+  size_t steps_before_shrinking = 0;
+  bool shrinking_unfinished = false;
+  bool passes_locally = false;  // the smallest history fails only because its updates carry clients' contexts
+};
 
-}  // namespace harness
+Findings search(Reconciler& reconciler, const Rules& rules, const Drawing& drawing, const SearchLimits& limits = {});
+
+}  // namespace harness::reconcile

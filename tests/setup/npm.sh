@@ -2,7 +2,7 @@
 # Lays the programs of tests/FOLDER for Node.js into build/FOLDER, with the packages of package-lock.json beside them. Prints
 # where.
 #
-#   npm.sh FOLDER   clients or web
+#   npm.sh FOLDER   clients, crdts or web
 set -euo pipefail
 shopt -s nullglob
 tree=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")

@@ -41,9 +41,10 @@ Versions merge(const Versions& one, const Versions& other) {
   Clock seen;
   for (const Version& version : versions) join(seen, version.seen);
   Versions kept;
-  std::set<std::string> known;
+  std::set<std::pair<std::string, int>> known;  // dots
   for (const Version& version : versions) {
-    if (known.insert(version.value).second && seen[version.replica] < version.number) kept.push_back(version);
+    const bool is_new = known.emplace(version.replica, version.number).second;
+    if (is_new && seen[version.replica] < version.number) kept.push_back(version);
   }
   return kept;
 }

@@ -33,16 +33,21 @@ func write(versions []Version, replica string, seen Clock, value string) []Versi
 
 // merge: a version stays unless the author of another one had seen it.
 func merge(one, other []Version) []Version {
-	seen, known, kept := Clock{}, map[string]bool{}, []Version{}
+	type Dot struct {
+		replica string
+		number  int
+	}
+	seen, known, kept := Clock{}, map[Dot]bool{}, []Version{}
 	versions := append(append([]Version{}, one...), other...)
 	for _, version := range versions {
 		seen.add(version.Seen)
 	}
 	for _, version := range versions {
-		if seen[version.Replica] < version.Number && !known[version.Value] {
+		dot := Dot{version.Replica, version.Number}
+		if seen[version.Replica] < version.Number && !known[dot] {
 			kept = append(kept, version)
 		}
-		known[version.Value] = true
+		known[dot] = true
 	}
 	return kept
 }

@@ -26,8 +26,8 @@ function write(versions, replica, seen, value) {
 
 // A version stays unless the author of another one had seen it.
 function merge(one, other) {
-  const known = new Set(one.map((version) => version.value));
-  const versions = [...one, ...other.filter((version) => !known.has(version.value))];
+  const known = new Set(one.map((version) => String(version.dot)));
+  const versions = [...one, ...other.filter((version) => !known.has(String(version.dot)))];
   const seen = join(versions.map((version) => version.seen));
   return versions.filter(({ dot: [replica, number] }) => (seen[replica] ?? 0) < number);
 }

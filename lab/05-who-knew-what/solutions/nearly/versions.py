@@ -27,8 +27,8 @@ def write(versions: list[Version], replica: str, seen: Clock, value: str) -> lis
 
 
 def merge(one: list[Version], other: list[Version]) -> list[Version]:
-    known = {version["value"] for version in one}
-    return one + [version for version in other if version["value"] not in known]
+    known = {tuple(version["dot"]) for version in one}
+    return one + [version for version in other if tuple(version["dot"]) not in known]
 
 
 def read(versions: list[Version]) -> tuple[list[str], Clock]:

@@ -1,0 +1,26 @@
+"""A merge that no model knows: a user's profile, with a name that the later edit wins and a best score."""
+import json
+import sys
+from typing import Any
+
+EMPTY = {"name": [0, ""], "best": 0}  # the name has the number of its edit before it
+
+
+def answer(request: dict[str, Any]) -> dict[str, Any]:
+    state = request.get("state") or request.get("a") or EMPTY
+    if request["op"] == "describe":
+        return {"kinds": ["laws"]}
+    if request["op"] == "operations":
+        return {"operations": [["rename", "ann"], ["rename", "bob"], ["score", 10], ["score", 20]]}
+    if request["op"] == "update":
+        what, argument = request["operation"]
+        change = {"name": [state["name"][0] + 1, argument]} if what == "rename" else {"best": max(state["best"], argument)}
+        return {"state": {**state, **change}}
+    if request["op"] == "read":
+        return {"value": [state["name"][1], state["best"]]}
+    other = request["b"] or EMPTY
+    return {"state": {"name": max(state["name"], other["name"]), "best": max(state["best"], other["best"])}}
+
+
+for line in sys.stdin:
+    print(json.dumps(answer(json.loads(line))), flush=True)

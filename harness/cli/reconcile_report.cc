@@ -1,0 +1,214 @@
+#include "harness/cli/reconcile_report.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/reconcile/laws.h"
+#include "harness/reconcile/story.h"
+#include "harness/run/duration.h"
+
+namespace harness {
+
+namespace {
+
+using reconcile::Coverage;
+using reconcile::Failure;
+using reconcile::Json;
+
+constexpr int kStoryIndent = 6;
+constexpr size_t kMostReplicasListed = 6;
+
+std::string counted(int64_t count, const std::string& one, const std::string& many = "") {
+  return with_commas(count) + " " + (count == 1 ? one : many.empty() ? one + "s" : many);
+}
+
+void print_wrapped(Terminal& terminal, const std::string& text, Colour colour = Colour::kNone, int hanging = 0) {
+  const int width = std::max(40, terminal.columns()) - kStoryIndent;
+  const std::string lines = wrap(defused(text), hanging, width);
+  for (size_t begin = 0; begin < lines.size();) {
+    const size_t end = std::min(lines.find('\n', begin), lines.size());
+    terminal.print_line(std::string(kStoryIndent, ' ') + terminal.paint(colour, lines.substr(begin, end - begin)));
+    begin = end + 1;
+  }
+}
+
+void print_headline(Terminal& terminal, const KindReport& report, const std::string& text) {
+  const int code = report.exit_code();
+  const std::string mark = code == 0   ? terminal.paint(Colour::kGreen, "✓")
+                           : code == 1 ? terminal.paint(Colour::kRed, "✗")
+                                       : terminal.paint(Colour::kYellow, "?");
+  terminal.print_line(
+      fmt::format("  {} {}", mark, wrap(defused(report.rules.kind + ": " + text), 4, terminal.columns() - 4)));
+}
+
+void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
+  const auto print_json_text = [&terminal](const char* label, const std::string& json) {
+    if (json.empty()) return;
+    const std::string line = fmt::format("{:{}}{} {}", "", kStoryIndent + 6, label, defused(json.substr(0, 1000)));
+    terminal.print_line(terminal.paint(Colour::kDim, clip(line, terminal.columns())));
+  };
+  if (!outcome.failure || outcome.failure->cause != Failure::Cause::kTooLarge) {
+    for (const reconcile::TakenStep& taken : outcome.steps) {
+      print_wrapped(terminal, fmt::format("{:<3} {}", std::to_string(taken.step.number) + ".", taken.text),
+                    Colour::kNone, 4);
+      print_json_text("state", taken.state);
+      print_json_text("delta", taken.delta);
+    }
+  }
+  if (!outcome.failure) return;
+  const Failure& failure = *outcome.failure;
+  print_wrapped(terminal, failure.text, Colour::kBold, 4);
+  if (outcome.steps.empty() || outcome.steps.back().state != failure.state) print_json_text("state", failure.state);
+  if (!failure.law.empty()) {
+    print_wrapped(terminal, fmt::format("That breaks {}: {}.", failure.law, reconcile::statement_of(failure.law)));
+  }
+}
+
+// A line breaks between two figures only.
+std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered, int width) {
+  std::vector<std::string> updates;
+  for (const int64_t count : covered.updates)
+    updates.push_back(fmt::format("{} at r{}", with_commas(count), updates.size() + 1));
+  const auto [fewest, most] = std::minmax_element(covered.updates.begin(), covered.updates.end());
+  std::vector<std::string> parts{
+      updates.size() <= kMostReplicasListed
+          ? fmt::format("updates: {}", fmt::join(updates, ", "))
+          : fmt::format("updates: {} to {} at each replica", with_commas(*fewest), with_commas(*most)),
+      counted(covered.concurrent_pairs, "concurrent pair")};
+  if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
+  if (covered.equal_writes > 0) parts.push_back(counted(covered.equal_writes, "repeated value"));
+  if (const auto& amounts = covered.amounts) {
+    parts.push_back(fmt::format("amounts from {} to {}", with_commas(amounts->first), with_commas(amounts->second)));
+  }
+  parts.push_back(counted(covered.merges, "merge"));
+  if (rules.deltas != reconcile::Deltas::kNone) {
+    parts.push_back(fmt::format("{} ({} out of order, {} repeated)", counted(covered.deltas, "delta"),
+                                with_commas(covered.deltas_out_of_order), with_commas(covered.deltas_repeated)));
+  }
+  parts.push_back(counted(covered.crashes, "crash", "crashes"));
+  parts.push_back("up to " + counted(covered.most_actors, "actor"));
+  std::vector<std::string> lines;
+  for (const std::string& part : parts) {
+    if (lines.empty() || width_of(lines.back() + "; " + part) > width) {
+      lines.push_back(part);
+    } else {
+      lines.back() += "; " + part;
+    }
+  }
+  return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+std::string goes_wrong(const KindReport& report) {
+  constexpr size_t kLongestCommand = 40;
+  const std::string& command = report.reconciler;
+  return fmt::format("{} goes wrong in this history", command.empty() ? "the node's own reconciliation"
+                                                      : command.size() > kLongestCommand ? "the program"
+                                                                                         : command);
+}
+
+const char* name_of(Failure::Cause cause) {
+  constexpr const char* kNames[] = {"wrong-value", "law", "bad-answer", "timeout", "too-large", "impossible"};
+  return kNames[static_cast<size_t>(cause)];
+}
+
+Json parsed_or_null(const std::string& json) { return json.empty() ? Json() : Json::parse(json); }
+Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json(text); }
+
+}  // namespace
+
+int KindReport::exit_code() const {
+  const auto& failure = found.smallest.failure;
+  if (failure) return failure->cause == Failure::Cause::kImpossible ? 2 : 1;
+  const bool searched = !found.coverage.updates.empty();
+  return found.histories < wanted || (searched && found.coverage.changes == 0) ? 2 : 0;
+}
+
+void print_search(Terminal& terminal, const KindReport& report) {
+  const reconcile::Findings& found = report.found;
+  if (!found.smallest.failure) {
+    const std::string tried =
+        fmt::format("{} {} of {}", found.histories, found.histories == 1 ? "history" : "histories",
+                    counted(report.rules.replicas, "replica"));
+    const char* result = reconcile::is_laws(report.rules.kind) ? "all laws hold" : "all as the causal model says";
+    print_headline(terminal, report,
+                   found.histories < report.wanted ? fmt::format("{} after {}; none failed", report.stopped, tried)
+                   : found.coverage.changes == 0   ? tried + ", but no update changed what a replica shows"
+                                                   : fmt::format("{}, {}", tried, result));
+    if (found.histories == 0) return;
+    print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
+                  Colour::kDim);
+    return;
+  }
+  print_headline(terminal, report, goes_wrong(report));
+  print_story(terminal, found.smallest);
+  if (!report.hint.empty()) print_wrapped(terminal, report.hint);
+  print_wrapped(terminal,
+                fmt::format("Found in history {}, which had {}.{}", found.histories,
+                            counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
+                            found.shrinking_unfinished ? " Shrinking was cut short: a smaller one may fail too." : ""),
+                Colour::kDim);
+  // On one line, so that it can be pasted.
+  if (!report.again.empty())
+    terminal.print_line(fmt::format("{:{}}again: {}", "", kStoryIndent, defused(report.again)));
+}
+
+void print_replay(Terminal& terminal, const KindReport& report) {
+  const int code = report.exit_code();
+  print_headline(terminal, report,
+                 code == 0   ? "nothing goes wrong in this history"
+                 : code == 1 ? goes_wrong(report)
+                             : "this history could not be replayed to its end");
+  print_story(terminal, report.found.smallest);
+}
+
+Json to_json(const KindReport& report) {
+  const Coverage& covered = report.found.coverage;
+  const reconcile::Outcome& smallest = report.found.smallest;
+  const int code = report.exit_code();
+  Json json{{"kind", report.rules.kind},
+            {"valid", code == 2 ? Json("unknown") : Json(code == 0)},
+            {"histories", code == 1 ? report.wanted : report.found.histories},
+            {"tried", report.found.histories},
+            {"replicas", report.rules.replicas},
+            {"local", report.rules.local},
+            {"deltas", reconcile::kDeltasNames[static_cast<size_t>(report.rules.deltas)]},
+            {"out_of_time", !smallest.failure && report.found.histories < report.wanted},
+            {"wrong", code == 1 ? Json(reconcile::story_of(smallest)) : Json()},
+            {"failure", nullptr},
+            {"coverage",
+             {{"updates", covered.updates},
+              {"removals", covered.removals},
+              {"concurrent_pairs", covered.concurrent_pairs},
+              {"repeated_values", covered.equal_writes},
+              {"amounts", covered.amounts ? Json(*covered.amounts) : Json()},
+              {"merges", covered.merges},
+              {"deltas", covered.deltas},
+              {"deltas_out_of_order", covered.deltas_out_of_order},
+              {"deltas_repeated", covered.deltas_repeated},
+              {"crashes", covered.crashes},
+              {"most_actors", covered.most_actors}}}};
+  if (!smallest.failure) return json;
+  Json steps = Json::array();
+  for (const reconcile::TakenStep& taken : smallest.steps) {
+    Json& step = steps.emplace_back(reconcile::to_json(taken.step));
+    step["text"] = taken.text;
+    if (!taken.state.empty()) step["state"] = Json::parse(taken.state);
+    if (!taken.delta.empty()) step["delta"] = Json::parse(taken.delta);
+  }
+  const Failure& failure = *smallest.failure;
+  json["failure"] = {{"cause", name_of(failure.cause)},
+                     {"text", failure.text},
+                     {"law", text_or_null(failure.law)},
+                     {"expected", failure.expected},
+                     {"shown", failure.shown},
+                     {"state", parsed_or_null(failure.state)},
+                     {"steps", std::move(steps)},
+                     {"shrunk", !report.found.shrinking_unfinished},
+                     {"hint", text_or_null(report.hint)},
+                     {"file", text_or_null(report.file)}};
+  return json;
+}
+
+}  // namespace harness

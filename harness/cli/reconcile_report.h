@@ -1,0 +1,30 @@
+// What `harness fuzz reconcile` prints: for people, and with --json for programs (docs/files.md).
+#pragma once
+
+#include <string>
+
+#include "harness/reconcile/search.h"
+#include "harness/report/terminal.h"
+
+namespace harness {
+
+// The search of one kind, or one replay.
+struct KindReport {
+  reconcile::Rules rules;
+  reconcile::Findings found;
+  std::string reconciler;    // its command; empty: the node's own code
+  int wanted = 0;            // histories
+  std::string stopped = {};  // why there were fewer: "the time limit was reached"
+  std::string file = {};     // where the smallest history was saved
+  std::string again = {};    // the command that replays it
+  std::string hint = {};
+
+  // 0, 1 or 2: right, wrong or unknown.
+  int exit_code() const;
+};
+
+void print_search(Terminal& terminal, const KindReport& report);
+void print_replay(Terminal& terminal, const KindReport& report);
+reconcile::Json to_json(const KindReport& report);
+
+}  // namespace harness

@@ -1,0 +1,15 @@
+"""The loop that all reconcilers of these tests share."""
+
+import json
+import sys
+from typing import Any, Callable
+
+Json = dict[str, Any]
+
+
+def serve(description: Json | None, answer: Callable[[Json], Json]) -> None:
+    """Without a description, `answer` gets that request too, as in a program that is older than it."""
+    for line in sys.stdin:
+        request = json.loads(line)
+        described = description if request["op"] == "describe" else None
+        print(json.dumps(described or answer(request)), flush=True)

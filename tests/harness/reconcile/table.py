@@ -1,0 +1,131 @@
+"""What `harness fuzz reconcile` must say of each program. run.py runs a row, and CMake makes a test of each."""
+
+from dataclasses import dataclass, field
+
+
+@dataclass
+class Row:
+    program: str  # a file of this folder, of docs/examples/reconcile or of tests/crdts, with arguments; "": the node
+    flags: str = ""
+    exit_code: int = 0
+    says: list[str] = field(default_factory=list)  # on the terminal; lines are joined by a space
+    most_steps: int = 0  # of the smallest history; it must fail again when its file is replayed
+    mended: str = ""  # a program that passes the same search, and that history
+
+
+def wrong(program: str, flags: str, most_steps: int, *says: str, mended: str = "") -> Row:
+    return Row(program, flags, 1, list(says), most_steps, mended)
+
+
+def refused(program: str, flags: str, says: str) -> Row:
+    return Row(program, flags, 254, [says])
+
+
+def published(family: str, bug: str, flags: str, most_steps: int) -> Row:
+    return wrong(f"published.py {family} {bug}", f"{flags} --time-limit 60s", most_steps, mended=f"published.py {family}")
+
+
+FEW = "--histories 100"
+SET, SETS = "--kind add-wins-set", "--kind map:add-wins-set"
+MAPS = "map:counter,map:add-wins-set,map:remove-wins-set,map:two-phase-set,map:lww-register,map:disable-wins-flag"
+NESTED = "map:map:mv-register,map:map:map:enable-wins-flag"
+NODE_KINDS = "grow-only-counter,grow-only-set,add-wins-set,mv-register,lww-register,laws"
+
+ROWS = {
+    "Node": Row("", says=["✓ values", "✓ cart", "✓ counter"]),
+    "Node.Local": Row("", f"--local --histories 300 --kind values,cart,{NODE_KINDS}"),
+    "Node.ManyReplicas": Row("", "--replicas 40 --no-crashes --histories 30", says=["at each replica"]),
+    "Node.SmallStates": Row("", "--state-limit 400 --histories 10 --deltas none"),
+    "Right.Kinds": Row("right.py", "--histories 60"),
+    "Right.Maps": Row("right.py", f"--histories 60 --kind {MAPS},{NESTED}"),
+    "Right.CausalDeltas": Row("right.py", f"--histories 60 --kind {NESTED} --deltas causal"),
+    "Right.Textbook": Row("faulty.py textbook", f"{FEW} --kind cart,values --local"),
+    "Right.Operations": Row("faulty.py operations", FEW, says=["; 0 merges", "(0 out of order, 0 repeated)"]),
+    "Right.WholeFloat": Row("faulty.py float", f"{FEW} --kind counter"),
+    "Right.OneReplica": Row("faulty.py cannot-merge", f"{FEW} --kind counter --replicas 1"),
+    "Right.OneKind": Row("faulty.py none", FEW, says=["✓ counter", "values: not tried", "cart: not tried"]),
+    "Right.OwnAmounts": Row("faulty.py steps-of-one", FEW, says=["amounts from -1 to 1"]),
+    "Right.Memory": Row("faulty.py keeps-states-in-memory", f"{FEW} --kind counter"),
+    "Starter.Python": Row("counter.py", f"{FEW} --pure"),
+    "Starter.JavaScript": Row("counter.js", FEW),
+    "Starter.Go": Row("counter.go", FEW),
+    "Starter.Cpp": Row("counter.cc", FEW),
+    "Starter.Laws": Row("user.py", FEW, says=["all laws hold"]),
+    # Each model has a liar.
+    "Liar.AddWins": wrong("right.py other-bias", SET, 4),
+    "Liar.RemoveWins": wrong("right.py other-bias", "--kind remove-wins-set", 4),
+    "Liar.TwoPhase": wrong("right.py other-bias", "--kind two-phase-set", 3),
+    "Liar.EnableWins": wrong("right.py other-bias", "--kind enable-wins-flag", 4),
+    "Liar.DisableWins": wrong("right.py other-bias", "--kind disable-wins-flag", 3),
+    "Liar.NestedSet": wrong("right.py other-bias", "--kind map:map:add-wins-set", 4, "under a.a"),
+    "Liar.Time": wrong("right.py ignores-time", "--kind lww-register", 3, "with time"),
+    "Liar.Register": wrong("right.py last-to-arrive", "--kind register", 2, "breaks commutativity"),
+    "Liar.GrowOnly": wrong("right.py deaf-to-r3", "--kind grow-only-set,grow-only-counter,mv-register", 1, "at r3"),
+    "Liar.Delete": wrong("right.py delete-is-local", "--kind map:counter --deltas causal", 4, "key a is deleted"),
+    "Liar.ThirdReplica": wrong("faulty.py loses-r3", "--kind counter", 1, "r3 must show 1, and it shows 0"),
+    "Liar.Fraction": wrong("faulty.py fraction", "--kind counter", 1, "must show 1, and it shows 1.25"),
+    "Liar.Text": wrong("faulty.py text", "--kind counter", 0, '"total" must be a number'),
+    "Liar.Unsigned": wrong("faulty.py unsigned", "--kind counter", 1, "must show -1"),
+    "Liar.Overflow": wrong("faulty.py 32-bits", "--kind counter", 1),
+    "Liar.Duplicates": wrong("faulty.py duplicates", "--kind values --local", 1, "it shows {v1, v1}"),
+    "Liar.EqualValues": wrong("faulty.py values-as-tags", "--kind values --local", 3, "v0 is written"),
+    "Liar.Repeated": wrong("faulty.py operations", "--deltas any", 2, "which it knows already"),
+    "Liar.Memory": Row("faulty.py keeps-states-in-memory", "--kind counter --pure", 1),
+    "Liar.Hoard": wrong("right.py", f"{SET} --state-limit 300 --deltas none", 300, "at most 300 are allowed"),
+    "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "That breaks idempotence"),
+    "Law.Commutativity": wrong("faulty.py commutativity", "--kind laws", 1, "That breaks commutativity"),
+    "Law.Associativity": wrong("faulty.py associativity", "--kind laws", 3, "That breaks associativity"),
+    "Law.Growth": wrong("faulty.py growth", "--kind laws", 2, "That breaks growth"),
+    "Law.Convergence": wrong("faulty.py lossy-deltas", "--kind laws --deltas causal", 2, "That breaks convergence"),
+    "Law.NothingShown": Row("faulty.py shows-nothing", f"{FEW} --kind laws", 2, ["no update changed"]),
+    "Law.NoOperations": Row("faulty.py no-operations", f"{FEW} --kind laws", 2, ["no update changed"]),
+    "Help.PointsToLocal": wrong("faulty.py textbook", "--kind values", 2, "add --local"),
+    "Help.Throws": wrong("faulty.py throws", "--kind counter", 2, "ended instead of answering", "RuntimeError"),
+    "Help.Hangs": wrong("faulty.py hangs", "--kind counter --timeout 2s", 2, "did not answer within"),
+    "Help.Prints": wrong("faulty.py prints", "--kind counter", 2, "that is no JSON object"),
+    "Help.Nests": wrong("faulty.py nests", "--kind counter", 2, "nested more than 1000 deep"),
+    "Help.NeverReads": Row("faulty.py never-reads", "--kind counter --timeout 500ms", 1, ["does it flush"]),
+    "Help.Floods": Row("faulty.py floods", "--kind counter", 1, ["more than 16 MiB"]),
+    "Help.Escapes": Row("faulty.py escapes", "--kind mv-register,counter", 1),
+    "Help.NoShrinking": Row("faulty.py throws", "--kind counter --shrink-time 0s", 1, ["cut short"]),
+    "Help.OutOfTime": Row("", "--histories 10000000 --time-limit 300ms", 2, ["out of time after"]),
+    "Refused.Kind": refused("", "--kind sets", "add-wins-set"),
+    "Refused.DeepMap": refused("", "--kind map:map:map:map:map:counter", "nested 4 deep"),
+    "Refused.LackingKind": refused("counter.py", "--kind cart", "has no cart; it names counter"),
+    "Refused.Description": refused("faulty.py misspelt", "", '"delta" is not understood'),
+    "Refused.LawsAlone": refused("", "--kind laws --replicas 1", "two replicas"),
+    "Refused.Amount": refused("", "--amounts 9000000000000000000", "is outside"),
+    # github.com/basho/riak_dt, pull requests 54, 78 and 82, issue 99
+    "Reported.RiakDt54": published("sets", "one-dot-for-an-item", SET, 6),
+    "Reported.RiakDt78": published("sets", "later-clock-wins", SET, 3),
+    "Reported.RiakDt82": published("sets", "in-both-is-kept", SET, 8),
+    "Reported.RiakDt99": published("sets", "delete-drops-deferred", f"{SETS} --contexts", 6),
+    # github.com/basho/riak_kv, issue 679, pull request 746
+    "Reported.RiakKv679": published("siblings", "actor-outlives-its-state", "--kind values", 5),
+    "Reported.RiakKv746": published("siblings", "all-siblings-or-none", "--kind values", 5),
+    # github.com/Snapchat/KeyDB, issues 83, 111 and 247
+    "Reported.KeyDb83": published("timed", "delete-leaves-no-tombstone", "--kind two-phase-set", 3),
+    "Reported.KeyDb111": published("timed", "counter-is-one-value", "--kind counter", 2),
+    "Reported.KeyDb247": published("timed", "tie-goes-to-the-other", "--kind lww-register", 2),
+    # github.com/akka/akka-core, issue 22648
+    "Reported.Akka22648": published("sets", "delta-of-delete-keeps-items", f"{SETS} --deltas causal", 5),
+    # github.com/rust-crdt/rust-crdt, issue 35
+    "Reported.RustCrdt35": published("sets", "nested-merge-forgets-deletes", SETS, 5),
+    # The Dynamo paper, §4.4
+    "Reported.DynamoPruning": published("siblings", "clock-is-pruned-at-ten", "--kind values", 32),
+}
+
+# Libraries from npm.
+SOME = "--histories 200"
+LONG_ROWS = {
+    "Yjs": Row("yjs.js", SOME),
+    "Automerge": Row("automerge.js", FEW),
+    "Loro": Row("loro.js", SOME),
+    "DeltaCrdts.ccounter": wrong("delta_crdts.js ccounter", "--deltas none", 2),
+    "DeltaCrdts.lexcounter": wrong("delta_crdts.js lexcounter", "--deltas none", 2),
+}
+for name in ("gcounter", "pncounter", "gset", "2pset", "lwwreg"):
+    LONG_ROWS[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", SOME)
+for name in ("aworset", "rworset", "mvreg", "ewflag", "dwflag"):
+    LONG_ROWS[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", f"{SOME} --deltas none")
+    LONG_ROWS[f"DeltaCrdts.{name}.Deltas"] = wrong(f"delta_crdts.js {name}", "", 5, "applies the delta")
