@@ -8,6 +8,9 @@ add_subdirectory(web)
 add_library(harness_maelstrom_process STATIC maelstrom/line_process.cc)
 target_link_libraries(harness_maelstrom_process PUBLIC harness_base PRIVATE fmt::fmt)
 
+add_library(harness_mend STATIC mend/channel.cc mend/isolated_part.cc mend/part_process.cc)
+target_link_libraries(harness_mend PUBLIC harness_base PRIVATE node_runtime fmt::fmt)
+
 add_library(harness_lib STATIC
   cli/check_flags.cc
   cli/workers.cc
@@ -98,7 +101,11 @@ add_library(harness_lib STATIC
   maelstrom/message_picture.cc)
 target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_web nemesis workloads checkers
-  PRIVATE harness_maelstrom_process node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
+  PRIVATE harness_maelstrom_process harness_mend node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
+
+# What the lab hands on: grades, the students' export, autograders.
+add_library(harness_lab_output STATIC lab/bundle.cc lab/grade_formats.cc lab/handout.cc)
+target_link_libraries(harness_lab_output PUBLIC harness_lib PRIVATE fmt::fmt)
 
 find_package(rapidcheck REQUIRED CONFIG)
 add_library(harness_reconcile STATIC
@@ -177,7 +184,7 @@ add_library(harness_cli STATIC
 target_compile_definitions(harness_cli PRIVATE DYNAMOCS_VERSION="${PROJECT_VERSION}")
 target_link_libraries(harness_cli
   PUBLIC harness_lib harness_explore harness_reconcile node_core nlohmann_json::nlohmann_json
-  PRIVATE CLI11::CLI11 fmt::fmt)
+  PRIVATE harness_lab_output CLI11::CLI11 fmt::fmt)
 
 add_executable(harness main.cc)
 target_link_libraries(harness PRIVATE harness_cli)

@@ -16,6 +16,7 @@
 #include "node/runtime/command_line.h"
 #include "node/runtime/entropy.h"
 #include "node/runtime/lmdb_storage.h"
+#include "node/runtime/mended_library.h"
 #include "node/runtime/redis_storage.h"
 #include "node/runtime/runtime.h"
 #include "node/test_hooks.h"
@@ -137,5 +138,11 @@ int main(int argc, char** argv) {
     fmt::print("{}", help->text);
     return 0;
   }
-  return run(std::get<node::CommandLine>(*parsed));
+  auto& line = std::get<node::CommandLine>(*parsed);
+  if (!line.options.mend.empty()) {
+    const auto mended = node::load_mended(line.options.mend);
+    if (!mended) return complain(kBadArguments, "--mend: " + mended.error());
+    line.options.mended = *mended;
+  }
+  return run(line);
 }

@@ -12,6 +12,7 @@
 #include <cerrno>
 #include <chrono>
 
+#include "harness/base/confinement.h"
 #include "harness/base/process_tree.h"
 
 namespace harness {
@@ -45,10 +46,20 @@ void take_place(const Subprocess::Options& options, pid_t keeper, int failures) 
   for (const int fd : options.inherited_fds) fcntl(fd, F_SETFD, 0);
 }
 
+// A confined program keeps no descriptor but its standard streams.
+void confine_program(const Confinement& confinement, int failures) {
+  constexpr int kFirst = STDERR_FILENO + 1, kUsualLimit = 1024;
+  if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // before Linux 5.11
+    for (int fd = kFirst; fd < kUsualLimit; ++fd) fcntl(fd, F_SETFD, FD_CLOEXEC);
+  }
+  if (!confine(confinement)) fail_to_start(failures, KeeperReport::Step::kFork);
+}
+
 [[noreturn, gnu::noinline]] void execute_program(const KeeperOrders& orders, pid_t keeper, int failures) {
   setpgid(0, 0);
   take_place(orders.options, keeper, failures);
   reset_signals();
+  if (const auto& confinement = confinement_of_programs()) confine_program(*confinement, failures);
   (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
   fail_to_start(failures, KeeperReport::Step::kExec);
 }

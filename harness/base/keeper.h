@@ -7,8 +7,9 @@
 // session and not by a double fork. It kills the whole tree when the owner shuts their socket down, when the owner
 // dies, and when the tree uses too much memory. It ends when the tree is empty.
 //
-// It is a fork of a process that may have threads, so it neither allocates memory nor takes locks. It blocks all
-// signals and has a process group of its own: what ends the owner's group leaves it time to clean up.
+// It is a fork of a process that may have threads, so it neither allocates memory nor takes locks, except to confine a
+// program (confinement.h). It blocks all signals and has a process group of its own: what ends the owner's group leaves
+// it time to clean up.
 #pragma once
 
 #include <signal.h>

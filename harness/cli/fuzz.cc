@@ -326,9 +326,8 @@ and, without --sim, against real processes.
   app.add_option("--require-availability", f.require_availability,
                  "least share of operations that must be answered in every run, 0 to 1 (default: none)")
       ->type_name("SHARE");
-  auto* runs =
-      app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(CLI::PositiveNumber);
-  app.add_option("--time", f.time, "how long to search (default 1m)")->type_name("TIME")->excludes(runs);
+  app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(CLI::PositiveNumber);
+  app.add_option("--time", f.time, "how long to search (default 1m)")->type_name("TIME");
   app.add_option("--jobs", f.jobs, "processes (default: one for each processor)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 256));

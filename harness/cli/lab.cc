@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
 #include <map>
 #include <random>
 #include <sstream>
@@ -11,7 +12,9 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/lab/grade_formats.h"
 #include "harness/lab/grader.h"
+#include "harness/lab/handout.h"
 #include "harness/report/terminal.h"
 #include "harness/run/duration.h"
 #include "harness/run/run.h"
@@ -33,6 +36,9 @@ constexpr int kIndent = 4;
 constexpr int kWidth = Terminal::kTextColumns + kIndent;  // of what is broken into lines already
 
 constexpr std::chrono::minutes kUsualLabTime{20};  // for a submission: ample on a busy machine, too
+constexpr std::chrono::seconds kCheckTime{18};     // and a moment to clean up: a check ends within 20 s
+// Gradescope allows 10 minutes, on half a processor.
+constexpr std::chrono::seconds kAutograderCheckTime{60}, kAutograderGradeTime{480};
 
 struct LabFlags {
   std::string lab;
@@ -44,9 +50,13 @@ struct LabFlags {
   std::vector<std::string> submissions;
   std::string time = to_flag(kUsualLabTime);
   int hint = 1;
-  uint64_t seed = 1;
+  uint64_t seed = lab::kPublicSeed;
+  std::optional<uint64_t> hidden_seed;
+  std::string seed_file;
+  std::string visibility = "after_published";
   int jobs = 0;
   bool json = false;
+  bool csv = false;
 };
 
 // A work folder names the lab that it is from.
@@ -186,6 +196,10 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   // What these write does not belong to what is handed in.
   terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
                                   schedule.filename().string()));
+  if (!attempt.checker.empty()) {
+    terminal.print_line(
+        fmt::format("  then     {} check ../store/latest --checker {}", program_name(), attempt.checker));
+  }
   if (attempt.unfinished) {
     terminal.print_line(
         fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (check had no more time for that)", before,
@@ -226,14 +240,14 @@ int check_work(LabFlags flags) {
   const Signals signals;
   Terminal terminal(stdout);
   const auto grades =
-      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kUsualLabTime, this_harness()},
+      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kCheckTime, this_harness()},
                  [&terminal](const Grade&, const StepGrade* step) {
                    if (step != nullptr) print_step(terminal, *step);
                  });
   if (!grades) return complain(kHarnessFailed, grades.error());
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   const Grade& grade = grades->front();
-  if (!grade.problem.empty()) {
+  if (!grade.problem.empty() && (grade.steps.empty() || grade.steps.back().attempt.kept)) {
     print_text(terminal, grade.problem);
     return 1;
   }
@@ -258,7 +272,8 @@ tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags
 std::string line_of(const Grade& grade, const Exercise& exercise) {
   std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
   for (const StepGrade& each : grade.steps) steps += fmt::format(" {}/{}", each.earned(), each.points);
-  if (!grade.problem.empty()) steps = clip(grade.problem.substr(0, grade.problem.find('\n')), 70);
+  if (grade.steps.empty()) steps.clear();
+  if (!grade.problem.empty()) steps += " " + clip(grade.problem.substr(0, grade.problem.find('\n')), 70);
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
 }
 
@@ -273,6 +288,20 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   }
 }
 
+// On standard error, and returned.
+std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
+  if (seed == lab::kPublicSeed) {
+    warnings.push_back(fmt::format(
+        "seed {} is the public seed, with which students practise; for grades that count, give a --seed of your own",
+        seed));
+  }
+  Terminal terminal(stderr);
+  for (const std::string& warning : warnings) {
+    terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
+  }
+  return warnings;
+}
+
 int grade_works(LabFlags flags) {
   // Before what the work names: nobody chooses by whose exercises he is graded.
   if (const auto usual = lab::find_lab(flags.lab)) flags.lab = *usual;
@@ -284,7 +313,8 @@ int grade_works(LabFlags flags) {
   if (!time || time->count() == 0)
     return complain(kBadArguments, "--time: " + (time ? "it must be more than 0" : time.error()));
   const Signals signals;
-  Terminal terminal(flags.json ? stderr : stdout);
+  Terminal terminal(flags.json || flags.csv ? stderr : stdout);
+  warn(flags.seed, lab::sandbox_warnings());
   size_t done = 0;
   const auto grades = lab::grade(
       *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
@@ -302,10 +332,53 @@ int grade_works(LabFlags flags) {
     }
     print_text(terminal, grades->front().problem);
   }
+  if (flags.csv) std::cout << lab::to_csv(*grades, *exercise, flags.seed) << std::flush;
   if (!flags.json) return 0;
+  const std::string visibility = flags.seed == lab::kPublicSeed ? "visible" : flags.visibility;
   checkers::List all;
-  for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise));
+  for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise, visibility));
   print_json(all.size() == 1 ? all.front() : checkers::Value(std::move(all)));
+  return 0;
+}
+
+// A check that the student sees, and a grade that stays hidden. The seed is read between the two, so that no program
+// can find it in the check. One process at a time: a container sees all processors of its host, and gets half of one.
+int autograde(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  const auto submissions = find_submissions(flags);
+  if (!submissions) return complain(kBadArguments, submissions.error());
+  const auto grade_by = [&](uint64_t seed, bool practice, std::chrono::seconds time) {
+    return lab::grade(*exercise, *submissions, {seed, practice, 1, time, this_harness()},
+                      [](const Grade&, const StepGrade*) {});
+  };
+  const Signals signals;
+  const auto check = grade_by(lab::kPublicSeed, true, kAutograderCheckTime);
+  if (!check) return complain(kHarnessFailed, check.error());
+  uint64_t seed = 0;
+  if (!(std::ifstream(flags.seed_file) >> seed)) {
+    return complain(kBadArguments,
+                    fmt::format("--seed-file {}: it cannot be read, or holds no number", flags.seed_file));
+  }
+  const auto grade = grade_by(seed, false, kAutograderGradeTime);
+  if (!grade) return complain(kHarnessFailed, grade.error());
+  if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
+  print_json(lab::to_autograder_results(check->front(), grade->front(), *exercise, flags.visibility,
+                                        warn(seed, lab::sandbox_warnings())));
+  return 0;
+}
+
+int write_autograder(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  constexpr uint64_t kBeyondPractice = 1'000'000;
+  const uint64_t seed = flags.hidden_seed.value_or(kBeyondPractice + std::random_device()());
+  warn(seed, {});
+  if (auto done = lab::write_autograder(*exercise, {seed, flags.visibility}, flags.to); !done) {
+    return complain(kBadArguments, done.error());
+  }
+  Terminal(stdout).print_line(fmt::format("  {} grades exercise {} with seed {}; upload it under Configure Autograder",
+                                          shown(flags.to), exercise->number, seed));
   return 0;
 }
 
@@ -313,7 +386,8 @@ int export_lab(const LabFlags& flags) {
   const auto lab = lab::find_lab(flags.lab);
   if (!lab) return complain(kBadArguments, lab.error());
   if (auto done = lab::export_lab(*lab, flags.to); !done) return complain(kBadArguments, done.error());
-  Terminal(stdout).print_line(fmt::format("  {} has what students need, without solutions", shown(flags.to)));
+  Terminal(stdout).print_line(
+      fmt::format("  {} has the exercises without solutions, and the program", shown(flags.to)));
   return 0;
 }
 
@@ -329,6 +403,7 @@ CarryOut add_lab(CLI::App& app) {
   harness lab check                                  in that folder: what is wrong, in a few lines and a picture
   harness lab hint 2                                 a question that helps
   harness lab grade 2 submissions/* --seed 90417     points for each promise that is kept, by your own seeds
+  harness lab gradescope 2 autograder.zip            the same on Gradescope
 )");
   const auto number = [&f](CLI::App* command) {
     return command->add_option("EXERCISE", f.number, "its number (default: that of the working directory)")
@@ -347,6 +422,13 @@ CarryOut add_lab(CLI::App& app) {
     command->add_option("--jobs", f.jobs, "processes (default: one for each processor)")
         ->type_name("COUNT")
         ->check(CLI::Range(1, 256));
+  };
+
+  const auto add_visibility = [&f](CLI::App* command) {
+    command->add_option("--visibility", f.visibility, "when Gradescope shows students the results of a hidden seed")
+        ->type_name("WHEN")
+        ->capture_default_str()
+        ->check(CLI::IsMember({"hidden", "after_due_date", "after_published", "visible"}));
   };
 
   CLI::App* list = add("list", "the exercises", list_exercises);
@@ -379,13 +461,27 @@ CarryOut add_lab(CLI::App& app) {
       ->capture_default_str();
   grade->add_option("--time", f.time, "by the clock, for each submission")->type_name("TIME")->capture_default_str();
   add_jobs(grade);
-  grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
+  CLI::Option* json = grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
+  grade->add_flag("--csv", f.csv, "grades on standard output, for a spreadsheet")->excludes(json);
+  add_visibility(grade);
+
+  CLI::App* zip = add("gradescope", "write the zip file of an autograder for Gradescope", write_autograder);
+  number(zip)->required()->description("its number");
+  zip->add_option("ZIP", f.to, "the file to write")->required()->type_name("");
+  zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a drawn one)")->type_name("NUMBER");
+  add_visibility(zip);
+
+  CLI::App* inside = add("autograde", "what that autograder runs: results.json on standard output", autograde);
+  number(inside)->required()->description("its number");
+  inside->add_option("SUBMISSION", f.submissions, "a folder or an archive")->required()->expected(1)->type_name("");
+  inside->add_option("--seed-file", f.seed_file, "holds the hidden seed")->required()->type_name("FILE");
+  add_visibility(inside);
 
   CLI::App* hint = add("hint", "a hint; the last one is nearly the solution", show_hint);
   number(hint);
   hint->add_option("HINT", f.hint, "which of them (default: the first)")->type_name("");
 
-  CLI::App* copy = add("export", "write the lab for students, without solutions", export_lab);
+  CLI::App* copy = add("export", "write the lab for students: the program, and no solutions", export_lab);
   copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");
 
   return [flags, commands] {

@@ -19,12 +19,32 @@ namespace {
 struct PlacementFlags {
   std::string program;  // and its arguments
   PlacementSearch search;
+  bool pure = false;
+  std::string time_limit;
   bool json = false;
 };
+
+constexpr const char* kPlacementTimeIsUp = "the time is up";
+
+// Refuses to ask after the deadline.
+Placement until(std::chrono::steady_clock::time_point deadline, Placement placement) {
+  return [deadline, placement = std::move(placement)](const Names& members, const Names& keys) {
+    return std::chrono::steady_clock::now() < deadline ? placement(members, keys)
+                                                       : tl::unexpected<std::string>(kPlacementTimeIsUp);
+  };
+}
 
 int placement_command(const PlacementFlags& flags) {
   const std::vector<std::string> argv = words_of(flags.program);
   if (argv.empty()) return complain(kBadArguments, "--program: it names no program");
+  auto deadline = std::chrono::steady_clock::time_point::max();
+  if (!flags.time_limit.empty()) {
+    const auto time = parse_duration(flags.time_limit);
+    if (!time || time->count() == 0) {
+      return complain(kBadArguments, "--time-limit: " + (time ? "it must be more than 0" : time.error()));
+    }
+    deadline = std::chrono::steady_clock::now() + *time;
+  }
   const auto program = make_program_placement(argv);
   if (!program) return complain(kBadArguments, "--program: " + program.error());
   const PlacementSearch& search = flags.search;
@@ -32,13 +52,18 @@ int placement_command(const PlacementFlags& flags) {
   // One that cannot answer at all says why once, to a short question.
   if (const auto tried = (*program)({"n1", "n2", "n3"}, {"cart:1"}); !tried) {
     wrong = tried.error();
-  } else if (const auto other = make_program_placement(argv); !other) {
+  } else if (const auto other = flags.pure ? make_forgetful_placement(argv) : make_program_placement(argv); !other) {
     return complain(kHarnessFailed, "--program: " + other.error());
   } else {
-    wrong = search_placement(*program, *other, search);
+    wrong = search_placement(until(deadline, *program), *other, search);
   }
+  const bool late = wrong == kPlacementTimeIsUp;
+  if (late) wrong.clear();
   Terminal terminal(flags.json ? stderr : stdout);
-  if (wrong.empty()) {
+  if (late) {
+    terminal.print_line(fmt::format("  {} the time was up before all clusters were tried; none went wrong until then",
+                                    terminal.paint(Colour::kYellow, "?")));
+  } else if (wrong.empty()) {
     terminal.print_line(fmt::format("  {} {} clusters of 3 to {} members, {} keys each: what moves, moves to newcomers",
                                     terminal.paint(Colour::kGreen, "✓"), search.clusters, search.members,
                                     with_commas(search.keys)));
@@ -51,9 +76,10 @@ int placement_command(const PlacementFlags& flags) {
     print_json(checkers::List{checkers::Map{{"clusters", search.clusters},
                                             {"members", search.members},
                                             {"keys", search.keys},
+                                            {"out_of_time", late},
                                             {"wrong", wrong.empty() ? checkers::Value() : checkers::Value(wrong)}}});
   }
-  return wrong.empty() ? 0 : 1;
+  return late ? 2 : wrong.empty() ? 0 : 1;
 }
 
 }  // namespace
@@ -88,6 +114,10 @@ lines. Writing such a program: docs/fuzzing.md
       ->type_name("SHARES")
       ->check(CLI::Range(1.0, 100.0));
   app.add_option("--seed", search.seed, "of all random choices")->type_name("NUMBER")->capture_default_str();
+  app.add_flag("--pure", flags->pure, "compare each cluster with a new process, which remembers no earlier one");
+  app.add_option("--time-limit", flags->time_limit,
+                 "begin no further cluster after this time, and exit 2 (default: none)")
+      ->type_name("TIME");
   app.add_flag("--json", flags->json, "results on standard output, everything else on standard error");
   return [flags] { return placement_command(*flags); };
 }

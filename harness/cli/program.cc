@@ -2,6 +2,8 @@
 
 #include <iostream>
 
+#include "harness/base/confinement.h"
+
 namespace harness {
 
 int complain(int exit_code, const std::string& reason) {
@@ -14,6 +16,10 @@ std::filesystem::path this_program() {
   return std::filesystem::read_symlink("/proc/self/exe", error);
 }
 
-std::filesystem::path node_program() { return this_program().parent_path() / "dynamo-node"; }
+std::filesystem::path node_program() {
+  // The lab's sandbox may hide our folder. Its runs are simulated, so the node is in this program.
+  if (confinement_of_programs()) return "/proc/self/exe";
+  return this_program().parent_path() / "dynamo-node";
+}
 
 }  // namespace harness

@@ -37,8 +37,8 @@ std::string answer_to(const std::string& question) {
 
 // The items that this run has lost, each with the event that added it. Nothing: the run failed.
 std::optional<checkers::List> lost_items(const Trial& trial, const std::vector<std::string>& flags) {
-  std::vector<std::string> words{"run",     "--sim",   "--seed", std::to_string(seed_of(trial.work.student)),
-                                 "--store", "../told", "--json"};
+  std::vector<std::string> words{"run",     "--sim",     "--seed", std::to_string(seed_of(trial.work.student)),
+                                 "--store", trial.store, "--json"};
   words.insert(words.end(), flags.begin(), flags.end());
   const Finished finished = run_apart([&] { return trial.harness(words); });
   if (finished.exit_code >= kBadArguments) return std::nullopt;
@@ -61,7 +61,9 @@ const Value* last_of(const checkers::List& moments, std::string_view kind) {
 // What became of the item that the student has named: on which node was it last, and what was written in its place?
 Attempt check_fate(const Trial& trial, const std::string& question, const std::string& answer, const Value& item) {
   const std::string event = std::to_string(item["event"].integer());
-  const Finished story = run_apart([&] { return trial.harness({"story", "../told/latest", "--op", event, "--json"}); });
+  const Finished story = run_apart([&] {
+    return trial.harness({"story", trial.store / "latest", "--op", event, "--json"});
+  });
   const Value told = read_json(story.output);
   const checkers::List& moments = told["moments"].list();
   const Value* gone = last_of(moments, "lost");

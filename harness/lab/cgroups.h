@@ -22,9 +22,9 @@ class Cgroups {
   void enter(const std::string& group, uint64_t bytes) const;
   // Was a process of the group killed for lack of memory?
   bool ran_out(const std::string& group) const;
+  bool available() const { return !top_.empty(); }
 
  private:
-  bool available() const { return !top_.empty(); }
   bool hand_down_memory();
   void remove();
 

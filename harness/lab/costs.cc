@@ -38,11 +38,11 @@ class Scene {
     for (int node = 0; node < members_; ++node) world_.start(node);
   }
 
-  // Through n1, all at once, each by a client of its own. False: not all were answered without an error.
-  bool ask(const std::vector<node::Words>& requests) {
+  // Through one node, all at once, each by a client of its own. False: not all were answered without an error.
+  bool ask(const std::vector<node::Words>& requests, int via = 0) {
     good_ = 0;
     for (const node::Words& words : requests) {
-      world_.submit(0, words, ++clients_,
+      world_.submit(via, words, ++clients_,
                     [this](const std::string* reply) { good_ += reply != nullptr && !reply->starts_with('-'); });
     }
     return world_.await([&] { return good_ == requests.size(); }, 2s);
@@ -66,6 +66,33 @@ class Scene {
     const std::string* record = world_.disk(node).find(Table::kRecords, node::StoredKey::of(key(number)).bytes);
     return record == nullptr ? "" : *record;
   }
+
+  // Of a node that is down. An empty record is none.
+  void put_on_disk(int node, int number, const std::string& record) {
+    const std::string stored_key = node::StoredKey::of(key(number)).bytes;
+    std::vector<node::StoredItem> image = world_.disk(node).image();
+    std::erase_if(image, [&](const auto& item) { return item.table == Table::kRecords && item.key == stored_key; });
+    if (!record.empty()) image.push_back({Table::kRecords, stored_key, record});
+    world_.replace_disk(node, image, true);
+  }
+
+  void cut_between(int node, std::initializer_list<int> others) {
+    for (const int other : others) {
+      world_.cut(node, other);
+      world_.cut(other, node);
+    }
+  }
+
+  // Those of the first `keys` keys that a node does not hold.
+  std::vector<int> lacked_by(int node, int keys) const {
+    std::vector<int> lacked;
+    for (int number = 0; number < keys; ++number) {
+      if (held(node, number).empty()) lacked.push_back(number);
+    }
+    return lacked;
+  }
+
+  size_t answered() const { return good_; }  // of the last requests
 
   // On all disks.
   int64_t items(Table table) const {
@@ -115,16 +142,44 @@ node::Options without_hints(bool anti_entropy) {
   return options;
 }
 
-Cost::Count read_time(const mend::Plug* part) {
-  Scene scene(3, 0, without_hints(false));
-  scene.write_without(2, 1);
-  scene.restart(part);
-  scene.world().run_for(1s);
+// Milliseconds until a read of all replicas through `reader` is answered. By then their disks must agree.
+Cost::Count repair_time(Scene& scene, int key, int reader) {
+  const auto agree = [&] {
+    return scene.held(0, key) == scene.held(1, key) && scene.held(1, key) == scene.held(2, key);
+  };
+  const auto failed = [reader](const char* how) {
+    return tl::unexpected(fmt::format("The read through {} {}.", World::name(reader), how));
+  };
+  const auto disks = [&] { return scene.held(0, key) + scene.held(1, key) + scene.held(2, key); };
+  const std::string before = disks();
   const node::Instant began = scene.world().now();
-  if (!scene.ask({{"GET", Scene::key(0), "R", "3"}})) return tl::unexpected<std::string>("The read is not answered.");
-  if (scene.held(2, 0).empty())
-    return tl::unexpected<std::string>("The read is answered, and n3 does not have the write on its disk.");
-  return (scene.world().now() - began) / 1ms;
+  if (!scene.ask({{"GET", Scene::key(key), "R", "3"}}, reader)) return failed("is not answered");
+  if (agree()) return (scene.world().now() - began) / 1ms;
+  scene.world().run_for(1s);
+  if (agree()) return failed("is answered before all repairs are on the disks");
+  return failed(disks() == before ? "repairs no replica"
+                                  : "leaves the replicas different: not every home gets all that the answers knew");
+}
+
+Cost::Count read_time(const mend::Plug* part) {
+  constexpr int kNodes = 3;
+  Scene scene(kNodes, 0, without_hints(false));
+  for (const int writer : {0, 1}) {
+    for (int node = 0; node < kNodes; ++node) {
+      if (node != writer) scene.world().crash(node);
+    }
+    for (int key = 0; key < kNodes; ++key) scene.ask({{"SET", Scene::key(key), World::name(writer), "W", "1"}}, writer);
+    scene.world().run_for(1s);
+    scene.restart(writer == 0 ? nullptr : part);
+    scene.world().run_for(1s);
+  }
+  int64_t longest = 0;
+  for (int reader = 0; reader < kNodes; ++reader) {
+    const Cost::Count time = repair_time(scene, reader, reader);
+    if (!time) return time;
+    longest = std::max(longest, *time);
+  }
+  return longest;
 }
 
 Cost::Count write_time(const mend::Plug* part) {
@@ -132,7 +187,8 @@ Cost::Count write_time(const mend::Plug* part) {
   scene.restart(part);
   scene.world().run_for(1s);
   const node::Instant began = scene.world().now();
-  if (!scene.write(kSceneKeys)) return tl::unexpected<std::string>("Not all of them are acknowledged.");
+  if (!scene.write(kSceneKeys))
+    return tl::unexpected(fmt::format("Only {} of them are acknowledged.", scene.answered()));
   return (scene.world().now() - began) / 1ms;
 }
 
@@ -142,6 +198,20 @@ Cost::Count notes_left(const mend::Plug* part) {
   scene.restart(part);
   scene.world().run_for(5s);
   return scene.items(Table::kHints);
+}
+
+// One difference lies in one branch. A comparison must find those in all others, too.
+bool finds_all_differences(const mend::Plug* part) {
+  Scene scene(3, 0, without_hints(true));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.write_without(2, kSceneKeys);
+  scene.restart(part);
+  scene.world().run_for(5s);
+  for (int number = 0; number < kSceneKeys; ++number) {
+    if (scene.held(2, number) != scene.held(0, number)) return false;
+  }
+  return true;
 }
 
 Cost::Count sync_bytes(const mend::Plug* part) {
@@ -156,6 +226,10 @@ Cost::Count sync_bytes(const mend::Plug* part) {
   scene.restart(part);
   scene.world().run_for(5s);
   if (scene.held(2, 0) != scene.held(0, 0)) return tl::unexpected<std::string>("After 5 s n3 still lacks it.");
+  if (!finds_all_differences(part)) {
+    return tl::unexpected<std::string>(
+        "That is found. But where n3 has missed 100 writes, it still lacks some after 5 s.");
+  }
   return bytes;
 }
 
@@ -171,6 +245,76 @@ Cost::Count tombstones_left(const mend::Plug* part) {
   return scene.items(Table::kRecords);
 }
 
+// The next three return what went wrong, or null.
+
+// n4 must fetch from two of the old homes, and reaches only n1.
+const char* join_that_stalls(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.restart(part);
+  scene.cut_between(3, {1, 2});
+  scene.world().start(3);
+  scene.world().run_for(5s);
+  if (scene.lacked_by(0, kSceneKeys).empty()) return nullptr;
+  return "Where the join cannot finish, n1 erases records while the change is under way, and it is still their home.";
+}
+
+const char* join_that_one_misses(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.restart(part);
+  for (const int other : {0, 1, 3}) scene.world().cut(other, 2);  // a silent node would be sent the table anyway
+  scene.world().start(3);
+  scene.world().run_for(10s);
+  scene.world().heal();
+  scene.world().cut(3, 2);  // n3 does not know n4, and so is silent for it
+  scene.world().run_for(3s);
+  if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
+  return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";
+}
+
+// After a join, n1 finds two records of which it is no home: the only copy of a write, and an old state.
+const char* records_left_behind(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  World& world = scene.world();
+  scene.write(kSceneKeys);
+  world.start(3);
+  world.run_for(10s);
+  const std::vector<int> moved = scene.lacked_by(0, kSceneKeys);
+  const int only = moved.at(0), old = moved.at(1);
+  const std::string only_copy = scene.held(1, only), old_state = scene.held(1, old);
+  scene.write(kSceneKeys);
+  world.run_for(1s);
+  const std::string new_state = scene.held(1, old);
+  for (int node = 0; node < world.size(); ++node) {
+    world.crash(node);
+    scene.put_on_disk(node, only, node == 0 ? only_copy : "");
+  }
+  scene.put_on_disk(0, old, old_state);
+  const auto restart_all = [&] {
+    scene.restart(part);
+    world.start(3);
+  };
+  scene.cut_between(0, {1, 2, 3});
+  restart_all();
+  world.run_for(1s);
+  world.hold_disk(3);
+  world.heal();
+  world.run_for(3s);
+  restart_all();
+  world.release_disk(3);
+  world.run_for(5s);
+  for (const int home : {1, 2, 3}) {
+    if (scene.held(home, only).empty()) {
+      return "Where n1 holds the only copy of a moved record, it erases that before each home has it on its disk.";
+    }
+    if (scene.held(home, old) != new_state) return "Where n1 hands over an old state, a home loses a newer write.";
+  }
+  return nullptr;
+}
+
 Cost::Count copies_kept(const mend::Plug* part) {
   Scene scene(3, 1, {});
   scene.write(kSceneKeys);
@@ -180,14 +324,20 @@ Cost::Count copies_kept(const mend::Plug* part) {
   bool moved = false;
   for (int number = 0; number < kSceneKeys; ++number) moved = moved || !scene.held(3, number).empty();
   if (!moved) return tl::unexpected<std::string>("After 20 s it holds none of them.");
-  return scene.items(Table::kRecords);
+  const int64_t copies = scene.items(Table::kRecords);
+  if (copies > int64_t{3} * kSceneKeys) return copies;
+  for (const auto variant : {join_that_stalls, join_that_one_misses, records_left_behind}) {
+    if (const char* wrong = variant(part)) return tl::unexpected(fmt::format("That goes well. {}", wrong));
+  }
+  return copies;
 }
 
 }  // namespace
 
 const std::vector<Cost>& all_costs() {
   static const std::vector<Cost> kAll = {
-      {"read-time", "n3 has missed a write. A read asks all three replicas; a message takes 1 ms, a sync 5 ms.",
+      {"read-time",
+       "n1 and n2 each hold a write that no other node has. A read asks all three; a message takes 1 ms, a sync 5 ms.",
        "ms until it is answered", read_time},
       {"write-time", "100 writes come at once; a message takes 1 ms, a sync 5 ms.", "ms until the last is acknowledged",
        write_time},

@@ -37,6 +37,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
     if (text->empty() && fields.error_so_far().empty()) return fmt::format("{} is missing", name);
   }
   fields.one_of("kind", {"node", "merge", "placement", "mend", "schedules", "answers"}, exercise.kind);
+  if (exercise.kind == "mend") fields.one_of("role", kRoles, exercise.role);
   fields.words("hints", exercise.hints);
   fields.section("solutions");  // what its tests expect of them
   std::vector<std::string> costs;
@@ -50,8 +51,11 @@ std::string read(const toml::table& table, Exercise& exercise) {
     of_step.number("runs", 1, kMostRuns, step.runs);
     of_step.text("flags", flags);
     step.flags = words_of(flags);
-    if (exercise.kind == "mend") {
+    if (exercise.kind == "mend" || exercise.kind == "node") {
       of_step.words("schedules", step.schedules);
+      of_step.text("checker", step.checker);
+    }
+    if (exercise.kind == "mend") {
       of_step.one_of("cost", costs, step.cost);
       of_step.number("at-most", 0, kMostCost, step.at_most);
     }
@@ -87,9 +91,9 @@ tl::expected<fs::path, std::string> find_lab(const std::string& given) {
   }
   std::error_code ignored;
   const fs::path program = fs::read_symlink("/proc/self/exe", ignored).parent_path();
-  // Where people are, where this is installed, and the sources that it was built from.
-  for (const fs::path& folder :
-       {fs::path("."), fs::path("lab"), program / "../share/dynamocs/lab", program / "../../../lab"}) {
+  // Where people are, where this is installed or exported, and the sources that it was built from.
+  for (const fs::path& folder : {fs::path("."), fs::path("lab"), program / "../share/dynamocs/lab", program / "../lab",
+                                 program / "../../../lab"}) {
     if (is_lab(folder)) return fs::canonical(folder);
   }
   return tl::unexpected(std::string("there are no exercises here: go to the folder of the lab, or name it by --lab"));

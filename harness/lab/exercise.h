@@ -15,11 +15,15 @@ struct Step {
   int points = 0;
   int runs = 1;                    // seeds, or histories
   std::vector<std::string> flags;  // of the command that tries it
-  // Of a mended part: played before the search. They show the mistakes that a drawn run seldom meets.
+  // Of a node or a part: played before the search. They show the mistakes that a drawn run seldom meets.
   std::vector<std::string> schedules;
-  std::string cost;  // in place of both: one of all_costs(), and its limit
+  std::string checker;  // judges these, beside the checkers of their workloads
+  std::string cost;     // of a part, in place of the search: one of all_costs(), and its limit
   int at_most = 0;
 };
+
+// In the order of mend::Role.
+inline const std::vector<std::string> kRoles = {"kRepair", "kJournal", "kHints", "kTrees", "kTombstones", "kTables"};
 
 struct Exercise {
   int number = 0;
@@ -29,6 +33,7 @@ struct Exercise {
   std::string paper;  // section of the Dynamo paper
   std::string hours;
   std::string kind;  // what is handed in, and so how a step is tried (attempts.h)
+  std::string role;  // of a part: one of kRoles; empty: any
   std::string predict;
   std::vector<std::string> hints;
   std::vector<Step> steps;

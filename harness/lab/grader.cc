@@ -1,13 +1,16 @@
 #include "harness/lab/grader.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <fstream>
+#include <optional>
 #include <set>
 
+#include "harness/base/confinement.h"
 #include "harness/fuzz/children.h"
 #include "harness/lab/cgroups.h"
 #include "harness/lab/run_apart.h"
@@ -27,6 +30,7 @@ using checkers::Value;
 namespace {
 
 constexpr std::chrono::milliseconds kListen{100};
+constexpr std::chrono::milliseconds kTimeToAnswer{500};
 constexpr uint64_t kGibibytes = 2;  // of memory for all processes and files of a submission, for each processor
 constexpr const char* kPartHeader = "part.h";
 
@@ -34,12 +38,13 @@ constexpr const char* kPartHeader = "part.h";
 Value said(const Attempt& attempt) {
   return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
              {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost}};
+             {"cost", attempt.cost},   {"checker", attempt.checker}};
 }
 
 Attempt heard(const Value& value) {
-  return {value["kept"].boolean(),   value["why"].string(),         value["schedule"].string(), value["story"].string(),
-          value["picture"].string(), value["unfinished"].boolean(), value["cost"].string()};
+  return {value["kept"].boolean(), value["why"].string(),     value["schedule"].string(),
+          value["story"].string(), value["picture"].string(), value["unfinished"].boolean(),
+          value["cost"].string(),  value["checker"].string()};
 }
 
 class Grader {
@@ -50,7 +55,7 @@ class Grader {
         settings_(settings),
         progress_(progress),
         jobs_(submissions.size() == 1 ? settings.jobs : 1),
-        hidden_{exercise.folder.parent_path()} {
+        hidden_{fs::canonical(exercise.folder.parent_path())} {
     std::multiset<fs::path> names;
     for (const fs::path& given : submissions) {
       const fs::path& path = submissions_.emplace_back(fs::canonical(given));
@@ -91,17 +96,25 @@ class Grader {
 
   uint64_t gibibytes() const { return kGibibytes * static_cast<uint64_t>(jobs_); }
 
+  // Shortly before the sandbox is killed. In a grade, a step that hangs must leave time for those after it.
+  Deadline deadline_of(const Step& step, Deadline began) const {
+    const Deadline now = std::chrono::steady_clock::now(), end = began + settings_.time - kTimeToAnswer;
+    const auto steps_left = settings_.practice ? 1 : &exercise_.steps.back() - &step + 1;
+    return now + (end - now) * 2 / (steps_left + 1);
+  }
+
   // In a child. Nothing of a submission is read before it is in the sandbox.
   void try_all(size_t number, const std::function<void(const char*, Value)>& say) const {
     const auto began = std::chrono::steady_clock::now();
     const fs::path& original = submissions_[number];
-    const fs::path room = scratch_.path() / std::to_string(number);
+    const fs::path room = fs::canonical(scratch_.path()) / std::to_string(number);
     fs::create_directory(room);
+    fs::permissions(room, fs::perms::owner_all);
     const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
     Limits limits{settings_.time};
     limits.processes *= static_cast<uint64_t>(jobs_);  // each runs a cluster of its own
     cgroups_.enter(std::to_string(number), gibibytes() << 30);
-    const auto sandbox = enter_sandbox(original, room, hidden_, limits);
+    const auto sandbox = enter_sandbox(original, room, hidden_, limits, namespaces_);
     if (!sandbox) return say("error", sandbox.error());
     if (!sandbox->problem.empty()) return say("problem", sandbox->problem);
     const auto as_handed_in = [&](const std::string& text) {
@@ -118,13 +131,22 @@ class Grader {
       fs::remove(kPartHeader, ignored);
       std::ofstream(kPartHeader) << header;
     }
-    if (const std::string problem = build(*work); !problem.empty()) return say("problem", as_handed_in(problem));
+    if (const std::string problem = build(exercise_, *work); !problem.empty())
+      return say("problem", as_handed_in(problem));
 
-    const Trial trial{exercise_, *work, settings_.harness, settings_.seed, settings_.practice, jobs_, began};
+    const Scratch store("runs");  // made after the build, which could have prepared results in it
+    if (store.path().empty()) return say("problem", "its build has left no room for the runs");
+    Trial trial{exercise_, *work, settings_.harness, settings_.seed, settings_.practice, jobs_, store.path(), {}};
     const Attempt not_counted{false, "This is counted once the promises before it are kept.", "", "", ""};
     bool right = true;  // a wrong part is easily cheap
+    std::optional<Attempt> effect;
     for (const Step& step : exercise_.steps) {
+      trial.deadline = deadline_of(step, began);
       Attempt attempt = right || step.cost.empty() ? lab::attempt(trial, step) : not_counted;
+      if (attempt.kept && step.cost.empty()) {
+        if (!effect) effect = check_effect(trial);
+        if (!effect->kept) attempt = *effect;
+      }
       right = right && attempt.kept;
       for (std::string* text : {&attempt.why, &attempt.schedule, &attempt.story, &attempt.picture})
         *text = as_handed_in(*text);
@@ -140,9 +162,26 @@ class Grader {
       return fmt::format("its processes wanted more than {} GiB of memory together", gibibytes());
     }
     if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
+    if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
     if (news.signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
     if (news.signal != 0) return "it ended its own trial, by " + signal_name(news.signal);
     return grade.steps.empty() ? "it ended its own trial" : "";
+  }
+
+  void add_step(Grade& grade, Attempt attempt) {
+    const Step& step = exercise_.steps[grade.steps.size()];
+    grade.steps.push_back({step.promise, step.points, std::move(attempt)});
+    progress_(grade, &grade.steps.back());
+  }
+
+  // The steps that the sandbox did not live to answer.
+  void add_late_steps(Grade& grade) {
+    const std::string why =
+        fmt::format("It ran out of time: the build and all steps together have {}.", to_flag(settings_.time));
+    while (grade.steps.size() < exercise_.steps.size()) {
+      add_step(grade, {false, why, "", "", ""});
+      if (settings_.practice) return;
+    }
   }
 
   void take(const Children::News& news) {
@@ -150,6 +189,7 @@ class Grader {
     if (news.ended) {
       --under_way_;
       grade.problem = problem_at_end(news);
+      if (news.signal == SIGALRM && !grade.problem.empty()) add_late_steps(grade);
       return progress_(grade, nullptr);
     }
     const Value value = read_json(news.line);
@@ -159,10 +199,7 @@ class Grader {
       grade.prediction = work["prediction"].string();
       grade.student = work["student"].string();
     }
-    if (!value["step"].is_map() || grade.steps.size() == exercise_.steps.size()) return;
-    const Step& step = exercise_.steps[grade.steps.size()];
-    grade.steps.push_back({step.promise, step.points, heard(value["step"])});
-    progress_(grade, &grade.steps.back());
+    if (value["step"].is_map() && grade.steps.size() < exercise_.steps.size()) add_step(grade, heard(value["step"]));
   }
 
   const Exercise& exercise_;
@@ -173,6 +210,7 @@ class Grader {
   std::vector<fs::path> submissions_;  // by the numbers of the children
   std::vector<Grade> grades_;          // likewise
   Scratch scratch_{"lab"};             // outlives them
+  const bool namespaces_ = can_use_namespaces(scratch_.path());
   Cgroups cgroups_;
   Children children_;
   size_t begun_ = 0, under_way_ = 0;
@@ -192,25 +230,26 @@ tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise, co
   return Grader(exercise, submissions, settings, progress).run();
 }
 
-Value to_value(const Grade& grade, const Exercise& exercise) {
-  checkers::List tests{Map{{"name", "The prediction"},
-                           {"score", grade.prediction.empty() ? 0 : 1},
-                           {"max_score", 1},
-                           {"output", grade.prediction}}};
-  for (const StepGrade& step : grade.steps) {
-    const Attempt& attempt = step.attempt;
-    std::string output = attempt.kept ? attempt.cost : attempt.why;
-    for (const std::string& more : {attempt.schedule, attempt.story}) {
-      if (!more.empty()) output += "\n\n" + more;
-    }
-    tests.push_back(
-        Map{{"name", step.promise}, {"score", step.earned()}, {"max_score", step.points}, {"output", output}});
+std::vector<std::string> sandbox_warnings() {
+  std::vector<std::string> warnings;
+  const bool namespaces = can_use_namespaces(fs::temp_directory_path()), landlock = has_landlock();
+  if (!namespaces) {
+    warnings.push_back(fmt::format(
+        "this machine allows no namespaces: a build can fill the disk{}",
+        landlock           ? ""
+        : ::geteuid() == 0 ? ", and programs can read the lab and other submissions unless these are for root only"
+                           : ", and can read and change your own files; grade as root, or on another machine"));
   }
-  Value value = Map{{"submission", grade.name}, {"score", grade.earned()}, {"max_score", exercise.points()}};
-  if (!grade.student.empty()) value.set("student", grade.student);
-  if (!grade.problem.empty()) value.set("output", grade.problem);
-  value.set("tests", std::move(tests));
-  return value;
+  if (!landlock) {
+    warnings.emplace_back(
+        "this machine has no Landlock (Linux 5.13): programs still write no files and open no sockets, but can look at "
+        "each other in /proc, and at the records of their runs; read the submissions for that");
+  }
+  if (!Cgroups().available()) {
+    warnings.emplace_back(
+        "no control group can be made here: memory is limited for each process, not for all together");
+  }
+  return warnings;
 }
 
 }  // namespace harness::lab

@@ -8,7 +8,6 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "checkers/value.h"
 #include "harness/lab/attempt.h"
 
 namespace harness::lab {
@@ -25,12 +24,14 @@ struct Grade {
   std::string problem;  // why not all could be tried: it does not compile, …
   std::string student;  // whose task it solves, if the exercise is personal
   std::string prediction;
-  std::vector<StepGrade> steps;  // those that were tried
+  std::vector<StepGrade> steps;  // those that were tried, or ran out of time
   int earned() const;
 };
 
+constexpr uint64_t kPublicSeed = 1;  // students practise with it
+
 struct GradeSettings {
-  uint64_t seed = 1;
+  uint64_t seed = kPublicSeed;
   bool practice = false;              // few runs, and no further than the first step that fails
   int jobs = 1;                       // processors to be used
   std::chrono::milliseconds time{0};  // for each submission, by the clock
@@ -46,7 +47,7 @@ tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
                                                     const std::vector<std::filesystem::path>& submissions,
                                                     const GradeSettings& settings, const GradeProgress& progress);
 
-// As Gradescope reads results.json.
-checkers::Value to_value(const Grade& grade, const Exercise& exercise);
+// A sentence for each protection that the sandbox lacks on this machine, and what follows from that.
+std::vector<std::string> sandbox_warnings();
 
 }  // namespace harness::lab

@@ -2,8 +2,9 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/mman.h>
+#include <poll.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +14,7 @@
 
 #include "checkers/formats/json.h"
 #include "checkers/formats/text_input.h"
+#include "harness/base/confinement.h"
 #include "harness/base/subprocess.h"
 #include "harness/fuzz/children.h"
 #include "harness/run/run.h"
@@ -26,11 +28,29 @@ namespace {
 // Seconds. What counts is a processor's time: on a busy machine the same program must get the same grade.
 constexpr rlim_t kMostWork = 120;  // of each process that takes part
 
-std::string beginning_of(const Fd& file) {
-  std::string text(kMostText, '\0');
-  text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(file.get(), text.data(), text.size(), 0))));
-  return text;
-}
+// A pipe from the copy. Programs that inherit it can write to it, and can in no way read what another one wrote.
+class Capture {
+ public:
+  Capture() : pipe_(open_pipe().value_or(PipeEnds())) {
+    ::fcntl(reader(), F_SETFL, O_NONBLOCK);
+    ::fchmod(writer(), S_IWUSR);  // or it could be opened again in /proc
+  }
+  int reader() const { return pipe_.reader.get(); }
+  int writer() const { return pipe_.writer.get(); }
+
+  // Takes all that the pipe holds. Of a long text the beginning and the end are kept.
+  void drain() {
+    std::string chunk(size_t{1} << 16, '\0');  // as much as a pipe holds
+    const ssize_t got = ::read(reader(), chunk.data(), chunk.size());
+    text.append(chunk, 0, static_cast<size_t>(std::max<ssize_t>(got, 0)));
+    if (text.size() > 2 * kMostText) text.erase(kMostText, kMostText / 2);
+  }
+
+  std::string text;
+
+ private:
+  PipeEnds pipe_;
+};
 
 // In the copy of this process.
 int act_with_limits(const std::function<int()>& act) {
@@ -52,29 +72,50 @@ int act_with_limits(const std::function<int()>& act) {
 std::string text_of(const fs::path& file) {
   std::error_code ignored;
   if (!fs::is_regular_file(file, ignored)) return "";
-  return checkers::as_utf8(beginning_of(Fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC))));
+  std::string text(kMostText, '\0');
+  const ssize_t got = ::read(open_to_read(file.c_str()).get(), text.data(), text.size());
+  text.resize(static_cast<size_t>(std::max<ssize_t>(got, 0)));
+  return checkers::as_utf8(text);
 }
 
-Finished run_apart(const std::function<int()>& act) {
-  // Files without a name: no program can put others in their place.
-  const Fd output(::memfd_create("output", MFD_CLOEXEC)), errors(::memfd_create("errors", MFD_CLOEXEC));
+Finished run_apart(const std::function<int()>& act, Deadline deadline) {
+  Capture output, errors;
   const Fd nothing = open_to_read("/dev/null");
-  if (!output || !errors || !nothing) return {kHarnessFailed, "", errno_text("its standard streams")};
+  if (output.reader() < 0 || errors.reader() < 0 || !nothing) {
+    return {kHarnessFailed, "", errno_text("its standard streams")};
+  }
   auto child = Subprocess::start_copy([&act] { return act_with_limits(act); },
-                                      {.input = nothing.get(), .output = output.get(), .errors = errors.get()});
+                                      {.input = nothing.get(), .output = output.writer(), .errors = errors.writer()});
   if (!child || !child->started()) return {kHarnessFailed, "", "there are too many processes already"};
-  const Subprocess::End end = child->wait();
-  Finished finished{end.signal == 0 ? end.code : kHarnessFailed, beginning_of(output), beginning_of(errors)};
+  while (!child->has_ended() && std::chrono::steady_clock::now() < deadline) {
+    constexpr int kLookAtClockMs = 50;
+    pollfd events[] = {{output.reader(), POLLIN, 0}, {errors.reader(), POLLIN, 0}, {child->fd(), POLLIN, 0}};
+    ::poll(events, std::size(events), kLookAtClockMs);
+    if (events[0].revents != 0) output.drain();
+    if (events[1].revents != 0) errors.drain();
+  }
+  const Subprocess::End end = child->kill();
+  output.drain();
+  errors.drain();
+  Finished finished{end.signal == 0 ? end.code : kHarnessFailed, std::move(output.text), std::move(errors.text),
+                    end.killed};
   if (end.signal != 0) {
-    finished.errors = end.signal == SIGXCPU ? fmt::format("it was not done after {} s of a processor", kMostWork)
+    finished.errors = end.signal == SIGXCPU ? fmt::format("It ran out of time: {} s of a processor.", kMostWork)
                                             : fmt::format("it was ended by {}", signal_name(end.signal));
   }
   return finished;
 }
 
 std::string run_in_shell(const std::string& command) {
-  const Finished finished = run_apart([&] {
+  const Finished finished = run_apart([&]() -> int {
     ::dup2(STDERR_FILENO, STDOUT_FILENO);
+    Confinement confinement = confinement_of_programs().value_or(Confinement());
+    confinement.home = confinement.home.parent_path();  // compilers keep their own files beside the work
+    confinement.writes_at_home = true;
+    if (const auto confined = confine(confinement); !confined) {
+      std::fputs(confined.error().c_str(), stderr);
+      return kHarnessFailed;
+    }
     ::execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
     return 127;
   });

@@ -1,18 +1,13 @@
 #include "harness/lab/sandbox.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <grp.h>
-#include <linux/audit.h>
 #include <linux/capability.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
@@ -20,9 +15,11 @@
 
 #include <cerrno>
 #include <csignal>
-#include <cstddef>
 #include <cstdlib>
+#include <fstream>
 
+#include "harness/base/confinement.h"
+#include "harness/base/subprocess.h"
 #include "harness/hosts/posix.h"
 
 namespace harness::lab {
@@ -32,7 +29,12 @@ namespace fs = std::filesystem;
 namespace {
 
 // Nobody's, and another one for each sandbox: limits on processes count per user.
-uid_t unused_user() { return 2'000'000'000u + static_cast<uid_t>(::getpid()); }
+uid_t unused_user() {
+  uint64_t inside = 0, outside = 0, users = UINT32_MAX;
+  std::ifstream("/proc/self/uid_map") >> inside >> outside >> users;
+  const auto own = static_cast<uid_t>(::getpid());
+  return users == UINT32_MAX ? 2'000'000'000u + own : 61'000u + own % 4'000;  // some containers have 65,536 users
+}
 
 bool unshare_namespaces(bool root) {
   constexpr int kAll = CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWNET;
@@ -54,8 +56,8 @@ Status arrange_files(const fs::path& room, const Limits& limits) {
   if (::syscall(SYS_mount_setattr, AT_FDCWD, "/", AT_RECURSIVE, &read_only, sizeof read_only) != 0) {
     return errno_error("read-only mounts");
   }
-  const std::string size = fmt::format("size={},mode=755", limits.disk);
-  if (::mount("tmpfs", room.c_str(), "tmpfs", MS_NOSUID | MS_NODEV, size.c_str()) != 0) {
+  const std::string size = fmt::format("size={},mode=700", limits.disk);
+  if (::mount("tmpfs", room.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOATIME, size.c_str()) != 0) {
     return errno_error("a folder of its own");
   }
   if (::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0) return errno_error("/proc");
@@ -74,34 +76,6 @@ Status hide(const std::vector<fs::path>& folders, const fs::path& room) {
 void limit(int resource, uint64_t most) {
   const rlimit both{most, most};
   ::setrlimit(static_cast<__rlimit_resource>(resource), &both);
-}
-
-// Sockets of the network cannot be made, where there are no namespaces either.
-Status deny_network() {
-#if defined(__x86_64__)
-  constexpr uint32_t kMachine = AUDIT_ARCH_X86_64;
-#elif defined(__aarch64__)
-  constexpr uint32_t kMachine = AUDIT_ARCH_AARCH64;
-#else
-  return {};
-#endif
-#if defined(__x86_64__) || defined(__aarch64__)
-  constexpr uint32_t kRefuse = SECCOMP_RET_ERRNO | EACCES;
-  sock_filter filter[] = {
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, kMachine, 0, 6),
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_io_uring_setup, 4, 0),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_socket, 0, 2),
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AF_UNIX, 0, 1),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-      BPF_STMT(BPF_RET | BPF_K, kRefuse),
-  };
-  const sock_fprog program{sizeof filter / sizeof filter[0], filter};
-  if (::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0) return errno_error("no network");
-  return {};
-#endif
 }
 
 // Waits for the process in the sandbox, and ends as it did, or by SIGALRM. From here, where no program can stop the
@@ -139,7 +113,7 @@ Sandbox copy_of(const fs::path& original, const fs::path& room, const Limits& li
   return sandbox;
 }
 
-// A user namespace gives them to its first process, and a part of the node runs in such a one.
+// A user namespace gives them to its first process.
 Status drop_capabilities() {
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
   __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {};
@@ -168,15 +142,31 @@ Status become(uid_t user, const fs::path& room) {
 
 }  // namespace
 
+bool can_use_namespaces(const fs::path& any_folder) {
+  auto trial = Subprocess::start_copy(
+      [&any_folder] {
+        if (!unshare_namespaces(::geteuid() == 0)) return 1;
+        const pid_t inside = ::fork();
+        if (inside == 0) return arrange_files(any_folder, Limits()) ? 0 : 1;
+        int status = 1;
+        return inside > 0 && ::waitpid(inside, &status, 0) == inside && status == 0 ? 0 : 1;
+      },
+      {});
+  const Subprocess::End end = trial ? trial->wait() : Subprocess::End{.code = 1};
+  return end.code == 0 && end.signal == 0;
+}
+
 tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const fs::path& room,
-                                                 const std::vector<fs::path>& hidden, const Limits& limits) {
+                                                 const std::vector<fs::path>& hidden, const Limits& limits,
+                                                 bool namespaces) {
   const bool root = ::geteuid() == 0;
   const uid_t user = root ? unused_user() : ::getuid();
-  const bool namespaces = unshare_namespaces(root);
+  if (namespaces && !unshare_namespaces(root)) return errno_error("namespaces");
   const pid_t inside = ::fork();
   if (inside < 0) return errno_error("fork");
   if (inside > 0) stand_by(inside, limits.time);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  (void)write_proc("/proc/self/oom_score_adj", "1000");  // where memory runs out, the grader is killed last
 
   if (namespaces) {
     if (auto done = arrange_files(room, limits); !done) return tl::unexpected(done.error());
@@ -196,7 +186,10 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   limit(RLIMIT_CORE, 0);
   ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   ::prctl(PR_SET_DUMPABLE, 0);  // what it starts cannot change what it finds
-  if (auto done = deny_network(); !done) return tl::unexpected(done.error());
+  Confinement confinement{hidden, sandbox.copy};
+  std::erase(confinement.hidden, "/");
+  confinement.hidden.push_back(room.parent_path());  // the rooms of others, and the judge's files
+  confinement_of_programs() = std::move(confinement);
   replace_environment(room);
   std::error_code error;
   fs::current_path(sandbox.copy, error);

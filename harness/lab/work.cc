@@ -21,7 +21,6 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr const char* kPrediction = "prediction.txt";
-constexpr const char* kForTeachers[] = {"solutions", "teacher.md", "Containerfile"};
 
 std::string read(const toml::table& table, Work& work) {
   Fields fields(table, "");
@@ -44,26 +43,6 @@ std::string question(const std::string& predict) {
   std::string text = "# ";
   for (const char c : wrap(predict, 0, Terminal::kTextColumns - 2)) text += c == '\n' ? "\n# " : std::string(1, c);
   return text + "\n# Your answer, below, before you begin: a point for it, right or wrong.\n";
-}
-
-tl::expected<void, std::string> copy_for_students(const fs::path& from, const fs::path& to) {
-  std::error_code error;
-  fs::create_directories(to, error);
-  for (auto entry = fs::recursive_directory_iterator(from); !error && entry != fs::recursive_directory_iterator();
-       ++entry) {
-    const fs::path& path = entry->path();
-    const fs::path copy = to / path.lexically_relative(from);
-    if (std::find(std::begin(kForTeachers), std::end(kForTeachers), path.filename()) != std::end(kForTeachers)) {
-      entry.disable_recursion_pending();
-    } else if (entry->is_directory()) {
-      fs::create_directory(copy, error);
-    } else {
-      fs::copy_file(path, copy, error);
-    }
-    if (error) return failed(copy, error);
-  }
-  if (error) return failed(to, error);
-  return {};
 }
 
 }  // namespace
@@ -120,19 +99,6 @@ std::string read_prediction(const fs::path& folder) {
     answer += (answer.empty() ? "" : " ") + line.substr(begin, line.find_last_not_of(" \t\r") + 1 - begin);
   }
   return answer;
-}
-
-tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& folder) {
-  std::error_code error;
-  if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
-    return tl::unexpected(fmt::format("{}: it is not empty", folder.string()));
-  }
-  // Its pages point to those beside it.
-  for (const fs::path& part : {lab, lab.parent_path() / "docs"}) {
-    if (!fs::exists(part, error)) continue;
-    if (auto copied = copy_for_students(part, folder / part.filename()); !copied) return copied;
-  }
-  return {};
 }
 
 }  // namespace harness::lab

@@ -32,7 +32,4 @@ tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exer
 // What the student expected before he began; empty: nothing yet.
 std::string read_prediction(const std::filesystem::path& folder);
 
-// Copies the lab without what students must not see: solutions, and the teacher's pages. Into a new or empty folder.
-tl::expected<void, std::string> export_lab(const std::filesystem::path& lab, const std::filesystem::path& folder);
-
 }  // namespace harness::lab

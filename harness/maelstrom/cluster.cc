@@ -331,7 +331,11 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
     return;
   }
   ++unseen_messages_;
-  if (dest == "clock" || cluster_.service(dest) != nullptr) {
+  if (cluster_.service(dest) != nullptr && !cluster_.setup().dialect.has_stores()) {
+    give_up(effects, fmt::format("it wrote to {}: in this workload nodes keep the data themselves, and the only "
+                                 "service is clock",
+                                 dest));
+  } else if (dest == "clock" || cluster_.service(dest) != nullptr) {
     serve(dest, message["body"], now);
   } else if (dest == kHarness) {
     go_on_starting(message["body"], now, effects);

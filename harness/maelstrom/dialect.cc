@@ -85,7 +85,8 @@ Dialect::Dialect(std::string_view workload, bool strict)
       keyed_(workloads::kind_of(workload) == workloads::Operation::Kind::kRegister),
       counter_(workloads::kind_of(workload) == workloads::Operation::Kind::kCounter),
       strict_(strict),
-      numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv") {}
+      numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
+      stores_(workload != "retried-counter" && workload != "quorum-kv") {}
 
 // What a schedule has named otherwise stays a text.
 Value Dialect::for_node(const Value& text, std::string_view prefix) const {

@@ -20,6 +20,8 @@ class Dialect {
   // What is wrong with the form of an answer; empty if nothing is, or if it is an error.
   std::string flaw_of(const checkers::Value& body, const std::string& asked) const;
   bool has_topology() const { return broadcast_; }  // nodes are told who is whose neighbour
+  // Nodes may use lin-kv and the other stores. Not where replication itself is the task.
+  bool has_stores() const { return stores_; }
 
  private:
   struct Field;
@@ -34,6 +36,7 @@ class Dialect {
   // Keys, values and messages are texts in a history. Maelstrom sends integers, and nodes in typed languages rely on
   // it.
   bool numbers_;
+  bool stores_;
 };
 
 }  // namespace harness::maelstrom

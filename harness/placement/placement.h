@@ -20,6 +20,9 @@ using Placement = std::function<tl::expected<std::vector<Names>, std::string>(co
 tl::expected<Placement, std::string> make_program_placement(
     const Names& argv, std::chrono::milliseconds patience = std::chrono::seconds(10));
 
+// Starts the program anew for each question, so that it cannot remember the ones before.
+Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds patience = std::chrono::seconds(10));
+
 struct PlacementSearch {
   int clusters = 5;  // each with other names and other keys
   int members = 10;  // of the largest; they grow from three on, one by one

@@ -41,4 +41,12 @@ tl::expected<Placement, std::string> make_program_placement(const Names& argv, s
   };
 }
 
+Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds patience) {
+  return [argv, patience](const Names& members, const Names& keys) {
+    return make_program_placement(argv, patience).and_then([&](const Placement& fresh) {
+      return fresh(members, keys);
+    });
+  };
+}
+
 }  // namespace harness

@@ -70,20 +70,21 @@ class Cluster {
                        listed(sorted(members_)), key, kCopies, homes.empty() ? "none" : listed(homes));
   }
 
-  // Every node finds the homes by itself. All keys would tell no more than some do.
+  // Every node finds the homes by itself, whichever keys it was asked before. All keys would tell no more than some do.
   std::string check_agreement(const std::vector<Names>& homes, const Placement& other) const {
     constexpr size_t kAsked = 100;
     const Names turned(members_.rbegin(), members_.rend());
-    const Names some(keys_.begin(), keys_.begin() + static_cast<std::ptrdiff_t>(std::min(kAsked, keys_.size())));
+    const Names some(keys_.rbegin(), keys_.rbegin() + static_cast<std::ptrdiff_t>(std::min(kAsked, keys_.size())));
     const auto again = other(turned, some);
     if (!again) return again.error();
     for (size_t key = 0; key < some.size(); ++key) {
-      if (sorted(homes[key]) == sorted((*again)[key])) continue;
+      const Names& first = homes[keys_.size() - 1 - key];
+      if (sorted(first) == sorted((*again)[key])) continue;
       return fmt::format(
           "one node, which knows the members {}, says that {} is at {}\n"
           "another one, which knows them as {}, says {}\n"
           "all must find the same homes, in another process, too\n",
-          listed(members_), some[key], listed(homes[key]), listed(turned), listed((*again)[key]));
+          listed(members_), some[key], listed(first), listed(turned), listed((*again)[key]));
     }
     return "";
   }

@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include "checkers/fault_effects.h"
+#include "harness/mend/isolated_part.h"
 #include "harness/sim/redis_host.h"
 #include "node/runtime/command_line.h"
 
@@ -64,6 +65,11 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   auto* line = std::get_if<node::CommandLine>(&*parsed);
   const int node = number(host);
   if (line == nullptr || node < 0) return tl::unexpected(std::string("no command line of a node of this world"));
+  if (!line->options.mend.empty()) {
+    const auto part = load_isolated_part(line->options.mend);
+    if (!part) return tl::unexpected("--mend: " + part.error());
+    line->options.mended = *part;
+  }
   if (line->storage == node::StorageKind::kRedis && redis_of(host) == nullptr) {
     const node::RedisOptions options{.address = line->redis, .name = host, .bug = line->options.bug};
     redis_[host] = std::make_unique<RedisHost>(world_, node, options);

@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "node/runtime/config_file.h"
-#include "node/runtime/mended_library.h"
 #include "node/settings/peers.h"
 #include "node/settings/settings.h"
 
@@ -263,11 +262,6 @@ tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_li
   fill_in_quorums(app, line.options);
   line.options.asked = asked_for(app, line.options);
   if (const auto valid = validate(line.options); !valid) return Wrong(valid.error());
-  if (!line.options.mend.empty()) {
-    const auto mended = load_mended(line.options.mend);
-    if (!mended) return Wrong(fmt::format("--mend: {}", mended.error()));
-    line.options.mended = *mended;
-  }
   return line;
 }
 

@@ -18,7 +18,7 @@ bool makes_a_process(const std::string& line) {
   return false;
 }
 
-TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrForNewNamespaces) {
+TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrToIsolateThem) {
   std::set<std::string> files;
   const std::filesystem::path root = std::filesystem::path(SOURCE_ROOT) / "harness";
   for (const auto& entry : std::filesystem::recursive_directory_iterator(root)) {
@@ -28,7 +28,8 @@ TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrForNewNamespaces) {
       if (makes_a_process(line)) files.insert(entry.path().lexically_relative(root));
     }
   }
-  EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "hosts/warden.cc", "lab/sandbox.cc"));
+  EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "hosts/warden.cc", "lab/sandbox.cc",
+                                          "mend/part_process.cc"));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@ find_package(Python3 COMPONENTS Interpreter REQUIRED)
 # Solutions and skeletons of each exercise. In every run of the tests one exercise of each kind, in one language.
 set(always 1 2 4 6 8 14)
 set(grades ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/grades.py)
+set(mistakes ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.py)
 file(GLOB exercises CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/lab/*/solutions/points.toml)
 foreach(points ${exercises})
   string(REGEX REPLACE ".*/lab/(0*([0-9]+)-[^/]*)/.*" "\\1;\\2" exercise ${points})
@@ -15,12 +16,19 @@ foreach(points ${exercises})
   set(test "Lab.${name}.GetsThePointsThatItDeserves (long)")
   add_test(NAME ${test} COMMAND ${grades} $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
   set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800)
+  set(test "Lab.${name}.CatchesEachMistake (long)")
+  add_test(NAME ${test} COMMAND ${mistakes} $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
+  set_tests_properties(${test} PROPERTIES LABELS long TIMEOUT 1800)
   if(number IN_LIST always)
     set(test Lab.${name}.GetsThePointsThatItDeserves)
     add_test(NAME ${test} COMMAND ${grades} --one-language $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab ${number})
     set_tests_properties(${test} PROPERTIES TIMEOUT 900)
   endif()
 endforeach()
+
+add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
+  COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
+set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900)
 
 add_test(NAME Lab.AsAStudentAndAsATeacher
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
@@ -29,6 +37,23 @@ set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES TIMEOUT 900 RUN_SERI
 add_test(NAME Lab.NoSubmissionCostsTheGrader
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
 set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+
+# These run `lab check`, which has 20 s by the clock.
+foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGradesAndAutograder:class)
+  string(REPLACE ":" ";" test ${test})
+  list(GET test 0 name)
+  list(GET test 1 script)
+  add_test(NAME Lab.${name}
+    COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
+  set_tests_properties(Lab.${name} PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+endforeach()
+
+foreach(suite bullseye bookworm)
+  set(name "Lab.AutogradersWorkOnANewDebian.${suite} (long)")
+  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/gradescope_test.sh ${suite} $<TARGET_FILE:harness>
+    ${CMAKE_SOURCE_DIR} 4/go 7/javascript 12/c++)
+  set_tests_properties(${name} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77)
+endforeach()
 
 set(name "Lab.TheStepsOfItsContainerfileWorkOnANewDebian (long)")
 add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/image_test.sh bookworm ${CMAKE_SOURCE_DIR})

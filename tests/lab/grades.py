@@ -15,9 +15,11 @@ import tomllib
 from typing import Any
 
 
-def grade(harness: str, lab: pathlib.Path, number: int, folders: list[pathlib.Path]) -> dict[str, dict[str, Any]]:
+def grade(
+    harness: str, lab: pathlib.Path, number: int, folders: list[pathlib.Path], seed: int = 1
+) -> dict[str, dict[str, Any]]:
     """By the folders' names."""
-    command = [harness, "lab", "grade", str(number), *map(str, folders), "--lab", str(lab), "--json"]
+    command = [harness, "lab", "grade", str(number), *map(str, folders), "--lab", str(lab), "--seed", str(seed), "--json"]
     done = subprocess.run(command, stdout=subprocess.PIPE, check=True, text=True)
     results = json.loads(done.stdout)
     return {each["submission"]: each for each in (results if isinstance(results, list) else [results])}

@@ -62,4 +62,4 @@ says 0 "08-read-repair" "$harness" lab start 8 --lab "$lab"
 again=$("$harness" lab check 8 --lab "$lab" | sed -n 's/^  again *//p') || true
 says 1 "INVALID" bash -c "$again"
 sed -i 's/reply();/exit(0);/' 08-read-repair/repair.cc
-says 1 "crashes: exit" "$harness" lab check 8 --lab "$lab"
+says 1 "called exit()" "$harness" lab check 8 --lab "$lab"

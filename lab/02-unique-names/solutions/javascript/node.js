@@ -11,7 +11,7 @@ const handlers = {
   init(message) {
     name = message.body.node_id;
     ask("lin-kv", { type: "read", key: name }, ({ value }) => {
-      life = (value ?? 0) + 1; // no value: there is no such key, this is the first life
+      life = (value || 0) + 1; // no value: there is no such key, this is the first life
       ask("lin-kv", { type: "write", key: name, value: life }, () => reply(message, { type: "init_ok" }));
     });
   },
@@ -44,7 +44,7 @@ function ask(dest, body, then) {
 }
 
 // Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
-require("node:readline")
+require("readline")
   .createInterface({ input: process.stdin })
   .on("line", (line) => {
     const message = JSON.parse(line);
@@ -52,5 +52,5 @@ require("node:readline")
     if (number === undefined) return handlers[message.body.type](message);
     const then = waiting.get(number);
     waiting.delete(number);
-    then?.(message.body);
+    if (then) then(message.body);
   });

@@ -56,7 +56,7 @@ function ask(dest, body, then) {
 }
 
 // Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
-require("node:readline")
+require("readline")
   .createInterface({ input: process.stdin })
   .on("line", (line) => {
     const message = JSON.parse(line);
@@ -64,5 +64,5 @@ require("node:readline")
     if (number === undefined) return handlers[message.body.type](message);
     const then = waiting.get(number);
     waiting.delete(number);
-    then?.(message.body);
+    if (then) then(message.body);
   });

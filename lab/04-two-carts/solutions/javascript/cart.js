@@ -12,8 +12,8 @@ function empty() {
 function join(one, other) {
   const joined = {};
   for (const replica of Object.keys({ ...one, ...other })) {
-    const [n, ...beyond] = one[replica] ?? [0];
-    const [m, ...more] = other[replica] ?? [0];
+    const [n, ...beyond] = one[replica] || [0];
+    const [m, ...more] = other[replica] || [0];
     const single = new Set([...beyond, ...more]);
     let upTo = Math.max(n, m);
     while (single.has(upTo + 1)) ++upTo;
@@ -29,14 +29,14 @@ function parse(tag) {
 
 function hasHeardOf(cart, tag) {
   const [replica, number] = parse(tag);
-  const [n, ...beyond] = cart.heard[replica] ?? [0];
+  const [n, ...beyond] = cart.heard[replica] || [0];
   return number <= n || beyond.includes(number);
 }
 
 // The same as join takes it: ["r1:5", "r2:1"] are { r1: [0, 5], r2: [0, 1] }.
 function numbersOf(tags) {
   const heard = {};
-  for (const [replica, number] of tags.map(parse)) (heard[replica] ??= [0]).push(number);
+  for (const [replica, number] of tags.map(parse)) heard[replica] = [...(heard[replica] || [0]), number];
   return heard;
 }
 
@@ -60,15 +60,15 @@ function merge(one, other) {
 
 function read(cart) {
   const items = {};
-  for (const [tag, item] of Object.entries(cart.items)) (items[item] ??= []).push(tag);
+  for (const [tag, item] of Object.entries(cart.items)) items[item] = [...(items[item] || []), tag];
   return items;
 }
 
 // From here on nothing is left to do: one line of JSON in, one line out.
 
 function answer(request) {
-  if (request.op === "merge") return { state: merge(request.a ?? empty(), request.b ?? empty()) };
-  const cart = request.state ?? empty();
+  if (request.op === "merge") return { state: merge(request.a || empty(), request.b || empty()) };
+  const cart = request.state || empty();
   if (request.op === "add") return { state: add(cart, request.item, request.tag) };
   if (request.op === "remove") return { state: remove(cart, request.item, request.observed) };
   return { items: read(cart) };

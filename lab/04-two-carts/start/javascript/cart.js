@@ -30,15 +30,15 @@ function merge(one, other) {
 // What the customer is shown: each item, with the tags of its additions.
 function read(cart) {
   const items = {};
-  for (const [tag, item] of Object.entries(cart.added)) (items[item] ??= []).push(tag);
+  for (const [tag, item] of Object.entries(cart.added)) items[item] = [...(items[item] || []), tag];
   return items;
 }
 
 // From here on nothing is left to do: one line of JSON in, one line out.
 
 function answer(request) {
-  if (request.op === "merge") return { state: merge(request.a ?? empty(), request.b ?? empty()) };
-  const cart = request.state ?? empty();
+  if (request.op === "merge") return { state: merge(request.a || empty(), request.b || empty()) };
+  const cart = request.state || empty();
   if (request.op === "add") return { state: add(cart, request.item, request.tag) };
   if (request.op === "remove") return { state: remove(cart, request.item, request.observed) };
   return { items: read(cart) };

@@ -9,7 +9,7 @@ function empty() {
 function join(clocks) {
   const joined = {};
   for (const clock of clocks) {
-    for (const [replica, count] of Object.entries(clock)) joined[replica] = Math.max(joined[replica] ?? 0, count);
+    for (const [replica, count] of Object.entries(clock)) joined[replica] = Math.max(joined[replica] || 0, count);
   }
   return joined;
 }
@@ -20,7 +20,7 @@ function contextOf(versions) {
 }
 
 function write(versions, replica, seen, value) {
-  const number = 1 + (contextOf(versions)[replica] ?? 0);
+  const number = 1 + (contextOf(versions)[replica] || 0);
   return merge(versions, [{ value, dot: [replica, number], seen }]);
 }
 
@@ -29,7 +29,7 @@ function merge(one, other) {
   const known = new Set(one.map((version) => String(version.dot)));
   const versions = [...one, ...other.filter((version) => !known.has(String(version.dot)))];
   const seen = join(versions.map((version) => version.seen));
-  return versions.filter(({ dot: [replica, number] }) => (seen[replica] ?? 0) < number);
+  return versions.filter(({ dot: [replica, number] }) => (seen[replica] || 0) < number);
 }
 
 function read(versions) {
@@ -39,10 +39,10 @@ function read(versions) {
 // From here on nothing is left to do: one line of JSON in, one line out.
 
 function answer(request) {
-  if (request.op === "merge") return { state: merge(request.a ?? empty(), request.b ?? empty()) };
-  const versions = request.state ?? empty();
+  if (request.op === "merge") return { state: merge(request.a || empty(), request.b || empty()) };
+  const versions = request.state || empty();
   if (request.op === "write") {
-    return { state: write(versions, request.actor, request.context ?? {}, request.value) };
+    return { state: write(versions, request.actor, request.context || {}, request.value) };
   }
   return read(versions);
 }

@@ -13,20 +13,20 @@ function empty() {
 
 // Has whoever has this clock heard of all that the other one counts?
 function covers(clock, other) {
-  return Object.entries(other).every(([replica, count]) => (clock[replica] ?? 0) >= count);
+  return Object.entries(other).every(([replica, count]) => (clock[replica] || 0) >= count);
 }
 
 function join(clocks) {
   const joined = {};
   for (const clock of clocks) {
-    for (const [replica, count] of Object.entries(clock)) joined[replica] = Math.max(joined[replica] ?? 0, count);
+    for (const [replica, count] of Object.entries(clock)) joined[replica] = Math.max(joined[replica] || 0, count);
   }
   return joined;
 }
 
 // An editor saves `value` at `replica`. `seen` is the context of what she was shown, {} if she was shown nothing.
 function write(versions, replica, seen, value) {
-  const count = 1 + Math.max(0, ...versions.map((version) => version.clock[replica] ?? 0));
+  const count = 1 + Math.max(0, ...versions.map((version) => version.clock[replica] || 0));
   return merge(versions, [{ value, clock: { ...seen, [replica]: count } }]);
 }
 
@@ -47,10 +47,10 @@ function read(versions) {
 // From here on nothing is left to do: one line of JSON in, one line out.
 
 function answer(request) {
-  if (request.op === "merge") return { state: merge(request.a ?? empty(), request.b ?? empty()) };
-  const versions = request.state ?? empty();
+  if (request.op === "merge") return { state: merge(request.a || empty(), request.b || empty()) };
+  const versions = request.state || empty();
   if (request.op === "write") {
-    return { state: write(versions, request.actor, request.context ?? {}, request.value) };
+    return { state: write(versions, request.actor, request.context || {}, request.value) };
   }
   return read(versions);
 }

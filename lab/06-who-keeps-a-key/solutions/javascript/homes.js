@@ -2,7 +2,7 @@
 // Rendezvous hashing: each key has an order of its own for the members, and the first three keep it.
 "use strict";
 
-const { createHash } = require("node:crypto");
+const { createHash } = require("crypto");
 
 // A large number, the same in every process.
 function numberOf(text) {

@@ -5,7 +5,7 @@
 // Every process must find the same homes, so use no memory of earlier members, and no random numbers.
 "use strict";
 
-const { createHash } = require("node:crypto");
+const { createHash } = require("crypto");
 
 // A large number, the same in every process.
 function numberOf(text) {

@@ -41,10 +41,10 @@ const handlers = {
 
 // What this node has to say itself.
 const own = {
-  get: ({ key }) => ({ type: "get_ok", ...(held.get(key) ?? nothing) }),
+  get: ({ key }) => ({ type: "get_ok", ...(held.get(key) || nothing) }),
   // Keeps it, unless there is a newer one. Old messages do no harm.
   put({ key, version, value }) {
-    if (isNewer(version, (held.get(key) ?? nothing).version)) held.set(key, { version, value });
+    if (isNewer(version, (held.get(key) || nothing).version)) held.set(key, { version, value });
     return { type: "put_ok" };
   },
 };
@@ -95,7 +95,7 @@ function ask(dest, body, then) {
 }
 
 // Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
-require("node:readline")
+require("readline")
   .createInterface({ input: process.stdin })
   .on("line", (line) => {
     const message = JSON.parse(line);
@@ -103,5 +103,5 @@ require("node:readline")
     if (number === undefined) return handlers[message.body.type](message);
     const then = waiting.get(number);
     waiting.delete(number);
-    then?.(message.body);
+    if (then) then(message.body);
   });

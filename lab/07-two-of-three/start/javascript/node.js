@@ -22,7 +22,7 @@ const handlers = {
 
   // What is under `key`? null: nothing was ever written.
   read(message) {
-    reply(message, { type: "read_ok", value: values.get(message.body.key) ?? null });
+    reply(message, { type: "read_ok", value: values.get(message.body.key) || null });
   },
 };
 
@@ -51,7 +51,7 @@ function ask(dest, body, then) {
 }
 
 // Takes one message after another: an answer goes to who waits for it, any other to the handler of its type.
-require("node:readline")
+require("readline")
   .createInterface({ input: process.stdin })
   .on("line", (line) => {
     const message = JSON.parse(line);
@@ -59,5 +59,5 @@ require("node:readline")
     if (number === undefined) return handlers[message.body.type](message);
     const then = waiting.get(number);
     waiting.delete(number);
-    then?.(message.body);
+    if (then) then(message.body);
   });

@@ -1,0 +1,23 @@
+// Files on their way to another machine.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <tl/expected.hpp>
+
+namespace harness::lab {
+
+// Contents by relative paths. Programs, and scripts that begin with "#!", are written as executable.
+using Bundle = std::map<std::string, std::string>;
+
+tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const std::filesystem::path& file);
+
+// Adds this program with the libraries that it has loaded, in program/, and the script bin/harness that starts it. It
+// runs on any Linux with the same kind of processor.
+tl::expected<void, std::string> add_this_program(Bundle& bundle);
+
+tl::expected<void, std::string> write_folder(const Bundle& bundle, const std::filesystem::path& folder);
+tl::expected<void, std::string> write_zip(const Bundle& bundle, const std::filesystem::path& file);  // not compressed
+
+}  // namespace harness::lab

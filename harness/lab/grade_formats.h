@@ -1,0 +1,23 @@
+// Grades for programs: for Gradescope, and for spreadsheets.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+#include "harness/lab/grader.h"
+
+namespace harness::lab {
+
+// As Gradescope reads results.json. `visibility` says when students see the tests.
+checkers::Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility);
+
+// The same of a grade by a hidden seed. Students see at once what a check with the public seed has found, which has no
+// points. Only the teacher sees the warnings.
+checkers::Value to_autograder_results(const Grade& check, const Grade& grade, const Exercise& exercise,
+                                      const std::string& visibility, const std::vector<std::string>& warnings);
+
+// A header, and a line for each grade.
+std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, uint64_t seed);
+
+}  // namespace harness::lab

@@ -1,0 +1,26 @@
+// What a teacher hands on: the lab to students, and an autograder to Gradescope. Both carry this very program, so that
+// nobody has to build or install it.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "harness/lab/exercise.h"
+
+namespace harness::lab {
+
+// Writes the lab without solutions and the teacher's pages, into a new or empty folder.
+tl::expected<void, std::string> export_lab(const std::filesystem::path& lab, const std::filesystem::path& folder);
+
+struct Autograder {
+  uint64_t seed = 0;
+  std::string visibility;  // of the results of that seed, in Gradescope's words
+};
+
+// Writes the zip file that Gradescope builds an autograder from.
+tl::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
+                                                 const std::filesystem::path& zip);
+
+}  // namespace harness::lab

@@ -1,0 +1,267 @@
+#include "harness/mend/part_process.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <cstdio>
+#include <cstring>
+#include <map>
+#include <unordered_map>
+
+#include "harness/base/confinement.h"
+#include "node/runtime/mended_library.h"
+
+namespace harness::isolated {
+
+namespace {
+
+using mend::Key;
+using mend::Name;
+using mend::State;
+
+// The node as the part sees it.
+class RemoteNode : public mend::Node {
+ public:
+  RemoteNode(Channel& channel, const mend::Node& functions) : channel_(channel), functions_(functions) {}
+
+  void serve(const mend::Plug& plug) {
+    while (const auto event = channel_.receive()) {
+      now_ms_ = std::stoll(event->fields.at(0));
+      forget_keys();
+      const bool result = tell_part(plug, *event);
+      channel_.send(Op::kDone, {result ? "1" : ""});
+    }
+  }
+
+  Name name() const override { return name_; }
+  int64_t now_ms() const override { return now_ms_; }
+  std::vector<Name> others() const override { return ask(Op::kOthers); }
+  bool is_up(const Name& node) const override { return !ask(Op::kIsUp, {node}).at(0).empty(); }
+  std::vector<Name> homes(const Key& key) const override { return unpack(ask_about(key, Op::kHomes)); }
+  std::vector<Name> next_homes(const Key& key) const override { return unpack(ask_about(key, Op::kNextHomes)); }
+  bool is_home(const Name& node, const Key& key) const override { return !ask_about(key, Op::kIsHome, node).empty(); }
+  State stored(const Key& key) const override { return ask_about(key, Op::kStoredState); }
+  State latest(const Key& key) const override { return ask_about(key, Op::kLatestState); }
+  State latest_note(const Name& home, const Key& key) const override { return ask_about(key, Op::kLatestNote, home); }
+
+  std::vector<Key> keys() const override {
+    if (!keys_.empty()) return keys_;
+    keys_ = ask(Op::kKeys);
+    for (size_t place = 0; place < keys_.size(); ++place) places_.emplace(keys_[place], place);
+    return keys_;
+  }
+
+  std::vector<mend::Note> notes() const override {
+    const Fields fields = ask(Op::kNotes);
+    std::vector<mend::Note> all;
+    for (size_t i = 0; i + 2 < fields.size(); i += 3) all.push_back({fields[i], fields[i + 1], fields[i + 2]});
+    return all;
+  }
+
+  void send(const Name& to, const mend::Message& message) override {
+    channel_.send(Op::kSend, {to, pack(fields_of(message))});
+  }
+  void send_table(const Name& to) override { channel_.send(Op::kSendTable, {to}); }
+  void merge(const Key& key, const State& state) override { change(Op::kMerge, {key, state}); }
+  void overwrite(const Key& key, const State& state) override { change(Op::kOverwrite, {key, state}); }
+  void erase(const Key& key) override { change(Op::kErase, {key}); }
+  void erase_note(const Name& home, const Key& key) override { change(Op::kEraseNote, {home, key}); }
+  void sync(uint64_t through) override { change(Op::kSync, {std::to_string(through)}); }
+  void show(uint64_t through) override { change(Op::kShow, {std::to_string(through)}); }
+  void when_stored(mend::Action then) override {
+    waiting_.emplace(++last_wait_, std::move(then));
+    channel_.send(Op::kWhenStored, {std::to_string(last_wait_)});
+  }
+
+  State join(const State& a, const State& b) const override { return functions_.join(a, b); }
+  bool is_tombstone(const State& state) const override { return functions_.is_tombstone(state); }
+  uint64_t hash(const std::string& text) const override { return functions_.hash(text); }
+
+ private:
+  // Returns the result of kHears.
+  bool tell_part(const mend::Plug& plug, const Frame& event) {
+    const Fields& fields = event.fields;
+    const auto number = [&fields](size_t place) { return number_in(fields.at(place)); };
+    switch (event.op) {
+      case Op::kMake:
+        name_ = ask(Op::kName).at(0);
+        part_ = plug.make(*this);
+        break;
+      case Op::kTick:
+        part_->on_tick();
+        break;
+      case Op::kMessage:
+        part_->on_message(fields.at(1), message_in(fields.at(2)));
+        break;
+      case Op::kRead:
+        part_->on_read(fields.at(1), answers_in(unpack(fields.at(2))), action(fields.at(3)));
+        break;
+      case Op::kChange:
+        part_->on_change(number(1));
+        break;
+      case Op::kPromise:
+        part_->on_promise(number(1), action(fields.at(2)));
+        break;
+      case Op::kSynced:
+        part_->on_synced(number(1));
+        break;
+      case Op::kOtherTable:
+        part_->on_other_table(fields.at(1), number(2), number(3));
+        break;
+      case Op::kHears:
+        return part_->hears({number(1), number(2), !fields.at(3).empty()});
+      case Op::kStored:
+        waiting_.extract(number(1)).mapped()();
+        break;
+      default:
+        break;
+    }
+    return false;
+  }
+
+  static std::vector<mend::Answer> answers_in(const Fields& fields) {
+    std::vector<mend::Answer> all;
+    for (size_t i = 0; i + 2 < fields.size(); i += 3) all.push_back({fields[i], fields[i + 1], !fields[i + 2].empty()});
+    return all;
+  }
+
+  mend::Action action(const std::string& number) {
+    return [this, number] { change(Op::kAct, {number}); };
+  }
+
+  Fields ask(Op op, const Fields& fields = {}) const {
+    channel_.send(op, fields);
+    auto answer = channel_.receive();
+    if (!answer) ::_exit(0);  // the node is gone
+    return std::move(answer->fields);
+  }
+
+  // A part that has listed its keys is likely to ask the same about each. So the node is asked once, about all of them.
+  std::string ask_about(const Key& key, Op op, const Name& node = "") const {
+    const auto place = places_.find(key);
+    if (place == places_.end()) return ask(op, {node, pack({key})}).at(0);
+    Fields& answers = answers_[{op, node}];
+    if (answers.empty()) answers = ask(op, {node, pack(keys_)});
+    return answers.at(place->second);
+  }
+
+  void change(Op op, const Fields& fields) {
+    forget_keys();
+    channel_.send(op, fields);
+  }
+
+  void forget_keys() {
+    if (keys_.empty()) return;
+    places_.clear();
+    keys_.clear();
+    answers_.clear();
+  }
+
+  Channel& channel_;
+  const mend::Node& functions_;
+  Name name_;
+  int64_t now_ms_ = 0;
+  std::map<uint64_t, mend::Action> waiting_;  // for the disk
+  uint64_t last_wait_ = 0;
+  // What the node has said about its keys since the event began, or since the part last changed something.
+  mutable std::vector<Key> keys_;
+  mutable std::unordered_map<std::string_view, size_t> places_;  // in keys_, and in each of answers_
+  mutable std::map<std::pair<Op, Name>, Fields> answers_;
+  std::unique_ptr<mend::Part> part_;
+};
+
+[[noreturn]] void run_part(const std::string& library, Channel channel, const mend::Node* functions) {
+  try {
+    const auto plug = confine(confinement_of_programs().value_or(Confinement{.home = library})).and_then([&library] {
+      return node::load_mended(library);
+    });
+    channel.send(plug ? Op::kDone : Op::kFailed,
+                 {plug ? std::to_string(static_cast<int>((*plug)->role)) : plug.error()});
+    if (plug && functions != nullptr) RemoteNode(channel, *functions).serve(**plug);
+  } catch (const std::exception& error) {
+    channel.send(Op::kFailed, {std::string("it threw an exception: ") + error.what()});
+  }
+  channel.flush();
+  ::_exit(0);
+}
+
+// The order to start a part: one byte, and the part's two ends of its channel.
+struct Order {
+  using Ends = std::array<int, 2>;
+
+  explicit Order(const Ends& ends = {-1, -1}) {
+    message.msg_iov = &text;
+    message.msg_iovlen = 1;
+    message.msg_control = control;
+    message.msg_controllen = sizeof control;
+    const cmsghdr header{CMSG_LEN(sizeof ends), SOL_SOCKET, SCM_RIGHTS};
+    std::memcpy(control, &header, sizeof header);
+    std::memcpy(control + CMSG_LEN(0), ends.data(), sizeof ends);
+  }
+  Order(const Order&) = delete;
+  Order& operator=(const Order&) = delete;
+
+  Channel channel() const {
+    Ends ends{};
+    std::memcpy(ends.data(), control + CMSG_LEN(0), sizeof ends);
+    return {Fd(ends[0]), Fd(ends[1])};
+  }
+
+  char byte = 0;
+  iovec text{&byte, 1};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(Ends))] = {};
+  msghdr message = {};
+};
+
+// A part keeps nothing open but its channel and standard error: standard output is where verdicts go.
+int start_parts(const std::string& library, int socket, const mend::Node* functions) {
+  constexpr int kOrders = STDERR_FILENO + 1;
+  ::dup2(socket, kOrders);
+  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  ::dup2(STDERR_FILENO, STDOUT_FILENO);
+  ::closefrom(kOrders + 1);
+  std::setvbuf(stdout, nullptr, _IONBF, 0);
+  std::signal(SIGCHLD, SIG_IGN);  // nobody waits for them
+  while (true) {
+    Order order;
+    const ssize_t got = ::recvmsg(kOrders, &order.message, 0);
+    if (got < 0 && errno == EINTR) continue;
+    if (got <= 0) return 0;
+    Channel channel = order.channel();
+    if (::fork() != 0) continue;
+    ::close(kOrders);
+    run_part(library, std::move(channel), functions);
+  }
+}
+
+tl::expected<PipeEnds, std::string> open_socket_pair() {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
+  return PipeEnds{Fd(ends[0]), Fd(ends[1])};
+}
+
+}  // namespace
+
+tl::expected<PartStarter, std::string> PartStarter::make(const std::string& library, const mend::Node* functions) {
+  auto orders = open_socket_pair();
+  if (!orders) return tl::unexpected(orders.error());
+  auto process = Subprocess::start_copy([&] { return start_parts(library, orders->reader.get(), functions); }, {});
+  if (!process) return tl::unexpected(process.error());
+  return PartStarter(std::move(*process), std::move(orders->writer));
+}
+
+tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds patience) {
+  auto to = open_socket_pair(), from = open_socket_pair();
+  if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
+  const timeval time{patience.count(), 0};
+  ::setsockopt(to->writer.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
+  ::setsockopt(from->reader.get(), SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
+  const Order order({to->reader.get(), from->writer.get()});
+  if (::sendmsg(orders_.get(), &order.message, MSG_NOSIGNAL) < 0) return errno_error("starting the part's process");
+  return Channel(std::move(from->reader), std::move(to->writer));
+}
+
+}  // namespace harness::isolated

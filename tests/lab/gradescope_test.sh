@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# Builds and runs autograders as Gradescope's specification says, on a new Debian in a folder: as root, without namespaces or
+# Landlock, and, where control groups of version 1 allow it, on half a processor with 768 MB. Their Ubuntu 22.04 lies between
+# Debian's bullseye and bookworm.
+#
+#   gradescope_test.sh SUITE HARNESS TREE [EXERCISE/LANGUAGE]...
+#
+# Exits 77 where that cannot be tried, and says what is missing.
+set -euo pipefail
+suite=$1 harness=$(readlink -f "$2") tree=$(readlink -f "$3")
+shift 3
+# shellcheck source=tests/setup/debian.sh
+. "$tree/tests/setup/debian.sh"
+
+folder=$(mktemp -d "${TMPDIR:-/var/tmp}/lab-gradescope-XXXXXX")
+root=$folder/root groups=()
+trap 'rm -rf --one-file-system "$folder"; for group in "${groups[@]}"; do rmdir "$group"; done' EXIT
+make_debian "$suite" "$root"
+
+# limit CONTROLLER FILE VALUE
+limit() {
+  local group
+  group=/sys/fs/cgroup/$1$(sed -n "s/^[0-9]*:$1[^:s]*://p" /proc/self/cgroup | head -1)/lab-gradescope-$$
+  if [[ -e ${group%/*}/$2 ]] && mkdir "$group"; then
+    groups+=("$group")
+    echo "$3" >"$group/$2"
+  else
+    echo "not limited: $1"
+  fi
+}
+limit memory memory.limit_in_bytes 768M
+limit cpu cpu.cfs_quota_us 50000
+
+for each in "$@"; do
+  exercise=${each%/*} language=${each#*/}
+  rm -rf "$root/autograder" && mkdir -p "$root/autograder/results"
+  "$harness" lab gradescope "$exercise" "$folder/autograder.zip" --lab "$tree/lab"
+  unzip -q "$folder/autograder.zip" -d "$root/autograder/source"
+  find "$root/autograder/source" -type f -exec chmod a-x {} +  # not every unzip keeps modes
+  install "$root/autograder/source/run_autograder" "$root/autograder"
+  in_debian "$root" 'bash /autograder/source/setup.sh' >"$folder/setup.log" 2>&1 || { tail "$folder/setup.log" && exit 1; }
+
+  cp -rL "$tree/lab/$(printf %02d "$exercise")"-*/solutions/"$language" "$root/autograder/submission"
+  echo yes >"$root/autograder/submission/prediction.txt"
+  SECONDS=0
+  (
+    for group in "${groups[@]}"; do echo "$BASHPID" >"$group/cgroup.procs"; done
+    cp "$tree/tests/lab/restricted.py" "$root/usr/local/bin"
+    in_debian "$root" 'cd /autograder; restricted.py namespaces,landlock timeout 600 ./run_autograder >results/stdout 2>&1'
+  )
+  python3 - "$root/autograder/results/results.json" <<'PYTHON'
+import json
+import sys
+
+results = json.load(open(sys.argv[1]))
+graded = [test for test in results["tests"] if "score" in test]
+assert results["score"] == sum(test["max_score"] for test in graded) >= 10, json.dumps(results, indent=2)
+assert all(test["visibility"] == "after_published" for test in graded), results
+assert any("no Landlock" in test["output"] and test["visibility"] == "hidden" for test in results["tests"]), results
+PYTHON
+  echo "exercise $exercise in $language: full marks after $SECONDS s"
+done

@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# A check ends within 20 s, and a step that runs out of time costs its own points alone: time_test.sh HARNESS LAB
+# shellcheck source=tests/lab/says.sh
+. "${BASH_SOURCE[0]%/*}/says.sh"
+
+# work NAME EXERCISE: a copy of the reference.
+work() {
+  local reference=("$lab/$2"-*/solutions/python)
+  cp -r "${reference[0]}" "$1"
+}
+# in_time NAME TEXT…
+in_time() {
+  local status=0 text
+  timeout 20 "$harness" lab check --lab "$lab" --work "$1" >"$1.out" 2>&1 || status=$?
+  for text in "${@:2}"; do says 0 "$text" cat "$1.out"; done
+  ((status == 1)) || fail "$1: exit code $status"
+}
+
+# These sleep, so that all can wait side by side.
+work build 02 && echo 'build = "sleep 600"' >>build/lab.toml
+work slow-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.5)\n&/' slow-merge/cart.py
+work slow-wrong-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.2)\n&/; s/^    return items$/    return {}/' slow-wrong-merge/cart.py
+work slow-placement 06 && sed -i 's/^        print(/        __import__("time").sleep(2)\n&/' slow-placement/homes.py
+checks=()
+in_time build "✗ 0/2" "ran out of time" & checks+=($!)
+in_time slow-merge "✗ 0/3" "ran out of time" & checks+=($!)
+in_time slow-wrong-merge "✗ 0/3" "and it shows {}" & checks+=($!)
+in_time slow-placement "✗ 0/3" "ran out of time" & checks+=($!)
+
+# This program is slow where it is asked for many keys, which only the second step does.
+mkdir lab && cp -r "$lab"/06-* lab
+sed -i '/^\[\[step\]\]/,$d' lab/*/exercise.toml
+for flags in "--members 4 --keys 1" "--members 4 --keys 100000" "--members 4 --keys 1"; do
+  printf '[[step]]\npromise = "It answers."\npoints = 3\nflags = "%s"\n' "$flags"
+done >>lab/06-who-keeps-a-key/exercise.toml
+work second-step 06
+sed -i 's/^        print(/        __import__("time").sleep(line.count("cart:") > 1)\n&/' second-step/homes.py
+"$harness" lab grade 6 second-step --lab lab --time 18s >graded 2>&1
+says 0 "0/1 3/3 0/3 3/3" cat graded
+says 0 "ran out of time" cat graded
+
+for check in "${checks[@]}"; do wait "$check"; done
