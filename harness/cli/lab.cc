@@ -428,7 +428,7 @@ CarryOut add_lab(CLI::App& app) {
     command->add_option("--visibility", f.visibility, "when Gradescope shows students the results of a hidden seed")
         ->type_name("WHEN")
         ->capture_default_str()
-        ->check(CLI::IsMember({"hidden", "after_due_date", "after_published", "visible"}));
+        ->check(CLI::IsMember({"hidden", "after_due_date", "after_published", "visible"}).description(""));
   };
 
   CLI::App* list = add("list", "the exercises", list_exercises);
