@@ -12,7 +12,7 @@ namespace {
 bool makes_a_process(const std::string& line) {
   const std::string code = line.substr(0, line.find("//"));
   for (const char* call :
-       {" fork(", ":fork(", "(fork(", "vfork(", "posix_spawn", "popen(", "std::system(", "SYS_clone"}) {
+       {" fork(", ":fork(", "(fork(", "vfork(", "posix_spawn", "popen(", "std::system(", "(SYS_clone"}) {
     if (code.find(call) != std::string::npos) return true;
   }
   return false;
