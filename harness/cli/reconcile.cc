@@ -45,6 +45,25 @@ struct ReconcileFlags {
   bool json = false;
 };
 
+// The flag that helps if a failure comes from something that the program never promised.
+std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
+  constexpr int64_t kLargeAmount = 1000;
+  if (report.found.passes_locally && !flags.contexts) {
+    return "This history fails only by Dynamo's contract, in which an update carries what its client had read. If your "
+           "updates see what their replica holds, as in most CRDT libraries, add --local.";
+  }
+  const auto& steps = report.found.smallest.steps;
+  const auto adds_much = [](const reconcile::TakenStep& taken) {
+    const reconcile::Json& operation = taken.step.operation;
+    return operation.contains("amount") && std::abs(operation["amount"].get<int64_t>()) > kLargeAmount;
+  };
+  if (report.rules.kind.ends_with("counter") && !reconcile::is_laws(report.rules.kind) &&
+      report.rules.amounts.empty() && std::any_of(steps.begin(), steps.end(), adds_much)) {
+    return "If your counter is not meant for amounts as large as this, name others, for example --amounts 1,2,-1.";
+  }
+  return "";
+}
+
 class ReconcileCommand {
  public:
   explicit ReconcileCommand(const ReconcileFlags& flags) : flags_(flags), terminal_(flags.json ? stderr : stdout) {}
@@ -86,10 +105,8 @@ class ReconcileCommand {
     const std::vector<std::string> argv = words_of(flags_.reconciler);
     reconciler_ = reconcile::make_node_reconciler();
     if (argv.empty()) return {};
-    // A program that hangs should be found out within the time limit, with time left to shrink its history.
     auto program = reconcile::make_program_reconciler(
-        argv,
-        {.timeout = std::min(timeout, limit / 3), .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
+        argv, {.timeout = timeout, .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
     if (!program) return tl::unexpected("--reconciler: " + program.error());
     reconciler_ = std::move(*program);
     return {};
@@ -141,11 +158,7 @@ class ReconcileCommand {
     progress.clear();
     report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
     if (!report.found.smallest.failure) return report;
-    if (report.found.passes_locally && !flags_.contexts) {
-      report.hint =
-          "This history fails only by Dynamo's contract, in which an update carries what its client had read. If your "
-          "updates see what their replica holds, as in most CRDT libraries, add --local.";
-    }
+    report.hint = hint_for(report, flags_);
     // The verdict stands without the file.
     if (const auto saved = save(report); !saved) complain(0, "the history was not saved: " + saved.error());
     return report;

@@ -119,13 +119,13 @@ const Reading& States::read(const State& state) {
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
   if (has_gaps(state.known) || (state.known & uncertain_).any()) return;
-  Json expected = model_->expected(known(state.known), reading.value);
+  const Json expected = model_->expected(known(state.known), reading.value);
   if (expected != reading.value) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = fmt::format("then {} must show {}, and it shows {}", state.name, model_->text(expected),
                                       excerpt(model_->text(reading.value))),
                   .state = state.json,
-                  .expected = std::move(expected),
+                  .expected = expected,
                   .shown = reading.value};
   }
   const auto context = reading.answer.find("context");

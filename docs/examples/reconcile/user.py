@@ -3,7 +3,7 @@ import json
 import sys
 from typing import Any
 
-EMPTY = {"name": [0, ""], "best": 0}  # the name has the number of its edit before it
+EMPTY: dict[str, Any] = {"name": [0, ""], "best": 0}  # the name has the number of its edit before it
 
 
 def answer(request: dict[str, Any]) -> dict[str, Any]:

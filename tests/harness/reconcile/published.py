@@ -78,7 +78,7 @@ def merge_sets(one: Json, other: Json) -> Json:
     for name in one["entries"] | other["entries"]:
         dots = surviving(one, other, name)
         dots += [dot for dot in surviving(other, one, name) if dot not in dots]
-        entries[name] = sorted(dots, key=lambda dot: dot[::-1])[-1:] if BUG == "one-dot-for-an-item" else dots
+        entries[name] = sorted(dots)[-1:] if BUG == "one-dot-for-an-item" else dots
     clocks = one["key_clocks"], other["key_clocks"]
     return settled({
         "clock": later(one["clock"], other["clock"]),

@@ -12,6 +12,7 @@ from table import LONG_ROWS, ROWS, Row
 
 HERE = Path(__file__).resolve().parent
 TREE = HERE.parents[2]
+FOLDERS = [HERE, TREE / "docs/examples/reconcile", TREE / "tests/crdts"]
 SKIPPED = 77
 
 
@@ -26,7 +27,7 @@ def command_of(program: str, cpp_starter: str, work: Path) -> list[str]:
     if not program:
         return []
     name, *arguments = program.split()
-    file = next(path for folder in (HERE, TREE / "docs/examples/reconcile", TREE / "tests/crdts") if (path := folder / name).exists())
+    file = next(folder / name for folder in FOLDERS if (folder / name).exists())
     words = [sys.executable, "-B", str(file)]
     if file.suffix == ".cc":
         words = [cpp_starter]

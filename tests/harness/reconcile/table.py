@@ -35,7 +35,7 @@ ROWS = {
     "Node": Row("", says=["✓ values", "✓ cart", "✓ counter"]),
     "Node.Local": Row("", f"--local --histories 300 --kind values,cart,{NODE_KINDS}"),
     "Node.ManyReplicas": Row("", "--replicas 40 --no-crashes --histories 30", says=["at each replica"]),
-    "Node.SmallStates": Row("", "--state-limit 400 --histories 10 --deltas none"),
+    "Node.SmallStates": Row("", "--state-limit 400 --histories 10"),
     "Right.Kinds": Row("right.py", "--histories 60"),
     "Right.Maps": Row("right.py", f"--histories 60 --kind {MAPS},{NESTED}"),
     "Right.CausalDeltas": Row("right.py", f"--histories 60 --kind {NESTED} --deltas causal"),
@@ -66,7 +66,7 @@ ROWS = {
     "Liar.Fraction": wrong("faulty.py fraction", "--kind counter", 1, "must show 1, and it shows 1.25"),
     "Liar.Text": wrong("faulty.py text", "--kind counter", 0, '"total" must be a number'),
     "Liar.Unsigned": wrong("faulty.py unsigned", "--kind counter", 1, "must show -1"),
-    "Liar.Overflow": wrong("faulty.py 32-bits", "--kind counter", 1),
+    "Liar.Overflow": wrong("faulty.py 32-bits", "--kind counter", 1, "--amounts"),
     "Liar.Duplicates": wrong("faulty.py duplicates", "--kind values --local", 1, "it shows {v1, v1}"),
     "Liar.EqualValues": wrong("faulty.py values-as-tags", "--kind values --local", 3, "v0 is written"),
     "Liar.Repeated": wrong("faulty.py operations", "--deltas any", 2, "which it knows already"),
@@ -88,6 +88,7 @@ ROWS = {
     "Help.Floods": Row("faulty.py floods", "--kind counter", 1, ["more than 16 MiB"]),
     "Help.Escapes": Row("faulty.py escapes", "--kind mv-register,counter", 1),
     "Help.NoShrinking": Row("faulty.py throws", "--kind counter --shrink-time 0s", 1, ["cut short"]),
+    "Help.SlowerThanTheLimit": Row("faulty.py never-reads", "--kind counter --time-limit 500ms", 2, ["out of time"]),
     "Help.OutOfTime": Row("", "--histories 10000000 --time-limit 300ms", 2, ["out of time after"]),
     "Refused.Kind": refused("", "--kind sets", "add-wins-set"),
     "Refused.DeepMap": refused("", "--kind map:map:map:map:map:counter", "nested 4 deep"),
@@ -124,8 +125,8 @@ LONG_ROWS = {
     "DeltaCrdts.ccounter": wrong("delta_crdts.js ccounter", "--deltas none", 2),
     "DeltaCrdts.lexcounter": wrong("delta_crdts.js lexcounter", "--deltas none", 2),
 }
-for name in ("gcounter", "pncounter", "gset", "2pset", "lwwreg"):
+for name in ("gcounter", "pncounter", "gset", "2pset", "rworset", "mvreg", "lwwreg"):
     LONG_ROWS[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", SOME)
-for name in ("aworset", "rworset", "mvreg", "ewflag", "dwflag"):
+for name in ("aworset", "ewflag", "dwflag"):
     LONG_ROWS[f"DeltaCrdts.{name}"] = Row(f"delta_crdts.js {name}", f"{SOME} --deltas none")
     LONG_ROWS[f"DeltaCrdts.{name}.Deltas"] = wrong(f"delta_crdts.js {name}", "", 5, "applies the delta")
