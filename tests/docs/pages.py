@@ -17,7 +17,7 @@ def anchors_of(page: Path) -> set[str]:
 def complaints_about(page: Path) -> list[str]:
     found = []
     for number, line in enumerate(page.read_text("utf-8").splitlines(), 1):
-        if len(line) > WIDEST:
+        if len(line) > WIDEST and not line.startswith("|"):  # a row of a table cannot be broken
             found.append(f"{page}:{number}: {len(line)} characters, at most {WIDEST}")
         for link in re.findall(r"\]\(([^)\s]+)\)", line):
             path, _, anchor = link.partition("#")
