@@ -257,9 +257,11 @@ Attempt try_function(const Trial& trial, const Step& step, const Words& command,
 }
 
 Attempt try_merge(const Trial& trial, const Step& step) {
+  // A merge that hangs is noticed while there is time left to shrink its history.
+  const double timeout = std::clamp(std::chrono::duration<double>(time_left(trial)).count() / 2, 3.0, 10.0);
   return try_function(trial, step,
                       {"fuzz", "reconcile", "--reconciler", shell_quoted(trial.work.program), "--histories",
-                       runs_of(trial, step), "--store", trial.store},
+                       runs_of(trial, step), "--store", trial.store, "--timeout", fmt::format("{:.1f}", timeout)},
                       "history");
 }
 

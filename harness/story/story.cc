@@ -409,7 +409,8 @@ class Teller {
     if (trace.removal()) {
       if (!without.empty()) text = absent;
     } else if (holders.empty() && kept.empty()) {
-      text = fmt::format("{} is nowhere any more. The last copy went at {}", it, last_loss);
+      text =
+          fmt::format("{} is nowhere any more{}{}", it, last_loss.empty() ? "" : ". The last copy went at ", last_loss);
     } else if (holders.empty()) {
       text = absent;
     } else if (!without.empty()) {
