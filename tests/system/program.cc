@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
+#include <sstream>
 #include <stdexcept>
 #include <thread>
 
@@ -112,15 +113,19 @@ Ended Workshop::run(const std::vector<std::string>& arguments, User user) const 
   return run_program(command, path_, user);
 }
 
+std::string command_line_of(pid_t pid) {
+  std::ostringstream line;  // unlike an iterator, it does not throw when the process ends during the read
+  line << std::ifstream("/proc/" + std::to_string(pid) + "/cmdline", std::ios::binary).rdbuf();
+  return line.str();
+}
+
 std::vector<pid_t> Workshop::processes() const {
   std::vector<pid_t> found;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator("/proc", ignored)) {
     pid_t pid = std::atoi(entry.path().filename().c_str());
     if (pid <= 0 || pid == getpid()) continue;
-    std::ifstream file(entry.path() / "cmdline", std::ios::binary);
-    std::string line((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-    if (line.find(path_.string()) != std::string::npos) found.push_back(pid);
+    if (command_line_of(pid).find(path_.string()) != std::string::npos) found.push_back(pid);
   }
   return found;
 }

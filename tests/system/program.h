@@ -67,4 +67,7 @@ Ended run_program(const std::vector<std::string>& command, const std::filesystem
 
 bool await(const std::function<bool()>& condition, std::chrono::milliseconds limit);
 
+// Its words end with '\0'. Empty if the process has ended.
+std::string command_line_of(pid_t pid);
+
 }  // namespace system_test

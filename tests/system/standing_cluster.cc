@@ -54,8 +54,7 @@ int64_t StandingCluster::stat(size_t node, const std::string& name) const {
 pid_t StandingCluster::pid(size_t node) const {
   const std::string named = std::string("--name") + '\0' + "n" + std::to_string(node + 1) + '\0';
   for (pid_t pid : workshop_.processes()) {
-    std::ifstream file("/proc/" + std::to_string(pid) + "/cmdline", std::ios::binary);
-    const std::string line((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
+    const std::string line = command_line_of(pid);
     if (line.starts_with(workshop_.node().string()) && line.find(named) != std::string::npos) return pid;
   }
   return -1;
