@@ -175,7 +175,7 @@ Cost::Count read_time(const mend::Plug* part) {
   }
   int64_t longest = 0;
   for (int reader = 0; reader < kNodes; ++reader) {
-    const Cost::Count time = repair_time(scene, reader, reader);
+    Cost::Count time = repair_time(scene, reader, reader);
     if (!time) return time;
     longest = std::max(longest, *time);
   }
