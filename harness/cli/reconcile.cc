@@ -45,6 +45,13 @@ struct ReconcileFlags {
   bool json = false;
 };
 
+tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::string& flag, const std::string& text) {
+  const auto time = parse_duration(text);
+  if (!time) return tl::unexpected(flag + ": " + time.error());
+  if (time->count() == 0) return tl::unexpected(flag + " must be above 0");
+  return *time;
+}
+
 // The flag that helps if a failure comes from something that the program never promised.
 std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
   constexpr int64_t kLargeAmount = 1000;
@@ -89,24 +96,21 @@ class ReconcileCommand {
 
   // Reads the times among the flags, and starts the reconciler.
   tl::expected<void, std::string> start() {
-    std::chrono::milliseconds timeout{};
-    std::chrono::milliseconds limit = std::chrono::hours(24 * 365);
-    for (const auto& [flag, text, time] :
-         {std::tuple("--timeout", &flags_.timeout, &timeout), std::tuple("--time-limit", &flags_.time_limit, &limit),
-          std::tuple("--shrink-time", &flags_.shrink_time, &shrink_time_)}) {
-      if (text->empty() && time == &limit) continue;
-      const auto parsed = parse_duration(*text);
-      if (!parsed) return tl::unexpected(fmt::format("{}: {}", flag, parsed.error()));
-      if (parsed->count() == 0 && time != &shrink_time_) return tl::unexpected(fmt::format("{} must be above 0", flag));
-      *time = *parsed;
-    }
-    end_ = deadline_ = Clock::now() + limit;
+    const auto timeout = time_above_zero("--timeout", flags_.timeout);
+    if (!timeout) return tl::unexpected(timeout.error());
+    const auto limit =
+        flags_.time_limit.empty() ? std::chrono::hours(24 * 365) : time_above_zero("--time-limit", flags_.time_limit);
+    if (!limit) return tl::unexpected(limit.error());
+    const auto shrink_time = parse_duration(flags_.shrink_time);
+    if (!shrink_time) return tl::unexpected("--shrink-time: " + shrink_time.error());
+    shrink_time_ = *shrink_time;
+    end_ = deadline_ = Clock::now() + *limit;
 
     const std::vector<std::string> argv = words_of(flags_.reconciler);
     reconciler_ = reconcile::make_node_reconciler();
     if (argv.empty()) return {};
     auto program = reconcile::make_program_reconciler(
-        argv, {.timeout = timeout, .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
+        argv, {.timeout = *timeout, .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
     if (!program) return tl::unexpected("--reconciler: " + program.error());
     reconciler_ = std::move(*program);
     return {};

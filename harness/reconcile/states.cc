@@ -107,7 +107,7 @@ Operations States::operations(const State& state, const Reading& shown) {
 
 const Reading& States::read(const State& state) {
   if (const auto before = readings_.find(state.json); before != readings_.end()) return before->second;
-  const std::string text = fmt::format(R"({{"op":"read","kind":{},"state":{}}})", quoted_kind_, state.json);
+  const std::string text = request({{"op", "read"}}, state);
   Json answer = ask(text, nullptr);
   const char* field = answer.contains(kind_.field) ? kind_.field : "value";
   if (!answer.contains(field)) throw bad_answer(answer, text, "there is no \"value\"");
