@@ -3,27 +3,27 @@ add_subdirectory(formats)
 
 add_library(checkers STATIC
   all.cc
-  availability.cc
-  bank.cc
-  clock_skew.cc
+  cluster/availability.cc
+  collections/bank.cc
+  cluster/clock_skew.cc
   collections/cart.cc
   collections/cart_history.cc
   collections/growing_set.cc
   collections/queue.cc
   collections/set_full.cc
   collections/unique_ids.cc
-  convergence.cc
-  convergence_times.cc
-  counter.cc
-  counter_blame.cc
-  counter_final.cc
-  counter_history.cc
-  counter_interval.cc
-  crashes.cc
-  echo.cc
-  effects.cc
-  explain.cc
-  judge.cc
+  replicas/convergence.cc
+  replicas/convergence_times.cc
+  counter/counter.cc
+  counter/counter_blame.cc
+  counter/counter_final.cc
+  counter/counter_history.cc
+  counter/counter_interval.cc
+  cluster/crashes.cc
+  collections/echo.cc
+  common/effects.cc
+  common/explain.cc
+  judge/judge.cc
   linear/finding.cc
   linear/first_value.cc
   linear/from_operations.cc
@@ -43,21 +43,21 @@ add_library(checkers STATIC
   live/register.cc
   live/sessions.cc
   live/siblings.cc
-  logs.cc
-  lost_disks.cc
-  members.cc
-  operations.cc
-  promises.cc
-  quorum_cart.cc
-  quorum_counter.cc
-  quorum_reads.cc
-  quorum_register.cc
+  cluster/logs.cc
+  common/lost_disks.cc
+  common/members.cc
+  common/operations.cc
+  judge/promises.cc
+  quorum/quorum_cart.cc
+  quorum/quorum_counter.cc
+  quorum/quorum_reads.cc
+  quorum/quorum_register.cc
   reads/delta.cc
   reads/register_reads.cc
   reads/regular.cc
   reads/staleness.cc
-  register_history.cc
-  replicas.cc
+  registers/register_history.cc
+  replicas/replicas.cc
   sessions/causal.cc
   sessions/causal_order.cc
   sessions/causal_past.cc
@@ -65,10 +65,10 @@ add_library(checkers STATIC
   sessions/session_history.cc
   sessions/sessions.cc
   sessions/write_order.cc
-  siblings.cc
-  stats.cc
-  subject.cc
-  sweep.cc
+  registers/siblings.cc
+  cluster/stats.cc
+  common/subject.cc
+  common/sweep.cc
   transactions/account.cc
   transactions/chains.cc
   transactions/check.cc
@@ -87,19 +87,19 @@ add_library(checkers STATIC
   transactions/registers.cc
   transactions/steps.cc
   transactions/weak_levels.cc
-  verdict.cc
-  holders.cc
-  routing.cc
-  coverage.cc
+  common/verdict.cc
+  replicas/holders.cc
+  replicas/routing.cc
+  judge/coverage.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc
   durability/list_end.cc
   durability/register_end.cc
-  fault_effects.cc
-  recovery.cc
+  cluster/fault_effects.cc
+  durability/recovery.cc
   collections/kafka.cc
-  messages.cc)
+  cluster/messages.cc)
 target_link_libraries(checkers PUBLIC history_formats)
 # The table: a program may bring its own.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

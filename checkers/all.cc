@@ -1,13 +1,13 @@
 // The table of all checkers.
 #include <iterator>
 
-#include "checkers/checker.h"
+#include "checkers/cluster/fault_effects.h"
+#include "checkers/cluster/messages.h"
 #include "checkers/collections/kafka.h"
+#include "checkers/common/looks.h"
 #include "checkers/durability/durability.h"
-#include "checkers/fault_effects.h"
-#include "checkers/looks.h"
-#include "checkers/messages.h"
-#include "checkers/recovery.h"
+#include "checkers/durability/recovery.h"
+#include "checkers/judge/checker.h"
 
 namespace checkers {
 namespace {

@@ -1,7 +1,7 @@
 #include <new>
 
 #include "harness/cli/command.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 int main(int argc, char** argv) {
   const auto began = harness::SteadyClock::now();

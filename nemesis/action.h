@@ -10,7 +10,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "checkers/effects.h"
+#include "checkers/common/effects.h"
 #include "nemesis/fault_target.h"
 
 namespace nemesis {

@@ -38,8 +38,8 @@ class FaultTarget {
   virtual tl::expected<uint64_t, std::string> dropped_packets() = 0;
 
   // What the calls since the last take_measurements() did, under the names that histories use
-  // (checkers/fault_effects.h): {"stopped_processes", 7}. A call that found nothing to do measures 0. The call that
-  // ends a lasting fault measures what that fault did.
+  // (checkers/cluster/fault_effects.h): {"stopped_processes", 7}. A call that found nothing to do measures 0. The call
+  // that ends a lasting fault measures what that fault did.
   using Measurements = std::map<std::string, uint64_t>;
   virtual Measurements take_measurements() { return {}; }
   // The same of faults that strike some time after their call, and that no call ends.

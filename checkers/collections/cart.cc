@@ -11,9 +11,9 @@
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/reads/seen_too_early.h"
-#include "checkers/replicas.h"
+#include "checkers/replicas/replicas.h"
 #include "checkers/trial.h"
 
 namespace checkers {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/collections/entries.h"
+#include "checkers/common/entries.h"
 #include "checkers/operations.h"
 
 namespace checkers {

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/reads/seen_too_early.h"
+#include "checkers/formats/value_ids.h"
 #include "checkers/trial.h"
-#include "checkers/value_ids.h"
 
 namespace checkers {
 namespace {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/messages.h"
 #include "checkers/collections/growing_set.h"
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/messages.h"
-#include "checkers/reads/seen_too_early.h"
+#include "checkers/formats/value_ids.h"
 #include "checkers/trial.h"
-#include "checkers/value_ids.h"
 
 namespace checkers {
 namespace {

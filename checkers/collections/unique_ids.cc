@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "checkers/explain.h"
+#include "checkers/formats/value_ids.h"
 #include "checkers/trial.h"
-#include "checkers/value_ids.h"
 
 namespace checkers {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "checkers/common/effects.h"
 #include "checkers/durability/tally.h"
-#include "checkers/effects.h"
 
 namespace checkers {
 namespace {

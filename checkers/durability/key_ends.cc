@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/register_writes.h"
+#include "checkers/common/register_writes.h"
 
 namespace checkers {
 

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "checkers/durability/tally.h"
-#include "checkers/value_ids.h"
+#include "checkers/formats/value_ids.h"
 
 namespace checkers {
 namespace {

@@ -1,10 +1,10 @@
 # Histories as files, and the history itself: all that the fuzz targets of the readers need.
 add_library(history_formats STATIC
-  ../history.cc
-  ../packed_history.cc
-  ../utf8.cc
-  ../value.cc
-  ../value_ids.cc
+  ../base/history.cc
+  ../base/packed_history.cc
+  ../base/utf8.cc
+  ../base/value.cc
+  value_ids.cc
   edn_history.cc
   edn_operation.cc
   edn_read.cc

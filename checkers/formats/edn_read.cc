@@ -12,9 +12,9 @@
 #include <set>
 #include <tuple>
 
+#include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
 #include "checkers/formats/json.h"
-#include "checkers/utf8.h"
 
 namespace checkers {
 namespace {

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "checkers/formats/text_input.h"
+#include "checkers/formats/value_ids.h"
 #include "checkers/history.h"
 #include "checkers/history_file.h"
 #include "checkers/numbering.h"
 #include "checkers/packed_history.h"
-#include "checkers/value_ids.h"
 
 namespace checkers {
 

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
-#include "checkers/utf8.h"
 
 namespace checkers {
 namespace {

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
 #include "checkers/formats/edn.h"
 #include "checkers/formats/history_builder.h"
 #include "checkers/formats/jepsen_operation.h"
-#include "checkers/utf8.h"
 
 namespace checkers {
 namespace {

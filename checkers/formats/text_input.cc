@@ -4,8 +4,8 @@
 #include <istream>
 #include <sstream>
 
+#include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
-#include "checkers/utf8.h"
 
 namespace checkers {
 namespace {

@@ -7,8 +7,8 @@
 #include <unordered_map>
 
 #include "checkers/formats/jepsen_operation.h"
+#include "checkers/formats/value_ids.h"
 #include "checkers/linear/list_append.h"
-#include "checkers/value_ids.h"
 
 namespace checkers::linear {
 namespace {

@@ -7,8 +7,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/formats/value_ids.h"
 #include "checkers/linear/linearizability.h"
-#include "checkers/value_ids.h"
 
 namespace checkers::linear {
 

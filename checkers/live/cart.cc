@@ -13,7 +13,7 @@
 #include <set>
 #include <unordered_map>
 
-#include "checkers/collections/entries.h"
+#include "checkers/common/entries.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 

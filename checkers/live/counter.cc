@@ -7,7 +7,7 @@
 
 #include <unordered_map>
 
-#include "checkers/counter_sums.h"
+#include "checkers/counter/counter_sums.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/effects.h"
+#include "checkers/common/effects.h"
 
 namespace checkers {
 

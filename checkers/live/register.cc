@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
-#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {

@@ -7,10 +7,10 @@
 #include <deque>
 #include <map>
 
+#include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
-#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {

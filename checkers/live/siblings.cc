@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
 #include "checkers/live/live.h"
 #include "checkers/live/recent.h"
-#include "checkers/register_writes.h"
 
 namespace checkers {
 namespace {

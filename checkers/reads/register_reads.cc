@@ -6,9 +6,9 @@
 #include <optional>
 #include <unordered_map>
 
-#include "checkers/acknowledged_writes.h"
-#include "checkers/reads/seen_too_early.h"
-#include "checkers/register_writes.h"
+#include "checkers/common/acknowledged_writes.h"
+#include "checkers/common/register_writes.h"
+#include "checkers/common/seen_too_early.h"
 
 namespace checkers {
 namespace {

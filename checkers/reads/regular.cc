@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/reads/register_reads.h"
-#include "checkers/reads/seen_too_early.h"
 
 namespace checkers {
 namespace {

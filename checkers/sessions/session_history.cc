@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/reads/seen_too_early.h"
-#include "checkers/value_ids.h"
+#include "checkers/formats/value_ids.h"
 
 namespace checkers {
 namespace {

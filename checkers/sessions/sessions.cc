@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <span>
 
+#include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
-#include "checkers/reads/seen_too_early.h"
 #include "checkers/sessions/session_guarantees.h"
 #include "checkers/sessions/session_history.h"
 #include "checkers/trial.h"

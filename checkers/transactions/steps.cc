@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/explain.h"
-#include "checkers/value_ids.h"
+#include "checkers/formats/value_ids.h"
 
 namespace checkers::transactions {
 namespace {

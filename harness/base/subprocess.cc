@@ -13,7 +13,7 @@
 #include <set>
 #include <thread>
 
-#include "checkers/over_budget.h"
+#include "checkers/common/over_budget.h"
 #include "harness/base/keeper.h"
 #include "harness/base/process_tree.h"
 

@@ -9,15 +9,15 @@
 #include <sstream>
 #include <thread>
 
+#include "harness/base/child.h"
+#include "harness/base/duration.h"
+#include "harness/base/scratch.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/own_run.h"
-#include "harness/cli/child.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/scratch.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
+#include "harness/session/run.h"
 #include "harness/systems/system.h"
 
 namespace harness {

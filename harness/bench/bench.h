@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/cli/program.h"
+#include "harness/base/program.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/cli/child.h"
+#include "harness/base/child.h"
 
 namespace harness {
 

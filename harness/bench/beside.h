@@ -10,7 +10,7 @@
 #include <string>
 
 #include "checkers/linear/linearizability.h"
-#include "harness/run/scratch.h"
+#include "harness/base/scratch.h"
 
 namespace harness {
 

@@ -7,14 +7,14 @@
 #include <optional>
 #include <thread>
 
+#include "harness/base/duration.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/beside.h"
 #include "harness/bench/high_water.h"
 #include "harness/bench/histories.h"
 #include "harness/bench/spent.h"
-#include "harness/cli/workers.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
+#include "harness/session/workers.h"
 
 namespace harness {
 

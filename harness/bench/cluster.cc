@@ -10,10 +10,10 @@
 #include <sstream>
 #include <thread>
 
+#include "harness/base/program.h"
 #include "harness/bench/load.h"
-#include "harness/cli/program.h"
 #include "harness/report/text.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 namespace harness::bench {
 

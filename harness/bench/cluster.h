@@ -9,10 +9,10 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/child.h"
+#include "harness/base/scratch.h"
 #include "harness/bench/load.h"
-#include "harness/cli/child.h"
 #include "harness/report/terminal.h"
-#include "harness/run/scratch.h"
 
 namespace harness::bench {
 

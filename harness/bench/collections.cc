@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "checkers/collections/growing_set.h"
-#include "checkers/counter_sums.h"
+#include "checkers/counter/counter_sums.h"
 #include "checkers/verdict.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/spent.h"

@@ -8,10 +8,10 @@
 #include "checkers/formats/edn.h"
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
+#include "harness/base/duration.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/spent.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
 
 namespace harness {
 

@@ -9,10 +9,10 @@
 #include <cmath>
 #include <thread>
 
+#include "harness/base/duration.h"
 #include "harness/bench/cluster.h"
 #include "harness/bench/load.h"
 #include "harness/report/text.h"
-#include "harness/run/duration.h"
 #include "harness/systems/resp.h"
 #include "node/ring/ring.h"
 

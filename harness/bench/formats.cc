@@ -5,12 +5,12 @@
 #include <sstream>
 
 #include "checkers/history_file.h"
+#include "harness/base/duration.h"
+#include "harness/base/event_loop.h"
 #include "harness/bench/bench.h"
-#include "harness/cli/workers.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/event_loop.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
+#include "harness/session/workers.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/cli/allocator.h"
+#include "harness/base/allocator.h"
 
 namespace harness {
 

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/cluster.h"
 #include "harness/bench/own_run.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

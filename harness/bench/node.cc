@@ -5,12 +5,12 @@
 #include <thread>
 #include <utility>
 
+#include "harness/base/duration.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/cluster.h"
 #include "harness/bench/load.h"
 #include "harness/report/text.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 namespace harness::bench {
 

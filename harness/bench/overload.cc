@@ -1,10 +1,10 @@
 // Overload: three times what is possible, asked for by clients who do not wait (row F4).
 #include <fmt/format.h>
 
+#include "harness/base/duration.h"
 #include "harness/bench/cluster.h"
 #include "harness/bench/load.h"
 #include "harness/report/text.h"
-#include "harness/run/duration.h"
 
 namespace harness::bench {
 

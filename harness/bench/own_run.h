@@ -11,9 +11,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/cli/child.h"
-#include "harness/cli/program.h"
-#include "harness/run/scratch.h"
+#include "harness/base/child.h"
+#include "harness/base/program.h"
+#include "harness/base/scratch.h"
 
 namespace harness {
 

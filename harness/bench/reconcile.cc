@@ -1,11 +1,11 @@
 // Histories a second for the starters of docs/reconcile.md: `harness bench reconcile`.
 #include <fmt/format.h>
 
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/cluster.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 
+#include "harness/base/child.h"
+#include "harness/base/duration.h"
+#include "harness/base/scratch.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/spent.h"
-#include "harness/cli/child.h"
-#include "harness/report/html_report.h"
-#include "harness/run/duration.h"
-#include "harness/run/scratch.h"
-#include "harness/run/store.h"
+#include "harness/report/page/html_report.h"
+#include "harness/session/store.h"
 
 namespace harness {
 

@@ -6,10 +6,10 @@
 #include <cmath>
 
 #include "checkers/verdict.h"
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
 #include "harness/bench/bench.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/signals.h"
 #include "node/membership/profiles.h"
 #include "node/reconfiguration/change.h"
 #include "node/ring/layout.h"

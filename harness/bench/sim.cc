@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <thread>
 
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/spent.h"
-#include "harness/fuzz/campaign.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
+#include "harness/search/fuzz/campaign.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

@@ -12,12 +12,12 @@
 #include "checkers/explain.h"
 #include "checkers/history_file.h"
 #include "checkers/operations.h"
+#include "harness/base/duration.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/own_run.h"
-#include "harness/cli/command.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
+#include "harness/settings/run_flags.h"
 #include "nemesis/nemesis.h"
 
 namespace harness {
@@ -104,24 +104,31 @@ struct SlaRun {
   int seed = kSlaSeed;
 };
 
+TypedFlags flags_of(const SlaRun& run, const BenchFlags& flags) {
+  TypedFlags typed = {{"workload", "cart"},
+                      {run.mode, ""},
+                      {"nemesis", run.nemesis},
+                      {"coordination", run.coordination},
+                      {"rate", fmt::format("{}", flags.rate)},
+                      {"concurrency", std::to_string(run.clients)},
+                      {"time-limit", flags.time_limit},
+                      {"seed", std::to_string(run.seed)}};
+  if (run.nemesis == "kill-storage") typed["storage"] = "redis";
+  return typed;
+}
+
 Words words_of(const SlaRun& run, const BenchFlags& flags) {
-  Words words = {"--workload", "cart", "--" + run.mode};
-  const auto flag = [&words](const char* name, const std::string& value) { words.insert(words.end(), {name, value}); };
-  flag("--nemesis", run.nemesis);
-  flag("--coordination", run.coordination);
-  flag("--rate", fmt::format("{}", flags.rate));
-  flag("--concurrency", std::to_string(run.clients));
-  flag("--time-limit", flags.time_limit);
-  flag("--seed", std::to_string(run.seed));
-  if (run.nemesis == "kill-storage") flag("--storage", "redis");
+  Words words;
+  for (const auto& [name, value] : flags_of(run, flags)) {
+    words.push_back("--" + name);
+    if (!value.empty()) words.push_back(value);
+  }
   return words;
 }
 
-// What `harness run` says against it; nothing: it will do.
+// Why `harness run` would refuse this run, if it would.
 std::optional<std::string> objection(const SlaRun& sla, const BenchFlags& flags, const System& system) {
-  const auto run = parse_run_flags(words_of(sla, flags));
-  if (!run) return run.error();
-  const auto settings = settings_of(*run, system);
+  const auto settings = settings_of(flags_of(sla, flags), system);
   if (!settings) return settings.error();
   return std::nullopt;
 }

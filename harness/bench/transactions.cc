@@ -6,12 +6,12 @@
 #include <array>
 
 #include "checkers/verdict.h"
+#include "harness/base/duration.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/high_water.h"
 #include "harness/bench/histories.h"
 #include "harness/bench/spent.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
 #include "workloads/workload.h"
 
 namespace harness {

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <filesystem>
 
+#include "harness/base/duration.h"
 #include "harness/bench/cluster.h"
-#include "harness/run/duration.h"
 
 namespace harness::bench {
 

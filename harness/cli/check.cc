@@ -9,18 +9,18 @@
 
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/verdict.h"
-#include "harness/cli/check_flags.h"
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/exports.h"
 #include "harness/cli/results.h"
 #include "harness/report/check_progress.h"
-#include "harness/report/html_report.h"
+#include "harness/report/page/html_report.h"
 #include "harness/report/proofs.h"
 #include "harness/report/text.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
+#include "harness/session/check_flags.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 
 namespace harness {
 

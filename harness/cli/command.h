@@ -8,9 +8,9 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/cli/program.h"
-#include "harness/run/loop.h"
-#include "harness/run/run_flags.h"
+#include "harness/base/loop.h"
+#include "harness/base/program.h"
+#include "harness/settings/run_flags.h"
 
 namespace CLI {
 class App;

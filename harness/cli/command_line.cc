@@ -8,7 +8,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/grammar.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

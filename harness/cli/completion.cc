@@ -8,8 +8,8 @@
 
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
+#include "harness/base/shell.h"
 #include "harness/cli/grammar.h"
-#include "harness/run/shell.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"

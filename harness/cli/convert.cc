@@ -7,12 +7,12 @@
 #include "checkers/formats/exported_run.h"
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/history_file.h"
-#include "harness/cli/check_flags.h"
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/report/check_progress.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
+#include "harness/session/check_flags.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

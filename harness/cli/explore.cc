@@ -4,13 +4,13 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
+#include "harness/base/duration.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
-#include "harness/explore/explore.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
+#include "harness/search/explore/explore.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

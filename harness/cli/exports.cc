@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "checkers/checker.h"
-#include "checkers/effects.h"
-#include "checkers/looks.h"
-#include "checkers/overall.h"
+#include "checkers/common/effects.h"
+#include "checkers/common/looks.h"
+#include "checkers/judge/checker.h"
+#include "checkers/judge/overall.h"
 
 namespace harness {
 namespace {

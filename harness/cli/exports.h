@@ -2,7 +2,7 @@
 #pragma once
 
 #include "checkers/verdict.h"
-#include "harness/cli/check_flags.h"
+#include "harness/session/check_flags.h"
 
 namespace harness {
 

@@ -8,20 +8,20 @@
 #include <thread>
 
 #include "checkers/verdict.h"
+#include "harness/base/comma_list.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/print_schedule.h"
 #include "harness/cli/results.h"
-#include "harness/fuzz/campaign.h"
-#include "harness/fuzz/repeatable.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
-#include "harness/run/comma_list.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/run_flags.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
+#include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
+#include "harness/settings/run_flags.h"
 
 namespace harness {
 

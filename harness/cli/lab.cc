@@ -10,17 +10,17 @@
 #include <sstream>
 #include <thread>
 
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/lab/grade_formats.h"
 #include "harness/lab/grader.h"
 #include "harness/lab/handout.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 
 namespace harness {
 

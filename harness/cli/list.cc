@@ -6,11 +6,11 @@
 #include <iterator>
 
 #include "checkers/verdict.h"
+#include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
+#include "harness/session/run.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"

@@ -6,14 +6,14 @@
 #include <algorithm>
 
 #include "checkers/verdict.h"
+#include "harness/base/comma_list.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/fuzz/anomalies.h"
 #include "harness/report/terminal.h"
-#include "harness/run/comma_list.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
+#include "harness/search/fuzz/anomalies.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

@@ -4,13 +4,13 @@
 #include <CLI/CLI.hpp>
 #include <sstream>
 
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
-#include "harness/placement/placement.h"
 #include "harness/report/terminal.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
+#include "harness/search/placement/placement.h"
+#include "harness/session/run.h"
 
 namespace harness {
 

@@ -6,18 +6,18 @@
 #include <iostream>
 
 #include "checkers/formats/text_input.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
 #include "harness/cli/reconcile_report.h"
-#include "harness/reconcile/model.h"
-#include "harness/reconcile/plan.h"
-#include "harness/reconcile/replay.h"
 #include "harness/report/check_progress.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
+#include "harness/search/reconcile/model.h"
+#include "harness/search/reconcile/plan.h"
+#include "harness/search/reconcile/replay.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 
 namespace harness {
 

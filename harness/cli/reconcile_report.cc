@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "harness/reconcile/laws.h"
-#include "harness/reconcile/story.h"
-#include "harness/run/duration.h"
+#include "harness/base/duration.h"
+#include "harness/search/reconcile/laws.h"
+#include "harness/search/reconcile/story.h"
 
 namespace harness {
 

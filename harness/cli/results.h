@@ -4,8 +4,8 @@
 
 #include <iostream>
 
-#include "harness/fuzz/campaign.h"
-#include "harness/run/artifacts.h"
+#include "harness/search/fuzz/campaign.h"
+#include "harness/session/artifacts.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <iostream>
 
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/fuzz/repeatable.h"
-#include "harness/run/schedule_file.h"
-#include "harness/run/signals.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/settings/schedule_file.h"
 
 namespace harness {
 

@@ -3,13 +3,13 @@
 #include <CLI/CLI.hpp>
 #include <filesystem>
 
+#include "harness/base/event_loop.h"
+#include "harness/base/signals.h"
+#include "harness/browser/serve/site.h"
 #include "harness/cli/command.h"
 #include "harness/report/text.h"
-#include "harness/run/event_loop.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
-#include "harness/serve/site.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 
 namespace harness {
 

@@ -3,14 +3,14 @@
 #include <CLI/CLI.hpp>
 
 #include "checkers/explain.h"
-#include "harness/cli/check_flags.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/report/story/subject.h"
 #include "harness/report/terminal.h"
-#include "harness/run/run.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
-#include "harness/story/subject.h"
+#include "harness/session/check_flags.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 #include "harness/web/page.h"
 
 namespace harness {

@@ -7,19 +7,19 @@
 #include <map>
 #include <set>
 
+#include "harness/base/event_loop.h"
+#include "harness/base/scratch.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/hosts/posix.h"
 #include "harness/report/terminal.h"
-#include "harness/run/event_loop.h"
 #include "harness/run/hosts_thread.h"
 #include "harness/run/node_log.h"
 #include "harness/run/phases.h"
-#include "harness/run/run.h"
-#include "harness/run/scratch.h"
-#include "harness/run/shell.h"
-#include "harness/run/signals.h"
-#include "harness/run/store.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
 #include "harness/systems/client.h"
 
 namespace harness {

@@ -7,11 +7,11 @@
 #include <cmath>
 
 #include "checkers/transactions/models.h"
+#include "harness/base/comma_list.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/cli/command.h"
-#include "harness/run/comma_list.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/shell.h"
+#include "harness/session/run.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/completion.h"
 #include "harness/cli/manual.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 #include "node/runtime/command_line.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/dashboard/up.h"
+#include "harness/session/up.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <array>
 #include <string_view>
 
+#include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/run/signals.h"
 
 namespace harness {
 

@@ -1,11 +1,11 @@
 add_library(harness_hosts STATIC
-  channel.cc
+  local/channel.cc
   command.cc
-  firewall.cc
-  hosts_client.cc
-  local_hosts.cc
-  node_processes.cc
+  local/firewall.cc
+  local/hosts_client.cc
+  local/local_hosts.cc
+  local/node_processes.cc
   posix.cc
-  star.cc
-  warden.cc)
+  local/star.cc
+  local/warden.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt)

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "harness/lab/run_apart.h"
-#include "harness/run/run.h"
+#include "harness/session/run.h"
 
 namespace harness::lab {
 

@@ -6,15 +6,15 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/fuzz/repeatable.h"
-#include "harness/fuzz/shrink.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
 #include "harness/lab/answers.h"
 #include "harness/lab/costs.h"
 #include "harness/mend/isolated_part.h"
-#include "harness/run/duration.h"
-#include "harness/run/run.h"
-#include "harness/run/schedule_file.h"
-#include "harness/run/shell.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/shrink.h"
+#include "harness/session/run.h"
+#include "harness/settings/schedule_file.h"
 #include "harness/systems/program/replaced.h"
 
 namespace harness::lab {

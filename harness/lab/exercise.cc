@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/base/shell.h"
 #include "harness/lab/costs.h"
-#include "harness/run/shell.h"
 #include "harness/systems/program/toml_fields.h"
 
 namespace harness::lab {

@@ -11,14 +11,14 @@
 #include <set>
 
 #include "harness/base/confinement.h"
-#include "harness/fuzz/children.h"
+#include "harness/base/duration.h"
+#include "harness/base/scratch.h"
+#include "harness/base/signals.h"
 #include "harness/lab/cgroups.h"
 #include "harness/lab/run_apart.h"
 #include "harness/lab/sandbox.h"
 #include "harness/lab/submission.h"
-#include "harness/run/duration.h"
-#include "harness/run/scratch.h"
-#include "harness/run/signals.h"
+#include "harness/search/fuzz/children.h"
 #include "harness/systems/program/replaced.h"
 
 namespace harness::lab {

@@ -16,8 +16,8 @@
 #include "checkers/formats/text_input.h"
 #include "harness/base/confinement.h"
 #include "harness/base/subprocess.h"
-#include "harness/fuzz/children.h"
-#include "harness/run/run.h"
+#include "harness/search/fuzz/children.h"
+#include "harness/session/run.h"
 
 namespace harness::lab {
 

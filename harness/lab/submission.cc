@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/base/shell.h"
 #include "harness/lab/run_apart.h"
-#include "harness/run/shell.h"
 
 namespace harness::lab {
 

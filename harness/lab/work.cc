@@ -11,7 +11,7 @@
 #include "harness/lab/answers.h"
 #include "harness/lab/run_apart.h"
 #include "harness/report/terminal.h"
-#include "harness/run/store.h"
+#include "harness/session/store.h"
 #include "harness/systems/program/toml_fields.h"
 
 namespace harness::lab {

@@ -7,8 +7,8 @@
 #include <fstream>
 
 #include "checkers/formats/json.h"
-#include "harness/maelstrom/topology.h"
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
+#include "harness/settings/topology.h"
 #include "node/wire/message.h"
 #include "node/wire/resp.h"
 

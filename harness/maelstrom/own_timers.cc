@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "harness/base/process_tree.h"
-#include "harness/run/signals.h"
+#include "harness/base/signals.h"
 
 namespace harness::maelstrom {
 namespace {

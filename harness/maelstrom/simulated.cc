@@ -1,9 +1,31 @@
 #include "harness/maelstrom/simulated.h"
 
-#include "checkers/looks.h"
-#include "checkers/messages.h"
+#include "checkers/cluster/messages.h"
+#include "checkers/common/looks.h"
 
 namespace harness {
+
+namespace {
+
+sim::WorldSetup world_setup(const RunSettings& settings) {
+  sim::WorldSetup setup;
+  setup.seed = settings.cluster.seed;
+  setup.network.shortest = settings.world.shortest_latency;
+  setup.network.longest = settings.world.longest_latency;
+  setup.shortest_sync = settings.world.shortest_sync;
+  setup.longest_sync = settings.world.longest_sync;
+  setup.network.drawn = settings.world.drawn;
+  using Distribution = sim::Delay::Distribution;
+  const std::string& distribution = settings.programs.latency_dist;
+  setup.network.delay = {settings.programs.latency, distribution == "uniform"       ? Distribution::kUniform
+                                                    : distribution == "exponential" ? Distribution::kExponential
+                                                                                    : Distribution::kConstant};
+  setup.first_number = settings.programs.first_node;
+  setup.audited = settings.cluster.mend.empty();  // what students write is judged by what clients see
+  return setup;
+}
+
+}  // namespace
 
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs) {
   sim::WorldSetup setup = world_setup(settings);

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "harness/maelstrom/cluster.h"
-#include "harness/run/settings.h"
+#include "harness/settings/settings.h"
 #include "harness/sim/simulation.h"
 
 namespace harness {
@@ -18,7 +18,7 @@ struct Simulated {
 // `logs`: a folder for what programs write to their standard error; empty: it is lost.
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs);
 
-// For the end of the history: how many messages there were, and which limits they had (checkers/messages.h).
+// For the end of the history: how many messages there were, and which limits they had (checkers/cluster/messages.h).
 checkers::Event messages_record(const maelstrom::Cluster& cluster, const ProgramSettings& settings);
 
 }  // namespace harness

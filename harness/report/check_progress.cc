@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/run/duration.h"
+#include "harness/base/duration.h"
 
 namespace harness {
 

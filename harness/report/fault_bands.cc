@@ -7,9 +7,9 @@
 #include <set>
 #include <utility>
 
-#include "checkers/effects.h"
+#include "checkers/common/effects.h"
+#include "checkers/common/looks.h"
 #include "checkers/explain.h"
-#include "checkers/looks.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/run/duration.h"
+#include "harness/base/duration.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/history_file.h"
-#include "harness/run/duration.h"
+#include "harness/base/duration.h"
 
 namespace harness {
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "harness/base/duration.h"
 #include "harness/report/operations_table.h"
-#include "harness/run/duration.h"
 
 namespace harness {
 

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/loop.h"
 #include "harness/run/final_reads.h"
-#include "harness/run/loop.h"
 #include "harness/run/operations.h"
 #include "harness/run/recorder.h"
 #include "harness/run/roster.h"

@@ -2,9 +2,9 @@
 // (phases.h) are the same in both.
 #pragma once
 
+#include "harness/base/loop.h"
 #include "harness/hosts/hosts.h"
 #include "harness/run/hosts_worker.h"
-#include "harness/run/loop.h"
 #include "harness/systems/connection.h"
 
 namespace harness {

@@ -7,8 +7,8 @@
 #include <memory>
 #include <utility>
 
-#include "checkers/fault_effects.h"
-#include "checkers/looks.h"
+#include "checkers/cluster/fault_effects.h"
+#include "checkers/common/looks.h"
 
 namespace harness {
 

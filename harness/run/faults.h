@@ -1,6 +1,6 @@
 // Carries out a schedule of faults: hands each to the hosts' worker when it is due, and records it twice, when it is
 // commanded and when its effect was in force. So the history's span of a fault always covers the real one. The
-// second record has what the hosts measured (checkers/fault_effects.h).
+// second record has what the hosts measured (checkers/cluster/fault_effects.h).
 #pragma once
 
 #include <functional>
@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/base/loop.h"
 #include "harness/run/hosts_worker.h"
-#include "harness/run/loop.h"
 #include "harness/run/members.h"
 #include "harness/run/recorder.h"
 #include "nemesis/schedule.h"

@@ -8,7 +8,7 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/hosts/local_hosts.h"
+#include "harness/hosts/local/local_hosts.h"
 #include "harness/run/hosts_worker.h"
 
 namespace harness {

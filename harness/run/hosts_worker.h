@@ -4,8 +4,8 @@
 
 #include <functional>
 
+#include "harness/base/loop.h"
 #include "harness/hosts/hosts.h"
-#include "harness/run/loop.h"
 
 namespace harness {
 

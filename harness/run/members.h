@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/run/roster.h"
 #include "harness/systems/connection.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/run/pacing.h"
 #include "nemesis/schedule.h"
 #include "workloads/workload.h"

@@ -4,7 +4,7 @@
 
 #include <chrono>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "workloads/workload.h"
 
 namespace harness {

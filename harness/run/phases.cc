@@ -8,10 +8,10 @@
 #include <set>
 #include <utility>
 
-#include "checkers/recovery.h"
+#include "checkers/durability/recovery.h"
+#include "harness/base/duration.h"
 #include "harness/hosts/command.h"
 #include "harness/run/convergence.h"
-#include "harness/run/duration.h"
 #include "harness/run/write_probe.h"
 
 namespace harness {

@@ -21,8 +21,8 @@
 #include "harness/run/probe.h"
 #include "harness/run/recorder.h"
 #include "harness/run/replicas.h"
-#include "harness/run/settings.h"
 #include "harness/run/tables.h"
+#include "harness/settings/settings.h"
 #include "harness/systems/system.h"
 #include "nemesis/schedule.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/looks.h"
+#include "checkers/common/looks.h"
 
 namespace harness {
 

@@ -17,7 +17,7 @@
 
 #include "checkers/history.h"
 #include "checkers/live/live.h"
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 
 namespace harness {
 

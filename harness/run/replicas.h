@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "checkers/history.h"
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/run/roster.h"
 #include "harness/systems/connection.h"
 #include "harness/systems/dump_json.h"

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/systems/connection.h"
 #include "harness/systems/routing.h"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "checkers/looks.h"
+#include "checkers/common/looks.h"
 
 namespace harness {
 

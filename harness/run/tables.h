@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/run/recorder.h"
 #include "harness/systems/connection.h"
 #include "harness/systems/system.h"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "checkers/looks.h"
+#include "checkers/common/looks.h"
 #include "workloads/writes.h"
 
 namespace harness {

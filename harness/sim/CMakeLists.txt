@@ -2,3 +2,10 @@
 # harness_lib.)
 add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc)
 target_link_libraries(harness_world PUBLIC node_core)
+target_sources(harness_lib PRIVATE
+  redis.cc
+  redis_host.cc
+  sim_connection.cc
+  sim_hosts.cc
+  sim_loop.cc
+  simulation.cc)

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "node/base/time.h"
 
 namespace harness::sim {

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "harness/systems/resp.h"
 
 namespace harness::sim {

@@ -2,7 +2,7 @@
 
 #include <signal.h>
 
-#include "checkers/fault_effects.h"
+#include "checkers/cluster/fault_effects.h"
 #include "harness/mend/isolated_part.h"
 #include "harness/sim/redis_host.h"
 #include "node/runtime/command_line.h"
@@ -11,7 +11,7 @@ namespace harness::sim {
 
 namespace {
 
-constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/firewall.h)
+constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/local/firewall.h)
 constexpr uint16_t kPort = 7000;
 constexpr uint16_t kRedisPort = 6379;
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "harness/run/loop.h"
+#include "harness/base/loop.h"
 #include "harness/sim/world.h"
 
 namespace harness::sim {

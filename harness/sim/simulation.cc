@@ -1,6 +1,6 @@
 #include "harness/sim/simulation.h"
 
-#include "checkers/over_budget.h"
+#include "checkers/common/over_budget.h"
 
 namespace harness::sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "node/base/contains.h"
 #include "node/base/hash.h"
 #include "node/wire/message.h"

@@ -1,29 +1,30 @@
 # Systems under test, and the client that talks to them.
 add_library(harness_systems STATIC
   attempts.cc
-  bugs.cc
+  dynamo/bugs.cc
   client.cc
   dump_json.cc
-  dynamo.cc
-  dynamo_reply.cc
-  dynamo_ring.cc
-  dynamo_routing.cc
-  dynamo_script.cc
+  dynamo/dynamo.cc
+  dynamo/dynamo_reply.cc
+  dynamo/dynamo_ring.cc
+  dynamo/dynamo_routing.cc
+  dynamo/dynamo_script.cc
   http_wire.cc
-  maelstrom.cc
+  program/maelstrom.cc
   program/json_script.cc
   program/program_client.cc
   program/program_target.cc
   program/requests.cc
   program/target_file.cc
   program/toml_fields.cc
-  redis.cc
-  redis_script.cc
+  redis/redis.cc
+  redis/redis_script.cc
   resp.cc
   segregated_cart.cc
-  systems.cc
-  dynamo_inspector.cc
-  definite_errors.cc)
+  all.cc
+  dynamo/dynamo_inspector.cc
+  definite_errors.cc
+  reply.cc)
 target_link_libraries(harness_systems
   PUBLIC workloads checkers
   PRIVATE harness_hosts node_core

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/systems/event_ptr.h"
+#include "harness/base/event_ptr.h"
 
 namespace harness {
 namespace {

@@ -1,5 +1,5 @@
-// How people look at a cluster while it runs, and try it by hand (harness/dashboard/): what its nodes say of themselves
-// and of each other, under the same names for every store. Pure, as scripts are: requests out, replies in.
+// How people look at a cluster while it runs, and try it by hand (harness/browser/dashboard/): what its nodes say of
+// themselves and of each other, under the same names for every store. Pure, as scripts are: requests out, replies in.
 #pragma once
 
 #include <string>

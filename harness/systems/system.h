@@ -14,21 +14,12 @@
 
 #include "checkers/history.h"
 #include "harness/hosts/hosts.h"
+#include "harness/systems/reply.h"
 #include "workloads/workload.h"
 
 struct event_base;
 
 namespace harness {
-
-using Request = std::vector<std::string>;
-
-// A RESP2 reply.
-struct Reply {
-  enum class Kind { kStatus, kError, kInteger, kString, kNull, kArray } kind = Kind::kNull;
-  std::string text;  // status, error, string
-  int64_t integer = 0;
-  std::vector<Reply> elements;
-};
 
 // How an operation ended, for the history.
 struct Completion {

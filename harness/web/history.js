@@ -1,4 +1,4 @@
-// The operations of a history, a typed array for each of their properties, as harness/report/columns.cc packs them.
+// The operations of a history, a typed array for each of their properties, as harness/report/page/columns.cc packs them.
 
 /**
  * Of operation i: when it began and ended (microseconds; in a history without times the index of an event), its client's lane

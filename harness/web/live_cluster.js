@@ -2,7 +2,7 @@
 import { data } from "dom";
 
 /**
- * What the server sends (harness/dashboard/dashboard.cc).
+ * What the server sends (harness/browser/dashboard/dashboard.cc).
  * @typedef {object} NodeState
  * @property {string} name
  * @property {boolean} takes_part

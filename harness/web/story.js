@@ -8,7 +8,7 @@ import { h, s } from "dom";
  *             hint?: boolean }} Moment
  * @typedef {{ node: string, kind: string, from: number, to: number | null, text: string }} Band
  * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[],
- *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/story/output.cc writes it.
+ *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/report/story/output.cc writes it.
  */
 
 const kHeader = 34;

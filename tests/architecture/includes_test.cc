@@ -118,7 +118,7 @@ TEST_F(PlantedTree, OnlyLinesThatIncludeCount) {
 
 TEST_F(PlantedTree, QuotedIncludesArePathsFromTheTop) {
   write("checkers/value.h", "");
-  write("checkers/value.cc", "#include \"value.h\"\n");
+  write("checkers/base/value.cc", "#include \"value.h\"\n");
   EXPECT_THAT(violations(), ElementsAre(HasSubstr("not a path from the top of the tree")));
 }
 

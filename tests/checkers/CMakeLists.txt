@@ -1,12 +1,12 @@
 add_executable(checkers_test
-  cart_property_test.cc
+  collections/cart_property_test.cc
   collections/growing_set_test.cc
   collections/queue_test.cc
   corpus_test.cc
-  counter_interval_test.cc
-  counter_property_test.cc
-  disk_test.cc
-  effects_test.cc
+  counter/counter_interval_test.cc
+  counter/counter_property_test.cc
+  common/disk_test.cc
+  common/effects_test.cc
   figures_test.cc
   formats/edn_history_test.cc
   formats/edn_test.cc
@@ -16,30 +16,30 @@ add_executable(checkers_test
   formats/property_test.cc
   from_elsewhere_test.cc
   jepsen_cases_test.cc
-  judge_test.cc
+  judge/judge_test.cc
   known_verdicts_test.cc
   linear/brute_force.cc
-  list_append_property_test.cc
-  live_test.cc
-  operations_test.cc
+  linear/list_append_property_test.cc
+  live/live_test.cc
+  common/operations_test.cc
   oracle_cases.cc
-  packed_test.cc
-  promises_test.cc
-  reads_test.cc
+  base/packed_test.cc
+  judge/promises_test.cc
+  reads/reads_test.cc
   random_siblings.cc
-  register_property_test.cc
-  replicas_test.cc
+  registers/register_property_test.cc
+  replicas/replicas_test.cc
   reports_test.cc
   scenario.cc
   sessions/causal_test.cc
   sessions/sessions_test.cc
   sessions/shared_clocks_test.cc
-  set_property_test.cc
-  siblings_property_test.cc
-  subject_test.cc
-  value_test.cc
-  looks_test.cc
-  kafka_test.cc)
+  collections/set_property_test.cc
+  registers/siblings_property_test.cc
+  common/subject_test.cc
+  base/value_test.cc
+  common/looks_test.cc
+  collections/kafka_test.cc)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)

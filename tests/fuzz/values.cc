@@ -1,7 +1,7 @@
 // Single values: JSON and EDN side by side. The first byte chooses.
+#include "checkers/base/utf8.h"
 #include "checkers/formats/edn.h"
 #include "checkers/formats/json.h"
-#include "checkers/utf8.h"
 #include "tests/fuzz/history_rules.h"
 
 namespace {

@@ -1,32 +1,32 @@
 add_subdirectory(base)
-add_subdirectory(explore)
-add_subdirectory(hosts)
+add_subdirectory(search/explore)
+add_subdirectory(hosts/local)
 add_subdirectory(maelstrom)
-add_subdirectory(placement)
-add_subdirectory(reconcile)
+add_subdirectory(search/placement)
+add_subdirectory(search/reconcile)
 add_subdirectory(systems)
 
 add_executable(harness_test
-  cli/check_flags_test.cc
-  cli/workers_test.cc
+  session/check_flags_test.cc
+  session/workers_test.cc
   report/check_progress_test.cc
-  fuzz/anomalies_test.cc
-  fuzz/campaign_test.cc
-  fuzz/programs_test.cc
-  fuzz/repeat_test.cc
-  fuzz/shrink_test.cc
+  search/fuzz/anomalies_test.cc
+  search/fuzz/campaign_test.cc
+  search/fuzz/programs_test.cc
+  search/fuzz/repeat_test.cc
+  search/fuzz/shrink_test.cc
   maelstrom/dialect_test.cc
   maelstrom/message_log_test.cc
   maelstrom/services_test.cc
   report/fault_bands_test.cc
-  report/html_report_test.cc
+  report/page/html_report_test.cc
   report/progress_test.cc
   report/proofs_test.cc
   report/terminal_test.cc
   report/text_test.cc
-  run/artifacts_test.cc
+  session/artifacts_test.cc
   run/clients_test.cc
-  run/duration_test.cc
+  base/duration_test.cc
   run/fakes.cc
   run/faults_test.cc
   run/node_log_test.cc
@@ -35,21 +35,21 @@ add_executable(harness_test
   run/convergence_test.cc
   run/recorder_test.cc
   run/routes_test.cc
-  run/settings_test.cc
-  run/store_test.cc
+  settings/settings_test.cc
+  session/store_test.cc
   sim/audit_test.cc
   sim/client_driven_test.cc
   sim/redis_host_test.cc
   sim/redis_test.cc
   ../node/runtime/redis_server.cc
   sim/simulated_run_test.cc
-  story/origin_test.cc
+  report/story/origin_test.cc
   systems/replies.cc
-  http/server_test.cc
-  serve/runs_test.cc
+  browser/http/server_test.cc
+  browser/serve/runs_test.cc
   sim/measured_faults_test.cc)
 target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DIR}/tests/checkers/histories"
-  EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/fuzz")
+  EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/search/fuzz")
 target_link_libraries(harness_test PRIVATE harness_lib PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
 # Those with threads of their own: checkers side by side, the recorder's writer.

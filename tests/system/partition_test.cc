@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "harness/hosts/local_hosts.h"
+#include "harness/hosts/local/local_hosts.h"
 #include "harness/systems/system.h"
 #include "tests/system/program.h"
 

@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
+#include "harness/base/event_ptr.h"
 #include "harness/base/line_reader.h"
 #include "harness/base/subprocess.h"
-#include "harness/systems/event_ptr.h"
 
 namespace harness {
 namespace {

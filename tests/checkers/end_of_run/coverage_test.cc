@@ -1,4 +1,4 @@
-#include "checkers/coverage.h"
+#include "checkers/judge/coverage.h"
 
 #include <gtest/gtest.h>
 

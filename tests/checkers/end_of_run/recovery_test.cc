@@ -1,6 +1,6 @@
-#include "checkers/recovery.h"
+#include "checkers/durability/recovery.h"
 
-#include "checkers/looks.h"
+#include "checkers/common/looks.h"
 
 #include <gtest/gtest.h>
 

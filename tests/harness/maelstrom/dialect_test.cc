@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/formats/json.h"
-#include "harness/maelstrom/topology.h"
+#include "harness/settings/topology.h"
 
 namespace harness::maelstrom {
 namespace {

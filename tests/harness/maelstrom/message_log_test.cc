@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/base/scratch.h"
 #include "harness/maelstrom/message_picture.h"
-#include "harness/run/scratch.h"
 
 namespace harness::maelstrom {
 namespace {

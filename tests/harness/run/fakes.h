@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/hosts/local_hosts.h"
-#include "harness/run/event_loop.h"
+#include "harness/base/event_loop.h"
+#include "harness/hosts/local/local_hosts.h"
 #include "harness/run/recorder.h"
 #include "harness/systems/system.h"
 #include "workloads/workload.h"

@@ -4,8 +4,8 @@
 
 #include "harness/run/clients.h"
 #include "harness/systems/client.h"
-#include "harness/systems/dynamo_script.h"
-#include "harness/systems/redis_script.h"
+#include "harness/systems/dynamo/dynamo_script.h"
+#include "harness/systems/redis/redis_script.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "harness/fuzz/play.h"
-#include "harness/systems/dynamo.h"
+#include "harness/search/fuzz/play.h"
+#include "harness/systems/dynamo/dynamo.h"
 #include "nemesis/schedule.h"
 
 namespace harness {

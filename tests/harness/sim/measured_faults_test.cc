@@ -1,8 +1,8 @@
 // Each fault records what it did (docs/files.md, Faults).
 #include <gtest/gtest.h>
 
-#include "harness/fuzz/play.h"
-#include "harness/systems/dynamo.h"
+#include "harness/search/fuzz/play.h"
+#include "harness/systems/dynamo/dynamo.h"
 
 namespace harness {
 namespace {

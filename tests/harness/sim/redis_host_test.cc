@@ -1,8 +1,8 @@
 // Each fault of the simulated Redis bites: it shows a planted bug of the node's storage, and the clean node passes it.
 #include <gmock/gmock.h>
 
-#include "harness/fuzz/campaign.h"
-#include "harness/systems/dynamo.h"
+#include "harness/search/fuzz/campaign.h"
+#include "harness/systems/dynamo/dynamo.h"
 #include "node/bugs.h"
 
 namespace harness {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/run/shell.h"
+#include "harness/base/shell.h"
 #include "tests/node/runtime/redis_server.h"
 
 namespace harness::sim {

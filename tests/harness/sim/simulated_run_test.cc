@@ -6,11 +6,11 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/fuzz/play.h"
-#include "harness/fuzz/swarm.h"
-#include "harness/run/run.h"
+#include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/swarm.h"
+#include "harness/session/run.h"
 #include "harness/sim/world.h"
-#include "harness/systems/dynamo.h"
+#include "harness/systems/dynamo/dynamo.h"
 #include "nemesis/schedule.h"
 #include "node/wire/message.h"
 #include "tests/harness/run/fakes.h"

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/systems/dynamo_script.h"
+#include "harness/systems/dynamo/dynamo_script.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 
 namespace node {
 namespace {

@@ -8,7 +8,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "harness/sim/world.h"
 #include "node/ring/ring.h"
 #include "tests/node/sim/answer.h"

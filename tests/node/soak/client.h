@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {

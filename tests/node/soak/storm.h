@@ -2,7 +2,7 @@
 // join and leave meanwhile. Which kinds a seed has is drawn first: without some of them, others come further.
 #pragma once
 
-#include "harness/sim/random.h"
+#include "harness/base/random.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {

@@ -1,0 +1,86 @@
+// Nodes that died by themselves, and what their logs say.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/common/members.h"
+#include "checkers/common/over_budget.h"
+#include "checkers/explain.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+// A node ends so when its disk fails, is full, or memory is limited: it counts as killed.
+constexpr int kDiskFailed = 75;
+
+bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
+
+bool passed_budget(const NodeExit& exit) {
+  return exit.report.starts_with(std::string(NodeExit::kBrokenRule).append(kOverBudget));
+}
+
+std::string anomaly_of(const NodeExit& exit) {
+  if (passed_budget(exit)) return "over budget";
+  return exit.report.empty() ? "crash" : "error report";
+}
+
+std::string explained(const NodeExit& exit) {
+  if (breaks_rule(exit)) return exit.report + ".";
+  const std::string how =
+      exit.signal != 0 ? fmt::format("ended by signal {}", exit.signal) : fmt::format("exited with code {}", exit.code);
+  return fmt::format("Node {} {} at {}, {}.{}", exit.node, how, seconds(exit.time),
+                     exit.expected ? "when the harness ended it" : "and the harness had not killed it",
+                     exit.report.empty() ? "" : " Its log says: " + exit.report);
+}
+
+}  // namespace
+
+Result check_crashes(const Trial& trial) {
+  const History& history = trial.history;
+  Result result = result_of("crashes", trial.terms.crashes.text);
+  Findings findings;
+  int64_t killed = 0, failed_disks = 0;
+  const NodeExit* over_limit = nullptr;  // the first
+  for (const NodeExit& exit : history.exits) {
+    if (exit.report.starts_with(kPassedLimit)) {
+      if (over_limit == nullptr) over_limit = &exit;
+      continue;
+    }
+    const bool disk = exit.signal == 0 && exit.code == kDiskFailed;
+    killed += exit.expected && !breaks_rule(exit);
+    failed_disks += !exit.expected && disk;
+    const bool crashed = !exit.expected && !disk;
+    if (!crashed && exit.report.empty()) continue;
+    findings.add([&] {
+      Witness witness;
+      witness.anomaly = anomaly_of(exit);
+      witness.replicas = {exit.node};
+      witness.explanation = explained(exit);
+      return witness;
+    });
+  }
+  const auto nodes = static_cast<int64_t>(members_ever(history).size());
+  result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
+  if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
+  if (nodes > 0) result.verdict = Verdict::kValid;
+  findings.move_into(result);
+  result.summary =
+      findings.count() > 0
+          ? fmt::format("{} by itself or reported an error",
+                        fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
+      : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
+                  : "no node was watched";
+  // The limit is the harness' own, and may be too low for a correct store.
+  if (over_limit != nullptr) {
+    if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
+    result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),
+                                  over_limit->report.substr(kPassedLimit.size()));
+  }
+  if (std::any_of(history.exits.begin(), history.exits.end(), passed_budget)) {
+    result.summary = "the nodes did not come to rest within the budget of a simulated run";
+  }
+  return result;
+}
+
+}  // namespace checkers

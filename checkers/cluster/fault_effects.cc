@@ -1,0 +1,168 @@
+#include "checkers/cluster/fault_effects.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "checkers/common/effects.h"
+#include "checkers/explain.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+struct FaultMeasure {
+  std::string_view field;
+  std::string_view words;
+  // Of a measurement that stands in the record that ends a fault: the names of the records that begin it.
+  std::array<std::string_view, 4> begun_by = {};
+
+  bool comes_at_the_end() const { return !begun_by.front().empty(); }
+  bool is_of(const Event& begin) const {
+    return std::find(begun_by.begin(), begun_by.end(), begin.f) != begun_by.end();
+  }
+};
+
+// The first of these that a record has decides whether its fault had an effect.
+constexpr FaultMeasure kFaultMeasures[] = {
+    {kDroppedPackets, "packets dropped", {"start-partition"}},
+    {kLostReplies, "replies lost", {"start-drop-acks"}},
+    {kDisturbedMessages, "messages lost, doubled or overtaken", {"bad-network"}},
+    {kDelayedMessages, "messages delayed", {"slow-links"}},
+    {kDisturbedWrites, "writes to disk disturbed", {"slow-disk", "hang-disk", "fail-disk", "tear-disk"}},
+    {kFailedTries, "tries to use Redis failed", {"stall-storage", "lru-storage", "lazy-storage", "tight-storage"}},
+    {kEvictions, "tables evicted", {"evict-storage"}},
+    {kChangedMembers, "members changed"},
+    {kLostBytes, "bytes of disk lost"},
+    {kKilledProcesses, "processes killed"},
+    {kStoppedProcesses, "processes stopped"},
+    {kChangedClocks, "clocks changed"},
+};
+
+struct FaultEffects {
+  struct Idle {
+    int64_t event = 0;  // index of the record with the measurement
+    std::string text;   // "pause of n2 at 1.204 s: no processes stopped"
+  };
+  int64_t measured = 0;                           // faults
+  int64_t unmeasured = 0;                         // faults of which the history has no measurement
+  std::vector<Idle> idle;                         // the measured faults that had no effect
+  std::map<const FaultMeasure*, int64_t> totals;  // of each measurement that occurs
+
+  bool none_had_any() const { return measured > 0 && unmeasured == 0 && static_cast<int64_t>(idle.size()) == measured; }
+};
+
+bool begins_a_fault(const Event& event) {
+  constexpr Effect kOthers[] = {Effect::kNone,    Effect::kWhole,       Effect::kUp,
+                                Effect::kResumed, Effect::kStorageBack, Effect::kRepliesHeard,
+                                Effect::kFast,    Effect::kClockTrue,   Effect::kDiskGood};
+  return std::find(std::begin(kOthers), std::end(kOthers), effect_of(event)) == std::end(kOthers) ||
+         std::any_of(std::begin(kFaultMeasures), std::end(kFaultMeasures),
+                     [&event](const FaultMeasure& measure) { return measure.is_of(event); });
+}
+
+const FaultMeasure* deciding_measure(const Event& event) {
+  if (!event.fields["done"].boolean()) return nullptr;
+  for (const FaultMeasure& measure : kFaultMeasures) {
+    if (!event.value[measure.field].is_null()) return &measure;
+  }
+  return nullptr;
+}
+
+std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
+  std::vector<std::string> nodes;
+  for (const Value& node : begin.value["nodes"].list()) nodes.push_back(node.string());
+  constexpr std::string_view kStart = "start-";
+  return fmt::format("{}{} at {}: no {}", begin.f.substr(begin.f.starts_with(kStart) ? kStart.size() : 0),
+                     nodes.empty() ? "" : " of " + join(nodes, " "), seconds(begin.time), measure.words);
+}
+
+// Takes the faults out of `open` that the record `end` ends, and returns the first of them; or null.
+const Event* take_ended(std::vector<const Event*>& open, const Event& end, const FaultMeasure& measure) {
+  const List& healed = end.value["nodes"].list();  // none: all
+  const auto ended = [&](const Event* begin) {
+    const List& struck = begin->value["nodes"].list();
+    return measure.is_of(*begin) && (healed.empty() || std::find_first_of(struck.begin(), struck.end(), healed.begin(),
+                                                                          healed.end()) != struck.end());
+  };
+  const auto first = std::find_if(open.begin(), open.end(), ended);
+  const Event* begin = first == open.end() ? nullptr : *first;
+  std::erase_if(open, ended);
+  return begin;
+}
+
+FaultEffects effects_in(const std::vector<const Event*>& records) {
+  FaultEffects effects;
+  std::vector<const Event*> open;  // faults without a measurement so far
+  for (const Event* event : records) {
+    const FaultMeasure* deciding = deciding_measure(*event);
+    if (deciding == nullptr) {
+      if (event->fields["done"].boolean() && begins_a_fault(*event)) open.push_back(event);
+      continue;
+    }
+    for (const FaultMeasure& measure : kFaultMeasures) {
+      const Value& number = event->value[measure.field];
+      if (!number.is_null()) effects.totals[&measure] += number.integer();
+    }
+    const Event* begin = deciding->comes_at_the_end() ? take_ended(open, *event, *deciding) : event;
+    if (begin == nullptr) continue;  // such as a heal of a whole network
+    ++effects.measured;
+    if (event->value[deciding->field].integer() <= 0) {
+      effects.idle.push_back({event->index, idle_fault_text(*begin, *deciding)});
+    }
+  }
+  effects.unmeasured = static_cast<int64_t>(open.size());
+  return effects;
+}
+
+std::string summary_of_effects(const FaultEffects& effects) {
+  if (effects.measured == 0) return "the history has no measurement of a fault";
+  const auto idle = static_cast<int64_t>(effects.idle.size());
+  const std::string faults = count(effects.measured, effects.unmeasured > 0 ? "measured fault" : "fault");
+  std::string text = effects.none_had_any()
+                         ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store bears faults"
+                     : idle > 0 ? fmt::format("{} of {} had no effect", idle, faults)
+                                : fmt::format("{0} of {1} had an effect", effects.measured, faults);
+  constexpr size_t kNamed = 3;
+  std::vector<std::string> named;
+  for (const FaultEffects::Idle& fault : effects.idle) {
+    if (named.size() < kNamed) named.push_back(fault.text);
+  }
+  if (effects.idle.size() > kNamed) named.push_back(fmt::format("{} more", effects.idle.size() - kNamed));
+  if (!named.empty()) text += fmt::format(" ({})", join(named, "; "));
+  if (effects.unmeasured > 0) text += fmt::format("; {} not measured", count(effects.unmeasured, "other fault"));
+  return text;
+}
+
+}  // namespace
+
+bool has_measured_faults(const Trial& trial) {
+  const std::vector<const Event*>& records = trial.operations.faults();
+  return std::any_of(records.begin(), records.end(),
+                     [](const Event* record) { return deciding_measure(*record) != nullptr; });
+}
+
+Result check_fault_effects(const Trial& trial) {
+  const FaultEffects effects = effects_in(trial.operations.faults());
+  Result result = result_of("faults", "what the faults did, as the hosts measured it; reported");
+  result.verdict = Verdict::kReported;
+  result.summary = summary_of_effects(effects);
+  List idle;
+  for (const FaultEffects::Idle& fault : effects.idle) {
+    if (idle.size() < kListed) idle.emplace_back(Map{{"event", fault.event}, {"text", fault.text}});
+  }
+  result.details.set("measured", effects.measured);
+  result.details.set("unmeasured", effects.unmeasured);
+  result.details.set("without_effect", static_cast<int64_t>(effects.idle.size()));
+  result.details.set("none_had_any", effects.none_had_any());
+  result.details.set("idle", std::move(idle));
+  for (const auto& [measure, total] : effects.totals) {
+    result.evidence.push_back({std::string(measure->words), total});
+    result.details.set(std::string(measure->field), total);
+  }
+  return result;
+}
+
+}  // namespace checkers

@@ -1,0 +1,100 @@
+#include "checkers/cluster/messages.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/common/looks.h"
+#include "checkers/explain.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+// A harness that hands messages on later than this causes latencies and retries of its own.
+constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
+
+const Event* record_of_messages(const Trial& trial) {
+  const std::vector<const Event*>& records = trial.operations.faults();
+  const auto found =
+      std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kMessagesRecord; });
+  return found == records.rend() ? nullptr : *found;
+}
+
+double as_double(const Value& number) {
+  return number.is_int() ? static_cast<double>(number.integer()) : number.number();
+}
+
+}  // namespace
+
+bool has_counted_messages(const Trial& trial) { return record_of_messages(trial) != nullptr; }
+
+Result check_messages(const Trial& trial) {
+  Result result = result_of(
+      "messages", "messages for each operation and stable latencies stay within the limits that were required");
+  const Event* record = record_of_messages(trial);
+  const std::vector<Operation>& all = trial.operations.all();
+  // In Maelstrom a commit is a part of its poll.
+  const int64_t operations =
+      std::count_if(all.begin(), all.end(), [](const Operation& each) { return each.f() != "commit"; });
+  if (record == nullptr || operations == 0) {
+    result.summary = record == nullptr ? "the history has no count of messages" : "no operation was sent";
+    return result;
+  }
+  const Value& counted = record->value;
+  const int64_t servers = counted[kServerMessages].integer(), clients = counted[kClientMessages].integer();
+  const double per_operation = static_cast<double>(servers) / static_cast<double>(operations);
+  result.evidence = {
+      {"operations", operations}, {"messages between servers", servers}, {"messages of clients", clients}};
+  result.details.set("servers_msgs_per_op", per_operation);
+  result.details.set("all_msgs_per_op", static_cast<double>(servers + clients) / static_cast<double>(operations));
+  result.summary = fmt::format("{:.2f} messages between servers per operation", per_operation);
+  const Value stable = trial.history.test.workload == "set" ? stable_latencies(trial) : Value();
+  if (!stable.is_null()) {
+    result.details.set("stable_latencies_ns", stable);
+    result.summary += fmt::format("; stable latencies: median {}, max {}", duration(Nanos(stable["p50"].integer())),
+                                  duration(Nanos(stable["max"].integer())));
+  }
+
+  const auto in_ms = [&stable](const char* quantile) {
+    return stable.is_null() ? Value() : Value(as_double(stable[quantile]) / 1e6);
+  };
+  const struct {
+    std::string_view field;
+    Value figure;  // null: there is none
+    const char *anomaly, *words, *unit;
+  } limits[] = {
+      {kMostMessagesPerOperation, per_operation, "too many messages",
+       "number of messages between servers per operation", ""},
+      {kMostMedianLatency, in_ms("p50"), "too slow", "median stable latency", " ms"},
+      {kMostLatency, in_ms("max"), "too slow", "largest stable latency", " ms"},
+  };
+  result.verdict = Verdict::kReported;
+  Findings findings;
+  for (const auto& limit : limits) {
+    const Value& most = counted[limit.field];
+    if (most.is_null()) continue;
+    const bool exceeded = !limit.figure.is_null() && as_double(limit.figure) > as_double(most);
+    if (limit.figure.is_null() || (exceeded && trial.history.lateness > kTooLateToMeasure)) {
+      result.verdict = Verdict::kUnknown;
+      result.summary += fmt::format("; the {} could not be measured", limit.words);
+      if (exceeded)
+        result.summary += " on a machine so busy that messages were " + duration(trial.history.lateness) + " late";
+    } else if (exceeded) {
+      findings.add([&] {
+        Witness witness;
+        witness.anomaly = limit.anomaly;
+        witness.events = {record->index};
+        witness.explanation = fmt::format("The {0} is {1:.2f}{3}, and at most {2:g}{3} was required.", limit.words,
+                                          as_double(limit.figure), as_double(most), limit.unit);
+        return witness;
+      });
+    } else if (result.verdict == Verdict::kReported) {
+      result.verdict = Verdict::kValid;
+    }
+  }
+  findings.move_into(result);
+  return result;
+}
+
+}  // namespace checkers

@@ -1,0 +1,109 @@
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/common/effects.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+// A node whose storage server came back empty writes its image back as soon as it notices; it has surely done so after
+// this time. If it ends before, the image is gone with it.
+constexpr Nanos kWriteBack = std::chrono::seconds(5);
+// A node that is started has read its image after this time, even if it had to wait for its predecessor to fall silent.
+constexpr Nanos kStarted = std::chrono::seconds(10);
+
+using NodeFaults = std::vector<const Event*>;  // that name one node, in order
+
+// When the node has surely done what it could begin at `from`: it does nothing while it is paused or its disk is bad.
+Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
+  bool paused = false, disk_bad = false;
+  Nanos done = from + takes;
+  for (const Event* fault : faults) {
+    if (paused || disk_bad) done = std::max(done, fault->time + takes);
+    if (fault->time > done) return done;
+    const Effect effect = effect_of(*fault);
+    paused = effect == Effect::kPaused || (paused && effect != Effect::kResumed && effect != Effect::kDown);
+    disk_bad = effect == Effect::kDiskBad || (disk_bad && effect != Effect::kDiskGood);
+  }
+  return paused || disk_bad ? Nanos::max() : done;
+}
+
+// The same, of what it begins at the next such effect.
+Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos takes) {
+  for (const Event* fault : faults) {
+    const bool begins = fault->time >= since && effect_of(*fault) == effect && fault->fields["done"].boolean();
+    if (begins) return surely_done(faults, fault->time, takes);
+  }
+  return Nanos::max();
+}
+
+}  // namespace
+
+LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
+                     bool kill_loses_disk)
+    : replicas_(replicas) {
+  std::map<std::string, std::vector<Nanos>> ends;  // of processes, by node
+  for (const NodeExit& exit : history.exits) {
+    ends[exit.node].push_back(exit.time);
+    if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
+  }
+  std::map<std::string, NodeFaults> faults_of;
+  std::vector<std::pair<Nanos, std::string>> emptied;  // storage servers
+  for (const Event* fault : faults) {
+    const Event& event = *fault;
+    const Effect effect = effect_of(event);
+    const bool lost =
+        effect == Effect::kDiskLost || effect == Effect::kRemoved || (effect == Effect::kDown && kill_loses_disk);
+    for (const Value& name : event.value["nodes"].list()) {
+      const std::string& node = name.string();
+      if (lost) losses_.emplace_back(event.time, node);
+      if (effect == Effect::kStorageLost) emptied.emplace_back(event.time, node);
+      faults_of[node].push_back(fault);
+    }
+  }
+  // The image is lost if the node did not have it in memory all the time until it was written back.
+  for (const auto& [since, node] : emptied) {
+    const Nanos written = done_after(faults_of[node], since, Effect::kStorageBack, kWriteBack);
+    std::optional<Nanos> before;  // the node's last end
+    for (const Nanos end : ends[node]) {
+      if (end < since) before = end;
+      if (end >= since && end <= written) losses_.emplace_back(end, node);
+    }
+    if (before && since <= done_after(faults_of[node], *before, Effect::kUp, kStarted))
+      losses_.emplace_back(since, node);
+  }
+  std::sort(losses_.begin(), losses_.end());
+}
+
+std::optional<Nanos> LostDisks::beyond(int nodes) const {
+  std::set<std::string_view> lost;
+  for (const auto& [time, node] : losses_) {
+    lost.insert(node);
+    if (static_cast<int>(lost.size()) > nodes) return time;
+  }
+  return std::nullopt;
+}
+
+// Of the nodes that acknowledged the write, how many have lost their disks since? W of them excuse it. A node that kept
+// it only as a hint has handed it to a home since, whichever that is: then W lost disks of any nodes do. And N lost
+// disks may have been those of all its homes.
+bool LostDisks::excuse(const Operation& write, Nanos until) const {
+  if (losses_.empty()) return false;
+  const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };
+  const std::vector<std::string> acks = write.acks();
+  std::set<std::string_view> lost;
+  std::set<std::string_view> lost_acks;
+  for (auto loss = std::lower_bound(losses_.begin(), losses_.end(), std::pair(write.start(), std::string()));
+       loss != losses_.end(); ++loss) {
+    if (loss->first > until) break;
+    lost.insert(loss->second);
+    if (count(lost) >= replicas_) return true;
+    if (std::find(acks.begin(), acks.end(), loss->second) != acks.end()) lost_acks.insert(loss->second);
+  }
+  const bool anywhere = acks.empty() || write.field("hints").integer() > 0;
+  return count(anywhere ? lost : lost_acks) >= write.w;
+}
+
+}  // namespace checkers

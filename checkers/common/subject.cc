@@ -1,0 +1,354 @@
+#include "checkers/subject.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "checkers/explain.h"
+#include "checkers/formats/value_ids.h"
+
+namespace checkers {
+namespace {
+
+using Names = std::set<std::string_view>;
+
+struct Row {
+  std::string_view subject;
+  std::vector<std::string_view> operations;
+  std::vector<std::string_view> one_of = {};  // at least one of these; empty: any
+};
+
+const Row kRows[] = {
+    {"register", {"read", "write"}, {"write"}},
+    {"cas-register", {"read", "write", "cas"}, {"cas"}},
+    {"mutex", {"acquire", "release", "lock", "unlock"}},
+    {"kv", {"get", "put", "append"}},
+    {"queue", {"enqueue", "dequeue", "drain"}},
+    {"unique-ids", {"generate"}},
+    {"echo", {"echo"}},
+    {"set", {"add", "read"}, {"add"}},  // or a counter
+    {"set", {"broadcast", "read"}, {"broadcast"}},
+    {"bank", {"transfer", "read"}, {"transfer"}},
+};
+
+template <typename List>
+bool contains(const List& list, std::string_view item) {
+  return std::find(list.begin(), list.end(), item) != list.end();
+}
+
+std::string_view told_by_names(const Names& seen) {
+  for (const Row& row : kRows) {
+    const auto in = [](const std::vector<std::string_view>& list) {
+      return [&list](std::string_view f) { return contains(list, f); };
+    };
+    if (std::all_of(seen.begin(), seen.end(), in(row.operations)) &&
+        (row.one_of.empty() || std::any_of(seen.begin(), seen.end(), in(row.one_of))))
+      return row.subject;
+  }
+  return "";
+}
+
+bool is_client(const Event& event) { return event.process != kNemesisProcess; }
+
+std::vector<std::string_view> operations_seen(const History& history) {
+  std::vector<std::string_view> seen;  // a few
+  for (const Event& event : history.events) {
+    if (is_client(event) && !contains(seen, event.f)) seen.push_back(event.f);
+  }
+  return seen;
+}
+
+// In one history the values of an operation are all of a kind: the first tells it, of answers the first that is not
+// null.
+const Value& first_value(const History& history, std::string_view f, EventType type) {
+  static const Value kNone;
+  for (const Event& event : history.events) {
+    if (event.type != type || event.f != f || !is_client(event)) continue;
+    if (type == EventType::kInvoke || !event.value.is_null()) return event.value;
+  }
+  return kNone;
+}
+
+bool is_like(const Value& a, const Value& b) {
+  return a.is_list() == b.is_list() && a.is_map() == b.is_map() && a.is_string() == b.is_string();
+}
+
+// [:r x 1], [:append x 2]; who asks for a read may leave out its value.
+bool is_step(const Value& value) {
+  const List& parts = value.list();
+  if (parts.size() < 2 || !parts[0].is_string() || parts[1].is_list()) return false;
+  return parts.size() == 3 || (parts.size() == 2 && (parts[0].string() == "r" || parts[0].string() == "read"));
+}
+
+bool is_transaction(const Value& value) {
+  return !value.list().empty() && std::all_of(value.list().begin(), value.list().end(), is_step);
+}
+
+// A step of a transaction that neither reads nor does one of these. Null: there is none among the first; those who
+// judge transactions look at all.
+const Value* other_step(const History& history, const std::vector<std::string_view>& writes) {
+  constexpr size_t kLookedAt = 20'000;
+  for (const Event& event : std::span(history.events).first(std::min(history.events.size(), kLookedAt))) {
+    const bool told = event.type == EventType::kInvoke || event.type == EventType::kOk;
+    if (!is_client(event) || !told || event.value.is_null()) continue;
+    if (!event.value.is_list()) return &event.value;
+    for (const Value& step : event.value.list()) {
+      if (!is_step(step)) return &step;
+      const std::string& f = step.list()[0].string();
+      if (f != "r" && f != "read" && !contains(writes, f)) return &step;
+    }
+  }
+  return nullptr;
+}
+
+// Are transactions on lists that are appended to? The first step that writes or shows something tells.
+bool are_on_lists(const History& history) {
+  for (const Event& event : history.events) {
+    if (!is_client(event) || (event.type != EventType::kInvoke && event.type != EventType::kOk)) continue;
+    for (const Value& step : event.value.list()) {
+      if (!is_step(step)) return false;
+      const std::string& f = step.list()[0].string();
+      if (f != "r" && f != "read") return f == "append";
+      if (step.list().size() > 2 && !step.list()[2].is_null()) return step.list()[2].is_list();
+    }
+  }
+  return false;
+}
+
+// Does somebody get a lock that he holds already?
+bool taken_again_by_its_owner(const History& history) {
+  std::set<std::pair<int64_t, std::string_view>> held;
+  for (const Event& event : history.events) {
+    if (!is_client(event)) continue;
+    const bool acquires = event.f == "acquire" || event.f == "lock";
+    if (acquires && event.type == EventType::kOk && !held.emplace(event.process, event.key).second) return true;
+    if (!acquires && event.type == EventType::kInvoke) held.erase({event.process, event.key});
+  }
+  return false;
+}
+
+std::string in_words(const Value& value) { return excerpt(to_json(value)); }
+
+// The invocation of a read has nothing to say, but some programs fill it with 0, "" or [].
+bool asks_for_something(const Value& asked) {
+  return asked.integer() != 0 || !asked.string().empty() || !asked.list().empty() || !asked.map().empty();
+}
+
+// Are both lists, both maps, or both neither? Null stands for anything.
+bool has_same_shape(const Value& a, const Value& b) {
+  return a.is_null() || b.is_null() || (a.is_list() == b.is_list() && a.is_map() == b.is_map());
+}
+
+// Many tests use the same few names for other things: semaphores, fenced locks, versioned rows, bags. Each function of
+// this class says how the values differ from those of its subject, and what the caller can do who knows better. An
+// empty answer: they do not differ.
+class Shapes {
+ public:
+  explicit Shapes(const History& history) : history_(history) {}
+
+  const Value& asked(std::string_view f) const { return first_value(history_, f, EventType::kInvoke); }
+  const Value& answered(std::string_view f) const { return first_value(history_, f, EventType::kOk); }
+
+  // Looks at first values alone: a packed history shows no more (judge_packed).
+  std::string unlike_register(std::string_view read, std::string_view write) const {
+    const Value &written = asked(write), &shown = answered(read);
+    if (!written.is_null() && !written.is_list() && shown.is_list())
+      return "reads return lists, and writes do not write any: --checker set-full judges a set of all writes";
+    if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
+      return "reads ask for something: --per-key takes that for a key, --model register for nothing";
+    if (written.is_null() && !answered(write).is_null())
+      return "writes do not say what they write until they are answered";
+    if (!has_same_shape(written, shown)) {
+      return fmt::format(
+          "reads return other things ({}) than writes write ({}): --model register judges them as they are",
+          in_words(shown), in_words(written));
+    }
+    if (answered("cas").is_bool())
+      return "a cas is answered with true or false: one that found another value must be recorded as failed";
+    return "";
+  }
+
+  // The operations of a lock carry nothing, or the name of the one process that calls them.
+  std::string unlike_mutex() const {
+    constexpr std::string_view kHint = ": --model mutex judges it as a plain lock";
+    std::map<int64_t, const Value*> name_of;  // by process, until it crashes and hands its name on
+    for (const Event& event : history_.events) {
+      if (!is_client(event)) continue;
+      for (const char* field : {"fence", "token", "permits"}) {
+        if (!event.fields[field].is_null())
+          return fmt::format("they have a field {}, as those of a fenced lock or a semaphore do{}", field, kHint);
+      }
+      if (event.type == EventType::kInfo) name_of.erase(event.process);
+      if (event.type == EventType::kInfo || event.type == EventType::kFail) continue;
+      const auto [own, fresh] = name_of.emplace(event.process, &event.value);
+      if (event.value.is_null() || event.value.boolean()) continue;  // true: it got the lock
+      const auto shares = [&](const auto& other) {
+        return other.first != event.process && *other.second == event.value;
+      };
+      const bool is_name = (event.value.is_string() || event.value.is_int()) && *own->second == event.value &&
+                           !(fresh && std::any_of(name_of.begin(), name_of.end(), shares));
+      if (!is_name) {
+        return fmt::format("one carries {}, which does not name its holder: this may be a fenced lock or a semaphore{}",
+                           in_words(event.value), kHint);
+      }
+    }
+    return "";
+  }
+
+  std::string unlike_counter() const {
+    if (asks_for_something(asked("read"))) return "reads ask for something: --checker counter takes that for nothing";
+    for (const Event& event : history_.events) {
+      const bool tells = event.type == (event.f == "add" ? EventType::kInvoke : EventType::kOk);
+      if (is_client(event) && tells && !event.value.is_int() && !event.value.is_null())
+        return fmt::format("one {} carries {}, which is no integer of 64 bits", event.f, in_words(event.value));
+    }
+    return "";
+  }
+
+  std::string unlike_set(std::string_view add) const {
+    const Value &added = asked(add), &shown = answered("read");
+    if (added.is_null() || added.is_map() || !(shown.is_list() || shown.is_null()) ||
+        (add == "add" && added.is_int() && shown.is_null()))
+      return "their values show neither a counter nor a set: --checker says what to look for";
+    if (!shown.list().empty() && !is_like(shown.list().front(), added))
+      return "reads list other things than were added: --checker set-full judges them as they are";
+    if (asks_for_something(asked("read")) && !(asked("read") == shown))
+      return "reads ask for something, perhaps for a part of the set: --checker set-full takes that for nothing";
+    if (const Value* twice = added_and_listed_twice(add))
+      return fmt::format("{} is added twice and listed twice, as in a bag or a log", in_words(*twice));
+    return "";
+  }
+
+  std::string unlike_queue() const {
+    const Value &put = asked("enqueue"), &drained = answered("drain");
+    if (put.is_null() && !answered("enqueue").is_null())
+      return "enqueues do not say what they put in until they are answered";
+    for (const Value& out : {answered("dequeue"), drained.list().empty() ? drained : drained.list().front()}) {
+      if (!put.is_null() && !out.is_null() && !(out == Value(List{})) && !is_like(put, out)) {
+        return fmt::format("other things come out ({}) than are put in ({}): --checker queue judges them as they are",
+                           in_words(out), in_words(put));
+      }
+    }
+    return "";
+  }
+
+  std::string unlike_bank() const {
+    if (!asked("transfer").is_map() && !asked("transfer").is_list())
+      return "transfers name no accounts: --checker bank judges reads alone";
+    if (asks_for_something(asked("read")) && !(asked("read") == answered("read")))
+      return "reads ask for something, perhaps for some of the accounts: --checker bank takes that for nothing";
+    return "";
+  }
+
+  std::string unlike_ids() const {
+    const auto is_answer = [](const Event& event) { return is_client(event) && event.type == EventType::kOk; };
+    const bool any = std::any_of(history_.events.begin(), history_.events.end(), is_answer);
+    return any && answered("generate").is_null() ? "no answer has an id for its value" : "";
+  }
+
+ private:
+  const Value* added_and_listed_twice(std::string_view add) const {
+    std::map<std::string_view, ValueIds> added, again;  // by key
+    for (const Event& event : history_.events) {
+      if (!is_client(event)) continue;
+      if (event.f == add && (event.type == EventType::kOk || event.type == EventType::kInfo)) {
+        ValueIds& ids = added[event.key];
+        (ids.find(event.value) == kNoNumber ? ids : again[event.key]).id(event.value);
+      }
+    }
+    for (const Event& event : history_.events) {
+      const auto repeated = again.find(event.key);
+      if (event.f != "read" || event.type != EventType::kOk || repeated == again.end()) continue;
+      std::set<uint32_t> listed;
+      for (const Value& element : event.value.list()) {
+        const uint32_t id = repeated->second.find(element);
+        if (id != kNoNumber && !listed.insert(id).second) return &element;
+      }
+    }
+    return nullptr;
+  }
+
+  const History& history_;
+};
+
+// What the names of the operations suggest, and the values may not bear out.
+Subject by_values(const History& history, const Names& seen, Subject subject) {
+  const Shapes shapes(history);
+  std::string& name = subject.name;
+  std::string unlike;
+  if (seen.count("txn") > 0 ||
+      std::any_of(seen.begin(), seen.end(), [&](std::string_view f) { return is_transaction(shapes.asked(f)); })) {
+    const bool lists = are_on_lists(history);
+    name = lists ? "list-append" : "multi-register";
+    subject.why += ", whose values are transactions";
+    if (const Value* step = lists ? other_step(history, {"append"}) : other_step(history, {"w", "write"}))
+      unlike = fmt::format("{} is no step of a {}", to_json(*step), name);
+  } else if (name == "register" || name == "cas-register") {
+    unlike = shapes.unlike_register("read", "write");
+  } else if (name == "mutex") {
+    unlike = shapes.unlike_mutex();
+    if (unlike.empty() && taken_again_by_its_owner(history)) {
+      name = "reentrant-mutex";
+      subject.why += ", and a process gets a lock again that it holds";
+    }
+  } else if (name == "kv") {
+    const Value& put = shapes.asked("put");
+    if (seen.count("append") == 0 && !put.is_null() && !put.is_string()) name = "register";
+    if (name == "register" || asks_for_something(shapes.asked("get"))) unlike = shapes.unlike_register("get", "put");
+  } else if (name == "set" && shapes.asked("add").is_int() && shapes.answered("read").is_int()) {
+    name = "counter";
+    unlike = shapes.unlike_counter();
+  } else if (name == "set") {
+    unlike = shapes.unlike_set(seen.count("add") > 0 ? "add" : "broadcast");
+  } else if (name == "queue") {
+    unlike = shapes.unlike_queue();
+  } else if (name == "bank") {
+    unlike = shapes.unlike_bank();
+  } else if (name == "unique-ids") {
+    unlike = shapes.unlike_ids();
+  } else if (name.empty()) {
+    subject.why += "; --checker and --model say what to look for";
+  }
+  if (!unlike.empty()) return {"", subject.why + ", but " + unlike};
+  return subject;
+}
+
+// What a run of this harness calls otherwise than histories from elsewhere.
+std::string subject_of_run(const std::string& workload) {
+  if (workload == "append") return "list-append";
+  return workload == "txn-register" ? "multi-register" : workload;
+}
+
+std::string joined(const Names& names) {
+  std::string out;
+  for (const std::string_view name : names) (out += out.empty() ? "" : ", ") += name;
+  return out;
+}
+
+}  // namespace
+
+Subject subject_of(const History& history, const std::string& model) {
+  return subject_of(history, model.empty() ? operations_seen(history) : std::vector<std::string_view>(), model);
+}
+
+Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
+  if (!model.empty()) return {model, "so it was asked for"};
+  if (!history.test.workload.empty()) return {subject_of_run(history.test.workload), "its test record says so"};
+  const Names seen(names.begin(), names.end());
+  if (seen.empty()) return {"", "it has no operations"};
+  return by_values(history, seen, {std::string(told_by_names(seen)), "its operations are " + joined(seen)});
+}
+
+std::string other_than(std::string_view data, const History& history, const Subject& subject) {
+  const std::string& workload = history.test.workload;
+  const std::string is = workload.empty() ? subject.name : subject_of_run(workload);
+  if (is.empty() || is == data) return "";
+  return fmt::format("not looked at: this history is of another kind, {}{}", is,
+                     workload.empty() ? ": " + subject.why : "");
+}
+
+}  // namespace checkers

@@ -1,0 +1,377 @@
+// Counters: at the end every acknowledged increment has counted exactly once, on every replica, and each indeterminate
+// one at most once. While the run lasts, no read may exceed what was attempted.
+#include "checkers/counter/counter_history.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include "checkers/counter/counter_blame.h"
+#include "checkers/counter/counter_final.h"
+#include "checkers/counter/counter_interval.h"
+#include "checkers/counter/counter_sums.h"
+#include "checkers/explain.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+class CounterChecker {
+ public:
+  explicit CounterChecker(const Trial& trial) : trial_(trial), elsewhere_(trial.history.test.workload.empty()) {
+    const std::vector<Operation>& all = trial.operations.all();
+    finals_marked_ = elsewhere_ && std::any_of(all.begin(), all.end(), [](const Operation& o) { return o.final(); });
+    result_.checker = "counter";
+    result_.promise = !elsewhere_      ? trial.terms.counter_total.text
+                      : finals_marked_ ? "final reads show all acknowledged increments, and no read more than was sent"
+                                       : "the counter behaves as one object";
+    index_dumps();
+  }
+
+  Result check();
+
+ private:
+  using Sessions = std::map<std::string, std::vector<const Operation*>>;
+
+  void index_dumps();
+  void judge_one_object(const KeyOperations& key, const CounterHistory& counter);
+  void check_bounds(const CounterHistory& counter);
+  void check_finals(const CounterHistory& counter, std::string_view key);
+  void report_final(const CounterHistory& counter, const Operation& read, const CounterFinal& final);
+  std::optional<CounterSums> held(const Operation& read) const;
+  const Operation* unheld(const CounterHistory& counter, const Operation& read, bool increment) const;
+  void check_sessions(const CounterHistory& counter, std::string_view key);
+  void check_session(const CounterHistory& counter, const std::vector<const Operation*>& adds, const Dump& dump,
+                     const Value& version);
+  void summarize();
+
+  const Trial& trial_;
+  const bool elsewhere_;        // without a test record: nothing says that it promises less than one object does
+  bool finals_marked_ = false;  // such a history promises nothing of the other reads but that they invent nothing
+  CounterReadsJudged judged_;
+  int64_t perhaps_at_first_ = 0;  // what a counter may have stood at before anybody said so
+  Result result_;
+  Findings findings_;
+  std::unordered_map<std::string_view, std::vector<std::pair<const Dump*, const Record*>>> dumped_;
+  int64_t acknowledged_ = 0, indeterminate_ = 0, reads_ = 0, final_reads_ = 0, numbers_ = 0, unread_keys_ = 0,
+          sessions_ = 0, lost_ = 0, doubled_ = 0;
+};
+
+void CounterChecker::index_dumps() {
+  for (const Dump& dump : trial_.history.dumps) {
+    if (dump.stage != "before-reads" || !dump.error.empty()) continue;
+    for (const Record& record : dump.records) dumped_[record.key].emplace_back(&dump, &record);
+  }
+}
+
+void CounterChecker::check_bounds(const CounterHistory& counter) {
+  for (const Operation* read : counter.reads()) {
+    if (read->final()) continue;  // judged more sharply
+    ++reads_;
+    const Bounds bounds = counter.attempted(*read);
+    const int64_t value = read->result().integer();
+    if (value >= bounds.low && value <= bounds.high) continue;
+    ++doubled_;
+    findings_.add([&] {
+      const bool above = value > bounds.high;
+      const int64_t bound = above ? bounds.high : bounds.low;
+      CounterBlame guess = blame(counter, {.off = value - bound, .ended = read->returned, .shortage = false});
+      guess.suspects.push_back(read);
+      return make_witness(
+          guess.anomaly, guess.suspects,
+          fmt::format("Let A = {}. All increments {} 0 that any client had begun before A returned "
+                      "(event {}) add up to {}, yet A returned {}.{}",
+                      describe_with_end(*read), above ? "above" : "below", read->returned, bound, value, guess.words));
+    });
+  }
+}
+
+void CounterChecker::report_final(const CounterHistory& counter, const Operation& read, const CounterFinal& final) {
+  const int64_t value = read.result().integer(), off = final.off(value);
+  lost_ += off < 0;
+  doubled_ += off > 0;
+  findings_.add([&] {
+    CounterFault fault{
+        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !trial_.terms.dumps && !elsewhere_};
+    const std::optional<CounterSums> in_dump = held(read);
+    const CounterSums &must = final.definite, &may = final.possible;
+    if (in_dump) {  // ups and downs apart: they tell what it was
+      const bool more_up = in_dump->up > must.up + may.up, more_down = in_dump->down < must.down + may.down;
+      const bool less_up = in_dump->up<must.up, less_down = in_dump->down> must.down;
+      fault.surplus = off > 0 ? more_up : more_down;
+      fault.shortage = off > 0 ? less_down : less_up;
+    }
+    const CounterBlame guess = off != 0 ? blame(counter, fault) : CounterBlame{"impossible sum", {}, ""};
+    std::vector<const Operation*> operations = guess.suspects;
+    operations.push_back(&read);
+    const Operation* last = nullptr;
+    std::string open;
+    for (const Operation* add : counter.adds()) {
+      if (add->ok() && (last == nullptr || add->returned > last->returned)) last = add;
+      if (!add->ok() && operations.size() < 5) {
+        operations.push_back(add);
+        open += fmt::format("{}{:+d} (event {})", open.empty() ? "" : ", ", add->argument().integer(), add->invoked);
+      }
+    }
+    if (last != nullptr) operations.push_back(last);
+    std::string text =
+        fmt::format("Let A = the {} of \"{}\" that must count (their sum is {:+d}), B = {}. ",
+                    count(final.definite_adds, "increment"), read.key(), must.total(), describe_with_end(read));
+    if (last != nullptr)
+      text += fmt::format(
+          "All of A happened before B, because the last of them returned at event {} and B began at event {}. ",
+          last->returned, read.invoked);
+    if (final.optional.empty()) {
+      text +=
+          fmt::format("No other increment may have counted, so that B must be {}, yet it is {}", must.total(), value);
+    } else {
+      text += fmt::format("{} may have counted or not{}, so that B must be {} {} and {}, yet it is {}",
+                          count(static_cast<int64_t>(final.optional.size()), "further increment"),
+                          open.empty() ? "" : ": " + open, off != 0 ? "between" : "a sum of some of them, between",
+                          final.low(), final.high(), value);
+    }
+    text += off == 0 ? "." : fmt::format(": {} {}.", std::abs(off), off < 0 ? "less" : "more");
+    if (in_dump)
+      text += fmt::format(
+          " Before the final reads a replica held {:+d} and {:+d}; clients had sent {:+d} and {:+d} in all.",
+          in_dump->up, in_dump->down, must.up + may.up, must.down + may.down);
+    text += guess.words;
+    if (const Operation* missing = off != 0 && fault.shortage ? unheld(counter, read, off < 0) : nullptr) {
+      if (missing != last) operations.push_back(missing);
+      text +=
+          fmt::format(" In the dumps before the final reads no replica had counted {}.", describe_with_end(*missing));
+    }
+    return make_witness(guess.anomaly, operations, std::move(text));
+  });
+}
+
+void CounterChecker::check_finals(const CounterHistory& counter, std::string_view key) {
+  std::vector<const Operation*> reads;
+  for (const Operation* read : counter.reads()) {
+    if (read->final()) reads.push_back(read);
+  }
+  final_reads_ += static_cast<int64_t>(reads.size());
+  if (reads.empty()) {
+    unread_keys_ += !counter.adds().empty();
+    return;
+  }
+  const Operation* differing = nullptr;
+  std::set<int64_t> reported;  // one wrong value through five nodes is one violation
+  std::optional<CounterFinal> final;
+  for (const Operation* read : reads) {
+    if (!final || trial_.lost_disks.any()) {
+      final = final_of(counter, reads, [&](const Operation& add) {
+        return trial_.terms.finals_complete && !trial_.lost_disks.excuse(add, read->end());
+      });
+    }
+    const int64_t value = read->result().integer();
+    if (!final->allows(value) && reported.insert(value).second) report_final(counter, *read, *final);
+    if (reads.front()->result().integer() != value && differing == nullptr) differing = read;
+  }
+  // Of a store that nothing is known of, one node may have heard of an indeterminate increment, and another not yet.
+  if (differing != nullptr && !elsewhere_ && trial_.terms.mended && !trial_.starved()) {
+    findings_.add([&] {
+      const Operation& first = *reads.front();
+      return make_witness("final values differ", {&first, differing},
+                          fmt::format("Let A = {}, B = {}. Both happened after the last fault and after every "
+                                      "increment of \"{}\", yet one returned {} and the other {}.",
+                                      describe_with_end(first), describe_with_end(*differing), key,
+                                      first.result().integer(), differing->result().integer()));
+    });
+  }
+}
+
+// Ups and downs of the counter as a replica held it before the final reads, if one held what the read shows.
+std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
+  const auto dumped = dumped_.find(read.key());
+  if (dumped == dumped_.end()) return {};
+  for (const auto& [dump, record] : dumped->second) {
+    CounterSums sums;
+    for (const Value& version : record->versions) {
+      sums.up += version["plus"].integer();
+      sums.down -= std::abs(version["minus"].integer());
+    }
+    if (sums.total() == read.result().integer()) return sums;
+  }
+  return {};
+}
+
+// An acknowledged increment (or decrement) that no dumped replica has counted: the session's totals there end before
+// it. Null if there is none, or nothing to tell it by.
+const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
+  const auto dumped = dumped_.find(read.key());
+  if (!trial_.terms.identified || dumped == dumped_.end()) return nullptr;
+  std::set<std::string> sessions;
+  for (const Operation* add : counter.adds()) sessions.insert(add->session());
+  std::map<std::string, int64_t> held;  // session → the last seq that some replica has
+  for (const auto& [dump, record] : dumped->second) {
+    for (const Value& version : record->versions) {
+      const std::string& session = version["id"].string();
+      if (sessions.count(session) == 0) return nullptr;  // who knows whose increments are in there
+      held[session] = std::max(held[session], version["seq"].integer());
+    }
+  }
+  for (const Operation* add : counter.adds()) {
+    if (add->ok() && (add->argument().integer() > 0) == increment && add->seq() > held[add->session()] &&
+        !trial_.lost_disks.excuse(*add, read.end()))
+      return add;
+  }
+  return nullptr;
+}
+
+// One session's totals in one dump, against the increments that this session sent.
+void CounterChecker::check_session(const CounterHistory& counter, const std::vector<const Operation*>& adds,
+                                   const Dump& dump, const Value& version) {
+  const int64_t seq = version["seq"].integer();
+  CounterSums sent;
+  const Operation* last = nullptr;
+  for (const Operation* add : adds) {
+    if (add->seq() > seq) continue;
+    sent.add(add->argument().integer());
+    last = add;
+  }
+  ++sessions_;
+  const CounterSums held{version["plus"].integer(), -std::abs(version["minus"].integer())};
+  if (held.up == sent.up && held.down == sent.down) return;
+  const bool ups = held.up != sent.up;
+  const int64_t surplus = ups ? held.up - sent.up : sent.down - held.down;
+  (surplus > 0 ? doubled_ : lost_) += 1;
+  findings_.add([&] {
+    const std::string what = ups ? "increment" : "decrement";
+    std::string anomaly = surplus > 0 ? what + " counted twice" : "lost " + what;
+    std::vector<const Operation*> operations;
+    if (last != nullptr) operations.push_back(last);
+    std::string failed;
+    for (const Operation* add : counter.failed()) {
+      if (add->session() != version["id"].string() || add->argument().integer() != (ups ? surplus : -surplus)) continue;
+      anomaly = "failed " + what + " counted";
+      failed = fmt::format(" That is {} more.", describe_with_end(*add));
+      operations.push_back(add);
+      break;
+    }
+    Witness witness = make_witness(std::move(anomaly), operations, "");
+    witness.key = adds.front()->key();
+    witness.replicas = {dump.node};
+    const std::string known = last != nullptr ? fmt::format("Let A = {}. ", describe_with_end(*last)) : "";
+    witness.explanation = fmt::format(
+        "{}Up to seq {} session {} had sent increments of \"{}\" that add up to {:+d} and {:+d}{}, yet in the dump of "
+        "{} "
+        "at {} it stands at seq {} with {:+d} and {:+d}.{}",
+        known, seq, version["id"].string(), witness.key, sent.up, sent.down,
+        last != nullptr ? ", A being the last" : "", dump.node, seconds(dump.time), seq, held.up, held.down, failed);
+    return witness;
+  });
+}
+
+// With identified increments each replica tells, session by session, what it counted: exact, where the final sum leaves
+// room for indeterminate increments.
+void CounterChecker::check_sessions(const CounterHistory& counter, std::string_view key) {
+  const auto dumped = dumped_.find(key);
+  if (!trial_.terms.identified || dumped == dumped_.end()) return;
+  Sessions sessions;
+  std::set<std::string> seen;  // replicas that agree are judged once
+  for (const Operation* add : counter.adds()) {
+    if (add->seq() > 0) sessions[add->session()].push_back(add);
+  }
+  for (const auto& [dump, record] : dumped->second) {
+    for (const Value& version : record->versions) {
+      const auto session = sessions.find(version["id"].string());
+      if (session != sessions.end() && seen.insert(to_json(version)).second)
+        check_session(counter, session->second, *dump, version);
+    }
+  }
+}
+
+// Where it fails, perhaps the counter did not begin at 0: then the first read tells where.
+void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHistory& counter) {
+  const int64_t known = findings_.count();
+  check_counter_reads(counter, findings_, judged_);
+  if (findings_.count() == known || trial_.judging.initial || perhaps_at_first_ != 0) return;
+  const Operation& read = *counter.reads().front();
+  int64_t first = read.result().integer();
+  for (const Operation* add : counter.adds()) first -= add->returned < read.invoked ? add->argument().integer() : 0;
+  Findings none;
+  CounterReadsJudged unused;
+  if (first > 0) check_counter_reads(CounterHistory(key, trial_.terms.identified, first), none, unused);
+  if (first > 0 && none.count() < findings_.count() - known) perhaps_at_first_ = first;
+}
+
+Result CounterChecker::check() {
+  if (result_.summary = other_than("counter", trial_.history, trial_.subject); !result_.summary.empty())
+    return std::move(result_);
+  Headway headway(trial_.judging, "counter", trial_.operations.all().size());
+  for (const KeyOperations& key : trial_.operations.by_key()) {
+    if (!headway.advance(key.operations.size())) break;
+    const int64_t initial = elsewhere_ && trial_.judging.initial ? trial_.judging.initial->integer() : 0;
+    const CounterHistory counter(key, trial_.terms.identified, initial);
+    for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
+    for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
+    if (elsewhere_ && !finals_marked_) {
+      judge_one_object(key, counter);
+    } else {
+      check_bounds(counter);
+    }
+    check_finals(counter, key.key);
+    check_sessions(counter, key.key);
+  }
+  summarize();
+  return std::move(result_);
+}
+
+void CounterChecker::summarize() {
+  result_.evidence = {{"acknowledged increments", acknowledged_},
+                      {"indeterminate increments", indeterminate_},
+                      {"final reads", final_reads_},
+                      {"reads bounded", reads_},
+                      {"session totals compared", sessions_}};
+  result_.details.set("keys without a final read", unread_keys_);
+  result_.details.set("values too low", lost_);
+  result_.details.set("values too high", doubled_);
+  if (elsewhere_) {
+    result_.evidence = {{"acknowledged increments", acknowledged_},
+                        {"indeterminate increments", indeterminate_},
+                        {"reads judged by the interval", judged_.by_interval},
+                        {"of which by exact sums", judged_.exactly},
+                        {"of which against an earlier read", judged_.against_an_earlier_one},
+                        {"final reads", final_reads_},
+                        {"reads bounded", reads_}};
+    const int64_t judged = judged_.by_interval + final_reads_;
+    if (judged > 0 && numbers_ > 0) result_.verdict = Verdict::kValid;
+    result_.summary = numbers_ == 0 ? "no read returned a number"
+                      : judged == 0 ? "no final read succeeded"
+                      : findings_.count() == 0
+                          ? fmt::format("{} as the increments allow", count(judged, "read"))
+                          : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
+    if (reads_ > 0)
+      result_.summary += fmt::format("; {} before the final ones, which may miss some", count(reads_, "read"));
+    if (perhaps_at_first_ != 0)
+      result_.summary += fmt::format("; if it stood at {0} at first, --initial {0} says so", perhaps_at_first_);
+    findings_.move_into(result_);
+    return;
+  }
+  if (final_reads_ == 0) {
+    result_.summary = "no final read succeeded";
+  } else if (acknowledged_ == 0) {
+    result_.summary = "no increment was acknowledged";
+  } else {
+    result_.verdict = Verdict::kValid;
+    result_.summary = fmt::format(
+        "{} within what {} and {} allow", findings_.count() == 0 ? "final values are" : "not all values are",
+        count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));
+  }
+  findings_.move_into(result_);
+  if (findings_.count() > 0) {
+    result_.summary +=
+        fmt::format("; {} ({} too low, {} too high)", count(findings_.count(), "violation"), lost_, doubled_);
+  }
+  if (unread_keys_ > 0) result_.summary += fmt::format("; {} had no final read", count(unread_keys_, "counter"));
+}
+
+}  // namespace
+
+Result check_counter(const Trial& trial) { return CounterChecker(trial).check(); }
+
+}  // namespace checkers

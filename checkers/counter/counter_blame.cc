@@ -1,0 +1,75 @@
+#include "checkers/counter/counter_blame.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/explain.h"
+
+namespace checkers {
+namespace {
+
+constexpr size_t kMostNamed = 3;
+
+// One way in which the value may have come about, and whose operations would have done it. If one of them alone
+// explains how far it is off, the others are left out.
+struct Cause {
+  std::string anomaly;
+  std::string words;
+  std::vector<const Operation*> suspects = {};
+  bool exact = false;
+
+  void add(const Operation& operation, int64_t off) {
+    const bool explains = std::abs(operation.argument().integer()) == std::abs(off);
+    if (exact && !explains) return;
+    if (explains && !exact) suspects.clear();
+    exact = explains;
+    suspects.push_back(&operation);
+  }
+};
+
+std::string named(const std::vector<const Operation*>& suspects) {
+  std::vector<std::string> names;
+  for (size_t i = 0; i < suspects.size() && i < kMostNamed; ++i) names.push_back(describe(*suspects[i]));
+  if (suspects.size() > kMostNamed) names.push_back(fmt::format("{} more", suspects.size() - kMostNamed));
+  return join(names);
+}
+
+}  // namespace
+
+CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
+  const bool above = fault.off > 0;
+  const std::string more = above ? "increment" : "decrement", less = above ? "decrement" : "increment";
+  const auto same_way = [above](const Operation& add) { return (add.argument().integer() > 0) == above; };
+  Cause repeated{more + " counted twice", fault.may_repeat ? "one was applied twice"
+                                                           : "one that was sent more than once counted more than once"};
+  Cause failed{"failed " + more + " counted", "one that was reported as failed took effect"};
+  Cause lost{"lost " + less, fmt::format("an acknowledged {} was lost", less)};
+  for (const Operation* add : counter.adds()) {
+    if (fault.surplus && same_way(*add) && (fault.may_repeat || add->attempts() > 1) && add->invoked < fault.ended)
+      repeated.add(*add, fault.off);
+    if (fault.shortage && !same_way(*add) && add->ok() && add->returned < fault.began) lost.add(*add, fault.off);
+  }
+  for (const Operation* add : counter.failed()) {
+    if (fault.surplus && same_way(*add) && add->invoked < fault.ended) failed.add(*add, fault.off);
+  }
+  CounterBlame blame;
+  for (const Cause* cause : {&repeated, &failed, &lost}) {
+    if (cause->suspects.empty()) continue;
+    const bool first = blame.words.empty();
+    blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";
+    blame.words += (first ? " Perhaps " : "; or ") + cause->words;
+    if (cause == &lost && lost.suspects.size() > kMostNamed) continue;  // any of them: the value does not tell which
+    if (cause != &lost) blame.words += ": " + named(cause->suspects);
+    for (const Operation* suspect : cause->suspects) {
+      if (blame.suspects.size() < kMostNamed) blame.suspects.push_back(suspect);
+    }
+  }
+  const bool any = std::any_of(counter.adds().begin(), counter.adds().end(),
+                               [&](const Operation* add) { return same_way(*add) && add->invoked < fault.ended; });
+  if (blame.words.empty()) return {any ? more + " counted twice" : "value from nowhere", {}, ""};
+  blame.words = blame.anomaly == lost.anomaly ? "" : blame.words + ".";
+  return blame;
+}
+
+}  // namespace checkers

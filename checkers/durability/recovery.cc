@@ -1,0 +1,209 @@
+#include "checkers/durability/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/common/looks.h"
+#include "checkers/common/members.h"
+#include "checkers/durability/key_ends.h"
+#include "checkers/explain.h"
+#include "checkers/trial.h"
+
+namespace checkers {
+namespace {
+
+// What the final reads of one key came to.
+class KeyRecovery {
+ public:
+  void note(const Operation& operation) {
+    if (operation.final()) {
+      finals_.push_back(&operation);
+    } else if (operation.f() == "acquire" || operation.f() == "release") {
+      holders_ += !operation.ok() ? 0 : operation.f() == "acquire" ? 1 : -1;
+      in_doubt_ = in_doubt_ || operation.outcome == Outcome::kInfo;
+      if (operation.ok() && operation.f() == "release") last_release_ = &operation;
+    } else {
+      written_ = written_ || (operation.f() != "read" && !operation.failed());
+    }
+  }
+
+  // A queue has answered when it says that it is empty.
+  bool answered() const {
+    return std::any_of(finals_.begin(), finals_.end(), [](const Operation* read) {
+      return read->ok() && (read->f() != "dequeue" || read->result().is_null());
+    });
+  }
+
+  // A lock that may be held is rightly refused. A final request of unknown outcome may have taken it, too.
+  bool needs_answer() const {
+    if (finals_.empty()) return written_;
+    if (finals_.front()->f() != "acquire") return true;
+    const auto is_open = [](const Operation* acquire) { return acquire->outcome == Outcome::kInfo; };
+    const bool taken = std::any_of(finals_.begin(), finals_.end(), is_open) && !is_open(finals_.back());
+    return holders_ == 0 && !in_doubt_ && !taken;
+  }
+
+  // The last failure at each of the nodes. Empty unless all of them were asked after `limit`.
+  std::vector<const Operation*> failures(const std::vector<std::string>& nodes, Nanos limit) const {
+    std::vector<const Operation*> found;
+    for (const std::string& node : nodes) {
+      const auto last = std::find_if(finals_.rbegin(), finals_.rend(),
+                                     [&node](const Operation* read) { return read->node() == node; });
+      if (last == finals_.rend() || (*last)->start() < limit || (*last)->ok()) return {};
+      found.push_back(*last);
+    }
+    return found;
+  }
+
+  const Operation* last_release() const { return last_release_; }
+
+ private:
+  std::vector<const Operation*> finals_;
+  bool written_ = false;
+  // Of a lock.
+  int holders_ = 0;
+  bool in_doubt_ = false;
+  const Operation* last_release_ = nullptr;
+};
+
+std::string key_in_words(const std::string& key) { return key.empty() ? "the accounts" : "\"" + key + "\""; }
+
+Witness unanswered_witness(const std::string& key, const KeyRecovery& recovery, std::vector<const Operation*> failures,
+                           bool others_answered, Nanos heal) {
+  constexpr size_t kQuoted = 3;
+  const Nanos waited = failures.front()->start() - heal;
+  failures.resize(std::min(failures.size(), kQuoted));
+  std::vector<std::string> errors;
+  for (const Operation* read : failures)
+    errors.push_back(fmt::format("{}: {}", read->node(), excerpt(read->field("error").string())));
+  std::string text =
+      fmt::format("Let A = {}. It began {} after the last fault, and still no node answered for {} ({}).",
+                  describe(*failures.front()), duration(waited), key_in_words(key), join(errors, "; "));
+  if (const Operation* release = recovery.last_release()) {
+    text += fmt::format(" The lock has to be free since {}.", describe_with_end(*release));
+    failures.push_back(release);
+  }
+  text += others_answered ? " Other keys were answered." : " No other key was answered either.";
+  Witness witness = make_witness(others_answered ? "key is refused" : "no recovery", failures, std::move(text));
+  witness.key = key;
+  return witness;
+}
+
+Witness read_only_witness(const Event& probe, Nanos heal) {
+  Witness witness;
+  std::vector<std::string> errors;
+  for (const auto& [node, error] : probe.value["errors"].map()) {
+    witness.replicas.push_back(node);
+    errors.push_back(fmt::format("{}: {}", node, excerpt(error.string())));
+  }
+  witness.anomaly = "writes are refused";
+  witness.events = {probe.index};
+  witness.explanation = fmt::format(
+      "All keys could be read at the end. Then writes were sent to every node, again and again until {} after the last "
+      "fault, and none was acknowledged. The last one was a {} ({}).",
+      duration(probe.time - heal), probe.value["f"].string(), join(errors, "; "));
+  return witness;
+}
+
+// The record of a write after the final reads that no node acknowledged; or null.
+const Event* refused_write(const Trial& trial) {
+  const std::vector<const Event*>& records = trial.operations.faults();
+  const auto probe =
+      std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kWriteProbeRecord; });
+  return probe != records.rend() && (*probe)->value["node"].is_null() ? *probe : nullptr;
+}
+
+// Why keys without an answer are no violation; empty if they are one.
+std::string excuse_for_silence(const Trial& trial, Nanos limit) {
+  if (trial.starved())
+    return fmt::format("the harness was starved: its timers were {} late", duration(trial.history.lateness));
+  const std::optional<Nanos> lost = trial.lost_disks.beyond(0);
+  return lost && *lost < limit ? "nodes have lost their data, and may need it to recover" : "";
+}
+
+}  // namespace
+
+Promise recovery_promise() {
+  return {"recovery", Promise::Status::kPromised,
+          "after the last fault, within the time that nodes have to start, some node answers for every key and writes "
+          "are taken"};
+}
+
+bool has_recovery_to_judge(const Trial& trial) { return has_final_reads_or_row(trial, "recovery"); }
+
+Result check_recovery(const Trial& trial) {
+  Result result = result_of("recovery", recovery_promise().text);
+  if (trial.history.test.workload.empty()) {
+    result.summary = "not looked at: only a run of this harness says when its faults were over";
+    return result;
+  }
+  std::map<std::string, KeyRecovery> keys;
+  std::set<std::string> answering;  // nodes
+  Headway headway(trial.judging, "recovery", trial.operations.all().size());
+  for (const Operation& operation : trial.operations.all()) {
+    if (!headway.advance()) return result;
+    if (operation.final() && operation.ok()) answering.insert(operation.node());
+    if (trial.history.test.workload == "kafka") {  // its values name the keys
+      if (operation.f() == "send") keys[operation.argument()["key"].string()].note(operation);
+      for (const auto& [key, offset] : operation.argument().map()) {
+        if (operation.final()) keys[key].note(operation);
+      }
+      continue;
+    }
+    if (operation.f() != "txn") keys[operation.key()].note(operation);
+    for (const KeyStep& step : steps_of(operation)) {
+      if (step.writes || operation.final()) keys[step.key].note(operation);
+    }
+  }
+
+  const std::vector<std::string> nodes = members_at_end(trial.history);
+  const Nanos heal = trial.history.phase_time("heal").value_or(Nanos(0));
+  const Nanos limit = trial.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
+  const std::string excuse = excuse_for_silence(trial, limit);
+  const int64_t answered =
+      std::count_if(keys.begin(), keys.end(), [](const auto& key) { return key.second.answered(); });
+  int64_t unanswered = 0;
+  List named;
+  Findings findings;
+  for (const auto& key : keys) {
+    if (key.second.answered() || !key.second.needs_answer()) continue;
+    ++unanswered;
+    if (named.size() < kListed) named.emplace_back(key.first);
+    const std::vector<const Operation*> failures = key.second.failures(nodes, limit);
+    if (failures.empty() || !excuse.empty()) continue;
+    findings.add([&] { return unanswered_witness(key.first, key.second, failures, answered > 0, heal); });
+  }
+
+  result.evidence = {{"keys answered at the end", answered},
+                     {"nodes that answered", static_cast<int64_t>(answering.size())}};
+  if (unanswered > 0) {
+    constexpr size_t kNamed = 5;
+    std::vector<std::string> first;
+    for (size_t i = 0; i < std::min(kNamed, named.size()); ++i) first.push_back(key_in_words(named[i].string()));
+    result.summary = fmt::format("no node answered for {} of {}: {}{}", unanswered, count(answered + unanswered, "key"),
+                                 join(first), named.size() > kNamed ? ", …" : "");
+    if (!excuse.empty()) result.summary += "; " + excuse;
+  } else if (const Event* probe = refused_write(trial)) {
+    result.summary = fmt::format("{} answered after the last fault, but no node took a write", count(answered, "key"));
+    if (!excuse.empty()) result.summary += "; " + excuse;
+    if (excuse.empty() && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
+  } else if (answered == 0) {
+    result.summary = "no final read succeeded";
+  } else {
+    result.verdict = Verdict::kValid;
+    result.summary = fmt::format("{} answered after the last fault", count(answered, "key"));
+    std::vector<std::string> idle;
+    std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),
+                 [&answering](const std::string& node) { return !answering.contains(node); });
+    // A lock is granted once, by whichever node is asked first.
+    if (!idle.empty() && trial.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
+  }
+  result.details.set("unanswered", std::move(named));
+  findings.move_into(result);
+  return result;
+}
+
+}  // namespace checkers

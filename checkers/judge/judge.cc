@@ -1,0 +1,104 @@
+// The door to all checkers: which of them fit a history, and what their answers add up to.
+#include <algorithm>
+
+#include "checkers/judge/checker.h"
+#include "checkers/judge/coverage.h"
+#include "checkers/judge/overall.h"
+
+namespace checkers {
+namespace {
+
+template <typename List, typename Item>
+bool contains(const List& list, const Item& item) {
+  return std::find(list.begin(), list.end(), item) != list.end();
+}
+
+bool wanted(const Checker& checker, const Trial& trial) {
+  if (!trial.judging.only.empty()) return contains(trial.judging.only, checker.info.name);
+  if (is_left_out(trial.history.test, checker.info.name)) return false;
+  if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(trial))) return false;
+  const std::string& workload = trial.history.test.workload;
+  // A history from elsewhere has no workload and no nodes, but its operations tell what it is about.
+  if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, trial.subject.name);
+  const bool fits_mode = checker.mode.empty() || checker.mode == trial.history.test.mode;
+  return fits_mode && (checker.workloads.empty() || contains(checker.workloads, workload));
+}
+
+Result interrupted(const Checker& checker) {
+  Result result = result_of(std::string(checker.info.name), std::string(checker.info.promise));
+  result.summary = "not looked at: interrupted before";
+  return result;
+}
+
+// Of a checker that may have left off before it had seen all. What it found by then stands.
+void cut_short(Result& result) {
+  if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
+  result.summary += "; interrupted: perhaps not all was looked at";
+}
+
+Judgement run_checkers(const Trial& trial) {
+  Judgement judgement;
+  judgement.subject = trial.subject;
+  for (const Checker& checker : table_of_checkers()) {
+    if (!wanted(checker, trial)) continue;
+    if (trial.judging.stopped()) {
+      judgement.results.push_back(interrupted(checker));
+      continue;
+    }
+    judgement.results.push_back(checker.check(trial));
+    if (trial.judging.stopped()) cut_short(judgement.results.back());
+  }
+  const TestInfo& test = trial.history.test;
+  if (trial.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
+  judgement.verdict = overall(judgement.results);
+  return judgement;
+}
+
+// Of each kind of operation the first invocation, and the first answer that is not null, by index.
+std::vector<int64_t> specimens_of(const PackedOperations& operations) {
+  std::vector<int64_t> indices, answered(operations.names(), kNever);
+  std::vector<bool> invoked(operations.names());
+  size_t unanswered = operations.names();
+  int64_t latest = std::numeric_limits<int64_t>::min();  // what is invoked after this answer cannot be answered before
+  EventPair pair;
+  for (size_t position = 0; position < operations.size(); ++position) {
+    const uint32_t name = operations.get(position, pair).name;
+    if (unanswered == 0 && pair.invocation.index > latest) break;
+    if (!invoked[name]) indices.push_back(pair.invocation.index);
+    invoked[name] = true;
+    const Event& answer = pair.completion;
+    if (!pair.completed() || answer.type != EventType::kOk || answer.value.is_null()) continue;
+    if (answer.index > answered[name]) continue;
+    unanswered -= answered[name] == kNever;
+    indices.push_back(answered[name] = answer.index);
+    latest = std::max(latest, answer.index);
+  }
+  return indices;
+}
+
+}  // namespace
+
+const std::vector<CheckerInfo>& all_checkers() {
+  static const std::vector<CheckerInfo> infos = [] {
+    std::vector<CheckerInfo> list;
+    for (const Checker& checker : table_of_checkers()) list.push_back(checker.info);
+    return list;
+  }();
+  return infos;
+}
+
+Judgement judge(const History& history, const Judging& how) { return run_checkers(Trial(history, how)); }
+
+std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
+  // Registers are known by these few operations. Locks and transactions are not (subject.cc).
+  const History specimens = extract(packed, specimens_of(packed.operations));
+  const Trial trial(specimens, how, &packed.operations);
+  const std::string& subject = trial.subject.name;
+  if (subject != "register" && subject != "cas-register" && subject != "kv") return std::nullopt;
+  for (const Checker& checker : table_of_checkers()) {
+    if (!checker.sweeps && wanted(checker, trial)) return std::nullopt;
+  }
+  return run_checkers(trial);
+}
+
+}  // namespace checkers

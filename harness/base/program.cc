@@ -1,0 +1,25 @@
+#include "harness/base/program.h"
+
+#include <iostream>
+
+#include "harness/base/confinement.h"
+
+namespace harness {
+
+int complain(int exit_code, const std::string& reason) {
+  std::cerr << "harness: " << reason << "\n";
+  return exit_code;
+}
+
+std::filesystem::path this_program() {
+  std::error_code error;
+  return std::filesystem::read_symlink("/proc/self/exe", error);
+}
+
+std::filesystem::path node_program() {
+  // The lab's sandbox may hide our folder. Its runs are simulated, so the node is in this program.
+  if (confinement_of_programs()) return "/proc/self/exe";
+  return this_program().parent_path() / "dynamo-node";
+}
+
+}  // namespace harness

@@ -1,0 +1,7 @@
+target_sources(harness_lib PRIVATE
+  dashboard/dashboard.cc
+  dashboard/watch.cc
+  http/listener.cc
+  http/server.cc
+  serve/runs.cc
+  serve/site.cc)

@@ -1,0 +1,289 @@
+#include "harness/browser/dashboard/dashboard.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/base/comma_list.h"
+#include "harness/web/page.h"
+#include "nemesis/action.h"
+
+namespace harness {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+using nemesis::FaultEvent;
+
+namespace {
+
+constexpr std::chrono::milliseconds kPublishInterval{100};
+constexpr std::chrono::milliseconds kLastWords{300};      // for what must be seen before the loop stands still
+constexpr std::chrono::milliseconds kTryPatience{3'000};  // longer than a node's own
+constexpr size_t kNotes = 50;
+constexpr size_t kShownSiblings = 20;
+
+List names(const std::vector<std::string>& nodes) { return List(nodes.begin(), nodes.end()); }
+
+}  // namespace
+
+// The requests of one read or write by hand, one after the other.
+struct Dashboard::Try {
+  std::unique_ptr<Connection> connection;
+  std::vector<Request> requests;
+  std::vector<Reply> replies;
+  http::Server::Reply done;
+  SteadyClock::time_point began;
+  double milliseconds = 0;  // that the first of them took
+};
+
+Dashboard::Dashboard(Cluster cluster, http::Listener listener)
+    : cluster_(std::move(cluster)),
+      server_(cluster_.loop.base(), std::move(listener)),
+      watch_(cluster_.loop, cluster_.connector, cluster_.system, cluster_.hosts, cluster_.phases.ping_timeout()),
+      timer_(cluster_.loop, [this] { publish(); }),
+      began_(cluster_.loop.now()) {
+  server_.get("/", [this](const http::Request&) {
+    const Value data = Map{{"token", server_.token()},
+                           {"title", cluster_.title},
+                           {"about", cluster_.about},
+                           {"whole", cluster_.why_whole},
+                           {"playground", cluster_.playground},
+                           {"members", cluster_.system.can("membership")},
+                           {"values", cluster_.playground && cluster_.system.inspector() != nullptr}};
+    return http::html(web::page(cluster_.title, "dashboard", checkers::to_json(data)));
+  });
+  server_.stream("/events");
+  if (cluster_.playground) {
+    server_.post("/act", [this](const auto& request, const auto& reply) { act(request, reply); });
+    server_.post("/try", [this](const auto& request, const auto& reply) { try_value(request, reply); });
+  }
+  timer_.arm(kPublishInterval);
+}
+
+Dashboard::~Dashboard() {
+  for (const auto& attempt : tries_) attempt->connection->cancel();
+  timer_.disarm();
+  watch_.end();
+  server_.say_goodbye();
+  cluster_.loop.run_until([this] { return server_.sent(); }, cluster_.loop.now() + kLastWords);
+}
+
+void Dashboard::note(const std::string& text) {
+  const double seconds = std::chrono::duration<double>(cluster_.loop.now() - began_).count();
+  notes_.emplace_back(Map{{"seconds", seconds}, {"text", text}});
+  if (notes_.size() > kNotes) notes_.pop_front();
+}
+
+void Dashboard::rest() {
+  resting_ = true;
+  watch_.end();
+}
+
+void Dashboard::show_now(const Progress::State& state) {
+  show(state);
+  publish();
+  cluster_.loop.run_until([this] { return server_.sent(); }, cluster_.loop.now() + kLastWords);
+}
+
+void Dashboard::publish() {
+  timer_.arm(kPublishInterval);
+  if (server_.listeners() == 0) return watch_.end();
+  if (!resting_) watch_.begin();
+  if (!watch_.has_looked()) return;
+  if (std::string ranges = checkers::to_json(watch_.ranges()); ranges != shown_ranges_) {
+    server_.publish("ring", ranges);
+    shown_ranges_ = std::move(ranges);
+  }
+  server_.publish("state", snapshot());
+}
+
+std::string Dashboard::snapshot() const {
+  Value newest;  // of the reports: who goes by the newest table knows who is a member
+  List nodes;
+  for (const Host& host : cluster_.hosts) {
+    const Value& report = watch_.seen(host.name).report;
+    if (newest.is_null() || report["table"].integer() > newest["table"].integer()) newest = report;
+    nodes.emplace_back(node(host));
+  }
+  List sides;
+  for (const auto& side : cluster_.phases.faults().sides()) sides.emplace_back(names(side));
+  const Map siblings = watch_.siblings();
+  const size_t shown = std::min(siblings.size(), kShownSiblings);
+  return checkers::to_json(
+      Map{{"phase", state_.phase},
+          {"left", state_.left ? Value(state_.left->count()) : Value()},
+          {"operations", state_.operations},
+          {"ok", state_.ok},
+          {"fail", state_.fail},
+          {"info", state_.info},
+          {"detail", state_.detail},
+          {"faults", cluster_.phases.faults().current()},
+          {"sides", std::move(sides)},
+          {"change", newest["change"]},
+          {"members", newest["members"]},
+          {"shares", newest["shares"]},
+          {"nodes", std::move(nodes)},
+          {"siblings", Map(siblings.begin(), siblings.begin() + static_cast<std::ptrdiff_t>(shown))},
+          {"conflicts", static_cast<int64_t>(siblings.size())},
+          {"notes", List(notes_.begin(), notes_.end())}});
+}
+
+Map Dashboard::node(const Host& host) const {
+  const Watch::Seen& seen = watch_.seen(host.name);
+  Map shown{{"name", host.name},
+            {"takes_part", cluster_.phases.roster().has(host.name)},
+            {"answers", seen.answers},
+            {"port", cluster_.system.serves_outside() ? Value(int64_t{host.outside_port}) : Value()},
+            {"undo", names(cluster_.phases.faults().undone_by(host.name))}};
+  for (const auto& [name, value] : seen.report.map()) {
+    if (name != "members" && name != "shares" && name != "change") shown.emplace_back(name, value);
+  }
+  return shown;
+}
+
+bool Dashboard::known(const std::string& node) const {
+  return std::any_of(cluster_.hosts.begin(), cluster_.hosts.end(),
+                     [&node](const Host& host) { return host.name == node; });
+}
+
+void Dashboard::act(const http::Request& request, const http::Server::Reply& reply) {
+  if (request.field("action") == "join") return add_node(reply);
+  if (request.field("action") == "undo-all") {
+    cluster_.phases.faults().undo_all();
+    return reply({.body = "everything is undone\n"});
+  }
+  const auto fault = fault_of(request);
+  if (!fault) return reply(http::refusal(400, fault.error()));
+  Faults& faults = cluster_.phases.faults();
+  faults.begin(*fault);
+  if (fault->action == FaultEvent::Action::kKill) {  // who is dead is not paused any more
+    FaultEvent resume = *fault;
+    resume.action = FaultEvent::Action::kResume;
+    std::erase_if(resume.nodes, [&faults](const std::string& node) {
+      const std::vector<std::string> undo = faults.undone_by(node);
+      return std::find(undo.begin(), undo.end(), "resume") == undo.end();
+    });
+    if (!resume.nodes.empty()) faults.begin(resume);
+  }
+  reply({.body = to_text(*fault) + "\n"});
+}
+
+// Any action that a schedule could name with nodes alone; and a cut, node by node. What the page knows may be older
+// than what was pressed last: so it says what is to change, and not what is to be.
+tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
+  using Operands = nemesis::Action::Operands;
+  std::string name = request.field("action");
+  const bool reconnects = name == "reconnect";
+  const bool cuts = name == "cut-off" || reconnects;
+  if (cuts) name = "partition";
+  const nemesis::Action* action = nemesis::find_action(name);
+  if (action == nullptr) return tl::unexpected(fmt::format("there is no action \"{}\"", name));
+  FaultEvent fault;
+  fault.action = action->id;
+  fault.nodes = comma_list(request.field("nodes"));
+  for (const std::string& node : fault.nodes) {
+    if (!known(node)) return tl::unexpected(fmt::format("there is no node \"{}\"", node));
+  }
+  const bool changes = nemesis::changes_members(action->id);
+  const bool takes_nodes = action->operands == Operands::kNodes || changes || cuts;
+  const bool whole = action->operands == Operands::kNone && action->apply != nullptr;
+  if (action->only_simulated || !(takes_nodes || whole))
+    return tl::unexpected(fmt::format("{} cannot be done by hand", name));
+  if (takes_nodes == fault.nodes.empty())
+    return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
+  if (changes && !cluster_.system.can("membership"))
+    return tl::unexpected(fmt::format("nodes of {} neither come nor go", cluster_.system.name()));
+  if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
+  return cuts ? cut(fault.nodes, !reconnects) : fault;
+}
+
+// Those that are cut off on one side, all others on the other one; `nodes` go to the first, or come back.
+FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const {
+  const auto sides = cluster_.phases.faults().sides();
+  std::vector<std::string> side = sides.size() == 2 ? sides.back() : std::vector<std::string>();
+  std::erase_if(
+      side, [&nodes](const std::string& node) { return std::find(nodes.begin(), nodes.end(), node) != nodes.end(); });
+  if (off) side.insert(side.end(), nodes.begin(), nodes.end());
+  FaultEvent fault;
+  if (side.empty()) {
+    fault.action = FaultEvent::Action::kHeal;
+    return fault;
+  }
+  fault.action = FaultEvent::Action::kPartition;
+  fault.shape = "by hand";
+  fault.sides.resize(2);
+  const auto on_side = [&side](const Host& host) {
+    return std::find(side.begin(), side.end(), host.name) != side.end();
+  };
+  for (const Host& from : cluster_.hosts) {
+    if (cluster_.phases.roster().has(from.name)) fault.sides[on_side(from)].push_back(from.name);
+    for (const Host& to : cluster_.hosts) {
+      if (on_side(from) != on_side(to)) fault.cuts.push_back({from.name, to.name});
+    }
+  }
+  return fault;
+}
+
+// On a host that has none, or none any more: then what that one left is cleared away first, for a new node has an empty
+// disk.
+void Dashboard::add_node(const http::Server::Reply& reply) {
+  const Faults& faults = cluster_.phases.faults();
+  const auto first = cluster_.hosts.end() - static_cast<std::ptrdiff_t>(cluster_.phases.spares());
+  const auto free = std::find_if(first, cluster_.hosts.end(), [&](const Host& host) {
+    return !cluster_.phases.roster().has(host.name) && !faults.changing(host.name) && cleared_.count(host.name) == 0;
+  });
+  if (free == cluster_.hosts.end()) {
+    return reply(
+        http::refusal(409, fmt::format("all {} hosts have a node; start with more --nodes", cluster_.hosts.size())));
+  }
+  FaultEvent join;
+  join.action = FaultEvent::Action::kJoin;
+  join.nodes = {free->name};
+  reply({.body = to_text(join) + "\n"});
+  cleared_.insert(free->name);
+  cluster_.worker.run([node = free->name](Hosts& hosts) { (void)hosts.lose_disks({node}); },
+                      [this, join] {
+                        cleared_.erase(join.nodes.front());
+                        cluster_.phases.faults().begin(join);
+                      });
+}
+
+void Dashboard::try_value(const http::Request& request, const http::Server::Reply& reply) {
+  const Inspector* inspector = cluster_.system.inspector();
+  const auto host = std::find_if(cluster_.hosts.begin(), cluster_.hosts.end(),
+                                 [&](const Host& each) { return each.name == request.field("node"); });
+  const std::string key = request.field("key");
+  if (inspector == nullptr) return reply(http::refusal(400, "this store has no values to try by hand"));
+  if (host == cluster_.hosts.end())
+    return reply(http::refusal(400, fmt::format("there is no node \"{}\"", request.field("node"))));
+  if (key.empty()) return reply(http::refusal(400, "a key has at least one character"));
+  auto attempt = std::make_shared<Try>();
+  const bool writes = request.fields.count("value") > 0;
+  attempt->requests =
+      writes ? inspector->put(key, request.field("value"), request.field("context")) : inspector->get(key);
+  attempt->connection = cluster_.connector.connect(*host, cluster_.system.greeting(), 0);
+  attempt->done = reply;
+  attempt->began = cluster_.loop.now();
+  tries_.insert(attempt);
+  next_step(attempt);
+}
+
+void Dashboard::next_step(const std::shared_ptr<Try>& attempt) {
+  const Request& request = attempt->requests[attempt->replies.size()];
+  attempt->connection->send(request, kTryPatience, [this, attempt](const Connection::Outcome& outcome) {
+    if (attempt->replies.empty())
+      attempt->milliseconds = std::chrono::duration<double, std::milli>(cluster_.loop.now() - attempt->began).count();
+    if (outcome.answered) attempt->replies.push_back(outcome.reply);
+    if (outcome.answered && attempt->replies.size() < attempt->requests.size()) return next_step(attempt);
+    Value told = attempt->replies.empty() ? Value(Map{{"error", outcome.why}})
+                                          : cluster_.system.inspector()->answer(attempt->replies);
+    told.set("milliseconds", attempt->milliseconds);
+    attempt->done(http::json(checkers::to_json(told)));
+    cluster_.loop.post([attempt] {});  // it ends after the call of its connection that this is
+    tries_.erase(attempt);
+  });
+}
+
+}  // namespace harness

@@ -1,0 +1,111 @@
+#include "harness/browser/dashboard/watch.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace harness {
+
+Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
+             std::chrono::milliseconds ping_timeout)
+    : loop_(loop),
+      system_(system),
+      inspector_(system.inspector()),
+      timeout_(inspector_ == nullptr ? ping_timeout : kPatience) {
+  requests_ = inspector_ == nullptr ? std::vector<Request>{system.ping_request()} : inspector_->report_requests();
+  for (const Host& host : hosts) {
+    auto& look = looks_[host.name];
+    look = std::make_unique<Look>(loop, [this, &look] { ask(*look); });
+    look->node = host.name;
+    look->connection = connector.connect(host, {}, 0);
+  }
+}
+
+Watch::~Watch() { end(); }
+
+void Watch::begin() {
+  if (std::exchange(begun_, true)) return;
+  for (auto& [node, look] : looks_) look->again.arm({});
+}
+
+void Watch::end() {
+  if (!std::exchange(begun_, false)) return;
+  for (auto& [node, look] : looks_) {
+    look->again.disarm();
+    look->connection->cancel();
+    look->replies.clear();
+  }
+}
+
+void Watch::ask(Look& look) {
+  look.connection->send(requests_[look.replies.size()], timeout_,
+                        [this, &look](const Connection::Outcome& outcome) { told(look, outcome); });
+}
+
+void Watch::told(Look& look, const Connection::Outcome& outcome) {
+  look.seen.asked = true;
+  look.seen.answers = outcome.answered;
+  if (!outcome.answered) {
+    look.replies.clear();
+    return pause(look);
+  }
+  look.replies.push_back(outcome.reply);
+  if (look.replies.size() < requests_.size()) return ask(look);
+  const std::vector<Reply> replies = std::exchange(look.replies, {});
+  if (inspector_ == nullptr) return pause(look);
+  auto report = inspector_->report(look.node, replies);
+  if (!report) return pause(look);
+  look.seen.report = std::move(*report);
+  const int64_t table = look.seen.report["table"].integer();
+  if (table > table_) return ask_for_ranges(look, table);
+  if (system_.can("dump") && loop_.now() >= look.next_page) return ask_for_page(look);
+  pause(look);
+}
+
+void Watch::ask_for_ranges(Look& look, int64_t table) {
+  table_ = table;
+  look.connection->send(inspector_->ranges_request(), kPatience, [this, &look](const Connection::Outcome& outcome) {
+    auto ranges = outcome.answered ? inspector_->ranges(outcome.reply) : tl::unexpected(outcome.why);
+    if (ranges) {
+      ranges_ = std::move(*ranges);
+    } else {
+      table_ = -1;  // the next one is asked
+    }
+    pause(look);
+  });
+}
+
+void Watch::ask_for_page(Look& look) {
+  look.next_page = loop_.now() + kPageInterval;
+  look.connection->send(system_.dump_request(look.cursor), kPatience,
+                        [this, &look](const Connection::Outcome& outcome) {
+                          if (outcome.answered) read_page(look, outcome.reply);
+                          pause(look);
+                        });
+}
+
+void Watch::read_page(Look& look, const Reply& reply) {
+  DumpReader reader;
+  checkers::Dump dump;
+  const auto cursor = system_.read_dump_page(reply, reader, dump);
+  look.cursor = cursor ? *cursor : "0";
+  if (!cursor) return look.found.clear();
+  for (const checkers::Record& record : dump.records) {
+    const bool plain = record.versions.size() > 1 && !record.versions[0]["value"].is_null();
+    if (plain) look.found[record.key] = static_cast<int64_t>(record.versions.size());
+  }
+  if (look.cursor == "0") look.siblings = std::exchange(look.found, {});
+}
+
+bool Watch::has_looked() const {
+  return std::all_of(looks_.begin(), looks_.end(), [](const auto& look) { return look.second->seen.asked; });
+}
+
+checkers::Map Watch::siblings() const {
+  std::map<std::string, int64_t> most;
+  for (const auto& [node, look] : looks_) {
+    for (const auto& [key, values] : look->siblings) most[key] = std::max(most[key], values);
+  }
+  return checkers::Map(most.begin(), most.end());
+}
+
+}  // namespace harness

@@ -1,0 +1,79 @@
+// Asks every host what its node says of itself and of the others, again and again while somebody wants to know. A node
+// that does not answer is asked on: that is what there is to see.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+#include "harness/base/loop.h"
+#include "harness/systems/connection.h"
+#include "harness/systems/dump_json.h"
+#include "harness/systems/inspector.h"
+#include "harness/systems/system.h"
+
+namespace harness {
+
+class Watch {
+ public:
+  // `ping_timeout` holds for a store that has no inspector, and is only pinged.
+  Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
+        std::chrono::milliseconds ping_timeout);
+  ~Watch();
+  Watch(const Watch&) = delete;
+  Watch& operator=(const Watch&) = delete;
+
+  void begin();  // nothing is asked before
+  void end();
+  bool has_looked() const;  // at every node
+
+  struct Seen {
+    bool asked = false;  // and it answered, or had its time
+    bool answers = false;
+    checkers::Value report;  // the last one (Inspector::report); null: none yet
+  };
+  const Seen& seen(const std::string& node) const { return looks_.at(node)->seen; }
+  // Who owns what, by the newest table that any node goes by (Inspector::ranges).
+  const checkers::Value& ranges() const { return ranges_; }
+  // {key: values} for plain values that clients wrote without having seen each other's; of the last look at each node.
+  checkers::Map siblings() const;
+
+  static constexpr std::chrono::milliseconds kInterval{200};
+  static constexpr std::chrono::milliseconds kPatience{400};
+  // Between two pages of a dump, which shows siblings: some hundred records each.
+  static constexpr std::chrono::milliseconds kPageInterval{1'000};
+
+ private:
+  struct Look {  // at one node
+    Look(Loop& loop, Loop::Call next) : again(loop, std::move(next)) {}
+    std::string node;
+    std::unique_ptr<Connection> connection;
+    Timer again;
+    Seen seen;
+    std::vector<Reply> replies;
+    std::string cursor = "0";
+    SteadyClock::time_point next_page{};
+    std::map<std::string, int64_t> siblings, found;  // of the last whole dump; of this one so far
+  };
+  void ask(Look& look);
+  void told(Look& look, const Connection::Outcome& outcome);
+  void ask_for_ranges(Look& look, int64_t table);
+  void ask_for_page(Look& look);
+  void read_page(Look& look, const Reply& reply);
+  void pause(Look& look) { look.again.arm(kInterval); }
+
+  Loop& loop_;
+  const System& system_;
+  const Inspector* inspector_;
+  const std::chrono::milliseconds timeout_;
+  std::vector<Request> requests_;
+  bool begun_ = false;
+  std::map<std::string, std::unique_ptr<Look>> looks_;
+  checkers::Value ranges_;
+  int64_t table_ = -1;  // that they are of
+};
+
+}  // namespace harness

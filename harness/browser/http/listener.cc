@@ -1,0 +1,123 @@
+#include "harness/browser/http/listener.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+namespace harness::http {
+
+namespace {
+
+constexpr int kTriedPorts = 20;
+constexpr int kBacklog = 64;
+
+struct Address {
+  sockaddr_storage bytes{};
+  socklen_t size = 0;
+  sockaddr* any() { return reinterpret_cast<sockaddr*>(&bytes); }
+};
+
+// "10.0.0.1:80", "[::1]:80"
+std::optional<Address> parse(const std::string& text) {
+  const size_t colon = text.rfind(':');
+  if (colon == std::string::npos) return std::nullopt;
+  uint16_t port = 0;
+  const char* end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, port);
+  if (error != std::errc() || rest != end) return std::nullopt;
+  const std::string ip = text.substr(0, colon);
+  Address address;
+  if (ip.size() > 2 && ip.front() == '[' && ip.back() == ']') {
+    auto& six = reinterpret_cast<sockaddr_in6&>(address.bytes);
+    six.sin6_family = AF_INET6;
+    six.sin6_port = htons(port);
+    address.size = sizeof six;
+    if (inet_pton(AF_INET6, ip.substr(1, ip.size() - 2).c_str(), &six.sin6_addr) == 1) return address;
+  } else {
+    auto& four = reinterpret_cast<sockaddr_in&>(address.bytes);
+    four.sin_family = AF_INET;
+    four.sin_port = htons(port);
+    address.size = sizeof four;
+    if (inet_pton(AF_INET, ip.c_str(), &four.sin_addr) == 1) return address;
+  }
+  return std::nullopt;
+}
+
+bool is_any(const Address& address) {
+  if (address.bytes.ss_family == AF_INET) {
+    return reinterpret_cast<const sockaddr_in&>(address.bytes).sin_addr.s_addr == htonl(INADDR_ANY);
+  }
+  return IN6_IS_ADDR_UNSPECIFIED(&reinterpret_cast<const sockaddr_in6&>(address.bytes).sin6_addr) != 0;
+}
+
+int port_of(const Address& address) {
+  return ntohs(address.bytes.ss_family == AF_INET ? reinterpret_cast<const sockaddr_in&>(address.bytes).sin_port
+                                                  : reinterpret_cast<const sockaddr_in6&>(address.bytes).sin6_port);
+}
+
+std::string text_of(const Address& address) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  const bool six = address.bytes.ss_family == AF_INET6;
+  const void* ip = six ? static_cast<const void*>(&reinterpret_cast<const sockaddr_in6&>(address.bytes).sin6_addr)
+                       : &reinterpret_cast<const sockaddr_in&>(address.bytes).sin_addr;
+  inet_ntop(address.bytes.ss_family, ip, text.data(), text.size());
+  return fmt::format(fmt::runtime(six ? "[{}]:{}" : "{}:{}"), text.data(), port_of(address));
+}
+
+}  // namespace
+
+tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
+  for (int tried = 0;; ++tried) {
+    const std::string text = typed.empty() ? fmt::format("127.0.0.1:{}", kPort + tried) : typed;
+    std::optional<Address> address = parse(text);
+    if (!address) {
+      return tl::unexpected(fmt::format("\"{}\" is no address: write IP:PORT, as in 127.0.0.1:{}", text, kPort));
+    }
+    const int fd = socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    const int on = 1;
+    if (fd >= 0) setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // closed connections may linger there
+    if (fd >= 0 && bind(fd, address->any(), address->size) == 0 && listen(fd, kBacklog) == 0) {
+      getsockname(fd, address->any(), &address->size);
+      return Listener(fd, text_of(*address));
+    }
+    const int error = errno;
+    if (fd >= 0) close(fd);
+    if (typed.empty() && error == EADDRINUSE && tried < kTriedPorts) continue;
+    return tl::unexpected(fmt::format("cannot listen on {}: {}", text, strerror(error)));
+  }
+}
+
+Listener::~Listener() {
+  if (fd_ >= 0) close(fd_);
+}
+
+Listener::Listener(Listener&& other) noexcept : fd_(other.release()), address_(std::move(other.address_)) {}
+
+int Listener::release() { return std::exchange(fd_, -1); }
+
+std::string Listener::url() const {
+  const Address own = *parse(address_);
+  if (!is_any(own)) return fmt::format("http://{}/", address_);
+  return fmt::format("http://{}:{}/", own.bytes.ss_family == AF_INET ? "127.0.0.1" : "[::1]", port_of(own));
+}
+
+bool Listener::answers_to(const std::string& said) const {
+  const bool has_port = said.rfind(':') != std::string::npos && said.back() != ']';
+  const std::string host = has_port ? said : said + ":80";  // browsers leave that out
+  const Address own = *parse(address_);
+  // A browser asks nobody who localhost is, and an address in figures belongs to no site.
+  if (host == address_ || host == fmt::format("localhost:{}", port_of(own))) return true;
+  const std::optional<Address> named = parse(host);
+  return is_any(own) && named && port_of(*named) == port_of(own);
+}
+
+}  // namespace harness::http

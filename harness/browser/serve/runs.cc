@@ -1,0 +1,134 @@
+#include "harness/browser/serve/runs.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+namespace harness {
+
+namespace fs = std::filesystem;
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+using nlohmann::json;
+
+namespace {
+
+constexpr size_t kMostFiles = 500;
+
+std::string time_of(const std::string& run) { return run.substr(run.find('/') + 1); }
+
+// Folders, not links to them: `latest` is one of the others.
+std::vector<fs::directory_entry> folders(const fs::path& in) {
+  std::vector<fs::directory_entry> found;
+  std::error_code error;
+  for (fs::directory_iterator entry(in, error), end; !error && entry != end; entry.increment(error)) {
+    if (entry->is_directory(error) && !entry->is_symlink(error)) found.push_back(*entry);
+  }
+  return found;
+}
+
+json read_json(const fs::path& file, bool first_line) {
+  std::ifstream in(file, std::ios::binary);
+  std::string text;
+  if (first_line) {
+    std::getline(in, text);
+  } else {
+    text.assign(std::istreambuf_iterator<char>(in), {});
+  }
+  return json::parse(text, nullptr, false);  // discarded where there is none
+}
+
+// A field as people read it: texts as they are, lists by their words.
+std::string text_of(const json& from, const char* name) {
+  if (!from.is_object() || !from.contains(name) || from[name].is_null()) return "";
+  const json& field = from[name];
+  if (field.is_string()) return field.get<std::string>();
+  if (!field.is_array()) return field.dump();
+  std::string words;
+  for (const json& word : field)
+    words += (words.empty() ? "" : ", ") + (word.is_string() ? word.get<std::string>() : word.dump());
+  return words;
+}
+
+}  // namespace
+
+std::vector<std::string> Runs::list() const {
+  std::vector<std::string> runs;
+  for (const auto& kind : folders(store_)) {
+    for (const auto& run : folders(kind)) runs.push_back(kind.path().filename() / run.path().filename());
+  }
+  std::sort(runs.begin(), runs.end(), [](const std::string& a, const std::string& b) {
+    return std::pair(time_of(a), a) > std::pair(time_of(b), b);
+  });
+  return runs;
+}
+
+const Value& Runs::about(const std::string& run) {
+  const auto known = known_.find(run);
+  if (known != known_.end() && !known->second["verdict"].is_null()) return known->second;
+  const json test = read_json(store_ / run / "history.jsonl", true);
+  const json results = read_json(store_ / run / "results.json", false);
+  const std::string verdict = text_of(results, "verdict");
+  const json of_run = results.is_object() && results.contains("run") ? results["run"] : json();
+  const json nodes = test.is_object() && test.contains("nodes") ? test["nodes"] : json();
+  std::error_code error;
+  return known_[run] = Map{{"run", run},
+                           {"workload", text_of(test, "workload")},
+                           {"nemesis", text_of(test, "nemesis")},
+                           {"seed", text_of(test, "seed")},
+                           {"system", text_of(test, "system")},
+                           {"bug", text_of(test, "bug")},
+                           {"nodes", static_cast<int64_t>(nodes.size())},
+                           {"verdict", verdict.empty() ? Value() : Value(verdict)},
+                           {"operations", text_of(of_run, "operations")},
+                           {"report", fs::is_regular_file(store_ / run / "report.html", error)}};
+}
+
+List Runs::files(const std::string& run) const {
+  std::vector<std::pair<std::string, int64_t>> found;
+  if (!holds(store_ / run)) return {};
+  std::error_code error;
+  for (const fs::path& folder : {fs::path(run), fs::path(run) / "nodes"}) {
+    for (fs::directory_iterator entry(store_ / folder, error), end; !error && entry != end; entry.increment(error)) {
+      std::error_code gone;
+      const auto size = entry->is_regular_file(gone) ? entry->file_size(gone) : 0;
+      if (entry->is_regular_file(gone) && found.size() < kMostFiles)
+        found.emplace_back((folder / entry->path().filename()).lexically_relative(run), static_cast<int64_t>(size));
+    }
+  }
+  std::sort(found.begin(), found.end());
+  List files;
+  for (const auto& [name, bytes] : found) files.emplace_back(Map{{"name", name}, {"bytes", bytes}});
+  return files;
+}
+
+// Once all links are followed.
+bool Runs::holds(const fs::path& path) const {
+  std::error_code error;
+  const fs::path root = fs::canonical(store_, error);
+  if (error) return false;
+  const fs::path place = fs::canonical(path, error);
+  return !error && std::mismatch(root.begin(), root.end(), place.begin(), place.end()).first == root.end();
+}
+
+tl::expected<Runs::File, std::string> Runs::open(const std::string& name) const {
+  const auto missing = [&name] { return tl::unexpected(fmt::format("there is no file \"{}\" in the store", name)); };
+  const fs::path relative(name);
+  const bool climbs = std::find(relative.begin(), relative.end(), "..") != relative.end();
+  if (climbs || relative.is_absolute() || name.find('\0') != std::string::npos || !holds(store_ / relative))
+    return missing();
+  const int fd = ::open((store_ / relative).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);  // a pipe would block
+  struct stat status {};
+  if (fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) return File{fd, status.st_size};
+  if (fd >= 0) close(fd);
+  return missing();
+}
+
+}  // namespace harness

@@ -1,0 +1,62 @@
+#include "harness/browser/serve/site.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "harness/web/page.h"
+
+namespace harness {
+
+using checkers::List;
+using checkers::Map;
+
+namespace {
+
+constexpr std::string_view kFiles = "/store/";
+// So many runs are read before a page is shown, and with each request after that: some hundredths of a second.
+constexpr size_t kBatch = 500;
+
+// What a browser shows by itself; anything else it keeps.
+std::string type_of(std::string_view name) {
+  const std::string_view ending = name.substr(std::min(name.rfind('.'), name.size()));
+  if (ending == ".html") return "text/html; charset=utf-8";
+  if (ending == ".json") return "application/json";
+  for (const std::string_view text : {".txt", ".log", ".edn", ".jsonl"}) {
+    if (ending == text) return "text/plain; charset=utf-8";
+  }
+  return "application/octet-stream";
+}
+
+// Those that come after `last` in the list, newest first; from the first one if it is empty.
+Map batch(Runs& runs, const std::string& last) {
+  const std::vector<std::string> all = runs.list();
+  const auto found = std::find(all.begin(), all.end(), last);
+  auto next = last.empty() || found == all.end() ? all.begin() : found + 1;
+  List told;
+  for (; next != all.end() && told.size() < kBatch; ++next) told.push_back(runs.about(*next));
+  return Map{{"runs", std::move(told)}, {"all", static_cast<int64_t>(all.size())}, {"more", next != all.end()}};
+}
+
+}  // namespace
+
+void add_runs(http::Server& server, Runs& runs, const std::string& store) {
+  server.get("/", [&runs, store](const http::Request&) {
+    Map data = batch(runs, "");
+    data.emplace_back("store", store);
+    return http::html(web::page("Runs in " + store, "runs", checkers::to_json(data)));
+  });
+  server.get("/runs", [&runs](const auto& request) {
+    return http::json(checkers::to_json(batch(runs, request.field("after"))));
+  });
+  server.get("/files",
+             [&runs](const auto& request) { return http::json(checkers::to_json(runs.files(request.field("run")))); });
+  server.get(std::string(kFiles), [&runs](const http::Request& request) {
+    const std::string name = request.path.substr(kFiles.size());
+    const auto file = runs.open(name);
+    if (!file) return http::refusal(404, file.error());
+    return http::Answer{.type = type_of(name), .file = file->fd, .size = file->size};
+  });
+}
+
+}  // namespace harness

@@ -1,0 +1,169 @@
+#include "harness/report/page/html_report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <unordered_set>
+
+#include "harness/report/fault_bands.h"
+#include "harness/report/page/columns.h"
+#include "harness/web/page.h"
+
+namespace harness {
+
+namespace {
+
+using checkers::Dump;
+using checkers::History;
+using checkers::List;
+using checkers::Map;
+using checkers::Record;
+using checkers::Value;
+
+Value strings_of(const std::vector<std::string>& strings) { return List(strings.begin(), strings.end()); }
+
+Value bands_of(const History& history, const Axis& axis) {
+  List bands;
+  for (const FaultBand& band : fault_bands(history)) {
+    bands.emplace_back(Map{{"node", band.node},
+                           {"kind", band.kind},
+                           {"from", axis.at(*band.from)},
+                           {"to", band.to != nullptr ? Value(axis.at(*band.to)) : Value()},
+                           {"text", band.text}});
+  }
+  return bands;
+}
+
+// What the timeline marks: phases, and nodes that ended by themselves.
+Value moments_of(const History& history, const Axis& axis) {
+  std::multimap<int64_t, std::string> moments;
+  for (const checkers::Phase& phase : history.phases) moments.emplace(axis.at(phase.time), phase.name);
+  for (const checkers::NodeExit& exit : history.exits) {
+    if (!exit.expected) moments.emplace(axis.at(exit.time), exit.node + " ended by itself");
+  }
+  List list;
+  for (const auto& [time, name] : moments) list.emplace_back(Map{{"time", time}, {"name", name}});
+  return list;
+}
+
+Value polls_of(const History& history, const Axis& axis) {
+  List polls;
+  for (const checkers::Poll& poll : history.polls)
+    polls.emplace_back(Map{{"time", axis.at(poll.time)}, {"differing", poll.differing}});
+  return polls;
+}
+
+// How much each replica held whenever all were looked at, of the keys that clients used.
+Value dumps_of(const History& history, const Axis& axis) {
+  std::unordered_set<std::string_view> keys;
+  for (const checkers::Event& event : history.events) {
+    if (event.process != checkers::kNemesisProcess) keys.insert(event.key);
+  }
+  const auto of_clients = [&keys](const Record& record) { return keys.count(record.key) > 0; };
+  List dumps;
+  for (const Dump& dump : history.dumps) {
+    std::map<std::string, int64_t> hints;
+    for (const Record& hint : dump.hints) {
+      if (of_clients(hint)) ++hints[hint.home];
+    }
+    Map homes;
+    for (const auto& [home, count] : hints) homes.emplace_back(home, count);
+    const auto records = std::count_if(dump.records.begin(), dump.records.end(), of_clients);
+    const auto siblings = std::count_if(dump.records.begin(), dump.records.end(), [&](const Record& record) {
+      return of_clients(record) && record.versions.size() > 1;
+    });
+    dumps.emplace_back(Map{{"time", axis.at(dump.time)},
+                           {"node", dump.node},
+                           {"stage", dump.stage},
+                           {"records", int64_t{records}},
+                           {"siblings", history.test.workload == "register" ? Value(int64_t{siblings}) : Value()},
+                           {"hints", std::move(homes)},
+                           {"behind", List(dump.behind.begin(), dump.behind.end())},
+                           {"error", dump.error}});
+  }
+  return dumps;
+}
+
+// What each replica holds of the keys that still differed before anything was read, and would have repaired them.
+Value differing_of(const History& history) {
+  constexpr size_t kMostKeys = 20, kLongest = 100;
+  std::vector<Dump> dumps;
+  for (const Dump& dump : history.dumps) {
+    if (&dump == history.dump(dump.node, "before-reads")) dumps.push_back(dump);
+  }
+  std::vector<std::string> keys = checkers::differing_keys(history, dumps);
+  Value differing;
+  differing.set("count", static_cast<int64_t>(keys.size()));
+  keys.resize(std::min(keys.size(), kMostKeys));
+  List rows;
+  for (const std::string& key : keys) {
+    Map held;
+    for (const Dump& dump : dumps) {
+      const auto record = std::find_if(dump.records.begin(), dump.records.end(),
+                                       [&key](const Record& each) { return each.key == key; });
+      if (record != dump.records.end())
+        held.emplace_back(dump.node, brief_json(Value(record->versions.list()), kLongest));
+    }
+    rows.emplace_back(Map{{"key", key}, {"held", std::move(held)}});
+  }
+  differing.set("keys", std::move(rows));
+  return differing;
+}
+
+Value promises_of(const History& history) {
+  List promises;
+  for (const checkers::Promise& promise : history.test.promises) {
+    const char* status = promise.status == checkers::Promise::Status::kPromised   ? "promised"
+                         : promise.status == checkers::Promise::Status::kExpected ? "expected"
+                                                                                  : "not judged";
+    promises.emplace_back(Map{{"checker", promise.checker}, {"status", status}, {"text", promise.text}});
+  }
+  return promises;
+}
+
+}  // namespace
+
+std::string report_json(const History& history, const checkers::Judgement& judgement, const ReportFacts& facts) {
+  const Axis axis(history);
+  List lines;
+  for (const Fact& fact : facts.facts) {
+    if (!fact.value.empty()) lines.emplace_back(List{fact.name, fact.value});
+  }
+  Value report;
+  report.set("title", facts.title);
+  report.set("judgement", checkers::to_value(judgement));
+  report.set("notes", strings_of(facts.notes));
+  report.set("facts", std::move(lines));
+  report.set("schedule", facts.schedule);
+  List stories;
+  for (const WitnessStory& each : facts.stories) {
+    stories.emplace_back(Map{
+        {"checker", each.checker}, {"witness", static_cast<int64_t>(each.witness)}, {"story", to_value(each.story)}});
+  }
+  report.set("stories", std::move(stories));
+  report.set("ring", facts.ring);
+  report.set("places", facts.places);
+  report.set("promises", promises_of(history));
+  report.set("nodes", strings_of(nodes_of(history)));
+  report.set("bands", bands_of(history, axis));
+  report.set("moments", moments_of(history, axis));
+  report.set("polls", polls_of(history, axis));
+  report.set("dumps", dumps_of(history, axis));
+  report.set("differing", differing_of(history));
+  std::set<int64_t> told;
+  for (const checkers::Result& result : judgement.results) {
+    for (const checkers::Witness& witness : result.witnesses) told.insert(witness.events.begin(), witness.events.end());
+  }
+  std::string json = checkers::to_json(report);
+  json.pop_back();
+  return json + ",\"history\":" + columns_json(history, axis, told) + "}";
+}
+
+std::string html_report(const History& history, const checkers::Judgement& judgement, const ReportFacts& facts) {
+  return web::page(fmt::format("{}: {}", checkers::to_string(judgement.verdict), facts.title), "report",
+                   report_json(history, judgement, facts));
+}
+
+}  // namespace harness

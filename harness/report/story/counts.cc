@@ -1,0 +1,85 @@
+#include "harness/report/story/counts.h"
+
+#include <algorithm>
+#include <map>
+
+namespace harness {
+namespace {
+
+using checkers::Operation;
+
+// What made a total larger than it had been anywhere. All other changes are copies.
+std::vector<Count> growths_of(const KeyLife& life) {
+  std::vector<Count> counts;
+  std::map<node::Actor, node::Tally> latest;
+  const auto value_of = [](const node::Tally& tally) { return static_cast<int64_t>(tally.plus - tally.minus); };
+  for (const Change& change : life.changes) {
+    Count count{&change};
+    for (const node::Tally& tally : change.record.tallies) {
+      count.sum += value_of(tally);
+      node::Tally& known = latest[tally.actor];
+      if (tally.n <= known.n) continue;
+      count.amount += value_of(tally) - value_of(known);
+      known = tally;
+    }
+    if (count.amount != 0 && change.cause.kind == node::Cause::Kind::kWrite) counts.push_back(count);
+  }
+  return counts;
+}
+
+// The node that the client had asked.
+const std::string& entry_of(const Count& count) {
+  return count.change->cause.peer.empty() ? count.change->node : count.change->cause.peer;
+}
+
+// Attempts of which nobody knows the outcome. They may count long after their operation, in a node that was paused.
+int64_t open_attempts(const Operation& write, const std::string& node) {
+  const checkers::List& attempts = write.field("attempts").list();
+  if (attempts.empty()) return !write.ok() && !write.failed() && write.node() == node;
+  return std::count_if(attempts.begin(), attempts.end(), [&](const checkers::Value& attempt) {
+    return attempt["node"].string() == node && attempt["outcome"].string() == "info";
+  });
+}
+
+void claim_acknowledged(const Operation& write, std::vector<Count>& counts) {
+  const auto later = std::partition_point(counts.begin(), counts.end(),
+                                          [&](const Count& count) { return count.change->time <= write.end(); });
+  for (auto count = std::reverse_iterator(later); count != counts.rend() && count->change->time >= write.start();
+       ++count) {
+    if (count->write != nullptr || count->amount != write.argument().integer()) continue;
+    if (entry_of(*count) != write.node() || count->change->node != write.field("coordinator").string()) continue;
+    count->write = &write;
+    return;
+  }
+}
+
+}  // namespace
+
+std::vector<Count> counts_of(const KeyLife& life, const std::vector<const Operation*>& writes) {
+  std::vector<Count> counts = growths_of(life);
+  for (const Operation* write : writes) {
+    if (write->ok()) claim_acknowledged(*write, counts);
+  }
+  // Each of the rest is of the latest open attempt that fits; else of a request that was doubled on its way.
+  std::map<std::pair<const Operation*, std::string>, int64_t> claimed;
+  for (Count& count : counts) {
+    if (count.write != nullptr) continue;
+    const checkers::Nanos time = count.change->time;
+    const std::string& entry = entry_of(count);
+    const auto later = std::partition_point(writes.begin(), writes.end(),
+                                            [&](const Operation* write) { return write->start() <= time; });
+    for (auto each = std::reverse_iterator(later); each != writes.rend(); ++each) {
+      const Operation& write = **each;
+      if (write.argument().integer() != count.amount) continue;
+      const int64_t open = open_attempts(write, entry);
+      if (open > 0 && claimed[{&write, entry}]++ < open) {
+        count.write = &write;
+        break;
+      }
+      if (count.write == nullptr && time <= write.end() && (open > 0 || write.node() == entry)) count.write = &write;
+    }
+  }
+  return counts;
+}
+
+}  // namespace harness

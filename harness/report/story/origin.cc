@@ -1,0 +1,143 @@
+#include "harness/report/story/origin.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/common/register_writes.h"
+#include "harness/report/story/trace.h"
+
+namespace harness {
+
+using checkers::KeyOperations;
+using checkers::Operation;
+using checkers::Value;
+
+namespace {
+
+// Of a cas: [old, new].
+const checkers::List* exchange_of(const Operation& operation) {
+  return is_cas(operation) ? &operation.argument().list() : nullptr;
+}
+
+std::optional<Value> value_found(const Operation& operation) {
+  if (!operation.ok()) return {};
+  if (const checkers::List* values = exchange_of(operation)) return values->front();
+  if (operation.f() != "read" || operation.result().is_list() || operation.result().is_map()) return {};
+  return operation.result();
+}
+
+// What the register held at a moment between its call and its answer.
+std::optional<Value> value_shown(const Operation& operation) {
+  if (!operation.ok()) return {};
+  const std::optional<Value> put = value_written(operation);
+  return put ? put : value_found(operation);
+}
+
+bool contains(const std::vector<Value>& values, const Value& value) {
+  return std::find(values.begin(), values.end(), value) != values.end();
+}
+
+// All that the register may hold from `shown` on, if it changes by these writes alone.
+std::vector<Value> possible_since(const Operation& shown, const std::vector<const Operation*>& writes) {
+  std::vector<Value> values{*value_shown(shown)};
+  for (size_t before = 0; before != values.size();) {  // one cas may need another
+    before = values.size();
+    for (const Operation* write : writes) {
+      const Value put = *value_written(*write);
+      if (write->returned < shown.invoked || contains(values, put)) continue;
+      const checkers::List* exchange = exchange_of(*write);
+      if (exchange == nullptr || contains(values, exchange->front())) values.push_back(put);
+    }
+  }
+  return values;
+}
+
+// The latest moment before `found` after which nobody could bring `value` back; null if there is none among the last
+// ones.
+const Operation* last_without(const Value& value, const Operation& found, const KeyOperations& all) {
+  constexpr size_t kTried = 10;
+  std::vector<const Operation*> shown;
+  for (auto each = all.operations.rbegin(); each != all.operations.rend() && shown.size() < kTried; ++each) {
+    if ((*each)->returned < found.invoked && value_shown(**each)) shown.push_back(*each);
+  }
+  if (shown.empty()) return nullptr;
+  std::vector<const Operation*> writes;
+  for (const Operation* each : all.operations) {
+    const bool possible = !each->failed() && each->returned > shown.back()->invoked && each->invoked < found.returned;
+    if (possible && each != &found && value_written(*each)) writes.push_back(each);
+  }
+  const auto without = std::find_if(shown.begin(), shown.end(), [&](const Operation* each) {
+    return !contains(possible_since(*each, writes), value);
+  });
+  return without == shown.end() ? nullptr : *without;
+}
+
+bool is_increment(const Operation& operation) { return operation.f() == "add" && operation.argument().is_int(); }
+
+// What the increments until then allow a read of a counter to find: each once, and of those that nobody answered, or
+// whose answer came later, any.
+Origin sum_behind(const Operation& found, const KeyOperations& all) {
+  constexpr size_t kShown = 20;
+  Origin origin;
+  int64_t least = 0, most = 0;
+  for (const Operation* each : all.operations) {
+    if (!is_increment(*each) || each->failed() || each->invoked > found.returned) continue;
+    origin.operations.push_back(each);
+    const int64_t amount = each->argument().integer();
+    const bool certain = each->ok() && each->returned < found.invoked;
+    least += certain ? amount : std::min<int64_t>(0, amount);
+    most += certain ? amount : std::max<int64_t>(0, amount);
+  }
+  if (origin.operations.size() > kShown) origin.operations.clear();
+  const int64_t value = found.result().integer();
+  if (value >= least && value <= most) return origin;
+  const std::string sum = least == most ? std::to_string(least) : fmt::format("something from {} to {}", least, most);
+  origin.conclusion = fmt::format("Process {} finds {}, and the increments until then, each counted once, come to {}.",
+                                  found.invocation->process, value, sum);
+  return origin;
+}
+
+}  // namespace
+
+std::optional<Value> value_written(const Operation& operation) {
+  if (const checkers::List* values = exchange_of(operation)) return values->back();
+  if (operation.f() != "write" || operation.argument().is_list()) return {};
+  return operation.argument();
+}
+
+std::optional<Origin> origin_of(const Operation& found, const KeyOperations& all) {
+  const std::optional<Value> value = value_found(found);
+  if (!value) return {};
+  const bool counter = std::any_of(all.operations.begin(), all.operations.end(),
+                                   [](const Operation* each) { return is_increment(*each); });
+  if (counter && value->is_int()) return sum_behind(found, all);
+  const Operation* writer = nullptr;   // of the value, the last one
+  const Operation* refused = nullptr;  // the same, but said to have failed
+  for (const Operation* each : all.operations) {
+    if (each == &found || each->invoked > found.returned || value_written(*each) != value) continue;
+    if (!each->failed()) writer = each;
+    if (each->failed() && each->f() == "write") refused = each;
+  }
+  Origin origin;
+  if (writer != nullptr) origin.operations.push_back(writer);
+  const Operation* last = last_without(*value, found, all);
+  if (last == nullptr) return origin;
+  const auto process = [](const Operation* operation) { return operation->invocation->process; };
+  origin.operations.push_back(last);
+  origin.conclusion =
+      fmt::format("Process {} finds {} after process {} had {} {}", process(&found), text_of(*value), process(last),
+                  value_written(*last) ? "written" : "found", text_of(*value_shown(*last)));
+  if (refused != nullptr && refused->invoked > last->invoked) {
+    origin.operations.push_back(refused);
+    origin.conclusion += fmt::format(". Only process {} wrote {} since then, and was told that it failed.",
+                                     process(refused), text_of(*value));
+  } else if (value->is_null()) {
+    origin.conclusion += ".";
+  } else {
+    origin.conclusion += fmt::format(", and nothing since then can have brought {} back.", text_of(*value));
+  }
+  return origin;
+}
+
+}  // namespace harness

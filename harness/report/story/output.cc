@@ -1,0 +1,63 @@
+// A story as pages and `--json` get it.
+#include <fmt/format.h>
+
+#include "checkers/explain.h"
+#include "harness/report/story/story.h"
+
+namespace harness {
+
+using checkers::Nanos;
+using checkers::Value;
+
+std::string_view to_string(Moment::Kind kind) {
+  static constexpr std::string_view kNames[] = {"asked",   "answered", "failed", "open",  "taken", "kept",
+                                                "dropped", "lost",     "fault",  "found", "before"};
+  return kNames[static_cast<size_t>(kind)];
+}
+
+std::string when(const Story& story, const Moment& moment) {
+  if (moment.kind == Moment::Kind::kBefore) return "";
+  if (story.timed) return checkers::seconds(moment.time);
+  return moment.event < 0 ? "" : fmt::format("event {}", moment.event);
+}
+
+Value to_value(const Story& story) {
+  const auto seconds = [](Nanos time) { return std::chrono::duration<double>(time).count(); };
+  const auto list = [](const std::vector<std::string>& strings) {
+    return checkers::List(strings.begin(), strings.end());
+  };
+  checkers::List homes, bands, moments;
+  for (const Homes& each : story.homes) {
+    homes.push_back(checkers::Map{{"from", seconds(each.from)}, {"nodes", list(each.nodes)}});
+  }
+  for (const FaultBand& band : story.bands) {
+    bands.push_back(checkers::Map{{"node", band.node},
+                                  {"kind", band.kind},
+                                  {"from", seconds(band.from->time)},
+                                  {"to", band.to == nullptr ? Value() : Value(seconds(band.to->time))},
+                                  {"text", band.text}});
+  }
+  for (const Moment& moment : story.moments) {
+    checkers::Map fields{{"time", seconds(moment.time)},
+                         {"when", when(story, moment)},
+                         {"kind", to_string(moment.kind)},
+                         {"text", moment.text}};
+    if (!moment.node.empty()) fields.emplace_back("node", moment.node);
+    if (!moment.peer.empty()) fields.emplace_back("peer", moment.peer);
+    if (moment.event >= 0) fields.emplace_back("event", moment.event);
+    if (moment.about >= 0) fields.emplace_back("write", moment.about);
+    if (moment.of_hint) fields.emplace_back("hint", true);
+    moments.emplace_back(std::move(fields));
+  }
+  Value value;
+  value.set("title", story.title);
+  value.set("nodes", list(story.nodes));
+  if (story.among_clients) value.set("among_clients", true);
+  value.set("homes", std::move(homes));
+  value.set("bands", std::move(bands));
+  value.set("moments", std::move(moments));
+  value.set("conclusions", list(story.conclusions));
+  return value;
+}
+
+}  // namespace harness

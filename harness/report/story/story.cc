@@ -1,0 +1,545 @@
+#include "harness/report/story/story.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/explain.h"
+#include "harness/report/story/counts.h"
+#include "harness/report/story/origin.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/trace.h"
+#include "harness/systems/segregated_cart.h"
+
+namespace harness {
+
+using checkers::Event;
+using checkers::Nanos;
+using checkers::Operation;
+using checkers::Value;
+
+namespace {
+
+bool is_read(const Operation& operation) { return operation.f() == "read" || operation.f() == "get"; }
+
+std::string stored_key(const checkers::History& history, const Operation& write) {
+  return history.test.segregated_carts ? item_key(write.key(), item_of(write)) : write.key();
+}
+
+using Place = std::pair<std::string, std::string>;  // the node, and for whom it keeps it: empty for itself
+
+class Teller {
+ public:
+  Teller(const Background& background, const Subject& subject, const Lives* lives)
+      : background_(background), history_(background.history), subject_(subject), lives_(lives) {
+    for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
+      // A transaction is filed under no key, whichever its witness names.
+      of_transactions_ = of_key.key.empty() && of_key.operations.front()->f() == "txn";
+      if (of_key.key != subject.key && !(of_transactions_ && !subject.events.empty())) continue;
+      choose(of_key);
+      if (!writes_.empty()) life_ = life_of(*writes_.front());
+      if (life_ == nullptr && !subject.events.empty()) explain(of_key);
+    }
+    for (const Operation* operation : chosen_) {
+      if (is_read(*operation)) end_ = std::max(end_, operation->end());
+    }
+    for (const checkers::Dump& dump : history_.dumps) {
+      if (subject.of_replicas && dump.stage == "before-reads") end_ = dump.time;
+    }
+    if (end_ == Nanos{0} && !history_.events.empty()) end_ = history_.events.back().time;
+  }
+
+  Story tell() {
+    const std::string key = subject_.key.empty() ? "the only key" : subject_.key;
+    story_.title = subject_.item.empty() ? key : fmt::format("{} in {}", subject_.item, key);
+    if (of_transactions_) story_.title = checkers::count(static_cast<int64_t>(chosen_.size()), "transaction");
+    story_.among_clients = background_.nodes.empty() || of_transactions_;
+    if (!story_.among_clients) story_.nodes = background_.nodes;
+    story_.timed = !history_.events.empty() && history_.events.back().time != Nanos{0};
+    if (life_ != nullptr) story_.homes = life_->homes;
+    for (const Operation* operation : chosen_) clients(*operation);
+    for (const Operation* operation : chosen_) {
+      if (is_read(*operation) || life_ == nullptr) continue;
+      ++about_;
+      follow(*operation);
+    }
+    about_ = -1;
+    for (const Operation* rival : rivals_) {
+      if (std::find(chosen_.begin(), chosen_.end(), rival) == chosen_.end()) clients(*rival);
+    }
+    count();
+    if (!reassuring_.empty()) story_.conclusions.push_back(reassuring_);
+    faults();
+    sort();
+    cycle();
+    if (!subject_.found.empty()) add(std::max(end_, last_moment()), Moment::Kind::kFound, "", "", sentence());
+    shorten();
+    return std::move(story_);
+  }
+
+ private:
+  void choose(const checkers::KeyOperations& of_key) {
+    const auto named = [&](const Operation& operation) {
+      const auto is = [&](const Event* event) {
+        return event != nullptr &&
+               std::find(subject_.events.begin(), subject_.events.end(), event->index) != subject_.events.end();
+      };
+      return is(operation.invocation) || is(operation.completion);
+    };
+    for (const Operation* operation : of_key.operations) {
+      if (!is_read(*operation)) writes_.push_back(operation);
+      if (is_read(*operation) && operation->final() && operation->ok()) final_read_ = operation;
+      const bool about =
+          is_read(*operation) ? operation->final() : subject_.item.empty() || item_of(*operation) == subject_.item;
+      if (subject_.events.empty() ? about : named(*operation)) chosen_.push_back(operation);
+    }
+  }
+
+  // Of a register or counter that only its clients can tell of: what its values came from.
+  void explain(const checkers::KeyOperations& of_key) {
+    const std::vector<const Operation*> witnesses = chosen_;
+    std::set<std::string> explained;  // values: many may find the same one
+    for (const Operation* operation : witnesses) {
+      const std::optional<Origin> origin = origin_of(*operation, of_key);
+      if (!origin) continue;
+      for (const Operation* other : origin->operations) {
+        if (std::find(chosen_.begin(), chosen_.end(), other) == chosen_.end()) chosen_.push_back(other);
+      }
+      if (origin->conclusion.empty()) continue;
+      wrong_.insert(operation);
+      if (explained.insert(checkers::to_json(operation->result())).second)
+        story_.conclusions.push_back(origin->conclusion);
+    }
+    std::sort(chosen_.begin(), chosen_.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
+  }
+
+  // By time; what only clients tell of, as the history has it: its times may be missing, or run backwards.
+  void sort() {
+    const bool by_event = life_ == nullptr;
+    std::stable_sort(story_.moments.begin(), story_.moments.end(), [by_event](const Moment& a, const Moment& b) {
+      return by_event ? a.event < b.event : a.time < b.time;
+    });
+  }
+
+  Nanos last_moment() const {
+    Nanos last{0};
+    for (const Moment& moment : story_.moments) last = std::max(last, moment.time);
+    return last;
+  }
+
+  std::string sentence() const {
+    return subject_.found == "no order" ? "no order of all operations explains what clients saw" : subject_.found;
+  }
+
+  // The column of what a client does.
+  std::string place_of(const Operation& operation, const std::string& node) {
+    if (!story_.among_clients) return node;
+    std::string process = std::to_string(operation.invocation->process);
+    if (std::find(story_.nodes.begin(), story_.nodes.end(), process) == story_.nodes.end())
+      story_.nodes.push_back(process);
+    return process;
+  }
+
+  void add(Nanos time, Moment::Kind kind, const std::string& node, const std::string& peer, std::string text,
+           int64_t event = -1) {
+    story_.moments.push_back({time, kind, node, peer, std::move(text), event, about_});
+  }
+
+  // ---- What clients saw
+
+  void clients(const Operation& operation) {
+    std::string who = fmt::format("process {}", operation.invocation->process);
+    for (const checkers::Dependency& each : subject_.cycle) {
+      if (each.event == operation.invoked) who = fmt::format("{}: {}", each.name, who);
+    }
+    const std::string node = place_of(operation, operation.node());
+    const std::string through = operation.node().empty() ? "" : " through " + operation.node();
+    if (is_read(operation)) return read(operation, who, through);
+    const std::string& first = operation.invocation->fields["node"].string();
+    add(operation.start(), Moment::Kind::kAsked, place_of(operation, first), "",
+        fmt::format("{} {}{}", who, request_of(operation), ways_of(operation)), operation.invocation->index);
+    if (operation.completion == nullptr) return;
+    const int64_t index = operation.completion->index;
+    if (operation.ok()) {
+      add(operation.end(), Moment::Kind::kAnswered, node, "", fmt::format("{} {}", who, answer_of(operation)), index);
+    } else if (operation.failed()) {
+      const std::string& why = operation.field("error").string();
+      add(operation.end(), Moment::Kind::kFailed, node, "",
+          fmt::format("{} is told that it failed{}", who, why.empty() ? "" : ": " + checkers::excerpt(why)), index);
+    } else {
+      add(operation.end(), Moment::Kind::kOpen, node, "",
+          fmt::format("{} hears nothing certain: it may have happened, or may happen yet", who), index);
+    }
+  }
+
+  void read(const Operation& operation, const std::string& who, const std::string& through) {
+    if (!operation.ok()) return;
+    const Value& result = operation.result();
+    std::vector<std::string> there, missing;
+    bool is_back = false;
+    for (const Operation* write : chosen_) {
+      const Trace trace(*write);
+      if (is_read(*write) || !result.is_list()) continue;
+      is_back = is_back || (trace.removal() && trace.in(operation));
+      if (trace.removal()) continue;
+      const bool shown = trace.in(operation);
+      if (!shown && trace.replaceable() && subject_.events.empty()) continue;  // nobody says that it should be there
+      (shown ? there : missing).push_back(trace.name());
+    }
+    std::string what = "finds " + text_of(result);
+    if (there.size() + missing.size() > 0) {
+      what = missing.empty() ? "finds " + all_of(there)
+                             : fmt::format("{} {} missing", all_of(missing), missing.size() == 1 ? "is" : "are");
+    }
+    const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();  // else it were no witness
+    const bool wrong = wrong_sum || is_back || !missing.empty() || wrong_.count(&operation) > 0;
+    const std::string place = place_of(operation, operation.node());
+    std::string text =
+        fmt::format("{} reads{}{}{}, and {}", who, subject_.key.empty() ? "" : " ", subject_.key, through, what);
+    if (story_.among_clients) {  // then it matters when it began
+      add(operation.start(), Moment::Kind::kAsked, place, "", who + " reads", operation.invocation->index);
+      text = fmt::format("{}{}{}", who, missing.empty() ? " " : ": ", what);
+    }
+    add(operation.end(), wrong && !subject_.found.empty() ? Moment::Kind::kFound : Moment::Kind::kAnswered, place, "",
+        std::move(text), operation.completion->index);
+  }
+
+  void cycle() {
+    const auto column = [this](const checkers::Dependency& of) {
+      const auto found =
+          std::find_if(chosen_.begin(), chosen_.end(), [&](auto* each) { return each->invoked == of.event; });
+      return found == chosen_.end() ? "" : place_of(**found, "");
+    };
+    const Nanos end = last_moment();
+    for (size_t i = 0; i < subject_.cycle.size(); ++i) {
+      const auto &first = subject_.cycle[i], &next = subject_.cycle[(i + 1) % subject_.cycle.size()];
+      add(end, Moment::Kind::kBefore, column(next), column(first), why_before(first.name, next.name, first.edge));
+    }
+  }
+
+  // ---- What replicas did
+
+  // Null: the store wrote nothing down.
+  const KeyLife* life_of(const Operation& write) const {
+    if (lives_ == nullptr) return nullptr;
+    const auto life = lives_->find(stored_key(history_, write));
+    return life == lives_->end() ? nullptr : &life->second;
+  }
+
+  void follow(const Operation& write) {
+    life_ = life_of(write);
+    const Trace trace(write);
+    std::map<Place, bool> has;  // of all that ever had it
+    std::map<Place, const Change*> before_it;
+    std::string last_loss;
+    if (trace.readable()) {
+      for (const Change& change : life_->changes) {
+        if (change.time > end_) break;
+        const Change* earlier = std::exchange(before_it[{change.node, change.home}], &change);
+        const bool now = trace.in(change.record, change.versions);
+        const auto had = has.find({change.node, change.home});
+        if (now == (had != has.end() && had->second)) continue;
+        const bool first = has.empty();
+        has[{change.node, change.home}] = now;
+        if (now) {
+          gained(trace, change, first);
+        } else {
+          lost(trace, change, earlier, has);
+          story_.moments.back().of_hint = !change.home.empty();
+          if (story_.moments.back().kind == Moment::Kind::kLost)
+            last_loss = fmt::format("{}: {}", checkers::seconds(change.time), story_.moments.back().text);
+        }
+      }
+    }
+    if (has.empty()) {
+      if (write.argument().is_int() && !write.failed()) uncounted_.push_back(&write);
+      if (write.argument().is_int()) return;
+      if (write.ok() && trace.readable()) {
+        story_.conclusions.push_back(
+            fmt::format("{} was acknowledged, and no node ever wrote it down.", capital(trace.name())));
+      }
+      return;
+    }
+    conclude(trace, has, last_loss);
+  }
+
+  // `first`: no node has had it before.
+  void gained(const Trace& trace, const Change& change, bool first) {
+    using Why = node::Cause::Kind;
+    const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
+    const std::string& node = change.node;
+    const std::string& peer = change.cause.peer;
+    const std::string from = peer.empty() ? "" : " from " + peer;
+    if (!change.home.empty()) {
+      const std::string why = change.cause.kind == Why::kHandoff ? "now" : "which does not answer";
+      return add(change.time, Moment::Kind::kKept, node, peer,
+                 fmt::format("{} keeps {} for {}, {}{}", node, it, change.home, why,
+                             peer.empty() ? "" : fmt::format(" ({} asks it to)", peer)));
+    }
+    std::string text = fmt::format("{} has {}", node, it);
+    switch (change.cause.kind) {
+      case Why::kWrite:
+        text = fmt::format("{} takes {}, and hands it on", node, it);
+        if (!first && trace.write().field("attempts").list().size() > 1)
+          text += ": the client has repeated its request";
+        break;
+      case Why::kCopy:
+        text = fmt::format("{} gets {}{}", node, it, from);
+        break;
+      case Why::kHandoff:
+        text = fmt::format("{} gets {}{}, which kept it meanwhile", node, it, from);
+        break;
+      case Why::kRepair:
+        text = fmt::format("{} gets {}{}: a read found that it was missing", node, it, from);
+        break;
+      case Why::kSync:
+        text = fmt::format("{} gets {}{}: they compared what they hold", node, it, from);
+        break;
+      case Why::kRefill:
+        text = fmt::format("{} gets {}{}: it began with an empty disk, and fills it", node, it, from);
+        break;
+      case Why::kTransfer:
+        text = fmt::format("{}, a new owner, fetches {}{}", node, it, from);
+        break;
+      case Why::kReap:
+      case Why::kOther:
+        if (change.restart) text = fmt::format("{} starts, and has {}", node, it);
+        break;
+    }
+    add(change.time, Moment::Kind::kTaken, node, peer, std::move(text));
+  }
+
+  void lost(const Trace& trace, const Change& change, const Change* earlier, const std::map<Place, bool>& has) {
+    const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
+    const std::string& node = change.node;
+    const std::string& peer = change.cause.peer;
+    if (change.restart) {
+      return add(change.time, Moment::Kind::kLost, node, "",
+                 fmt::format("{} starts again without {}{}", node, it,
+                             change.home.empty() ? "" : fmt::format(", which it kept for {}", change.home)));
+    }
+    if (!change.home.empty()) {
+      const auto home = has.find({change.home, ""});
+      const bool there = home != has.end() && home->second;
+      return add(change.time, there ? Moment::Kind::kDropped : Moment::Kind::kLost, node, "",
+                 there ? fmt::format("{} no longer keeps {}: {} has it", node, it, change.home)
+                       : fmt::format("{} no longer keeps {} for {}, which does not have it", node, it, change.home));
+    }
+    if (change.cause.kind == node::Cause::Kind::kReap) {
+      return add(change.time, Moment::Kind::kDropped, node, "",
+                 fmt::format("{} forgets {}: it drops the tombstone", node, it));
+    }
+    if (change.versions.empty() && change.record.empty()) {
+      return add(change.time, Moment::Kind::kDropped, node, "",
+                 fmt::format("{} drops its copy: others own {}", node, subject_.key));
+    }
+    const std::string from = peer.empty() || change.cause.kind == node::Cause::Kind::kWrite ? "" : " from " + peer;
+    add(change.time, Moment::Kind::kLost, node, peer,
+        fmt::format("{} gets {}{}, and {} is no longer there", node, news_of(change, earlier), from, whose(trace)));
+  }
+
+  // Others may have written the same.
+  static std::string whose(const Trace& trace) {
+    return fmt::format("process {}'s {}", trace.write().invocation->process, trace.name());
+  }
+
+  // The write that came in with a change.
+  std::string news_of(const Change& change, const Change* earlier) {
+    for (const Operation* write : writes_) {
+      if (write->start() > change.time) break;
+      const Trace trace(*write);
+      if (!trace.readable() || !trace.in(change.record, change.versions)) continue;
+      if (earlier != nullptr && trace.in(earlier->record, earlier->versions)) continue;
+      rivals_.insert(write);
+      return whose(trace);
+    }
+    return "another version";
+  }
+
+  void count() {
+    if (uncounted_.empty()) return;
+    std::map<const Operation*, std::vector<std::string>> counted_by;
+    for (const Operation* write : uncounted_) counted_by[write];
+    for (const auto& [change, amount, sum, write] : counts_of(*life_, writes_)) {
+      if (counted_by.count(write) == 0) continue;
+      counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
+      add(change->time, Moment::Kind::kTaken, change->node, change->cause.peer,
+          fmt::format("{} counts {:+}: {} becomes {}", change->node, amount, sum - amount, sum));
+    }
+    for (const auto& [write, by] : counted_by) {
+      if (by.size() < 2) continue;
+      story_.conclusions.push_back(
+          fmt::format("{:+} was asked for once, and counted {}: by {}.", write->argument().integer(),
+                      by.size() == 2 ? "twice" : fmt::format("{} times", by.size()), all_of(by)));
+    }
+  }
+
+  void conclude(const Trace& trace, const std::map<Place, bool>& has, const std::string& last_loss) {
+    std::vector<std::string> holders, kept, without;
+    for (const auto& [place, holds] : has) {
+      if (!holds) continue;
+      const auto& [node, home] = place;
+      if (home.empty()) {
+        holders.push_back(node);
+      } else {
+        const checkers::Dump* const without_it = dump_without(place);
+        if (without_it != nullptr) {
+          add(without_it->time, Moment::Kind::kLost, node, "",
+              fmt::format("{} no longer knows that it keeps {} for {}", node, trace.name(), home));
+        }
+        kept.push_back(without_it != nullptr
+                           ? fmt::format("{} kept it for {}, has it on disk, and no longer knows of it", node, home)
+                           : fmt::format("{} keeps it for {}, and has not handed it over", node, home));
+      }
+    }
+    const std::vector<std::string> homes = homes_at_the_end();
+    std::set_difference(homes.begin(), homes.end(), holders.begin(), holders.end(), std::back_inserter(without));
+    const std::string it = capital(whose(trace));
+    // Who kept it for a home; or how it went that nobody does any more.
+    const std::string keepers = !kept.empty()       ? ": " + checkers::join(kept, "; ")
+                                : last_loss.empty() ? ""
+                                                    : fmt::format(". At {}", last_loss);
+    std::vector<std::string> forgetful, unreached;
+    for (const std::string& home : without) (has.contains({home, ""}) ? forgetful : unreached).push_back(home);
+    const std::string absent = fmt::format("{} {}{}", it, why_absent(forgetful, unreached), keepers);
+    std::string text;
+    if (trace.removal()) {
+      if (!without.empty()) text = absent;
+    } else if (holders.empty() && kept.empty()) {
+      text =
+          fmt::format("{} is nowhere any more{}{}", it, last_loss.empty() ? "" : ". The last copy went at ", last_loss);
+    } else if (holders.empty()) {
+      text = absent;
+    } else if (!without.empty()) {
+      text = fmt::format("{} is on {}, and not on {}, {} of {}{}", it, all_of(holders), all_of(without),
+                         without.size() == 1 ? "also a home" : "also homes", subject_.key, keepers);
+    } else if (const Operation* winner = winner_over(trace)) {
+      rivals_.insert(winner);
+      text = fmt::format(
+          "{} is in one version of {}, and {} in another. Neither knew of the other, and reads show only the later one",
+          it, subject_.key, whose(Trace(*winner)));
+    } else if (!subject_.found.empty()) {
+      reassuring_ = fmt::format("{} is on {}: {}.", it,
+                                homes.size() == 1 ? "the home of " + subject_.key : "all homes of " + subject_.key,
+                                all_of(homes));
+    }
+    if (!text.empty()) story_.conclusions.push_back(text + ".");
+  }
+
+  // Last-write-wins keeps the loser on disk until the next write. What reads show in its place; null: nothing.
+  const Operation* winner_over(const Trace& loser) const {
+    if (history_.test.merge != "last-write-wins" || final_read_ == nullptr || loser.in(*final_read_)) return nullptr;
+    const auto last = std::find_if(life_->changes.rbegin(), life_->changes.rend(), [&](const Change& change) {
+      return change.home.empty() && loser.in(change.record, change.versions);
+    });
+    if (last == life_->changes.rend()) return nullptr;
+    if (last->versions.size() < 2) return nullptr;
+    checkers::List with_it;
+    for (const Value& version : last->versions) {
+      if (loser.in(last->record, checkers::List(1, version))) with_it.push_back(version);
+    }
+    const checkers::Versions losing(std::move(with_it));
+    const auto winner = std::find_if(writes_.rbegin(), writes_.rend(), [&](const Operation* write) {
+      const Trace trace(*write);
+      if (!trace.readable() || write->failed() || life_of(*write) != life_) return false;
+      return trace.removal()
+                 ? !trace.in(*final_read_) && !trace.in(last->record, losing) && write->end() > loser.write().start()
+                 : trace.in(*final_read_) && !trace.in(last->record, losing);
+    });
+    return winner != writes_.rend() ? *winner : nullptr;
+  }
+
+  std::vector<std::string> homes_at_the_end() const {
+    std::vector<std::string> homes;
+    for (const Homes& each : life_->homes) {
+      if (each.from <= end_) homes = each.nodes;
+    }
+    return homes;
+  }
+
+  // The node's last word, where the disk has it and the node says that it has not; else null.
+  const checkers::Dump* dump_without(const Place& place) const {
+    const checkers::Dump* last = nullptr;
+    for (const checkers::Dump& dump : history_.dumps) {
+      if (dump.node == place.first && dump.error.empty() && dump.time <= end_) last = &dump;
+    }
+    const auto is_it = [&](const checkers::Record& hint) {
+      return hint.key == subject_.key && hint.home == place.second;
+    };
+    return last == nullptr || std::any_of(last->hints.begin(), last->hints.end(), is_it) ? nullptr : last;
+  }
+
+  // ---- What went wrong around it
+
+  void faults() {
+    // What struck when all was over has no part in it, unless replicas were compared later still.
+    const Nanos over_at = subject_.of_replicas ? end_ : last_moment();
+    Nanos begin = Nanos::max();
+    for (const Moment& moment : story_.moments) begin = std::min(begin, moment.time);
+    std::set<const Event*> told;
+    for (const FaultBand& band : background_.bands) {
+      const bool over = band.to != nullptr && band.to->time < begin;
+      if (over || band.from->time > over_at) continue;
+      story_.bands.push_back(band);
+      told.insert(band.from);
+      if (band.to != nullptr && band.to->time <= over_at) told.insert(band.to);
+    }
+    for (const Event* event : told)
+      add(event->time, Moment::Kind::kFault, "", "", text_of_fault(*event, background_.nodes.size()), event->index);
+  }
+
+  void shorten() {
+    std::vector<Moment>& moments = story_.moments;
+    if (moments.size() <= kMostMoments) return;
+    const size_t left_out = moments.size() - kMostMoments;
+    const auto middle = moments.begin() + kMostMoments / 2;
+    const Nanos time = middle->time;
+    moments.erase(middle, middle + static_cast<std::ptrdiff_t>(left_out));
+    moments.insert(moments.begin() + kMostMoments / 2,
+                   {time, Moment::Kind::kFault, "", "",
+                    fmt::format("… {} moments are left out here: --item or --op tells of less …", left_out), -1});
+  }
+
+  const Background& background_;
+  const checkers::History& history_;
+  const Subject& subject_;
+  const Lives* const lives_;
+  const KeyLife* life_ = nullptr;            // of the write that is told of
+  std::vector<const Operation*> writes_;     // all of the key
+  std::vector<const Operation*> chosen_;     // what the story is about
+  std::set<const Operation*> wrong_;         // of these: found what should not be there
+  std::set<const Operation*> rivals_;        // what took the place of what the story is about
+  std::vector<const Operation*> uncounted_;  // increments that left no mark of their own
+  const Operation* final_read_ = nullptr;
+  bool of_transactions_ = false;
+  int about_ = -1;
+  std::string reassuring_;  // a conclusion that explains nothing by itself: it goes last
+  Nanos end_{0};            // of the last read that it is about, or of the run
+  Story story_;
+};
+
+}  // namespace
+
+Background::Background(const checkers::History& all)
+    : history(all), operations(all), nodes(nodes_of(all)), bands(fault_bands(all)) {}
+
+std::set<std::string> stored_keys(const Background& background, const std::string& key) {
+  if (!background.history.test.segregated_carts) return {key};
+  std::set<std::string> keys;
+  for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
+    if (of_key.key != key) continue;
+    for (const Operation* operation : of_key.operations) {
+      if (!is_read(*operation)) keys.insert(stored_key(background.history, *operation));
+    }
+  }
+  return keys;
+}
+
+Story tell(const Background& background, const Subject& subject, const Lives* lives) {
+  return Teller(background, subject, lives).tell();
+}
+
+}  // namespace harness

@@ -1,0 +1,90 @@
+#include "harness/report/story/trace.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/common/register_writes.h"
+#include "checkers/explain.h"
+
+namespace harness {
+
+using checkers::Operation;
+using checkers::Value;
+
+namespace {
+
+bool alive(const Value& version, const std::string& tag) {
+  if (version["id"].string() == tag) return true;
+  const checkers::List& entries = version["entries"].list();
+  return std::any_of(entries.begin(), entries.end(), [&](const Value& entry) { return entry["tag"].string() == tag; });
+}
+
+// A cart's tags are the names of a map, a set's a list.
+bool shows(const Value& element, const std::string& tag) {
+  const Value& tags = element["tags"];
+  if (tags.is_list()) {
+    return std::any_of(tags.list().begin(), tags.list().end(), [&](const Value& each) { return each.string() == tag; });
+  }
+  return !tags[tag].is_null();
+}
+
+}  // namespace
+
+std::string item_of(const Operation& operation) {
+  const Value& value = operation.argument();
+  return value["item"].is_string() ? value["item"].string() : value["member"].string();
+}
+
+std::string text_of(const Value& value) {
+  if (value.is_null()) return "nothing";
+  return checkers::excerpt(value.is_string() ? value.string() : checkers::to_json(value));
+}
+
+std::string name_of(const Operation& write) {
+  const Value& value = write.argument();
+  std::string item = item_of(write);
+  if (write.f() == "remove") return "removal of " + item;
+  if (value["quantity"].is_int()) return fmt::format("{} x {}", value["quantity"].integer(), item);
+  if (!item.empty()) return item;
+  if (write.f() == "add" && value.is_int()) return fmt::format("{:+}", value.integer());
+  return text_of(new_value(write));
+}
+
+Trace::Trace(const Operation& write) : write_(&write), name_(name_of(write)), removal_(write.f() == "remove") {
+  const Value& value = write.argument();
+  if (removal_) {
+    for (const Value& tag : write.result()["removed"].list()) tags_.push_back(tag.string());
+  } else if (value["tag"].is_string()) {
+    tags_ = {value["tag"].string()};
+  } else if (value.is_int() && write.f() == "add") {
+    session_ = write.session();
+    seq_ = write.seq();
+  } else {
+    value_ = new_value(write);
+  }
+}
+
+bool Trace::in(const node::Record& record, const checkers::Versions& versions) const {
+  const auto any = [&](auto matches) { return std::any_of(versions.begin(), versions.end(), matches); };
+  if (removal_) {
+    return std::all_of(tags_.begin(), tags_.end(), [&](const std::string& tag) {
+      return record.context.contains(node::Dot::parse(tag)) &&
+             !any([&](const Value& version) { return alive(version, tag); });
+    });
+  }
+  if (!tags_.empty()) return any([&](const Value& version) { return alive(version, tags_.front()); });
+  if (!session_.empty()) {
+    return any(
+        [&](const Value& version) { return version["id"].string() == session_ && version["seq"].integer() >= seq_; });
+  }
+  return any([&](const Value& version) { return version["value"] == value_; });
+}
+
+bool Trace::in(const Operation& read) const {
+  const checkers::List& found = read.result().list();
+  if (tags_.empty()) return std::find(found.begin(), found.end(), value_) != found.end();
+  return std::any_of(found.begin(), found.end(), [&](const Value& element) { return shows(element, tags_.front()); });
+}
+
+}  // namespace harness

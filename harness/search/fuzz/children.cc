@@ -1,0 +1,76 @@
+#include "harness/search/fuzz/children.h"
+
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <stdexcept>
+
+namespace harness {
+
+void Voice::say(const std::string& line) const {
+  const std::string text = line + "\n";
+  for (size_t at = 0; at < text.size();) {
+    const ssize_t written = write(fd_, text.data() + at, text.size() - at);
+    if (written < 0 && errno != EINTR) _exit(1);  // nobody listens any more
+    if (written > 0) at += static_cast<size_t>(written);
+  }
+}
+
+size_t Children::start(const std::function<void(const Voice&)>& work) {
+  auto pipe = open_pipe();
+  if (!pipe) throw std::runtime_error(pipe.error());
+  const auto in_child = [&] {
+    pipe->reader.close();
+    work(Voice(pipe->writer.get()));
+    return 0;
+  };
+  auto process = Subprocess::start_copy(in_child, {});
+  if (!process) throw std::runtime_error(process.error());
+  if (const auto started = process->started(); !started) throw std::runtime_error(started.error().text);
+  children_.emplace_back(Child{std::move(*process), LineReader(std::move(pipe->reader))});
+  return children_.size() - 1;
+}
+
+bool Children::working() const {
+  return std::any_of(children_.begin(), children_.end(), [](const auto& child) { return child.has_value(); });
+}
+
+std::vector<Children::News> Children::listen(std::chrono::milliseconds patience) {
+  std::vector<pollfd> waited;
+  std::vector<size_t> whose;
+  for (size_t i = 0; i < children_.size(); ++i) {
+    if (!children_[i]) continue;
+    waited.push_back({children_[i]->lines.fd(), POLLIN, 0});
+    whose.push_back(i);
+  }
+  std::vector<News> news;
+  if (poll(waited.data(), waited.size(), static_cast<int>(patience.count())) <= 0) return news;
+  for (size_t i = 0; i < waited.size(); ++i) {
+    if (waited[i].revents != 0) hear(whose[i], news);
+  }
+  return news;
+}
+
+void Children::hear(size_t worker, std::vector<News>& news) {
+  std::optional<Child>& child = children_[worker];
+  std::vector<std::string> lines;
+  child->lines.read(lines);
+  for (std::string& line : lines) news.push_back({worker, std::move(line), false, 0});
+  if (!child->lines.closed()) return;
+  news.push_back({worker, "", true, child->process.wait().signal});
+  child.reset();
+}
+
+void Children::kill_all() {
+  for (std::optional<Child>& child : children_) child.reset();
+}
+
+std::string signal_name(int signal) {
+  const char* abbreviation = sigabbrev_np(signal);
+  return abbreviation == nullptr ? "signal " + std::to_string(signal) : std::string("SIG") + abbreviation;
+}
+
+}  // namespace harness

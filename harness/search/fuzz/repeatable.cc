@@ -1,0 +1,77 @@
+#include "harness/search/fuzz/repeatable.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/base/signals.h"
+#include "harness/maelstrom/own_timers.h"
+#include "harness/report/terminal.h"
+#include "harness/search/fuzz/play.h"
+
+namespace harness {
+
+namespace {
+
+using maelstrom::Said;
+
+// The part of a line in which it differs from another one.
+std::string excerpt(const std::string& line, const std::string& other) {
+  constexpr size_t kBefore = 60;
+  constexpr int kWidth = 160;
+  const auto [here, there] = std::mismatch(line.begin(), line.end(), other.begin(), other.end());
+  const auto differs = static_cast<size_t>(here - line.begin());
+  size_t begin = line.size() <= kWidth || differs <= kBefore ? 0 : differs - kBefore;
+  while (begin > 0 && (line[begin] & 0xC0) == 0x80) --begin;  // not within a character
+  return (begin > 0 ? "…" : "") + clip(std::string_view(line).substr(begin), kWidth);
+}
+
+double seconds(const Said& said) { return std::chrono::duration<double>(said.at).count(); }
+
+}  // namespace
+
+std::string difference_between(const Said* first, const Said* again) {
+  if (first == nullptr && again == nullptr) return "";
+  if (first == nullptr) {
+    return fmt::format("{:.3f} s after the start {} writes {}, and the first time nothing more was written",
+                       seconds(*again), again->node, excerpt(again->line, ""));
+  }
+  const std::string before = fmt::format("{:.3f} s after the start {} wrote {}", seconds(*first), first->node,
+                                         excerpt(first->line, again == nullptr ? "" : again->line));
+  if (again == nullptr) return before + ", and the second time nothing more";
+  const std::string after = excerpt(again->line, first->line);
+  if (first->node == again->node && first->at == again->at) return before + ", and the second time " + after;
+  return before + fmt::format("; the second time, what came next was from {} at {:.3f} s: {}", again->node,
+                              seconds(*again), after);
+}
+
+std::string first_difference(const RunSettings& settings, const System& system, const std::vector<Said>& said,
+                             std::chrono::milliseconds most, std::chrono::milliseconds listen) {
+  const auto deadline = std::chrono::steady_clock::now() + most;
+  size_t same = 0;
+  std::string difference;
+  bool enough = false;
+  PlayOptions options;
+  options.only = "stats";
+  options.enough = [&](const std::vector<Said>& again) {
+    for (; difference.empty() && same < again.size(); ++same) {
+      const Said* first = same < said.size() ? &said[same] : nullptr;
+      if (first == nullptr || !(*first == again[same])) difference = difference_between(first, &again[same]);
+    }
+    enough = enough || !difference.empty() || std::chrono::steady_clock::now() > deadline;
+    return enough;
+  };
+  options.at_the_end = [&](maelstrom::Cluster& cluster) {
+    if (!difference.empty() || listen.count() == 0) return;
+    if (const auto unasked = maelstrom::written_unasked(cluster, listen)) {
+      difference = fmt::format("{} has a timer of its own, which virtual time does not fire: left alone, it wrote {}",
+                               unasked->node, excerpt(unasked->line, ""));
+    }
+  };
+  const auto played = play(settings, system, options);
+  if (enough || !difference.empty() || Signals::interrupted()) return difference;
+  if (!played) return "the second time " + played.error();
+  return same < said.size() ? difference_between(&said[same], nullptr) : "";
+}
+
+}  // namespace harness

@@ -1,0 +1,202 @@
+#include "harness/search/fuzz/swarm.h"
+
+#include <algorithm>
+
+#include "nemesis/nemesis.h"
+#include "workloads/workload.h"
+
+namespace harness {
+
+namespace {
+
+using workloads::Random;
+
+template <typename T>
+const T& one_of(const std::vector<T>& choices, Random& random) {
+  return choices[random.below(choices.size())];
+}
+
+std::string any_workload(const System& system, Random& random) {
+  std::vector<std::string> names;
+  for (const auto& info : workloads::all_workloads()) {
+    if (info.name != workloads::name_of(info.data)) continue;  // it draws from another
+    const std::string name(info.name);
+    if (system.check(system.default_settings(), name, system.default_nodes())) names.push_back(name);
+  }
+  return one_of(names, random);
+}
+
+std::string_view mode_of_workload(const RunSettings& s) { return workloads::find_workload(s.workload)->mode; }
+
+void draw_latencies(RunSettings& s, Random& random) {
+  const uint64_t world = random.below(6);
+  if (world == 0) s.world.shortest_latency = s.world.longest_latency = std::chrono::milliseconds(1);
+  if (world == 1) s.world.longest_latency = std::chrono::milliseconds(40);
+  if (world == 2) s.world.longest_sync = std::chrono::milliseconds(30);
+  if (world == 3 || world == 4) s.world.longest_sync = std::chrono::milliseconds(300);
+}
+
+// What a program does with its data is its own affair: there are only nodes to be counted.
+void draw_programs(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.cluster.program = frame.program;
+  s.nodes = static_cast<int>(2 + random.below(4));
+  if (const std::string_view mode = mode_of_workload(s); !mode.empty()) {
+    s.cluster.mode = mode;
+    s.nodes = std::max(s.nodes, 3);  // of two nodes a majority is both
+  }
+  s.convergence_limit = std::chrono::seconds(5);  // nobody sees their replicas, so that nobody waits for them
+  count_replicas(s);
+  draw_latencies(s, random);
+}
+
+void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  ClusterSettings& c = s.cluster;
+  s.nodes = static_cast<int>(3 + random.below(4));
+  const uint64_t most_replicas = std::min<uint64_t>(5, static_cast<uint64_t>(s.nodes));
+  // Three copies is what people run. With one or two there is nobody else to have what a node forgot.
+  const uint64_t copies = random.below(10);
+  c.replicas = copies < 4   ? 3
+               : copies < 7 ? static_cast<int>(1 + copies % 2)
+                            : static_cast<int>(1 + random.below(most_replicas));
+  const auto replicas = static_cast<uint64_t>(c.replicas);
+  c.read_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
+  c.write_quorum = random.chance(50) ? majority(c.replicas) : static_cast<int>(1 + random.below(replicas));
+  c.mode = !frame.mode.empty() ? frame.mode : random.chance(50) ? "sloppy" : "strict";
+  const bool linear = frame.mode.empty() && data_of(s) == "register" && random.chance(50);
+  if (linear) c.mode = "lin";
+  if (const std::string_view mode = mode_of_workload(s); !mode.empty()) c.mode = mode;
+  if (by_majorities(s)) c.read_quorum = c.write_quorum = majority(c.replicas);
+  const uint64_t merge = random.below(10);
+  c.merge = merge == 0 ? "union" : merge == 1 ? "last-write-wins" : "observed-remove";
+  c.storage = random.chance(80) ? "lmdb" : "memory";
+  c.hints = !random.chance(20);
+  if (data_of(s) == "cart" && random.chance(20)) c.cart_layout = "segregated";
+  if (random.chance(20)) c.ring = "equal:256";
+  draw_latencies(s, random);
+  if (random.chance(50)) c.rare_paths = 1 + random.below(1'000'000);
+  c.request_timeout = Millis(300 + 100 * static_cast<int64_t>(random.below(8)));
+}
+
+int between(int least, int most, Random& random) {
+  return least + static_cast<int>(random.below(static_cast<uint64_t>(most - least) + 1));
+}
+
+// What clients do to how many keys.
+void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  const bool bags = data_of(s) == "cart" || data_of(s) == "set";
+  const uint64_t crowd = random.below(10);
+  if (crowd < 4) {  // few, that are read while a write of theirs is under way or tried again
+    s.keys = between(1, 4, random);
+    if (crowd == 0) {
+      s.rate = 100 * between(4, 10, random);
+      s.concurrency = between(10, 20, random);
+      s.time_limit = frame.time_limit.value_or(Millis(1'500));
+    }
+  } else if (crowd < 6) {  // many that live briefly: the records of some are equal, and lie in one slot
+    s.shape.key_life = between(1, 4, random);
+    s.shape.keys_a_slot = between(2, 4, random);
+  } else if (crowd == 6 && !frame.time_limit) {  // some rest until their tombstones are reaped, and come back
+    s.keys = between(20, 80, random);
+    s.time_limit = Millis(1'000 * between(8, 15, random));
+    s.rate = 10 * between(3, 6, random);
+  }
+  if (bags && (crowd == 6 || random.chance(25))) s.shape.items = between(1, 2, random);
+  if (data_of(s) == "counter" && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
+}
+
+void draw_load(RunSettings& s, const SwarmFrame& frame, Random& random) {
+  s.time_limit = frame.time_limit.value_or(Millis(1'500 + 500 * static_cast<int64_t>(random.below(8))));
+  s.concurrency = static_cast<int>(2 + random.below(9));
+  s.rate = static_cast<double>(40 + 20 * random.below(9));
+  draw_keys(s, frame, random);
+  // One fault while another lasts, or several lives of a node in a second.
+  s.nemesis_interval = random.chance(25) ? kShortestInterval + Millis(50 * static_cast<int64_t>(random.below(8)))
+                                         : Millis(500 + 250 * static_cast<int64_t>(random.below(7)));
+}
+
+void draw_nemeses(RunSettings& s, const SwarmFrame& frame, const System& system, Random& random) {
+  std::vector<std::string> all = frame.nemeses;
+  if (all.empty()) {
+    all = simulated_nemeses();
+    std::erase_if(all, [&](const std::string& name) {
+      RunSettings alone = default_settings(system);
+      alone.sim = true;
+      alone.nemeses = {name};
+      return !validate(alone, system);
+    });
+  }
+  s.nemeses.clear();
+  for (const std::string& name : all) {
+    if (random.chance(40)) s.nemeses.push_back(name);
+  }
+  if (s.nemeses.empty()) s.nemeses.push_back(one_of(all, random));
+  provide_storage(s);
+  const bool kills = std::find(s.nemeses.begin(), s.nemeses.end(), "kill") != s.nemeses.end();
+  if (kills && random.chance(40)) s.kill_targets = "all";
+}
+
+bool is_possible(const RunSettings& s, const System& system) {
+  return validate(s, system) && nemesis::draw_schedule(nemesis_settings(s));
+}
+
+// Some clusters store in Redis, and have its faults on top of the others.
+void draw_redis(RunSettings& s, const System& system, Random& random) {
+  if (s.cluster.storage != "lmdb" || !random.chance(20)) return;
+  RunSettings on_redis = s;
+  on_redis.cluster.storage = "redis";
+  for (const auto& info : nemesis::all_nemeses()) {
+    if (info.needs_storage_server && random.chance(70)) on_redis.nemeses.emplace_back(info.name);
+  }
+  if (is_possible(on_redis, system)) s = std::move(on_redis);
+}
+
+}  // namespace
+
+std::vector<std::string> simulated_nemeses() {
+  std::vector<std::string> names;
+  for (const auto& info : nemesis::all_nemeses()) {
+    if (info.name != "none" && !info.needs_storage_server && !info.needs_old_program) names.emplace_back(info.name);
+  }
+  return names;
+}
+
+void provide_storage(RunSettings& settings) {
+  const bool needed = nemesis::any_of(settings.nemeses, &nemesis::Nemesis::needs_storage_server);
+  if (needed && settings.cluster.program.empty()) settings.cluster.storage = "redis";
+}
+
+RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t seed) {
+  Random random(seed * 0x9e3779b97f4a7c15u + 1);
+  while (true) {
+    RunSettings s = default_settings(system);
+    s.sim = true;
+    s.cluster.seed = seed;
+    s.cluster.bug = frame.bug;
+    s.cluster.mend = frame.mend;
+    s.require_availability = frame.require_availability;
+    s.workload = frame.workload.empty() ? any_workload(system, random) : frame.workload;
+    if (frame.workload.empty() && frame.mode.empty() && random.chance(15)) s.workload = "register";  // for MODE lin
+    if (frame.program.empty()) {
+      draw_cluster(s, frame, random);
+    } else {
+      draw_programs(s, frame, random);
+    }
+    draw_load(s, frame, random);
+    draw_nemeses(s, frame, system, random);
+    (void)read_flags(frame.flags, s);
+    s.cluster.spares = spares_needed(s);
+    // Some draws contradict each other, or leave no time for a fault: then again.
+    if (!is_possible(s, system)) continue;
+    if (!frame.program.empty()) return s;
+    // The last draws of all: what came before them is as it was before there was a choice.
+    if (random.chance(25)) {
+      s.coordination = "client";
+    } else if (random.chance(25)) {
+      s.send_ahead = 50;
+    }
+    if (frame.nemeses.empty()) draw_redis(s, system, random);
+    return s;
+  }
+}
+
+}  // namespace harness

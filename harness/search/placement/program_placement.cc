@@ -1,0 +1,52 @@
+#include <nlohmann/json.hpp>
+
+#include "harness/search/placement/placement.h"
+#include "harness/search/reconcile/json_program.h"
+
+namespace harness {
+
+using nlohmann::json;
+
+namespace {
+
+constexpr size_t kKeysAtOnce = 100;  // a request fits into a pipe, and is soon answered by slow programs, too
+
+}  // namespace
+
+tl::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds patience) {
+  auto started = JsonProgram::start(argv, patience);
+  if (!started) return tl::unexpected(started.error());
+  const std::shared_ptr<JsonProgram> program = std::move(*started);
+  return [program](const Names& members, const Names& keys) -> tl::expected<std::vector<Names>, std::string> {
+    std::vector<Names> all;
+    for (size_t begin = 0; begin < keys.size(); begin += kKeysAtOnce) {
+      const Names some(keys.begin() + static_cast<std::ptrdiff_t>(begin),
+                       keys.begin() + static_cast<std::ptrdiff_t>(std::min(begin + kKeysAtOnce, keys.size())));
+      const json request = {{"op", "homes"}, {"members", members}, {"keys", some}};
+      const auto answer = program->ask(request);
+      if (!answer) return tl::unexpected(answer.error());
+      try {
+        const auto homes = answer->at("homes").get<std::vector<Names>>();
+        if (homes.size() != some.size()) {
+          return tl::unexpected(program->complaint(
+              *answer, request,
+              "homes of " + std::to_string(homes.size()) + " keys, not " + std::to_string(some.size())));
+        }
+        all.insert(all.end(), homes.begin(), homes.end());
+      } catch (const json::exception& error) {
+        return tl::unexpected(program->complaint(*answer, request, error.what()));
+      }
+    }
+    return all;
+  };
+}
+
+Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds patience) {
+  return [argv, patience](const Names& members, const Names& keys) {
+    return make_program_placement(argv, patience).and_then([&](const Placement& fresh) {
+      return fresh(members, keys);
+    });
+  };
+}
+
+}  // namespace harness

@@ -1,0 +1,153 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <random>
+#include <set>
+
+#include "harness/search/placement/placement.h"
+
+namespace harness {
+
+namespace {
+
+constexpr size_t kCopies = 3;
+constexpr size_t kMovedBesides = 20;    // one of so many: rings with few places move some when two nodes want the same
+constexpr uint64_t kCustomers = 10000;  // a key is a customer's cart
+
+Names sorted(Names names) {
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+// "n1, n2 and n3"
+std::string listed(const Names& names) {
+  if (names.size() < 2) return fmt::format("{}", fmt::join(names, ""));
+  return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
+}
+
+// One that grows, and what the function said of it last.
+class Cluster {
+ public:
+  Cluster(const PlacementSearch& search, uint64_t number) : search_(search), random_(search.seed * 1'000'003 + number) {
+    const uint64_t first = random_() % kCustomers;
+    const auto keys = static_cast<uint64_t>(search.keys);
+    for (uint64_t key = first; key < first + keys; ++key) keys_.push_back(fmt::format("cart:{}", key));
+    while (members_.size() < kCopies) members_.push_back(another_name());
+  }
+
+  // Empty, or what is wrong.
+  std::string check(const Placement& placement, const Placement& other) {
+    auto homes = placement(members_, keys_);
+    if (!homes) return homes.error();
+    for (size_t key = 0; key < keys_.size(); ++key) {
+      if (std::string wrong = check_homes(keys_[key], (*homes)[key]); !wrong.empty()) return wrong;
+    }
+    if (std::string wrong = check_agreement(*homes, other); !wrong.empty()) return wrong;
+    if (std::string wrong = check_moves(*homes); !wrong.empty()) return wrong;
+    homes_ = std::move(*homes);
+    return check_shares();
+  }
+
+  void grow() { members_.push_back(another_name()); }
+
+ private:
+  std::string another_name() {
+    while (true) {
+      std::string name = fmt::format("n{}", random_() % (10 * static_cast<uint64_t>(search_.members)));
+      if (std::find(members_.begin(), members_.end(), name) == members_.end()) return name;
+    }
+  }
+
+  std::string check_homes(const std::string& key, const Names& homes) const {
+    const std::set<std::string> different(homes.begin(), homes.end());
+    const bool known = std::all_of(homes.begin(), homes.end(), [this](const std::string& home) {
+      return std::find(members_.begin(), members_.end(), home) != members_.end();
+    });
+    if (homes.size() == kCopies && different.size() == kCopies && known) return "";
+    return fmt::format("the members are {}\n{} must have {} different homes among them, and it has {}\n",
+                       listed(sorted(members_)), key, kCopies, homes.empty() ? "none" : listed(homes));
+  }
+
+  // Every node finds the homes by itself, whichever keys it was asked before. All keys would tell no more than some do.
+  std::string check_agreement(const std::vector<Names>& homes, const Placement& other) const {
+    constexpr size_t kAsked = 100;
+    const Names turned(members_.rbegin(), members_.rend());
+    const Names some(keys_.rbegin(), keys_.rbegin() + static_cast<std::ptrdiff_t>(std::min(kAsked, keys_.size())));
+    const auto again = other(turned, some);
+    if (!again) return again.error();
+    for (size_t key = 0; key < some.size(); ++key) {
+      const Names& first = homes[keys_.size() - 1 - key];
+      if (sorted(first) == sorted((*again)[key])) continue;
+      return fmt::format(
+          "one node, which knows the members {}, says that {} is at {}\n"
+          "another one, which knows them as {}, says {}\n"
+          "all must find the same homes, in another process, too\n",
+          listed(members_), some[key], listed(first), listed(turned), listed((*again)[key]));
+    }
+    return "";
+  }
+
+  std::string check_moves(const std::vector<Names>& homes) const {
+    if (homes_.empty()) return "";
+    const std::string& newcomer = members_.back();
+    const Names before(members_.begin(), members_.end() - 1);
+    std::string wrong;
+    size_t moved = 0, needless = 0;
+    for (size_t key = 0; key < keys_.size(); ++key) {
+      for (const std::string& home : homes[key]) {
+        const Names& had = homes_[key];
+        if (std::find(had.begin(), had.end(), home) != had.end()) continue;
+        ++moved;
+        if (home == newcomer || ++needless > 1) continue;  // the first will do as an example
+        wrong =
+            fmt::format("{} joins {}\n{} was at {}, and is now at {}\n{} needs a new copy, and only {} should\n",
+                        newcomer, listed(sorted(before)), keys_[key], listed(had), listed(homes[key]), home, newcomer);
+      }
+    }
+    if (needless * kMovedBesides <= fair_share()) return "";
+    return wrong + fmt::format("in all, {} of {} copies move, and a fair share is {}\n", moved, copies(), fair_share());
+  }
+
+  std::string check_shares() const {
+    if (search_.fullest <= 0) return "";
+    std::map<std::string, size_t> kept;
+    for (const Names& homes : homes_) {
+      for (const std::string& home : homes) ++kept[home];
+    }
+    const auto fullest =
+        std::max_element(kept.begin(), kept.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
+    const auto most =
+        static_cast<size_t>(search_.fullest * static_cast<double>(copies()) / static_cast<double>(members_.size()));
+    if (fullest->second <= most) return "";
+    return fmt::format("the members are {}\n{} keeps {} of {} copies; a fair share is {}, and {} are allowed\n",
+                       listed(sorted(members_)), fullest->first, fullest->second, copies(), fair_share(), most);
+  }
+
+  size_t copies() const { return keys_.size() * kCopies; }
+  size_t fair_share() const { return copies() / members_.size(); }
+
+  const PlacementSearch& search_;
+  std::mt19937_64 random_;
+  Names members_;
+  Names keys_;
+  std::vector<Names> homes_;  // of each key, before the last member came; empty: nobody has been asked
+};
+
+}  // namespace
+
+std::string search_placement(const Placement& placement, const Placement& other, const PlacementSearch& search) {
+  std::vector<Cluster> clusters;
+  for (int i = 0; i < search.clusters; ++i) clusters.emplace_back(search, static_cast<uint64_t>(i));
+  // All of one size before the next: what is found first is the smallest.
+  for (int size = kCopies; size <= search.members; ++size) {
+    for (Cluster& cluster : clusters) {
+      if (std::string wrong = cluster.check(placement, other); !wrong.empty()) return wrong;
+      cluster.grow();
+    }
+  }
+  return "";
+}
+
+}  // namespace harness

@@ -1,0 +1,21 @@
+// Draws random histories, with RapidCheck.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "harness/search/reconcile/history.h"
+
+namespace harness::reconcile {
+
+struct Drawing {
+  int histories = 1000;
+  uint64_t seed = 1;
+  bool removals = true;
+  bool crashes = true;  // and restarts
+};
+
+// History number `index` of a search; it depends on nothing but the arguments. The first ones are short.
+std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index);
+
+}  // namespace harness::reconcile

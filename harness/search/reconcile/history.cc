@@ -1,0 +1,141 @@
+#include "harness/search/reconcile/history.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace harness::reconcile {
+
+namespace {
+
+constexpr const char* kFormat = "reconcile-history";
+constexpr int kVersion = 1;
+constexpr int kDeepestFile = 1010;                    // an operation is as deep as an answer may be
+constexpr size_t kMostUpdatesInFile = 400;            // the rest is for clearing a state away
+constexpr int64_t kLargestAmount = int64_t{1} << 44;  // kMostUpdates of them are exact in a double
+constexpr const char* kStepNames[] = {"update",  "remove",  "read",  "merge",
+                                      "deliver", "persist", "crash", "restart"};  // in the order of Step::Do
+
+bool is_update(const Step& step) { return step.what == Step::Do::kUpdate || step.what == Step::Do::kRemove; }
+
+// The functions below throw what is wrong; parse_history() returns it.
+int integer_in(const Json& object, const char* field, int least, int most) {
+  const Json& value = object.contains(field) ? object[field] : Json();
+  if (!value.is_number_integer() || value.get<int64_t>() < least || value.get<int64_t>() > most) {
+    throw std::invalid_argument(fmt::format("\"{}\" must be a number from {} to {}", field, least, most));
+  }
+  return value;
+}
+
+Step parse_step(const Json& json, const Rules& rules, const std::vector<Step>& before) {
+  const auto* name = std::find(std::begin(kStepNames), std::end(kStepNames), json.value("do", ""));
+  if (name == std::end(kStepNames)) {
+    throw std::invalid_argument(fmt::format("\"do\" must be one of {}", fmt::join(kStepNames, ", ")));
+  }
+  Step step{.what = static_cast<Step::Do>(name - std::begin(kStepNames)),
+            .replica = integer_in(json, "at", 1, rules.replicas) - 1,
+            .number = static_cast<int>(before.size()) + 1};
+  const bool has_other = step.what == Step::Do::kMerge || json.contains("from");
+  step.other = has_other ? integer_in(json, "from", 1, rules.replicas) - 1 : step.replica;
+  if (is_update(step)) {
+    step.operation = json.value("operation", Json());
+    if (step.operation.is_null()) throw std::invalid_argument("\"operation\" is missing");
+  }
+  if (step.what == Step::Do::kDeliver || json.contains("step")) {
+    step.source = integer_in(json, "step", 1, step.number - 1);
+  }
+  return step;
+}
+
+Rules parse_rules(const Json& json) {
+  const auto deltas = deltas_named(json.value("deltas", "none"));
+  if (!deltas) throw std::invalid_argument("\"deltas\" must be none, causal or any");
+  Rules rules{.kind = json.at("kind"),
+              .replicas = integer_in(json, "replicas", 1, kMostReplicas),
+              .local = json.at("local"),
+              .deltas = *deltas,
+              .merges = json.value("merge", true),
+              .amounts = json.value("amounts", std::vector<int64_t>()),
+              .state_limit = json.value("state_limit", size_t{0})};
+  if (const std::string why = check_amounts(rules.amounts); !why.empty()) throw std::invalid_argument(why);
+  return rules;
+}
+
+}  // namespace
+
+std::optional<Deltas> deltas_named(const std::string& name) {
+  const auto* found = std::find(std::begin(kDeltasNames), std::end(kDeltasNames), name);
+  if (found == std::end(kDeltasNames)) return std::nullopt;
+  return static_cast<Deltas>(found - std::begin(kDeltasNames));
+}
+
+std::string check_amounts(const std::vector<int64_t>& amounts) {
+  for (const int64_t amount : amounts) {
+    if (amount < -kLargestAmount || amount > kLargestAmount) {
+      return fmt::format("the amount {} is outside ±{}", amount, kLargestAmount);
+    }
+  }
+  return "";
+}
+
+Json to_json(const Step& step) {
+  Json json{{"do", kStepNames[static_cast<size_t>(step.what)]}, {"at", step.replica + 1}};
+  if (step.what == Step::Do::kMerge || (is_update(step) && step.other != step.replica)) json["from"] = step.other + 1;
+  if (is_update(step)) json["operation"] = step.operation;
+  if (step.source > 0) json["step"] = step.source;
+  return json;
+}
+
+// A step a line, for people who read and edit it.
+std::string to_file(const History& history) {
+  const Rules& rules = history.rules;
+  const auto text = [](const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); };
+  std::vector<std::string> steps;
+  for (const Step& step : history.steps) steps.push_back("\n    " + text(to_json(step)));
+  return fmt::format(R"({{
+  "format": "{}", "version": {}, "reconciler": {},
+  "kind": {}, "replicas": {}, "local": {}, "deltas": "{}", "merge": {}, "amounts": {}, "state_limit": {},
+  "steps": [{}
+  ]
+}}
+)",
+                     kFormat, kVersion, text(history.reconciler), text(rules.kind), rules.replicas, rules.local,
+                     kDeltasNames[static_cast<size_t>(rules.deltas)], rules.merges, text(rules.amounts),
+                     rules.state_limit, fmt::join(steps, ","));
+}
+
+tl::expected<History, std::string> parse_history(const std::string& text) {
+  std::string place;
+  try {
+    const Json json = Json::parse(text, [](int depth, Json::parse_event_t, Json&) {
+      if (depth > kDeepestFile)
+        throw std::invalid_argument(fmt::format("it is nested more than {} deep", kDeepestFile));
+      return true;
+    });
+    if (!json.is_object() || json.value("format", Json()) != kFormat || !json.value("steps", Json()).is_array()) {
+      return tl::unexpected<std::string>("that is not a history that fuzz reconcile has saved");
+    }
+    if (json.at("version") != kVersion) {
+      return tl::unexpected(
+          fmt::format("it has version {}, and this program reads {}", json["version"].dump(), kVersion));
+    }
+    History history{parse_rules(json), {}, json.value("reconciler", "")};
+    size_t updates = 0;
+    for (const Json& step : json["steps"]) {
+      place = fmt::format("step {}: ", history.steps.size() + 1);
+      history.steps.push_back(parse_step(step, history.rules, history.steps));
+      if (is_update(history.steps.back()) && ++updates > kMostUpdatesInFile) {
+        return tl::unexpected(fmt::format("{}a history may have {} updates", place, kMostUpdatesInFile));
+      }
+    }
+    return history;
+  } catch (const std::invalid_argument& error) {
+    return tl::unexpected(place + error.what());
+  } catch (const Json::exception& error) {
+    const std::string what = error.what();  // "[json.exception.NAME] reason"
+    return tl::unexpected(place + what.substr(what.find("] ") + 2));
+  }
+}
+
+}  // namespace harness::reconcile

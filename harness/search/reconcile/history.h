@@ -1,0 +1,76 @@
+// A history of one key on several replicas: the rules that hold in it, and its steps.
+#pragma once
+
+#include <bitset>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/search/reconcile/reconciler.h"
+
+namespace harness::reconcile {
+
+inline constexpr int kMostReplicas = 100;
+inline constexpr size_t kMostUpdates = 512;  // in one history
+using Updates = std::bitset<kMostUpdates>;   // a set of updates, by their numbers
+
+// How the deltas that updates return are delivered.
+enum class Deltas {
+  kNone,
+  kCausal,  // once, after all that the update had seen
+  kAny,     // also late, twice, and out of order
+};
+inline constexpr const char* kDeltasNames[] = {"none", "causal", "any"};
+std::optional<Deltas> deltas_named(const std::string& name);
+
+struct Rules {
+  std::string kind;
+  int replicas = 3;
+  // True: an update sees what its replica holds. False: it sees what a client last read, perhaps at another replica.
+  bool local = false;
+  Deltas deltas = Deltas::kNone;
+  bool merges = true;                 // false: replicas exchange deltas only
+  std::vector<int64_t> amounts = {};  // of increments; empty: small and large ones
+  size_t state_limit = 0;             // bytes that may be left when all was removed or replaced; 0: any
+};
+
+struct Step {
+  enum class Do {
+    kUpdate,   // at `replica`; unless the rules are local, by a client that last read at `other`
+    kRemove,   // the same, with an operation that removes something
+    kRead,     // a client reads at `replica`
+    kMerge,    // `replica` merges the state of `other`, or an earlier one that arrives late
+    kDeliver,  // `replica` applies a delta
+    kPersist,  // what `replica` holds survives its next crash
+    kCrash,    // `replica` comes back with what it persisted, as a new actor
+    kRestart,  // `replica` becomes a new actor, and loses nothing
+    kCatchUp,  // `replica` applies all deltas that it lacks; a replay records these one by one
+  };
+  Do what = Do::kUpdate;
+  int replica = 0;
+  int other = 0;
+  // A step that was drawn has a `choice` among the operations or deltas that will be possible. A replay adds what was
+  // chosen, so that the step keeps its meaning when other steps are taken out.
+  uint32_t choice = 0;
+  Json operation = {};
+  // The `number` of the step whose delta is delivered, or after which the late state was held. 0: as `choice` says.
+  int source = 0;
+  int number = 0;  // from 1, in the replay that recorded this step
+};
+
+struct History {
+  Rules rules;
+  std::vector<Step> steps;
+  std::string reconciler = {};  // the command that it was found with, for people; empty: the node's own code
+};
+
+// The format is in docs/files.md. The error says what is wrong, and in which step.
+Json to_json(const Step& step);
+std::string to_file(const History& history);
+tl::expected<History, std::string> parse_history(const std::string& text);
+
+// Why the amounts cannot be used, or empty.
+std::string check_amounts(const std::vector<int64_t>& amounts);
+
+}  // namespace harness::reconcile

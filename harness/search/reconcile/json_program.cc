@@ -1,0 +1,135 @@
+#include "harness/search/reconcile/json_program.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <array>
+#include <nlohmann/json.hpp>
+
+namespace harness {
+
+using nlohmann::json;
+
+namespace {
+
+constexpr size_t kLongestAnswerMb = 16;
+constexpr int kDeepestAnswer = 1000;  // copying and printing JSON recurse
+constexpr int kPollMs = 20;           // how soon a cancellation or a time-out is noticed
+
+bool is_nested_too_deep(const std::string& text) {
+  int depth = 0;
+  bool in_string = false;
+  for (size_t i = 0; i < text.size() && depth <= kDeepestAnswer; ++i) {
+    const char c = text[i];
+    if (c == '\\') ++i;
+    if (c == '"') in_string = !in_string;
+    if (!in_string) depth += (c == '[' || c == '{') - (c == ']' || c == '}');
+  }
+  return depth > kDeepestAnswer;
+}
+
+}  // namespace
+
+std::string excerpt(const std::string& text, size_t bytes) {
+  if (text.size() <= bytes) return text;
+  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // not within a character
+  return text.substr(0, bytes) + "…";
+}
+
+tl::expected<std::unique_ptr<JsonProgram>, std::string> JsonProgram::start(const std::vector<std::string>& argv,
+                                                                           std::chrono::milliseconds patience,
+                                                                           Options options) {
+  signal(SIGPIPE, SIG_IGN);  // a program that has ended is an error of its own, not our end
+  const auto failed = [&argv](const std::string& why) {
+    return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
+  };
+  auto to = open_pipe();
+  if (!to) return failed(to.error());
+  auto from = open_pipe();
+  if (!from) return failed(from.error());
+  const Fd errors = options.quiet ? open_to_append("/dev/null") : Fd();
+  // Not Options::search_path: that would hand a script without a first line "#!" to the shell.
+  std::vector<std::string> command = argv;
+  if (argv[0].find('/') == std::string::npos) command[0] = find_program(argv[0]);
+  auto program =
+      Subprocess::start(command, {.input = to->reader.get(), .output = from->writer.get(), .errors = errors.get()});
+  if (!program) return failed(program.error());
+  if (const auto started = program->started(); !started) return failed(strerror(started.error().number));
+  fcntl(to->writer.get(), F_SETFL, O_NONBLOCK);  // a program that does not read must not block us
+  std::string name = options.name.empty() ? argv[0] : options.name;
+  return std::unique_ptr<JsonProgram>(new JsonProgram(std::move(name), std::move(*program), std::move(to->writer),
+                                                      std::move(from->reader), patience, std::move(options)));
+}
+
+JsonProgram::JsonProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds patience,
+                         Options options)
+    : name_(std::move(name)),
+      program_(std::move(program)),
+      in_(std::move(in)),
+      out_(std::move(out)),
+      patience_(patience),
+      options_(std::move(options)) {}
+
+std::string JsonProgram::complaint(const json& answer, const json& request, const std::string& why) const {
+  return fmt::format("{} answered {} to {}: {}", name_, excerpt(answer.dump()), excerpt(request.dump()), why);
+}
+
+// After this there is no use in asking it anything more: a search would wait for each case that it tries.
+tl::unexpected<std::string> JsonProgram::given_up(const std::string& why) {
+  given_up_ = name_ + " " + why;
+  return tl::unexpected(given_up_);
+}
+
+// Writes the request and reads one line, both within the patience.
+tl::expected<std::string, std::string> JsonProgram::exchange(const std::string& request, bool last) {
+  const auto deadline = std::chrono::steady_clock::now() + patience_;
+  const std::string line = request + "\n";
+  std::string_view unsent = line;
+  while (true) {
+    if (!unsent.empty()) {
+      const ssize_t written = ::write(in_.get(), unsent.data(), unsent.size());
+      if (written > 0) unsent.remove_prefix(static_cast<size_t>(written));
+      if (written < 0 && errno == EPIPE) unsent = {};  // it has ended; what it wrote before is still read
+      if (unsent.empty() && last) in_.close();
+    }
+    if (unsent.empty() && !lines_.empty()) break;
+    if (out_.closed()) return given_up("ended instead of answering " + excerpt(request));
+    if (out_.unfinished() > kLongestAnswerMb << 20) {
+      return given_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, excerpt(request)));
+    }
+    if (options_.cancelled && options_.cancelled()) return given_up("was stopped");
+    if (std::chrono::steady_clock::now() > deadline) {
+      timed_out_ = true;
+      return given_up(fmt::format("did not answer within {} s; does it flush what it writes? It was asked {}",
+                                  static_cast<double>(patience_.count()) / 1000, excerpt(request)));
+    }
+    std::array<pollfd, 2> waited{
+        {{lines_.empty() ? out_.fd() : -1, POLLIN, 0}, {unsent.empty() ? -1 : in_.get(), POLLOUT, 0}}};
+    poll(waited.data(), waited.size(), kPollMs);
+    if (waited[0].revents != 0) out_.read(lines_);
+  }
+  std::string answer = std::move(lines_.front());
+  lines_.erase(lines_.begin());
+  return answer;
+}
+
+tl::expected<json, std::string> JsonProgram::ask(const json& request) { return ask_line(request.dump()); }
+
+tl::expected<json, std::string> JsonProgram::ask_line(const std::string& request, bool last) {
+  if (!given_up_.empty()) return tl::unexpected(given_up_);
+  const auto text = exchange(request, last);
+  if (!text) return tl::unexpected(text.error());
+  const auto refused = [&](const std::string& why) {
+    return tl::unexpected(fmt::format("{} answered \"{}\" to {}: {}", name_, excerpt(*text), excerpt(request), why));
+  };
+  if (is_nested_too_deep(*text)) return refused(fmt::format("that is nested more than {} deep", kDeepestAnswer));
+  json answer = json::parse(*text, nullptr, false);
+  if (!answer.is_object()) return refused("that is no JSON object");
+  return answer;
+}
+
+}  // namespace harness

@@ -1,0 +1,29 @@
+// The laws that make replicas converge. States are compared by what they show, since equal states may be written in
+// different ways. A broken law is thrown as a Failure (states.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/search/reconcile/states.h"
+
+namespace harness::reconcile {
+
+inline constexpr const char* kIdempotence = "idempotence";
+inline constexpr const char* kCommutativity = "commutativity";
+inline constexpr const char* kAssociativity = "associativity";
+inline constexpr const char* kGrowth = "growth";
+inline constexpr const char* kConvergence = "convergence";
+
+// "merging must commute: …"
+std::string statement_of(const std::string& law);
+
+// Merges what two or more replicas hold, in several orders.
+void check_merging(States& states, const std::vector<State>& held);
+// Two replicas have each sent their state to the other, and made an update while it was under way. Few random histories
+// have this, and it finds merges that keep whatever both sides show.
+void check_crossing(States& states, const State& a, const State& a_sent, const State& b, const State& b_sent);
+// An update led from `before` to `after`: merging both must give `after`.
+void check_growth(States& states, const State& before, const State& after);
+
+}  // namespace harness::reconcile

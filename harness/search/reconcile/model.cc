@@ -1,0 +1,373 @@
+#include "harness/search/reconcile/model.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+namespace harness::reconcile {
+
+namespace {
+
+constexpr std::array<const char*, 3> kItems = {"milk", "tea", "soap"};
+constexpr const char* kRepeatedValue = "v0";  // every other value is written once
+// Past 16 and 32 bits, and past what a float holds exactly.
+constexpr std::array<int64_t, 12> kAmounts = {
+    1, 2, -1, 3, -2, 5, -100, 1, 70'001, 2147483649LL, -4294967299LL, 1'000'000'000'001LL};
+constexpr std::string_view kMapPrefix = "map:";
+constexpr size_t kDeepestMap = 4;
+
+std::optional<Json> sorted_strings(const Json& value) {
+  if (!value.is_array()) return std::nullopt;
+  if (!std::all_of(value.begin(), value.end(), [](const Json& each) { return each.is_string(); })) return std::nullopt;
+  Json sorted = value;
+  std::sort(sorted.begin(), sorted.end());
+  return sorted;
+}
+
+bool holds(const Json& list, const Json& element) { return std::find(list.begin(), list.end(), element) != list.end(); }
+
+class CounterModel : public Model {
+ public:
+  CounterModel(const Rules& rules, bool grows_only) : amounts_(rules.amounts) {
+    if (amounts_.empty()) amounts_.assign(kAmounts.begin(), kAmounts.end());
+    if (grows_only)
+      std::transform(amounts_.begin(), amounts_.end(), amounts_.begin(), [](int64_t n) { return std::abs(n); });
+  }
+  Json empty() const override { return 0; }
+  std::string shape() const override { return "a number"; }
+  // 2.0 is 2. A number that no total can be stays a double: as unsigned, 2^64 - 1 would compare equal to -1.
+  std::optional<Json> normalise(const Json& value) const override {
+    if (!value.is_number()) return std::nullopt;
+    const double number = value;
+    return number == std::trunc(number) && std::abs(number) <= 0x1p53 ? Json(static_cast<int64_t>(number))
+                                                                      : Json(number);
+  }
+  Json expected(const std::vector<Known>& known, const Json& /*shown*/) const override {
+    int64_t total = 0;
+    for (const Known& each : known) total += each.live ? each.update->operation["amount"].get<int64_t>() : 0;
+    return total;
+  }
+  Operations operations(const Json& /*shown*/) const override {
+    Operations all;
+    for (const int64_t amount : amounts_) all.updates.push_back({{"op", "increment"}, {"amount", amount}});
+    return all;
+  }
+
+ private:
+  std::vector<int64_t> amounts_;
+};
+
+// What decides between an addition and a removal of one item. A flag is a set with one item.
+enum class Bias { kGrowOnly, kAddWins, kRemoveWins, kRemovedForEver };
+
+bool is_addition(const Json& operation) { return operation["op"] == "add" || operation["op"] == "enable"; }
+
+bool supersedes_with(Bias bias, const Json& later) {
+  return bias == Bias::kRemoveWins || (bias == Bias::kAddWins && !is_addition(later));
+}
+
+// `known` are the updates of one item.
+bool is_present(Bias bias, const std::vector<Known>& known, bool shown) {
+  Updates removals;
+  bool added = false;
+  bool removed = false;
+  for (const Known& each : known) {
+    const bool adds = is_addition(each.update->operation);
+    removals[each.number] = !adds;
+    (adds ? added : removed) |= each.live;
+  }
+  if (bias == Bias::kAddWins || bias == Bias::kGrowOnly) return added;
+  if (!added || removed) return false;
+  if (bias == Bias::kRemovedForEver) return true;
+  // Every removal was seen by some addition. Published remove-wins sets differ on whether that is enough, or one
+  // addition must have seen them all.
+  return shown || std::any_of(known.begin(), known.end(), [&removals](const Known& each) {
+           return each.live && (removals & ~each.update->saw).none();
+         });
+}
+
+class SetModel : public Model {
+ public:
+  explicit SetModel(Bias bias) : bias_(bias) {}
+  Json empty() const override { return Json::array(); }
+  std::string shape() const override { return "a list of strings"; }
+  std::optional<Json> normalise(const Json& value) const override { return sorted_strings(value); }
+  Json expected(const std::vector<Known>& known, const Json& shown) const override {
+    Json items = Json::array();
+    for (const char* item : kItems) {
+      std::vector<Known> of_item;
+      std::copy_if(known.begin(), known.end(), std::back_inserter(of_item),
+                   [item](const Known& each) { return each.update->operation["item"] == item; });
+      if (is_present(bias_, of_item, holds(shown, item))) items.push_back(item);
+    }
+    return *sorted_strings(items);
+  }
+  // Only what is shown is removed: some libraries refuse anything else.
+  Operations operations(const Json& shown) const override {
+    Operations all;
+    for (const char* item : kItems) {
+      all.updates.push_back({{"op", "add"}, {"item", item}});
+      if (bias_ == Bias::kGrowOnly || !(shown.is_object() ? shown.contains(item) : holds(shown, item))) continue;
+      all.removals.push_back({{"op", "remove"}, {"item", item}});
+    }
+    return all;
+  }
+  void complete(Json& operation, const Author& author) const override {
+    if (is_addition(operation)) operation["tag"] = fmt::format("{}:{}", author.actor, ++author.additions);
+  }
+  bool supersedes(const Json& later, const Json& earlier) const override {
+    return later["item"] == earlier["item"] && supersedes_with(bias_, later);
+  }
+
+ private:
+  const Bias bias_;
+};
+
+// Each item with the tags of its live additions.
+Json tags_by_item(const std::vector<Known>& known) {
+  Json cart = Json::object();
+  for (const Known& each : known) {
+    const Json& operation = each.update->operation;
+    if (each.live && is_addition(operation)) cart[operation["item"].get<std::string>()].push_back(operation["tag"]);
+  }
+  for (Json& tags : cart) std::sort(tags.begin(), tags.end());
+  return cart;
+}
+
+// An add-wins set that shows the tags of its additions. A removal names the tags that it takes.
+class CartModel : public SetModel {
+ public:
+  CartModel() : SetModel(Bias::kAddWins) {}
+  Json empty() const override { return Json::object(); }
+  std::string shape() const override { return "an object with a list of tags for each item"; }
+  std::optional<Json> normalise(const Json& value) const override {
+    if (!value.is_object()) return std::nullopt;
+    Json cart = Json::object();
+    for (const auto& item : value.items()) {
+      auto tags = sorted_strings(item.value());
+      if (!tags) return std::nullopt;
+      if (!tags->empty()) cart[item.key()] = std::move(*tags);
+    }
+    return cart;
+  }
+  Json expected(const std::vector<Known>& known, const Json& /*shown*/) const override { return tags_by_item(known); }
+  std::string text(const Json& value) const override {
+    std::vector<std::string> items;
+    for (const auto& item : value.items()) {
+      items.push_back(fmt::format("{} ({})", item.key(), fmt::join(item.value().get<std::vector<std::string>>(), " ")));
+    }
+    return fmt::format("{{{}}}", fmt::join(items, ", "));
+  }
+  void complete(Json& operation, const Author& author) const override {
+    SetModel::complete(operation, author);
+    if (is_addition(operation)) return;
+    operation["observed"] = tags_by_item(author.saw).value(operation["item"].get<std::string>(), Json::array());
+  }
+  bool supersedes(const Json& later, const Json& earlier) const override {
+    return !is_addition(later) && is_addition(earlier) && holds(later["observed"], earlier["tag"]);
+  }
+};
+
+// A cart under local rules: only its items are compared, so a program may show tags of its own, or none.
+class LocalCartModel : public SetModel {
+ public:
+  LocalCartModel() : SetModel(Bias::kAddWins) {}
+  std::string shape() const override { return "a list of items, or an object with a list of tags for each"; }
+  std::optional<Json> normalise(const Json& value) const override {
+    if (!value.is_object()) return sorted_strings(value);
+    Json items = Json::array();
+    for (const auto& item : value.items()) {
+      if (item.value() != Json::array()) items.push_back(item.key());
+    }
+    return items;
+  }
+  void complete(Json& operation, const Author& author) const override {
+    CartModel().complete(operation, author);
+    const Json shown = author.answer.value("items", author.answer.value("value", Json()));
+    if (!is_addition(operation) && shown.is_object())
+      operation["observed"] = shown[operation["item"].get<std::string>()];
+  }
+};
+
+class FlagModel : public Model {
+ public:
+  explicit FlagModel(Bias bias) : bias_(bias) {}
+  Json empty() const override { return false; }
+  std::string shape() const override { return "true or false"; }
+  std::optional<Json> normalise(const Json& value) const override {
+    return value.is_boolean() ? std::optional<Json>(std::in_place, value) : std::nullopt;
+  }
+  Json expected(const std::vector<Known>& known, const Json& shown) const override {
+    if (known.empty() && bias_ == Bias::kRemoveWins) return shown;  // some start on, some off
+    return is_present(bias_, known, shown.get<bool>());
+  }
+  Operations operations(const Json& shown) const override {
+    Operations all;
+    all.updates.push_back({{"op", "enable"}});
+    if (shown.get<bool>() || bias_ == Bias::kRemoveWins) all.removals.push_back({{"op", "disable"}});
+    return all;
+  }
+  bool supersedes(const Json& later, const Json& /*earlier*/) const override { return supersedes_with(bias_, later); }
+
+ private:
+  const Bias bias_;
+};
+
+// What all registers share: a write supersedes the writes that its author saw.
+class WritesModel : public Model {
+ public:
+  // A value is not written over itself: some libraries skip such a write.
+  Operations operations(const Json& shown) const override {
+    Operations all;
+    all.updates.assign(2, {{"op", "write"}});
+    if (!holds(shown, kRepeatedValue)) all.updates.push_back({{"op", "write"}, {"value", kRepeatedValue}});
+    return all;
+  }
+  void complete(Json& operation, const Author& author) const override {
+    operation.emplace("value", fmt::format("v{}", author.number + 1));
+  }
+  bool supersedes(const Json& /*later*/, const Json& /*earlier*/) const override { return true; }
+};
+
+class MultiValueModel : public WritesModel {
+ public:
+  Json empty() const override { return Json::array(); }
+  std::string shape() const override { return "a list of strings"; }
+  std::optional<Json> normalise(const Json& value) const override { return sorted_strings(value); }
+  // Concurrent writes of one value may be shown once, or once each.
+  Json expected(const std::vector<Known>& known, const Json& shown) const override {
+    Json values = Json::array();
+    for (const Known& each : known) {
+      const Json& value = each.update->operation["value"];
+      const auto count_in = [&value](const Json& list) { return std::count(list.begin(), list.end(), value); };
+      if (each.live && count_in(values) < std::max<std::ptrdiff_t>(1, count_in(shown))) values.push_back(value);
+    }
+    return *sorted_strings(values);
+  }
+};
+
+// Keeps one of the live writes: any, or if they are `timed`, any of those with the latest time.
+class OneValueModel : public WritesModel {
+ public:
+  explicit OneValueModel(bool timed) : timed_(timed) {}
+  Json empty() const override { return nullptr; }
+  std::string shape() const override { return "a string or null"; }
+  std::optional<Json> normalise(const Json& value) const override {
+    return value.is_string() || value.is_null() ? std::optional<Json>(std::in_place, value) : std::nullopt;
+  }
+  Json expected(const std::vector<Known>& known, const Json& shown) const override {
+    int64_t latest = 0;
+    for (const Known& each : known) latest = std::max(latest, each.live ? time_of(each) : 0);
+    std::vector<std::string> winners;
+    for (const Known& each : known) {
+      if (each.live && time_of(each) == latest) winners.push_back(each.update->operation["value"]);
+    }
+    if (winners.empty()) return nullptr;
+    return holds(Json(winners), shown) ? shown : Json(fmt::format("{}", fmt::join(winners, " or ")));
+  }
+  // A write is later than all that its author saw, by one tick or by a few. So concurrent writes often tie.
+  Operations operations(const Json& shown) const override {
+    Operations all = WritesModel::operations(shown);
+    if (timed_) all.updates.push_back({{"op", "write"}, {"ticks", 3}});
+    return all;
+  }
+  void complete(Json& operation, const Author& author) const override {
+    WritesModel::complete(operation, author);
+    if (!timed_) return;
+    int64_t latest = 0;
+    for (const Known& each : author.saw) latest = std::max(latest, time_of(each));
+    operation["time"] = latest + operation.value("ticks", 1);
+    operation.erase("ticks");
+  }
+
+ private:
+  static int64_t time_of(const Known& write) { return write.update->operation.value("time", int64_t{0}); }
+  const bool timed_;
+};
+
+// Any value is right. The program lists the operations.
+class NoModel : public Model {
+ public:
+  Json empty() const override { return nullptr; }
+  std::string shape() const override { return "any JSON"; }
+  std::optional<Json> normalise(const Json& value) const override { return std::optional<Json>(std::in_place, value); }
+  Json expected(const std::vector<Known>& /*known*/, const Json& shown) const override { return shown; }
+  std::string text(const Json& value) const override { return value.dump(); }
+  Operations operations(const Json& /*shown*/) const override { return {}; }
+};
+
+template <typename Made, auto... kArguments>
+std::unique_ptr<Model> make(const Rules& /*rules*/) {
+  return std::make_unique<Made>(kArguments...);
+}
+template <bool kGrowsOnly>
+std::unique_ptr<Model> make_counter(const Rules& rules) {
+  return std::make_unique<CounterModel>(rules, kGrowsOnly);
+}
+std::unique_ptr<Model> make_cart(const Rules& rules) {
+  return rules.local ? make<LocalCartModel>(rules) : make<CartModel>(rules);
+}
+
+size_t depth_of_maps(std::string_view kind) {
+  return kind.starts_with(kMapPrefix) ? 1 + depth_of_maps(kind.substr(kMapPrefix.size())) : 0;
+}
+
+}  // namespace
+
+std::string Model::text(const Json& value) const {
+  if (value.is_array()) return fmt::format("{{{}}}", fmt::join(value.get<std::vector<std::string>>(), ", "));
+  return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
+const std::vector<KindInfo>& kinds() {
+  using enum KindInfo::Contexts;
+  static const std::vector<KindInfo> all = {
+      {"values", "Dynamo's siblings: a write replaces what its client had read", "values", kDefault, false,
+       make<MultiValueModel>},
+      {"cart", "Dynamo's cart: a removal names the additions that its client had read", "items", kDefault, false,
+       make_cart},
+      {"counter", "the sum of all increments", "total", kOptional, true, make_counter<false>},
+      {"grow-only-counter", "the same without negative amounts", "total", kOptional, true, make_counter<true>},
+      {"grow-only-set", "all that was added", "value", kNever, true, make<SetModel, Bias::kGrowOnly>},
+      {"add-wins-set", "a removal undoes the additions that it saw", "value", kOptional, true,
+       make<SetModel, Bias::kAddWins>},
+      {"remove-wins-set", "a removal also undoes concurrent additions", "value", kNever, true,
+       make<SetModel, Bias::kRemoveWins>},
+      {"two-phase-set", "what was removed never comes back", "value", kNever, true,
+       make<SetModel, Bias::kRemovedForEver>},
+      {"mv-register", "all writes that no other write saw", "value", kNever, true, make<MultiValueModel>},
+      {"register", "one of these writes, the same at all replicas", "value", kNever, true, make<OneValueModel, false>},
+      {"lww-register", "the write with the latest time", "value", kNever, true, make<OneValueModel, true>},
+      {"enable-wins-flag", "on after a concurrent enable and disable", "value", kOptional, true,
+       make<FlagModel, Bias::kAddWins>},
+      {"disable-wins-flag", "off after a concurrent enable and disable", "value", kNever, true,
+       make<FlagModel, Bias::kRemoveWins>},
+      {"laws", "any type: merging commutes, associates and is idempotent", "value", kNever, false, make<NoModel>},
+  };
+  return all;
+}
+
+tl::expected<const KindInfo*, std::string> kind_named(const std::string& name) {
+  const size_t depth = depth_of_maps(name);
+  if (depth > kDeepestMap) return tl::unexpected(fmt::format("maps may be nested {} deep, not {}", kDeepestMap, depth));
+  const std::string innermost = is_laws(name) ? "laws" : name.substr(depth * kMapPrefix.size());
+  std::vector<std::string> names;
+  for (const KindInfo& kind : kinds()) {
+    if (depth > 0 && !kind.in_maps) continue;
+    if (kind.name == innermost) return &kind;
+    names.emplace_back(kind.name);
+  }
+  return tl::unexpected(
+      fmt::format("{} {}, map:KIND", depth > 0 ? "a map may hold" : "there are", fmt::join(names, ", ")));
+}
+
+std::unique_ptr<Model> make_model(const Rules& rules) {
+  std::unique_ptr<Model> model = kind_named(rules.kind).value()->make(rules);
+  for (size_t depth = depth_of_maps(rules.kind); depth-- > 0;) model = make_map_model(std::move(model), depth);
+  return model;
+}
+
+}  // namespace harness::reconcile

@@ -1,0 +1,57 @@
+// What came of replaying a history.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/search/reconcile/history.h"
+
+namespace harness::reconcile {
+
+struct Failure {
+  enum class Cause {
+    kWrongValue,  // a read differs from the model
+    kLaw,         // two reads differ that must be equal
+    kBadAnswer,   // the program ended, or answered in another form
+    kTimeout,
+    kTooLarge,    // a state is above the limit of the rules
+    kImpossible,  // a saved step cannot be taken; this says nothing against the reconciler
+  };
+  Cause cause;
+  std::string text;
+  std::string law = {};    // kLaw: one of those in laws.h
+  std::string state = {};  // JSON text of the state that was read, if one was
+  Json expected = {};
+  Json shown = {};
+};
+
+struct TakenStep {
+  Step step;  // with what was chosen, and its number
+  std::string text;
+  std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
+  std::string delta = {};
+};
+
+// What histories had in them.
+struct Coverage {
+  std::vector<int64_t> updates;  // at each replica
+  int64_t changes = 0;           // updates after which their replica showed another value
+  int64_t removals = 0;
+  int64_t concurrent_pairs = 0;  // of updates
+  int64_t equal_writes = 0;      // of a value that was written before
+  int64_t merges = 0;
+  int64_t deltas = 0;
+  int64_t deltas_out_of_order = 0;
+  int64_t deltas_repeated = 0;
+  int64_t crashes = 0;
+  int64_t most_actors = 0;                             // that made an update in one history
+  std::optional<std::pair<int64_t, int64_t>> amounts;  // the least and the greatest
+};
+
+struct Outcome {
+  std::vector<TakenStep> steps;  // up to the failure; those that were not possible are left out
+  std::optional<Failure> failure;
+};
+
+}  // namespace harness::reconcile

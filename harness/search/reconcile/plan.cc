@@ -1,0 +1,158 @@
+#include "harness/search/reconcile/plan.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/search/reconcile/json_program.h"
+#include "harness/search/reconcile/states.h"
+
+namespace harness::reconcile {
+
+namespace {
+
+struct Description {
+  std::vector<std::string> kinds;  // empty: the program does not describe itself
+  std::optional<bool> local;
+  Deltas deltas = Deltas::kNone;
+  bool merges = true;
+  std::vector<int64_t> amounts;
+};
+
+tl::expected<Description, std::string> parse_description(const Json& json) {
+  Description description;
+  if (json.is_null()) return description;
+  const auto wrong = [&json](const std::string& why) {
+    return tl::unexpected(fmt::format("the program describes itself as {}: {}", excerpt(json.dump()), why));
+  };
+  const auto is_list_of = [](const Json& list, bool (Json::*is)() const noexcept) {
+    return list.is_array() && !list.empty() &&
+           std::all_of(list.begin(), list.end(), [is](const Json& each) { return (each.*is)(); });
+  };
+  for (const auto& entry : json.items()) {
+    const std::string& field = entry.key();
+    const Json& value = entry.value();
+    if (field == "kinds" && is_list_of(value, &Json::is_string)) {
+      value.get_to(description.kinds);
+    } else if (field == "local" && value.is_boolean()) {
+      description.local = value.get<bool>();
+    } else if (field == "deltas" && value.is_string() && deltas_named(value)) {
+      description.deltas = *deltas_named(value);
+    } else if (field == "merge" && value.is_boolean()) {
+      description.merges = value;
+    } else if (field == "amounts" && is_list_of(value, &Json::is_number_integer)) {
+      value.get_to(description.amounts);
+    } else {
+      return wrong(
+          fmt::format("\"{}\" is not understood. There are \"kinds\" (a list of names), \"local\" and \"merge\" (true "
+                      "or false), \"deltas\" (\"causal\" or \"any\") and \"amounts\" (a list of integers)",
+                      excerpt(field)));
+    }
+  }
+  for (const std::string& kind : description.kinds) {
+    if (const auto known = kind_named(kind); !known)
+      return wrong(fmt::format("kind \"{}\": {}", excerpt(kind), known.error()));
+  }
+  return description;
+}
+
+tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes& wishes, const Description& program) {
+  using enum KindInfo::Contexts;
+  const auto contexts = kind_named(kind).value()->contexts;
+  const Rules rules{.kind = kind,
+                    .replicas = wishes.replicas,
+                    .local = contexts == kNever || wishes.local.value_or(program.local.value_or(contexts != kDefault)),
+                    .deltas = wishes.deltas.value_or(program.deltas),
+                    .merges = program.merges,
+                    .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
+                    .state_limit = wishes.state_limit};
+  if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
+  if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
+    return tl::unexpected<std::string>("the program has no merge, so its replicas need deltas: causal or any");
+  }
+  if (is_laws(kind) && rules.replicas == 1)
+    return tl::unexpected<std::string>("--kind laws needs two replicas or more");
+  if (is_laws(kind) && rules.state_limit > 0) {
+    return tl::unexpected<std::string>(
+        "--state-limit needs a kind with a model: with laws nobody knows how to remove everything");
+  }
+  return rules;
+}
+
+// Whether the reconciler can read an empty state of the kind, or update one. One that can do either has the kind, and
+// is judged.
+bool has_kind(Reconciler& reconciler, Rules rules) {
+  rules.deltas = Deltas::kNone;
+  rules.local = true;  // which allows more forms of answers
+  States states(reconciler, rules);
+  const auto succeeds = [](const auto& ask) {
+    try {
+      ask();
+      return true;
+    } catch (const Failure&) {
+      return false;
+    }
+  };
+  return succeeds([&] { states.read({}); }) || succeeds([&] {
+           Operations possible = states.model().operations(states.model().empty());
+           if (possible.updates.empty()) throw Failure{};
+           Json request = possible.updates[0];
+           int additions = 0;
+           states.model().complete(request, {"r1", additions, Json::object(), {}, 0});
+           request["actor"] = "r1";
+           request["context"] = nullptr;
+           states.update({}, request, {request, {}, {}});
+         });
+}
+
+std::vector<std::string> wanted_kinds(const Wishes& wishes, const std::vector<std::string>& described) {
+  if (wishes.kinds.empty())
+    return described.empty() ? std::vector<std::string>{"values", "cart", "counter"} : described;
+  std::vector<std::string> wanted;
+  for (const std::string& kind : wishes.kinds) {
+    const size_t before = wanted.size();
+    if (kind == "laws") std::copy_if(described.begin(), described.end(), std::back_inserter(wanted), is_laws);
+    if (wanted.size() == before) wanted.push_back(kind);
+  }
+  return wanted;
+}
+
+}  // namespace
+
+tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& wishes) {
+  for (const std::string& kind : wishes.kinds) {
+    const auto known = kind_named(kind);
+    if (!known) return tl::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
+    if (wishes.local == false && (*known)->contexts == KindInfo::Contexts::kNever) {
+      return tl::unexpected(fmt::format("--contexts: updates of {} are always local", kind));
+    }
+  }
+  const auto program = parse_description(reconciler.describe());
+  if (!program) return tl::unexpected(program.error());
+  const std::vector<std::string>& described = program->kinds;
+
+  Plan plan;
+  std::vector<Rules> all;
+  for (const std::string& kind : wanted_kinds(wishes, described)) {
+    const auto rules = rules_for(kind, wishes, *program);
+    if (!rules) return tl::unexpected(rules.error());
+    all.push_back(*rules);
+    const bool certain =
+        described.empty() ? !wishes.kinds.empty() : std::count(described.begin(), described.end(), kind) > 0;
+    if (!certain) reconciler.expect_failures(true);
+    if (certain || has_kind(reconciler, *rules)) {
+      plan.searches.push_back(*rules);
+    } else if (described.empty()) {
+      plan.lacking.push_back(kind);
+    } else {
+      return tl::unexpected(
+          fmt::format("--kind {0}: the reconciler has no {0}; it names {1}", kind, fmt::join(described, ", ")));
+    }
+  }
+  reconciler.expect_failures(false);
+  // A program that has no kind at all is broken, and a search shows how.
+  return plan.searches.empty() ? Plan{all, {}} : plan;
+}
+
+}  // namespace harness::reconcile

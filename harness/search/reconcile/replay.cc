@@ -1,0 +1,358 @@
+#include "harness/search/reconcile/replay.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/search/reconcile/json_program.h"
+#include "harness/search/reconcile/laws.h"
+#include "harness/search/reconcile/story.h"
+
+namespace harness::reconcile {
+
+namespace {
+
+using Do = Step::Do;
+
+class Replay {
+ public:
+  Replay(Reconciler& reconciler, const Rules& rules, bool exact, Coverage& coverage)
+      : rules_(rules),
+        exact_(exact),
+        states_(reconciler, rules),
+        replicas_(static_cast<size_t>(rules.replicas)),
+        coverage_(coverage) {
+    coverage_.updates.resize(replicas_.size());
+    for (size_t i = 0; i < replicas_.size(); ++i) {
+      replicas_[i].client.reading.value = states_.model().empty();
+      become_new_actor(i);
+    }
+  }
+
+  Outcome run(const std::vector<Step>& steps) {
+    try {
+      states_.check(replicas_[0].state);
+      for (const Step& step : steps) {
+        given_number_ = step.number;
+        if (!take(step) && exact_) {
+          throw Failure{Failure::Cause::kImpossible,
+                        fmt::format("step {} is not possible: {}", step.number, excerpt(to_json(step).dump()))};
+        }
+      }
+      if (can_merge()) merge_in_many_orders();
+      if (rules_.state_limit > 0) check_size_when_cleared();
+    } catch (const Failure& failure) {
+      outcome_.failure = failure;
+    }
+    return std::move(outcome_);
+  }
+
+ private:
+  // What the author of an update has seen.
+  struct View {
+    Reading reading;
+    Updates known;
+  };
+  // What a step has left: a state, or a delta.
+  template <typename T>
+  struct Left {
+    T what;
+    int given_number;  // that the step came with; other steps refer to it by this one
+    int number;        // that it has in the outcome
+  };
+  struct Replica {
+    State state;  // its name is the actor's
+    State disk;
+    View client;                         // of the last read here
+    std::vector<Left<State>> past;       // the last one is `state`
+    std::optional<State> before_update;  // its last one
+    int lives = 0;
+    int additions = 0;  // in this life
+  };
+
+  bool can_merge() const { return rules_.merges && replicas_.size() > 1; }
+  Replica& at(int index) { return replicas_[static_cast<size_t>(index)]; }
+
+  void merge_in_many_orders() {
+    std::vector<State> held;
+    for (const Replica& replica : replicas_) held.push_back(replica.state);
+    check_merging(states_, held);
+    const auto& [a, b] = std::tie(replicas_[0].before_update, replicas_[1].before_update);
+    if (a && b) check_crossing(states_, held[0], *a, held[1], *b);
+  }
+
+  void become_new_actor(size_t index) {
+    Replica& replica = replicas_[index];
+    replica.state.name =
+        replica.lives == 0 ? fmt::format("r{}", index + 1) : fmt::format("r{}.{}", index + 1, replica.lives);
+    ++replica.lives;
+    replica.additions = 0;
+    states_.count_actor();
+  }
+
+  // A step is recorded before the reconciler is asked, so that the story has it if there is no answer.
+  TakenStep& record(Step step, std::string text) {
+    step.number = static_cast<int>(outcome_.steps.size()) + 1;
+    if (step.what != Do::kMerge && (rules_.local || step.operation.is_null())) step.other = step.replica;
+    return outcome_.steps.emplace_back(TakenStep{std::move(step), std::move(text)});
+  }
+
+  void change(Replica& replica, State state) {
+    state.name = replica.state.name;
+    replica.state = std::move(state);
+    outcome_.steps.back().state = replica.state.json;
+    replica.past.push_back({replica.state, given_number_, outcome_.steps.back().step.number});
+    states_.check(replica.state);
+  }
+
+  // False if the step is not possible.
+  bool take(const Step& step) {
+    Replica& replica = at(step.replica);
+    const std::string actor = replica.state.name;
+    switch (step.what) {
+      case Do::kUpdate:
+      case Do::kRemove:
+        return update(step);
+      case Do::kRead:
+        if (rules_.local) return false;
+        record(step, "a client is shown by " + actor + ": ");
+        replica.client = {states_.read(replica.state), replica.state.known};
+        outcome_.steps.back().text += excerpt(states_.model().text(replica.client.reading.value));
+        return true;
+      case Do::kMerge:
+        return merge(step);
+      case Do::kDeliver:
+        return deliver(step);
+      case Do::kCatchUp:
+        catch_up(step);
+        return true;
+      case Do::kPersist:
+        record(step, actor + " persists what it holds");
+        replica.disk = replica.state;
+        return true;
+      case Do::kCrash:
+      case Do::kRestart:
+        restart(step);
+        return true;
+    }
+    return false;
+  }
+
+  // Of the states that `other` has held, the one that the step asks for; null for the one that it holds now.
+  const Left<State>* late_state(const Step& step) {
+    const std::vector<Left<State>>& past = at(step.other).past;
+    if (past.empty() || (step.source == 0 && step.choice % 2 == 0)) return nullptr;
+    const Left<State>* late = &past[step.choice / 2 % past.size()];
+    for (const Left<State>& each : past) {
+      if (step.source > 0 && each.given_number <= step.source) late = &each;
+    }
+    return late == &past.back() ? nullptr : late;
+  }
+
+  bool merge(const Step& step) {
+    Replica& replica = at(step.replica);
+    const Left<State>* late = late_state(step);
+    if (!can_merge() || (step.other == step.replica && late == nullptr)) return false;
+    const State& sent = late != nullptr ? late->what : at(step.other).state;
+    record({.what = Do::kMerge,
+            .replica = step.replica,
+            .other = step.other,
+            .source = late != nullptr ? late->number : 0},
+           fmt::format("{} merges what {} {}", replica.state.name, sent.name,
+                       late != nullptr ? fmt::format("held after step {}", late->number) : "holds"));
+    ++coverage_.merges;
+    change(replica, states_.merge(replica.state, sent));
+    return true;
+  }
+
+  void restart(const Step& step) {
+    Replica& replica = at(step.replica);
+    const std::string actor = replica.state.name;
+    const bool crashes = step.what == Do::kCrash;
+    if (!crashes) replica.disk = replica.state;
+    replica.state = replica.disk;
+    become_new_actor(static_cast<size_t>(step.replica));
+    coverage_.crashes += crashes;
+    const char* how = crashes ? "crashes, and comes back with what it had persisted" : "restarts, and loses nothing";
+    record(step, fmt::format("{} {}; it is now {}", actor, how, replica.state.name));
+    if (crashes) change(replica, replica.state);
+  }
+
+  // Sets the step's operation to one that is possible. False if there is none.
+  bool choose_operation(Step& step, const Operations& possible) const {
+    if (step.what == Do::kRemove && possible.removals.empty()) {
+      if (!step.operation.is_null()) return false;
+      step.what = Do::kUpdate;
+    }
+    const std::vector<Json>& listed = step.what == Do::kRemove ? possible.removals : possible.updates;
+    const auto same = std::find(listed.begin(), listed.end(), step.operation);
+    if (listed.empty() || (exact_ && same == listed.end())) return false;
+    step.choice =
+        static_cast<uint32_t>(same == listed.end() ? step.choice % listed.size() : size_t(same - listed.begin()));
+    step.operation = listed[step.choice];
+    return true;
+  }
+
+  bool update(Step step) {
+    Replica& replica = at(step.replica);
+    const View view = rules_.local ? View{states_.read(replica.state), replica.state.known} : at(step.other).client;
+    if (!choose_operation(step, states_.operations(replica.state, view.reading))) return false;
+
+    const std::string actor = replica.state.name;
+    const std::vector<Known> saw = states_.known(view.known);
+    Update update{step.operation, view.known, {}};
+    states_.model().complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates()});
+    Json request = is_laws(rules_.kind) ? Json{{"op", "update"}, {"operation", update.operation}} : update.operation;
+    request["actor"] = actor;
+    std::string text = sentence_of(rules_, update.operation, actor);
+    if (rules_.kind == "values" || (!rules_.local && rules_.kind != "cart")) {
+      request["context"] = view.reading.answer.is_null() ? Json() : view.reading.answer.value("context", Json());
+      const bool nothing = view.reading.value == states_.model().empty();
+      if (!rules_.local) {
+        text +=
+            "; its author had been shown " + (nothing ? "nothing" : excerpt(states_.model().text(view.reading.value)));
+      }
+    }
+    // The context of siblings also covers what their authors had read, which this replica may never have held.
+    if (rules_.kind == "values") {
+      for (const Known& each : saw) update.saw |= each.update->supersedes;
+    }
+    count(step, update.operation, actor);
+
+    TakenStep& taken = record(std::move(step), std::move(text));
+    State& before = replica.before_update.emplace(replica.state);
+    before.name = fmt::format("{} before step {}", actor, taken.step.number);
+    States::Updated updated = states_.update(replica.state, request, std::move(update));
+    coverage_.concurrent_pairs += static_cast<int64_t>(deltas_.size() - states_.causes_of(deltas_.size()).count());
+    taken.delta = updated.delta;
+    deltas_.push_back({std::move(updated.delta), given_number_, taken.step.number});
+    change(replica, std::move(updated.state));
+    coverage_.changes += states_.read(before).value != states_.read(replica.state).value;
+    // A model notices by itself when an update is undone.
+    if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, replica.state);
+    return true;
+  }
+
+  void count(const Step& step, const Json& operation, const std::string& actor) {
+    ++coverage_.updates[static_cast<size_t>(step.replica)];
+    coverage_.removals += step.what == Do::kRemove;
+    authors_.insert(actor);
+    coverage_.most_actors = std::max(coverage_.most_actors, static_cast<int64_t>(authors_.size()));
+    if (is_laws(rules_.kind)) return;
+    if (operation.contains("value")) coverage_.equal_writes += !written_.insert(operation["value"]).second;
+    if (!operation.contains("amount")) return;
+    const int64_t amount = operation["amount"];
+    const auto [least, greatest] = coverage_.amounts.value_or(std::pair(amount, amount));
+    coverage_.amounts = {std::min(least, amount), std::max(greatest, amount)};
+  }
+
+  // The updates whose deltas may reach the replica now: those that it lacks, or those that it has.
+  std::vector<size_t> deliverable(const Replica& replica, bool repeated) const {
+    std::vector<size_t> updates;
+    if (rules_.deltas == Deltas::kNone || (repeated && rules_.deltas == Deltas::kCausal)) return updates;
+    const Updates& known = replica.state.known;
+    for (size_t i = 0; i < deltas_.size(); ++i) {
+      const bool in_order = (states_.causes_of(i) & ~known).none();
+      if (known[i] == repeated && (in_order || rules_.deltas == Deltas::kAny)) updates.push_back(i);
+    }
+    return updates;
+  }
+
+  bool deliver(const Step& step) {
+    constexpr uint32_t kOneInSoManyIsRepeated = 4;
+    const Replica& replica = at(step.replica);
+    if (step.source == 0) {
+      const auto updates =
+          deliverable(replica, rules_.deltas == Deltas::kAny && step.choice % kOneInSoManyIsRepeated == 0);
+      if (!updates.empty()) apply(step.replica, updates[step.choice / kOneInSoManyIsRepeated % updates.size()]);
+      return !updates.empty();
+    }
+    for (const bool repeated : {false, true}) {
+      for (const size_t update : deliverable(replica, repeated)) {
+        if (deltas_[update].given_number != step.source) continue;
+        apply(step.replica, update);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // Takes the oldest possible delta first, or the newest.
+  void catch_up(const Step& step) {
+    for (std::vector<size_t> lacking; !(lacking = deliverable(at(step.replica), false)).empty();) {
+      apply(step.replica, step.choice % 2 == 0 ? lacking.front() : lacking.back());
+    }
+  }
+
+  void apply(int index, size_t update) {
+    Replica& replica = at(index);
+    const bool repeated = replica.state.known[update];
+    ++coverage_.deltas;
+    coverage_.deltas_repeated += repeated;
+    coverage_.deltas_out_of_order += (states_.causes_of(update) & ~replica.state.known).any();
+    record({.what = Do::kDeliver, .replica = index, .source = deltas_[update].number},
+           fmt::format("{} applies the delta of step {}{}", replica.state.name, deltas_[update].number,
+                       repeated ? ", which it knows already" : ""));
+    change(replica, states_.apply(replica.state, update, deltas_[update].what));
+  }
+
+  // The first replica learns everything, and a client removes or replaces all that it is shown there. The size of what
+  // is left depends on the history only if the reconciler hoards.
+  void check_size_when_cleared() {
+    constexpr size_t kQuoted = 60;
+    const size_t length = outcome_.steps.size();
+    for (int other = 1; other < rules_.replicas; ++other) take({.what = Do::kMerge, .other = other});
+    catch_up({});
+    take({.what = Do::kRead});
+    const State& left = replicas_[0].state;
+    const auto possible = [&] { return states_.model().operations(states_.read(left).value); };
+    const bool replaces = !possible().updates.empty() && possible().updates[0]["op"] == "write";
+    if (replaces) update({.what = Do::kUpdate});
+    for (Json before; !possible().removals.empty() && states_.updates() < kMostUpdates &&
+                      std::exchange(before, states_.read(left).value) != states_.read(left).value;) {
+      update({.what = Do::kRemove});
+      take({.what = Do::kRead});
+    }
+    if (left.json.size() <= rules_.state_limit) return;
+    outcome_.steps.resize(length);  // a replay clears the state again
+    throw Failure{
+        .cause = Failure::Cause::kTooLarge,
+        .text = fmt::format("after a history of {} steps {}, and the state that is left takes {} bytes; at most "
+                            "{} are allowed. It begins with {}",
+                            length, replaces ? "one value replaces all others" : "all that was added is removed",
+                            left.json.size(), rules_.state_limit, excerpt(left.json, kQuoted)),
+        .state = left.json};
+  }
+
+  const Rules& rules_;
+  const bool exact_;
+  States states_;
+  std::vector<Replica> replicas_;
+  int given_number_ = 0;                   // of the step that is being taken
+  std::vector<Left<std::string>> deltas_;  // of each update
+  Outcome outcome_;
+  Coverage& coverage_;
+  std::set<std::string> authors_;
+  std::set<Json> written_;
+};
+
+}  // namespace
+
+Outcome replay(Reconciler& reconciler, const Rules& rules, const std::vector<Step>& steps, Coverage* coverage) {
+  Coverage unused;
+  return Replay(reconciler, rules, false, coverage != nullptr ? *coverage : unused).run(steps);
+}
+
+Outcome replay_exactly(Reconciler& reconciler, const History& history) {
+  Coverage unused;
+  return Replay(reconciler, history.rules, true, unused).run(history.steps);
+}
+
+std::vector<Step> steps_of(const Outcome& outcome) {
+  std::vector<Step> steps;
+  for (const TakenStep& taken : outcome.steps) steps.push_back(taken.step);
+  return steps;
+}
+
+}  // namespace harness::reconcile

@@ -1,0 +1,20 @@
+// Carries a history out with a reconciler. Every state is checked as it comes to be (states.h), and at the end the
+// replicas' states are merged in several orders (laws.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/search/reconcile/outcome.h"
+
+namespace harness::reconcile {
+
+// Steps that are not possible are left out, or get another operation. `coverage` is added to.
+Outcome replay(Reconciler& reconciler, const Rules& rules, const std::vector<Step>& steps,
+               Coverage* coverage = nullptr);
+// For a saved history: a step that is not possible ends it, with the cause kImpossible.
+Outcome replay_exactly(Reconciler& reconciler, const History& history);
+
+std::vector<Step> steps_of(const Outcome& outcome);
+
+}  // namespace harness::reconcile

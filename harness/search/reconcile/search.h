@@ -1,0 +1,31 @@
+// Replays random histories until one fails, and shrinks that one.
+#pragma once
+
+#include <chrono>
+#include <functional>
+
+#include "harness/search/reconcile/generator.h"
+#include "harness/search/reconcile/outcome.h"
+
+namespace harness::reconcile {
+
+struct SearchLimits {
+  std::chrono::milliseconds shrinking = std::chrono::seconds(10);
+  // Asked after each history. The history after which it says true does not count: its last request may have been cut
+  // off.
+  std::function<bool()> stop = [] { return false; };
+  std::function<void(int histories, bool shrinking)> progress = [](int, bool) {};
+};
+
+struct Findings {
+  int histories = 0;  // that were tried
+  Coverage coverage;
+  Outcome smallest;  // has no failure if none was found
+  size_t steps_before_shrinking = 0;
+  bool shrinking_unfinished = false;
+  bool passes_locally = false;  // the smallest history fails only because its updates carry clients' contexts
+};
+
+Findings search(Reconciler& reconciler, const Rules& rules, const Drawing& drawing, const SearchLimits& limits = {});
+
+}  // namespace harness::reconcile

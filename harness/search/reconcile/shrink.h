@@ -1,0 +1,16 @@
+// Makes a failing history as small as it can be while it fails for the same cause.
+//
+// RapidCheck's shrinking is not used: it would shrink the numbers that were drawn, whose meaning changes with each step
+// that is taken out, and it cannot be stopped.
+#pragma once
+
+#include <functional>
+
+#include "harness/search/reconcile/outcome.h"
+
+namespace harness::reconcile {
+
+// `stop` is asked after each attempt; an attempt after which it says true does not count.
+Outcome shrink(Reconciler& reconciler, const Rules& rules, Outcome failed, const std::function<bool()>& stop);
+
+}  // namespace harness::reconcile

@@ -1,0 +1,172 @@
+#include "harness/search/reconcile/states.h"
+
+#include <fmt/format.h>
+
+#include "harness/search/reconcile/json_program.h"
+#include "harness/search/reconcile/laws.h"
+
+namespace harness::reconcile {
+
+namespace {
+
+using Cause = Failure::Cause;
+
+Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
+  return {Cause::kBadAnswer,
+          fmt::format("the program answered {} to {}: {}", excerpt(answer.dump()), excerpt(request), why)};
+}
+
+}  // namespace
+
+States::States(Reconciler& reconciler, const Rules& rules)
+    : reconciler_(reconciler),
+      rules_(rules),
+      kind_(*kind_named(rules.kind).value()),
+      quoted_kind_(Json(rules.kind).dump(-1, ' ', false, Json::error_handler_t::replace)),
+      model_(make_model(rules)) {}
+
+std::vector<Known> States::known(const Updates& updates) const {
+  Updates superseded;
+  std::vector<Known> all;
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (!updates[i]) continue;
+    superseded |= updates_[i].supersedes;
+    all.push_back({i, &updates_[i], true});
+  }
+  for (Known& each : all) each.live = !superseded[each.number];
+  return all;
+}
+
+bool States::has_gaps(const Updates& known) const {
+  if (rules_.deltas != Deltas::kAny) return false;
+  for (size_t i = 0; i < updates_.size(); ++i) {
+    if (known[i] && (causes_[i] & ~known).any()) return true;
+  }
+  return false;
+}
+
+std::string States::request(const Json& fields, const State& state) const {
+  std::string text = fields.dump();
+  text.pop_back();
+  return fmt::format(R"({},"kind":{},"state":{}}})", text, quoted_kind_, state.json);
+}
+
+// The answer has the `field`, if one is named.
+Json States::ask(const std::string& request, const char* field) {
+  auto answer = reconciler_.ask(request);
+  if (!answer) throw Failure{answer.error().timed_out ? Cause::kTimeout : Cause::kBadAnswer, answer.error().reason};
+  if (field != nullptr && !answer->contains(field)) {
+    throw bad_answer(*answer, request, fmt::format("there is no \"{}\"", field));
+  }
+  return std::move(*answer);
+}
+
+States::Updated States::update(const State& state, const Json& fields, Update update) {
+  const size_t number = updates_.size();
+  Updates causes = state.known;
+  for (size_t i = 0; i < number; ++i) {
+    if (state.known[i]) causes |= causes_[i];
+    update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
+  }
+  uncertain_[number] = has_gaps(state.known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
+  causes_.push_back(causes);
+  updates_.push_back(std::move(update));
+
+  const std::string text = request(fields, state);
+  const Json answer = ask(text, "state");
+  Updated updated{{answer["state"].dump(), Updates(state.known).set(number), state.name}, ""};
+  if (rules_.deltas == Deltas::kNone) return updated;
+  if (!answer.contains("delta")) throw bad_answer(answer, text, "there is no \"delta\"");
+  updated.delta = answer["delta"].dump();
+  return updated;
+}
+
+State States::merge(const State& a, const State& b) {
+  const std::string text = fmt::format(R"({{"op":"merge","kind":{},"a":{},"b":{}}})", quoted_kind_, a.json, b.json);
+  auto merged = merges_.find(text);
+  if (merged == merges_.end()) merged = merges_.emplace(text, ask(text, "state")["state"].dump()).first;
+  return {merged->second, a.known | b.known, fmt::format("merge({}, {})", a.name, b.name)};
+}
+
+State States::apply(const State& state, size_t update, const std::string& delta) {
+  const std::string text =
+      fmt::format(R"({{"op":"apply","kind":{},"state":{},"delta":{}}})", quoted_kind_, state.json, delta);
+  return {ask(text, "state")["state"].dump(), Updates(state.known).set(update), state.name};
+}
+
+Operations States::operations(const State& state, const Reading& shown) {
+  if (!is_laws(rules_.kind)) return model_->operations(shown.value);
+  const std::string text = request({{"op", "operations"}}, state);
+  const Json answer = ask(text, "operations");
+  const Json& listed = answer["operations"];
+  if (!listed.is_array() || std::find(listed.begin(), listed.end(), nullptr) != listed.end()) {
+    throw bad_answer(answer, text, "\"operations\" must be a list without null");
+  }
+  return {listed.get<std::vector<Json>>(), {}};
+}
+
+const Reading& States::read(const State& state) {
+  if (const auto before = readings_.find(state.json); before != readings_.end()) return before->second;
+  const std::string text = request({{"op", "read"}}, state);
+  Json answer = ask(text, nullptr);
+  const char* field = answer.contains(kind_.field) ? kind_.field : "value";
+  if (!answer.contains(field)) throw bad_answer(answer, text, "there is no \"value\"");
+  auto value = model_->normalise(answer[field]);
+  if (!value) throw bad_answer(answer, text, fmt::format("\"{}\" must be {}", field, model_->shape()));
+  return readings_.emplace(state.json, Reading{std::move(*value), std::move(answer)}).first->second;
+}
+
+void States::check_against_model(const State& state) {
+  const Reading& reading = read(state);
+  if (has_gaps(state.known) || (state.known & uncertain_).any()) return;
+  const Json expected = model_->expected(known(state.known), reading.value);
+  if (expected != reading.value) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = fmt::format("then {} must show {}, and it shows {}", state.name, model_->text(expected),
+                                      excerpt(model_->text(reading.value))),
+                  .state = state.json,
+                  .expected = expected,
+                  .shown = reading.value};
+  }
+  const auto context = reading.answer.find("context");
+  if (rules_.kind == "values" && context != reading.answer.end() && context->is_structured() &&
+      context->size() > actors_) {
+    throw Failure{.cause = Cause::kWrongValue,
+                  .text = fmt::format("then the context of {} has {} entries, and there were {} actors", state.name,
+                                      context->size(), actors_),
+                  .state = state.json};
+  }
+}
+
+void States::check(const State& state) {
+  check_against_model(state);
+  if (has_gaps(state.known)) return;
+  const Reading& reading = read(state);
+  const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
+  if (first.reading->value == reading.value) return;
+  throw Failure{.cause = Cause::kLaw,
+                .text = fmt::format("then {} shows {}, but {} showed {} with the same updates", state.name,
+                                    excerpt(model_->text(reading.value)), first.name,
+                                    excerpt(model_->text(first.reading->value))),
+                .law = kConvergence,
+                .state = state.json,
+                .expected = first.reading->value,
+                .shown = reading.value};
+}
+
+void States::check_equal(const char* law, const State& a, const State& b) {
+  check_against_model(a);
+  check_against_model(b);
+  const Json& shown = read(a).value;
+  const Json& expected = read(b).value;
+  if (shown == expected || has_gaps(a.known)) return check(a);
+  throw Failure{.cause = Cause::kLaw,
+                .text = fmt::format("then {} shows {}, but {} shows {}", a.name, excerpt(model_->text(shown)), b.name,
+                                    excerpt(model_->text(expected))),
+                .law = law,
+                .state = a.json,
+                .expected = expected,
+                .shown = shown};
+}
+
+}  // namespace harness::reconcile

@@ -1,0 +1,9 @@
+target_sources(harness_lib PRIVATE
+  check_flags.cc
+  workers.cc
+  artifacts.cc
+  plan.cc
+  report_facts.cc
+  run.cc
+  store.cc
+  up.cc)

@@ -1,0 +1,64 @@
+// The flags of `harness check` and `harness convert`, from words to what the judge understands.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "checkers/formats/exported_run.h"
+#include "checkers/history_file.h"
+#include "checkers/judging.h"
+#include "checkers/packed_history.h"
+#include "harness/session/workers.h"
+
+namespace harness {
+
+struct CheckFlags {
+  std::string history;  // a file, the directory of a run, or "-"
+  std::vector<std::string> checkers;
+  std::optional<std::string> format;
+  std::optional<std::string> model;
+  std::optional<std::string> initial;
+  std::optional<std::string> quorums;
+  bool negative_balances = false;
+  bool per_key = false;
+  std::optional<int> threads;
+  std::optional<std::string> time_budget;
+  std::optional<std::string> memory_budget;
+  std::vector<std::string> log_patterns;
+  bool explain = false;
+  std::optional<std::string> report;  // a file to write
+  bool json = false;
+};
+
+// "4GB", "512M", "1GiB" (all in powers of 1024), or plain bytes.
+tl::expected<size_t, std::string> parse_bytes(std::string_view text);
+
+// A value as JSON or EDN writes it; a bare word is a string.
+tl::expected<checkers::Value, std::string> parse_value(const std::string& text);
+
+// "3,2,2": N, R and W.
+tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text);
+
+// What is asked of the judge, with threads, clock and ctrl-C lent to it; `workers` must outlive the result. The error
+// names the flag and what it may be.
+tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers);
+
+// A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
+struct Source {
+  std::string name;  // for messages
+  checkers::PackedHistory packed;
+  checkers::Lacks lacks = checkers::Lacks::kNothing;  // of a run that was exported as EDN
+};
+// What an exported run is read as: the run, with what it promised, or a history like any of Jepsen's.
+enum class Export { kAsRun, kAsJepsens };
+enum class Unreadable { kBadInput, kInterrupted };
+tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
+                                                                     bool keyed, Workers& workers,
+                                                                     checkers::Headway::Progress progress,
+                                                                     Export as = Export::kAsRun);
+
+}  // namespace harness

@@ -1,0 +1,49 @@
+#include "harness/session/report_facts.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "harness/settings/run_flags.h"
+
+namespace harness {
+
+namespace {
+
+using checkers::List;
+using checkers::Map;
+using checkers::Value;
+
+Value ring_of(const RunSettings& settings, const System& system) {
+  List ring;
+  for (const Arc& arc : system.ring(settings.cluster, node_names(settings.nodes)))
+    ring.emplace_back(Map{{"from", arc.from}, {"to", arc.to}, {"homes", List(arc.homes.begin(), arc.homes.end())}});
+  return ring;
+}
+
+Value places_of(const System& system, const checkers::Judgement& judgement) {
+  Value places{Map{}};
+  for (const checkers::Result& result : judgement.results) {
+    for (const checkers::Witness& witness : result.witnesses) {
+      if (!witness.key.empty()) places.set(witness.key, system.place_on_ring(witness.key));
+    }
+  }
+  return places;
+}
+
+}  // namespace
+
+ReportFacts report_facts(const RunSettings& settings, const System& system,
+                         const std::vector<nemesis::FaultEvent>& executed, const checkers::Judgement& judgement) {
+  nemesis::Schedule faults;
+  faults.header = schedule_header(settings);
+  faults.faults = executed;
+  ReportFacts facts;
+  facts.title = fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
+  facts.facts = {{"again", command_line(settings, system)}, {"seed", std::to_string(settings.cluster.seed)}};
+  facts.schedule = nemesis::to_text(faults);
+  facts.ring = ring_of(settings, system);
+  facts.places = places_of(system, judgement);
+  return facts;
+}
+
+}  // namespace harness

@@ -1,0 +1,130 @@
+// What a run is asked to do: the flags of `harness run` as a struct, and what follows from them before anything starts.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "checkers/history.h"
+#include "harness/base/random.h"
+#include "harness/systems/system.h"
+#include "nemesis/nemesis.h"
+
+namespace harness {
+
+using Millis = std::chrono::milliseconds;
+
+// The simulated world where nothing is wrong: how long messages and syncs take.
+struct WorldSettings {
+  std::chrono::microseconds shortest_latency{200};
+  std::chrono::microseconds longest_latency{2'000};
+  std::chrono::microseconds shortest_sync{100};
+  std::chrono::microseconds longest_sync{2'000};
+  sim::Share drawn;  // of the messages and syncs: the others take the shortest
+  friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
+};
+
+// Of nodes that speak Maelstrom's protocol (docs/maelstrom.md).
+struct ProgramSettings {
+  int first_node = 1;         // the number in its name: n1, or n0
+  std::string topology;       // out of maelstrom::kTopologies; empty: total
+  Millis latency{0};          // mean, of messages between nodes and services, beside that of the world
+  std::string latency_dist;   // uniform or exponential; constant or empty
+  bool as_maelstrom = false;  // Maelstrom's rules, where ours differ on purpose
+  // Limits of the checker `messages`; 0: none.
+  double most_msgs_per_op = 0;
+  Millis most_median_latency{0};
+  Millis most_latency{0};
+  // What is printed while the run goes on.
+  bool log_stderr = false;
+  bool log_sent = false;
+  bool log_received = false;
+  friend bool operator==(const ProgramSettings&, const ProgramSettings&) = default;
+};
+
+struct RunSettings {
+  std::string workload = "cart";                // out of workloads::all_workloads()
+  std::vector<std::string> nemeses = {"none"};  // out of nemesis::all_nemeses()
+  bool all_nemeses = false;                     // "all" was asked for: what this machine refuses is left out
+  std::string target = "dynamo";                // System::name()
+  int nodes = 5;                                // 1 to kMaxNodes
+  ClusterSettings cluster;                      // N, R, W, mode, merge, storage, planted bug, request time-out, seed
+  Millis time_limit{20'000};                    // length of the main phase
+  double rate = 200;  // operations a second over all clients; 0: each client as fast as it is answered
+  std::string coordination =
+      "server";          // client i talks to node i mod nodes; or client: to a home of the key (routes.h)
+  int concurrency = 10;  // clients, each with one open operation
+  int send_ahead = 0;    // percent of additions with a read of their key right behind them (operations.h)
+  int keys = 0;          // in use at a time; 0: two for each client
+  int memory_mb = 0;     // of each node that is a process; 0: the default (base/subprocess.h)
+  workloads::Shape shape;
+  Millis nemesis_interval{4'000};              // mean time between two faults of one kind
+  std::string partition_shape;                 // empty: drawn for each partition
+  std::string kill_targets;                    // "one", "minority", "all"; empty: drawn for each kill
+  std::string upgrade_from;                    // program that nodes run until they are upgraded; empty: the usual one
+  Millis convergence_limit{30'000};            // fault-free time after which unequal replicas are a violation
+  std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
+  std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
+  bool sim = false;                            // in the simulated world, on virtual time
+  WorldSettings world;                         // of a simulated run
+  ProgramSettings programs;
+  std::optional<nemesis::Schedule> schedule;  // its operations and faults instead of drawn ones
+  std::filesystem::path schedule_file;        // where it was read, for the command line
+  std::filesystem::path trace;                // of a simulated run: a line for each event; empty: none
+  bool json = false;                          // results on standard output, all else on standard error
+  bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
+  std::optional<std::string> dashboard;       // show the run in a browser, at this address; empty: the usual one
+  bool live = false;                          // judge what can be judged while the run goes on …
+  bool fail_fast = false;                     // … and end it at the first violation
+  bool verbose = false;
+};
+
+inline constexpr int kClientsPerNode = 2;  // unless --concurrency says it
+inline constexpr int kMaxNodes = 50;
+inline constexpr int kMaxConcurrency = 10'000;
+inline constexpr int kMaxKeys = 1'000'000;
+
+// The settings of `harness run --target SYSTEM` without further flags: those of the system, and the first workload that
+// it takes.
+RunSettings default_settings(const System& system);
+
+// Ranges and conflicts, the system's own limits included. The error is one line that names the thing and both numbers.
+tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
+
+// Every nemesis that these settings can take, each together with those before it; what they are set to does not count.
+std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system);
+
+// What the keys of the workload hold: cart, counter, register or set.
+std::string data_of(const RunSettings& settings);
+
+int majority(int replicas);
+// R and W are majorities unless somebody says otherwise: in mode lin, and where the workload is about them.
+bool by_majorities(const RunSettings& settings);
+
+// The nodes of a program of the user's own are all replicas: how many there are, and what is a majority of them,
+// follows the number of nodes. Of other targets N is a setting, and stays as it is.
+void count_replicas(RunSettings& settings);
+
+// How many nodes, numbered behind the others, do not run at first and join: what the nemesis membership or the schedule
+// needs.
+int spares_needed(const RunSettings& settings);
+std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
+
+// False where Maelstrom's rules are asked for, and it has none.
+bool has_final_reads(const RunSettings& settings);
+
+// How the workloads register and cart go about it.
+workloads::Registers registers(const ClusterSettings& cluster);
+workloads::CartLayout cart_layout(const ClusterSettings& cluster);
+inline bool client_driven(const RunSettings& settings) { return settings.coordination == "client"; }
+
+// The settings as the nemesis wants them.
+nemesis::Settings nemesis_settings(const RunSettings& settings);
+
+// The first record of the history, promise table included.
+checkers::TestInfo test_info(const RunSettings& settings, const System& system);
+
+}  // namespace harness

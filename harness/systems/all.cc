@@ -1,0 +1,81 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <sstream>
+
+#include "harness/systems/client.h"
+#include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/program/maelstrom.h"
+#include "harness/systems/program/program_target.h"
+#include "harness/systems/redis/redis.h"
+#include "harness/systems/system.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool is_program(const fs::path& path) {
+  std::error_code ignored;
+  return fs::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
+}
+
+tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    // Absolute: the process may start in another directory than this one.
+    std::error_code error;
+    const fs::path candidate = fs::absolute(fs::path(folder) / program, error);
+    if (!error && is_program(candidate)) return candidate;
+  }
+  return tl::unexpected(fmt::format("{} not found on PATH ({})", program, path == nullptr ? "not set" : path));
+}
+
+}  // namespace
+
+std::unique_ptr<Connector> System::connector(event_base* base, std::chrono::milliseconds /*timeout*/) const {
+  return std::make_unique<SocketConnector>(base);
+}
+
+std::unique_ptr<Connector> System::connector(event_base* base) const {
+  return connector(base, default_settings().request_timeout);
+}
+
+tl::expected<void, std::string> System::takes(const std::string& data, const std::vector<std::string>& known) const {
+  if (std::find(known.begin(), known.end(), data) != known.end()) return {};
+  return tl::unexpected(fmt::format("workload {}: {} takes {}", data, name(), fmt::join(known, ", ")));
+}
+
+const std::vector<SystemInfo>& all_systems() {
+  static const std::vector<SystemInfo> kAll = {
+      {"dynamo", "the Dynamo of this project, dynamo-node: carts, counters, registers and sets"},
+      {"maelstrom",
+       "a program that speaks Maelstrom's protocol, with --bin: echo, unique-ids, broadcast, g-set, g-counter, "
+       "pn-counter, lin-kv, txn-list-append, txn-rw-register"},
+      {"redis", "one redis-server, which must be linearizable: register, counter and set"},
+  };
+  return kAll;
+}
+
+tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name, const fs::path& node_binary) {
+  if (name == "dynamo") {
+    if (!is_program(node_binary)) return tl::unexpected(fmt::format("dynamo-node not found: {}", node_binary.string()));
+    return make_dynamo(node_binary, find_on_path("redis-server").value_or(fs::path()));
+  }
+  if (name == "maelstrom") return make_maelstrom();
+  if (name == "redis") {
+    tl::expected<fs::path, std::string> program = find_on_path("redis-server");
+    if (!program) return tl::unexpected(program.error() + "; Debian's package is redis-server");
+    return make_redis(*program);
+  }
+  const fs::path file(name);
+  if (file.extension() == ".toml" || file.has_parent_path()) return make_program_target(file);
+  std::string known;
+  for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
+  return tl::unexpected(fmt::format("unknown target \"{}\": it is one of {}, or a file NAME.toml", name, known));
+}
+
+}  // namespace harness

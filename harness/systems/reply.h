@@ -1,0 +1,34 @@
+// Requests to a store and its replies. Stores that do not speak RESP are translated into these.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace harness {
+
+using Request = std::vector<std::string>;
+
+// A RESP2 reply.
+struct Reply {
+  enum class Kind { kStatus, kError, kInteger, kString, kNull, kArray } kind = Kind::kNull;
+  std::string text;  // status, error, string
+  int64_t integer = 0;
+  std::vector<Reply> elements;
+};
+
+// The error says what was expected and what came.
+template <typename T>
+using Parsed = tl::expected<T, std::string>;
+tl::unexpected<std::string> expected_but(std::string_view what, const Reply& reply);
+
+bool is_text(const Reply& reply);
+// Accepts an integer, or a string of decimal digits.
+Parsed<int64_t> parse_integer(const Reply& reply);
+
+// For messages: "integer 3", "error \"TIMEOUT …\"", "array of 2". Long texts are cut.
+std::string describe(const Reply& reply);
+
+}  // namespace harness

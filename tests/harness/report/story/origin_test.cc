@@ -1,0 +1,98 @@
+// Why a value that a register showed should not have been there any more, in a sentence.
+#include "harness/report/story/origin.h"
+
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "checkers/history_file.h"
+
+namespace harness {
+namespace {
+
+// What is said of the last read of a history of one register, as Jepsen writes them: "invoke write 1".
+std::string said_of_the_last_read(const std::string& edn) {
+  std::istringstream in(edn);
+  const auto history = checkers::read_history(in);
+  EXPECT_TRUE(history.has_value());
+  const checkers::Operations operations(*history);
+  const checkers::KeyOperations& all = operations.by_key().front();
+  const auto origin = origin_of(*all.operations.back(), all);
+  return origin ? origin->conclusion : "no value";
+}
+
+constexpr const char* kWritten = R"(
+{:process 0, :type :invoke, :f :write, :value 1}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 1, :type :invoke, :f :write, :value 2}
+{:process 1, :type :ok, :f :write, :value 2}
+)";
+constexpr const char* kOneIsRead = R"(
+{:process 2, :type :invoke, :f :read, :value nil}
+{:process 2, :type :ok, :f :read, :value 1}
+)";
+
+TEST(Origin, NamesTheWriteThatHadReplacedTheValue) {
+  EXPECT_EQ(said_of_the_last_read(std::string(kWritten) + kOneIsRead),
+            "Process 2 finds 1 after process 1 had written 2, and nothing since then can have brought 1 back.");
+}
+
+TEST(Origin, NamesTheReadThatNoLongerFoundIt) {
+  const std::string seen = R"(
+{:process 0, :type :invoke, :f :write, :value 1}
+{:process 3, :type :invoke, :f :write, :value 2}
+{:process 3, :type :ok, :f :write, :value 2}
+{:process 0, :type :ok, :f :write, :value 1}
+{:process 4, :type :invoke, :f :read, :value nil}
+{:process 4, :type :ok, :f :read, :value 2}
+)";
+  EXPECT_EQ(said_of_the_last_read(seen + kOneIsRead),
+            "Process 2 finds 1 after process 4 had found 2, and nothing since then can have brought 1 back.");
+}
+
+TEST(Origin, NamesTheWriteThatWasSaidToHaveFailed) {
+  const std::string failed = R"(
+{:process 5, :type :invoke, :f :write, :value 1}
+{:process 5, :type :fail, :f :write, :value 1}
+)";
+  EXPECT_EQ(said_of_the_last_read(kWritten + failed + kOneIsRead),
+            "Process 2 finds 1 after process 1 had written 2. Only process 5 wrote 1 since then, and was told that it "
+            "failed.");
+}
+
+TEST(Origin, SaysNothingWhereTheValueMayHaveComeBack) {
+  const std::string open = R"(
+{:process 5, :type :invoke, :f :write, :value 3}
+{:process 5, :type :info, :f :write, :value 3}
+{:process 6, :type :invoke, :f :cas, :value [3 1]}
+)";
+  EXPECT_EQ(said_of_the_last_read(kWritten + open + kOneIsRead), "");
+  const std::string impossible = R"(
+{:process 6, :type :invoke, :f :cas, :value [3 1]}
+)";
+  EXPECT_NE(said_of_the_last_read(kWritten + impossible + kOneIsRead), "") << "nobody wrote what the cas needs";
+}
+
+// 67 may well follow 34: a counter grows.
+TEST(Origin, OfACounterIsTheSumOfItsIncrements) {
+  const std::string increments = R"(
+{:process 0, :type :invoke, :f :add, :value 30}
+{:process 0, :type :ok, :f :add, :value 30}
+{:process 1, :type :invoke, :f :read, :value nil}
+{:process 1, :type :ok, :f :read, :value 30}
+{:process 2, :type :invoke, :f :add, :value 4}
+)";
+  const auto read = [&increments](int value) {
+    return said_of_the_last_read(increments + "{:process 3, :type :invoke, :f :read, :value nil}\n" +
+                                 "{:process 3, :type :ok, :f :read, :value " + std::to_string(value) + "}\n");
+  };
+  EXPECT_EQ(read(30), "");
+  EXPECT_EQ(read(34), "") << "nobody knows whether the second one has counted";
+  EXPECT_EQ(read(64),
+            "Process 3 finds 64, and the increments until then, each counted once, come to something from 30 to 34.");
+  EXPECT_EQ(read(0),
+            "Process 3 finds 0, and the increments until then, each counted once, come to something from 30 to 34.");
+}
+
+}  // namespace
+}  // namespace harness

@@ -1,0 +1,156 @@
+// Programs of somebody else's, searched for failures as the built-in node is.
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/systems/program/maelstrom.h"
+#include "tests/harness/run/fakes.h"
+
+namespace harness {
+namespace {
+
+using namespace std::chrono_literals;
+
+class Programs : public testing::Test {
+ protected:
+  // The program in that file, with another text at one place.
+  std::string changed(const std::string& file, const std::string& from, const std::string& to) const {
+    std::string text = fake::read_file(file);
+    const size_t at = text.find(from);
+    EXPECT_NE(at, std::string::npos) << from;
+    text.replace(at, from.size(), to);
+    const std::filesystem::path program = scratch_.path() / "node.py";
+    std::ofstream(program) << text;
+    std::filesystem::permissions(program, std::filesystem::perms::owner_all);
+    return program;
+  }
+
+  // A broadcast that says everything once.
+  std::string forgetful() const {
+    return changed(broadcast_, "self.send(other, {", "heard.update(missing)\n                self.send(other, {");
+  }
+
+  CampaignSettings search(const std::string& workload, const std::string& program, int64_t runs) const {
+    CampaignSettings settings;
+    settings.frame.workload = workload;
+    settings.frame.nemeses = {"partition", "bad-network"};
+    settings.frame.time_limit = 500ms;
+    settings.frame.program = {program};
+    settings.runs = runs;
+    settings.directory = scratch_.path() / "found";
+    return settings;
+  }
+
+  void expect_found_and_small(CampaignSettings settings) const {
+    settings.first_only = true;
+    settings.shrink_time = 5min;  // more than it takes on a busy machine
+    const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+    EXPECT_EQ(state.error + state.difference, "");
+    ASSERT_FALSE(state.found.empty());
+    const FoundClass& found = state.found.front();
+    ASSERT_TRUE(found.smallest) << found.problem;
+    EXPECT_LE(found.smallest->lines_after, 6u) << nemesis::to_text(found.smallest->schedule);
+    EXPECT_NE(fake::read_file(found.folder / "explanation.txt"), "\n");
+  }
+
+  const std::string broadcast_ = std::string(EXAMPLES) + "/maelstrom/broadcast.py";
+  const std::string counter_ = std::string(PROGRAMS) + "/counter.py";
+  const fake::Scratch scratch_;
+  const std::unique_ptr<System> maelstrom_ = make_maelstrom();
+};
+
+TEST_F(Programs, NothingIsFoundInCorrectOnes) {
+  for (const auto& [workload, program] : {std::pair("broadcast", broadcast_), std::pair("pn-counter", counter_)}) {
+    const CampaignState state = run_campaign(search(workload, program, 3), *maelstrom_, nullptr);
+    EXPECT_EQ(state.error + state.difference, "");
+    EXPECT_EQ(state.seeds, 3);
+    for (const FoundClass& found : state.found)
+      ADD_FAILURE() << workload << ": " << to_text(found.failure) << ", seed " << found.first_seed;
+  }
+}
+
+TEST_F(Programs, ABroadcastThatForgetsWhatItCouldNotDeliverIsFoundAndMadeSmall) {
+  expect_found_and_small(search("broadcast", forgetful(), 50));
+}
+
+TEST_F(Programs, ACounterThatCountsARetriedDeltaTwiceIsFoundAndMadeSmall) {
+  const std::string twice = changed(counter_, "if (source, number) not in self.counted:", "if True:");
+  expect_found_and_small(search("pn-counter", twice, 50));
+}
+
+TEST_F(Programs, ACounterThatDoesNotKnowARetriedRequestIsFoundAndMadeSmall) {
+  CampaignSettings settings = search("retried-counter", counter_, 50);
+  settings.frame.nemeses = {"drop-acks"};
+  expect_found_and_small(settings);
+}
+
+TEST_F(Programs, OneThatLooksAtAClockIsToldWhereItDiffersAndIsNotShrunk) {
+  const std::string once = forgetful();
+  const std::string stamped =
+      changed(once, "{\"type\": \"gossip\",", "{\"type\": \"gossip\", \"at\": __import__(\"time\").time(),");
+  CampaignSettings settings = search("broadcast", stamped, 50);
+  settings.first_only = true;
+  const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+  EXPECT_NE(state.difference.find(" wrote "), std::string::npos) << state.difference;
+  EXPECT_NE(state.difference.find("\"at\": "), std::string::npos) << state.difference;
+  ASSERT_FALSE(state.found.empty());
+  for (const FoundClass& found : state.found) EXPECT_FALSE(found.smallest) << to_text(found.failure);
+}
+
+// Who ended, how, and what it had to say comes before all that follows from it.
+TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
+  const auto explained = [this](const std::string& instead) {
+    const std::string program = changed(counter_, "self.total += body[\"delta\"]", instead);
+    CampaignSettings settings = search("pn-counter", program, 1);
+    settings.frame.require_availability = 0.9;
+    settings.frame.nemeses = {"none"};
+    settings.first_only = settings.most_telling = true;
+    settings.shrink_time = 1ms;
+    const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
+    EXPECT_EQ(state.error + state.difference, "");
+    if (state.found.size() != 1) return "classes: " + std::to_string(state.found.size());
+    EXPECT_EQ(state.found.front().failure.checker, "crashes");
+    EXPECT_TRUE(state.found.front().smallest && state.found.front().smallest->unfinished);
+    return fake::read_file(state.found.front().folder / "explanation.txt");
+  };
+  const std::string raised = explained("self.total += nonsense");
+  EXPECT_NE(raised.find("exited with code 1"), std::string::npos) << raised;
+  EXPECT_NE(raised.find("NameError: name 'nonsense' is not defined"), std::string::npos) << raised;
+  const std::string printed = explained("print(\"add\", 3)");
+  EXPECT_NE(printed.find("it wrote \"add 3\" to its standard output"), std::string::npos) << printed;
+}
+
+TEST_F(Programs, OneThatDoesNotStartIsSaidWithItsLastWordsLineByLine) {
+  const std::string program = changed(counter_, "self.total += body[\"delta\"]", "self.total +=");
+  const CampaignState state = run_campaign(search("pn-counter", program, 1), *maelstrom_, nullptr);
+  EXPECT_NE(state.error.find("    self.total +=\n"), std::string::npos) << state.error;
+  EXPECT_NE(state.error.find("\nSyntaxError: "), std::string::npos) << state.error;
+}
+
+TEST_F(Programs, WhereTwoRunsDifferIsSaidInWords) {
+  const maelstrom::Said first{1500ms, "n1", R"({"dest":"n2","body":{"type":"a"}})"};
+  maelstrom::Said again = first;
+  again.line = R"({"dest":"n2","body":{"type":"b"}})";
+  EXPECT_EQ(difference_between(&first, &again),
+            "1.500 s after the start n1 wrote " + first.line + ", and the second time " + again.line);
+  again.node = "n2";
+  EXPECT_EQ(difference_between(&first, &again),
+            "1.500 s after the start n1 wrote " + first.line +
+                "; the second time, what came next was from n2 at 1.500 s: " + again.line);
+  EXPECT_EQ(difference_between(&first, nullptr),
+            "1.500 s after the start n1 wrote " + first.line + ", and the second time nothing more");
+  // Of a long line the part that differs.
+  again = first;
+  again.line = std::string(1000, 'x') + "here";
+  maelstrom::Said other = again;
+  other.line.replace(1000, 4, "there");
+  const std::string difference = difference_between(&again, &other);
+  EXPECT_NE(difference.find("xhere"), std::string::npos) << difference;
+  EXPECT_NE(difference.find("xthere"), std::string::npos) << difference;
+  EXPECT_LT(difference.size(), 400u);
+}
+
+}  // namespace
+}  // namespace harness
