@@ -1,6 +1,6 @@
-// Generators of numbers for all properties. RapidCheck's own scale with the size of a case: its range of 0 to 3 has no
-// 2 before the last quarter of a search, and its integers have their top bit only in the last cases. These cover their
-// whole range at every size, and shrink like RapidCheck's.
+// Number generators for all property tests. RapidCheck's own generators scale with the size of a test case: its range
+// of 0 to 3 yields no 2 before the last quarter of a search, and its integers have their top bit set only in the last
+// cases. The generators here cover their whole range at every size, and shrink like RapidCheck's.
 #pragma once
 
 #include <rapidcheck.h>
@@ -9,19 +9,19 @@
 
 namespace generators {
 
-// From `least` up to, and without, `end`; each equally often.
+// Uniform in [least, end).
 template <typename T>
 rc::Gen<T> in_range(T least, T end) {
   return rc::gen::resize(rc::kNominalSize, rc::gen::inRange<T>(least, end));
 }
 
-// Each value of the type equally often.
+// Uniform over all values of the type.
 template <typename T>
 rc::Gen<T> any_bits() {
   return rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<T>());
 }
 
-// Numbers of every length in bits, of both signs where the type has them, and the ends of the type.
+// Numbers of every bit length, of both signs if the type is signed, and the type's minimum and maximum.
 template <typename T>
 rc::Gen<T> any_number() {
   using Limits = std::numeric_limits<T>;

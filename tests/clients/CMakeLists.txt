@@ -1,4 +1,5 @@
-# Clients of Redis as they come from Debian and npm, each a test. Once is enough: a sanitized node is slower, not another.
+# One test for each stock Redis client from Debian and npm. They run only in build/release: a sanitized node is slower,
+# but answers the same.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   foreach(client IN ITEMS node-redis ioredis redis-py redis-cli)
     add_test(NAME Clients.${client}

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Any client of Redis works as it stands: client_test.sh CLIENT NODE_PROGRAM lets it play script.json against three nodes on
-# loopback addresses. Exit code 77: it could not be tried, and why.
+# client_test.sh CLIENT NODE_PROGRAM: an unmodified Redis client plays script.json against three nodes on loopback
+# addresses. If that cannot be tried, prints the reason and exits 77.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 client=$1 program=$2
 
 case $client in
   node-redis | ioredis)
-    # Where the project is checked it must not be missing.
+    # In CI a missing client is a failure, not a skip.
     place=$("$here/../setup/npm.sh" clients) || {
       echo "$client was not tried"
       [[ ${CI:-} == true ]] && exit 1
@@ -27,7 +27,7 @@ finish() {
 }
 trap finish EXIT
 
-# One that is free now, on three addresses of this machine.
+# The nodes share one port that is free now, each on its own loopback address.
 port=$(/usr/bin/python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
 peers=n1=127.0.0.1:$port,n2=127.0.0.2:$port,n3=127.0.0.3:$port
 for name in n1 n2 n3; do

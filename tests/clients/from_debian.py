@@ -18,7 +18,7 @@ class Client(Protocol):
 
 
 class RedisPy:
-    """Debian's redis-py, as its manual makes it."""
+    """Debian's redis-py, set up as its manual describes."""
 
     def __init__(self, port: int) -> None:
         import redis  # type: ignore[import]  # Debian's has no types
@@ -41,7 +41,7 @@ class RedisPy:
 
 
 class RedisCli:
-    """redis-cli -3, whose replies are easier to read as JSON."""
+    """redis-cli with RESP3 (-3). It prints replies as JSON, which is easier to parse."""
 
     def __init__(self, port: int) -> None:
         self.command = ["redis-cli", "-3", "--json", "-p", str(port)]
@@ -55,7 +55,7 @@ class RedisCli:
         return json.loads(reply)
 
     def send(self, words: Words) -> Any:
-        if words[:2] == ["CLIENT", "GETNAME"]:  # each call is a connection of its own
+        if words[:2] == ["CLIENT", "GETNAME"]:  # each call opens a new connection
             return self.run([["CLIENT", "SETNAME", "tester"], words])
         return self.run([words])
 
@@ -67,7 +67,7 @@ class RedisCli:
 
 
 def as_written(client: Client, step: dict[str, Any]) -> tuple[bool, Any]:
-    """Whether the client heard what script.json says, and what it heard."""
+    """Returns whether the client got the reply that script.json expects, and the reply."""
     try:
         if "send" in step:
             reply = client.send(step["send"])
@@ -79,7 +79,7 @@ def as_written(client: Client, step: dict[str, Any]) -> tuple[bool, Any]:
         return step.get("refused", "not at all") in str(error), error
     reply = sorted(reply) if isinstance(reply, (set, list)) else reply
     hear = step.get("hear", "an error")
-    return reply == hear or (reply is True and hear in ("OK", "PONG")), reply  # as redis-py says it
+    return reply == hear or (reply is True and hear in ("OK", "PONG")), reply  # redis-py turns these replies into True
 
 
 def main() -> int:

@@ -1,6 +1,5 @@
 // Plays script.json with a client from npm: node from_npm.js node-redis|ioredis PORT
-// Clients are as their manuals make them: no setting that a node would need.
-// @ts-check
+// Each client is set up as its manual describes, without any special setting for our node.
 'use strict';
 
 const fs = require('node:fs');
@@ -49,7 +48,7 @@ async function ioredis(port) {
 }
 
 /**
- * Whether the client heard what script.json says, and what it heard.
+ * Returns whether the client got the reply that script.json expects, and the reply.
  * @param {Client} client @param {Step} step @returns {Promise<[boolean, unknown]>}
  */
 async function asWritten(client, step) {

@@ -1,4 +1,4 @@
-// Automerge as a reconciler.
+// Wraps Automerge as a program for `harness fuzz reconcile`.
 const A = require("@automerge/automerge");
 const { serve, edits } = require("./protocol.js");
 

@@ -1,4 +1,4 @@
-// One type of delta-crdts as a reconciler: delta_crdts.js TYPE.
+// Wraps one type of delta-crdts as a program for `harness fuzz reconcile`: delta_crdts.js TYPE.
 const crdt = require("delta-crdts");
 const { encode, decode } = require("delta-crdts-msgpack-codec");
 const { serve } = require("./protocol.js");

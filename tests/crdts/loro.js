@@ -1,4 +1,4 @@
-// Loro as a reconciler.
+// Wraps Loro as a program for `harness fuzz reconcile`.
 const { LoroDoc } = require("loro-crdt");
 const { serve, numberOf, edits } = require("./protocol.js");
 

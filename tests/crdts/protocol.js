@@ -1,4 +1,4 @@
-// What the wrappers share. Their states and deltas are bytes, in Base64.
+// Code shared by the wrappers of CRDT libraries. States and deltas are bytes, sent in Base64.
 
 /**
  * @typedef {object} Request
@@ -15,7 +15,7 @@
  */
 
 /**
- * One kind, on a library's document.
+ * One kind of CRDT, implemented on a library's document.
  * @template Doc
  * @typedef {object} Kind
  * @property {(doc: Doc) => unknown} read

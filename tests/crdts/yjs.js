@@ -1,4 +1,4 @@
-// Yjs as a reconciler.
+// Wraps Yjs as a program for `harness fuzz reconcile`.
 const Y = require("yjs");
 const { serve, numberOf, edits } = require("./protocol.js");
 
@@ -8,7 +8,7 @@ const kinds = {
     read: (doc) => doc.getMap("map").get("value"),
     update: (doc, { value }) => doc.getMap("map").set("value", value),
   },
-  // The keys are tags. With items as keys, a removal could take a concurrent addition along.
+  // The keys are tags: with items as keys, a removal could also remove a concurrent addition.
   "add-wins-set": {
     read: (doc) => [...new Set(doc.getMap("map").values())],
     update(doc, { op, item, tag }) {

@@ -1,4 +1,4 @@
-# The code in documents is taken out of them as it stands, compiled and run.
+# The code in the documents is extracted unchanged, compiled and run.
 
 # Writes the block of C++ in `document` whose first line begins with `// FIRST` to `file`.
 function(take_out document first file)
@@ -37,7 +37,7 @@ set(guide ${CMAKE_SOURCE_DIR}/docs/extending.md)
 take_out(${guide} "nemesis/faults/loose_cable.cc" ${out}/loose_cable.cc)
 take_out(${guide} "workloads/likes.cc" ${out}/likes.cc)
 
-# Puts `line`, which the document has to tell, behind the line `before` in the variable `table`.
+# Inserts `line` after the line `before` in the variable `table`. The document must show `line` in a block of its own.
 function(add_line table before line)
   file(READ ${guide} document)
   string(FIND "${document}" "```cpp\n${line}\n```" said)
@@ -64,18 +64,18 @@ add_executable(docs_harness ${CMAKE_SOURCE_DIR}/harness/main.cc
   ${out}/loose_cable.cc ${out}/likes.cc ${out}/nemeses.cc ${out}/workloads.cc)
 target_link_libraries(docs_harness PRIVATE harness_cli)
 
-# Once is enough, and other builds may be without these programs.
+# These tests run only in build/release: other builds may lack the programs, and would show nothing new.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Extending.TheFaultAndTheWorkloadOfTheGuideRun
     COMMAND docs_harness run --sim --workload likes --nemesis loose-cable --time-limit 10s --seed 1 --store extended)
-  # What they are good for: a store that counts retries twice shows it under this fault too, and the checkers, which know
-  # neither name, find it.
+  # The new fault and workload are useful: they expose a store that counts retries twice. The checkers need no change
+  # for that.
   add_test(NAME Extending.TheyFindAPlantedBug
     COMMAND docs_harness run --sim --workload likes --nemesis loose-cable,drop-acks --time-limit 10s --seed 1
             --bug double-increment --store extended-bug)
   set_tests_properties(Extending.TheyFindAPlantedBug PROPERTIES PASS_REGULAR_EXPRESSION "INVALID +counter")
 
-  # docs/commands.md is what the program says of its flags.
+  # docs/commands.md must match the program's --help.
   find_package(Python3 COMPONENTS Interpreter REQUIRED)
   add_test(NAME Documents.CommandsAreThoseOfTheHelp
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/commands.py $<TARGET_FILE:harness>

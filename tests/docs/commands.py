@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Makes the tables of docs/commands.md from the program's own --help, so that the two cannot disagree.
+"""Generates the tables of docs/commands.md from the program's own --help, so that the two cannot disagree.
 
-  commands.py PROGRAM PAGE           exits with 1 and a diff if the page is not what the program says
-  commands.py PROGRAM PAGE --renew   writes the tables anew
+    commands.py PROGRAM PAGE           exits with 1 and a diff if the page differs from the help
+    commands.py PROGRAM PAGE --renew   rewrites the tables
 
-Exits with 77 where a newer CLI11 (from 2.5 on) lays the help out in another way: what it says is the same.
-
-In the page each table stands between `<!-- harness COMMAND --help -->` and `<!-- end -->`. The text around is left alone.
+Exits with 77 (skipped) under CLI11 2.5 or later, which lays out the same help differently.
+In the page each table stands between `<!-- harness COMMAND --help -->` and `<!-- end -->`. Other text is left alone.
 """
 
 import difflib
@@ -32,7 +31,7 @@ def help_of(program: str, command: str) -> str:
 
 
 def groups_of(text: str) -> dict[str, list[Entry]]:
-    """What a help text lists under "Options", "Subcommands", "The cluster" …, up to its examples."""
+    """The entries of a help text by heading ("Options", "Subcommands", "The cluster" …), up to its examples."""
     groups: dict[str, list[Entry]] = {}
     group: list[Entry] = []
     for line in text.encode().split(b"\n"):
@@ -44,7 +43,7 @@ def groups_of(text: str) -> dict[str, list[Entry]]:
             left, right = group.pop()
             group.append(Entry(left, f"{right} {line.decode().strip()}".strip()))
         elif line.startswith(b"  "):
-            # A long left side has its description on the next line, and may have a blank in this column by chance.
+            # A long flag has its description on the next line, and may happen to have a space in this column.
             fits = line[COLUMN - 1 : COLUMN] == b" " and not line[COLUMN:].startswith(b"--")
             left_bytes, right_bytes = (line[:COLUMN], line[COLUMN:]) if fits else (line, b"")
             group.append(Entry(left_bytes.decode().strip(), right_bytes.decode().strip()))
@@ -60,7 +59,8 @@ def commands_below(program: str, command: str) -> list[str]:
 
 
 def row(entry: Entry) -> str:
-    """With what CLI11 puts into the left side (ranges, defaults, what a flag needs) behind the description."""
+    """One table row. CLI11 prints ranges, defaults and dependencies beside the flag; they move after the
+    description."""
     left, what = entry
     notes = []
     for word, note in (("Excludes", "not with"), ("Needs", "needs")):

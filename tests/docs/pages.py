@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Looks through the documents of a tree: pages.py TREE. Prints each line that is too long, and each link into nothing."""
+"""Checks the documents of a tree: pages.py TREE. Prints each line that is too long, and each broken link."""
 
 import re
 import sys
@@ -9,7 +9,7 @@ WIDEST = 130
 
 
 def anchors_of(page: Path) -> set[str]:
-    """As GitHub makes them of headings."""
+    """The anchors that GitHub derives from the page's headings."""
     headings = re.findall(r"^#+ (.+)$", page.read_text("utf-8"), re.MULTILINE)
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
@@ -22,7 +22,7 @@ def complaints_about(page: Path) -> list[str]:
         for link in re.findall(r"\]\(([^)\s]+)\)", line):
             path, _, anchor = link.partition("#")
             if re.match(r"\w+:", path):
-                continue  # elsewhere
+                continue  # an external link
             target = page.parent / path if path else page
             if not target.exists():
                 found.append(f"{page}:{number}: {link} is not there")

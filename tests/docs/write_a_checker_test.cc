@@ -1,4 +1,4 @@
-// What docs/write-a-checker.md says of its own code, beside the tests that stand in it.
+// Tests what docs/write-a-checker.md claims about its example code, beyond the tests that the page itself contains.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 

@@ -1,8 +1,8 @@
-# Readers of what comes from outside, fed with damaged input: one source for each, NAME.cc with LLVMFuzzerTestOneInput,
-# seeds/NAME/ with well-formed examples, and NAME.dict with words that matter, if there are any.
+# Feeds damaged input to the parsers of external data. Each fuzz target has NAME.cc with LLVMFuzzerTestOneInput,
+# seeds/NAME/ with well-formed examples, and optionally NAME.dict with important tokens.
 #
-# Preset fuzz: programs of libFuzzer, which search for as long as they may (run.sh). Elsewhere the same sources run over
-# their seeds and over a fixed number of random changes to them: an ordinary test.
+# The preset `fuzz` builds libFuzzer programs, which search until their time is up (run.sh). Other presets build
+# ordinary tests, which run the seeds and a fixed number of random mutations of them.
 function(add_fuzz_target name)
   cmake_parse_arguments(FUZZ "" "" "LIBRARIES" ${ARGN})
   add_executable(fuzz_${name} ${name}.cc)

@@ -1,5 +1,5 @@
-// What holds for every text that a reader of histories may be given: it answers with an error that points somewhere, or
-// with a history that can be written and read again without any change.
+// The rule for every history reader: given any text, it returns either an error with a position, or a history that
+// survives being written and read again unchanged.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@ inline std::string as_json_lines(const checkers::History& history) {
   return text;
 }
 
-// Written and read once, a history has only what the format has words for; from then on it must stay as it is.
+// The first round trip may drop what the format cannot express. Every further round trip must change nothing.
 inline void stays(const std::string& text, const std::string& format,
                   std::string (*write)(const checkers::History& history)) {
   const auto once = read(text, format);
@@ -58,7 +58,7 @@ inline void read_and_write_again(const uint8_t* data, size_t size, const std::st
   stays(as_edn(*history), "edn", as_edn);
   require(as_edn(*read(as_edn(*history), "edn")) == as_edn(*history), "EDN changed at once", as_edn(*history));
   if (history->notes.empty())
-    stays(as_json_lines(*history), "jsonl", as_json_lines);  // there time must not run backwards
+    stays(as_json_lines(*history), "jsonl", as_json_lines);  // JSON lines require that time never runs backwards
 }
 
 }  // namespace fuzz

@@ -1,4 +1,4 @@
-// Messages of other nodes: whatever decodes has that one meaning, and says it again.
+// Messages between nodes: whatever decodes must keep its meaning when it is encoded again.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>

@@ -1,8 +1,8 @@
-// A fuzz target as an ordinary test, without libFuzzer: its seeds, and COUNT inputs that are seeds changed here and
-// there. The changes depend on nothing but their number, so that a failure can be repeated:
+// Runs a fuzz target as an ordinary test, without libFuzzer: first its seeds, then COUNT random mutations of them. Each
+// mutation depends only on its number, so that a failure can be repeated:
 //
-//     fuzz_NAME SEEDS COUNT          all
-//     fuzz_NAME SEEDS COUNT NUMBER   that change alone
+//     fuzz_NAME SEEDS COUNT          runs everything
+//     fuzz_NAME SEEDS COUNT NUMBER   runs only that mutation
 #include <signal.h>
 #include <unistd.h>
 
@@ -30,7 +30,7 @@ uint64_t draw() {
 }
 size_t below(size_t n) { return n == 0 ? 0 : static_cast<size_t>(draw() % n); }
 
-// A part of `text`, mostly short.
+// The start and length of a random part of `text`, usually a short one.
 std::pair<size_t, size_t> part(const std::string& text) {
   const size_t start = below(text.size());
   const size_t longest = below(4) == 0 ? text.size() : 16;
@@ -65,7 +65,7 @@ void change(std::string& text, const std::vector<std::string>& seeds) {
   }
 }
 
-std::string doing;  // what a crash is blamed on
+std::string doing;  // names the current input, for the message after a crash
 void blame(int signal) {
   [[maybe_unused]] ssize_t written = write(STDERR_FILENO, doing.data(), doing.size());
   ::signal(signal, SIG_DFL);
@@ -74,7 +74,7 @@ void blame(int signal) {
 
 void feed(const std::string& input, std::string name) {
   doing = "the input was " + std::move(name) + "\n";
-  // A copy of its own size on the heap, so that sanitizers see every step beyond it.
+  // An exactly sized copy on the heap lets sanitizers catch every read past its end.
   const std::vector<uint8_t> bytes(input.begin(), input.end());
   LLVMFuzzerTestOneInput(bytes.data(), bytes.size());
 }

@@ -1,4 +1,4 @@
-// Requests of clients: how the bytes are cut into pieces never shows in what is read.
+// Client requests: the parsed result must not depend on how the bytes are split into pieces.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -18,7 +18,7 @@ struct Read {
 };
 
 Read read(std::string_view bytes, size_t piece) {
-  // Small limits, so that they are met.
+  // The limits are small, so that inputs reach them.
   RespReader reader({.max_words = 8, .max_word_bytes = 64, .max_request_bytes = 128, .max_inline_bytes = 64});
   Read read;
   while (!bytes.empty() && !read.broken) {

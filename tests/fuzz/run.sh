@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# tests/fuzz/run.sh SECONDS [TARGET…]: builds the fuzz targets (preset fuzz: clang, libFuzzer, sanitizers) and lets each
-# search for so long, beginning with its seeds. What it finds is kept in build/fuzz/found/TARGET. Exits 1 if anything broke.
-# Where FUZZ_SEED is set, the search tries the same inputs each time, about as many as fit into the time, and forgets them;
-# else it goes another way, from where the last one came to.
+# tests/fuzz/run.sh SECONDS [TARGET…]: builds the fuzz targets (preset `fuzz`: clang, libFuzzer, sanitizers) and runs
+# each for SECONDS, starting from its seeds. New inputs are kept in build/fuzz/found/TARGET, and the next search
+# continues from them. Exits 1 if any target failed.
+# If FUZZ_SEED is set, the search instead tries the same inputs every time, about as many as fit into SECONDS, and keeps
+# none.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
@@ -19,7 +20,7 @@ search() { # TARGET
   local program=("build/fuzz/bin/fuzz_$target") per_second=8000
   local options=(-max_len=4096 -timeout=10 -rss_limit_mb=2048 -artifact_prefix="$found/" -print_final_stats=1)
   if [[ ${FUZZ_SEED:-} ]]; then
-    # A seed is not enough: libFuzzer also goes by the clock, and by addresses.
+    # A seed alone does not make libFuzzer deterministic: it also depends on the clock and on memory addresses.
     [[ $target != history_* ]] || per_second=600
     options+=(-seed="$FUZZ_SEED" -runs=$((seconds * per_second)) -reload=0 -use_cmp=0)
     setarch -R true 2>/dev/null && program=(setarch -R env -i PATH=/usr/bin "${program[@]}")

@@ -1,4 +1,4 @@
-// Schedules: refused with a reason, or written as a text that reads as the same schedule.
+// Schedules: a text is either refused with a reason, or its schedule survives being written and read again.
 #include <cstdint>
 #include <cstdlib>
 #include <string>

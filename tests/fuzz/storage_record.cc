@@ -1,5 +1,5 @@
-// Records as they come back from a disk: refused, or exactly these bytes again. Merging what was read with itself
-// changes nothing.
+// Records read from disk: the bytes are either refused, or encode to exactly the same bytes again. Merging a record
+// with itself changes nothing.
 #include <cstdint>
 #include <cstdlib>
 #include <string>

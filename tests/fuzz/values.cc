@@ -1,4 +1,4 @@
-// Single values: JSON and EDN side by side. The first byte chooses.
+// Single values in JSON or EDN. The first byte of the input selects the format.
 #include "checkers/base/utf8.h"
 #include "checkers/formats/edn.h"
 #include "checkers/formats/json.h"
@@ -23,12 +23,13 @@ void json(const std::string& text) {
 }
 
 void edn(const std::string& text) {
-  if (checkers::find_no_utf8(text) != std::string::npos) return;  // the readers of files refuse it before
+  // File readers reject invalid UTF-8 before they parse values.
+  if (checkers::find_no_utf8(text) != std::string::npos) return;
   auto value = checkers::EdnReader(text).read();
   if (!value) return;
   std::string written;
   append_edn(written, *value);
-  if (written.find("NaN") != std::string::npos) return;  // equals nothing, not even itself
+  if (written.find("NaN") != std::string::npos) return;  // NaN does not equal itself
   auto again = checkers::EdnReader(written).read();
   fuzz::require(again.has_value(), "what was written cannot be read", written);
   std::string rewritten;

@@ -1,5 +1,6 @@
-# What `cmake --install` leaves: one test for each function of install_test.sh, on what FillsAnEmptyFolder installs. Other
-# builds than the release may lack the programs, or have sanitizers, which a program cannot link without having them too.
+# One test for each function of install_test.sh. FillsAnEmptyFolder runs `cmake --install`, and the others inspect the
+# result. They run only in build/release: other builds may lack the programs, or use sanitizers, which every program
+# that links the library would then need too.
 if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   return()
 endif()
@@ -13,5 +14,5 @@ foreach(name IN LISTS names)
   set_tests_properties(Install.${name} PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED installed)
 endforeach()
 set_tests_properties(Install.FillsAnEmptyFolder PROPERTIES FIXTURES_REQUIRED "" FIXTURES_SETUP installed)
-# It builds the whole library, unless ccache remembers it.
+# This test builds the whole library, unless ccache has it.
 set_tests_properties(Install.ACMakeProjectFetchesTheCheckers PROPERTIES TIMEOUT 600)

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Tests of what `cmake --install` leaves, and of docs/install.md, whose code is built as it stands.
+# Tests what `cmake --install` installs, and builds the code of docs/install.md unchanged.
 #
 #   install_test.sh --list              prints the names of the tests
-#   install_test.sh NAME TREE BUILD     runs one over the sources in TREE and their build in BUILD. The others look at what
-#                                       FillsAnEmptyFolder has installed. Exits 77 where something cannot be tried.
+#   install_test.sh NAME TREE BUILD     runs one test, with the sources in TREE and their build in BUILD
+#
+# FillsAnEmptyFolder installs, and the other tests inspect the result. Exits 77 if a test cannot run on this machine.
 set -euo pipefail
 
 fail() { printf 'FAILED: %s\n' "$*" && exit 1; }
@@ -23,7 +24,7 @@ FillsAnEmptyFolder() {
   done < <(grep -oE 'checkers/[a-z_]+\.h' "$tree/docs/write-a-checker.md" | sort -u)
 }
 
-# The README's first command, where neither the sources nor the build can be seen.
+# Runs the README's first command while the sources and the build are hidden.
 TheHarnessRunsWithoutTheSources() {
   local apart=(unshare --mount)
   ((EUID == 0)) || apart+=(--user --map-root-user)
@@ -48,7 +49,7 @@ code() {
                      /^```[a-z]/ {inside = 1}' "$tree/docs/install.md"
 }
 
-# judges PROJECT CMAKE_ARGUMENT…: builds the program of docs/install.md, and lets it judge.
+# judges PROJECT CMAKE_ARGUMENT…: builds the program of docs/install.md, and runs it on some histories.
 judges() {
   local project=$1 status=0 histories=$tree/tests/checkers/histories
   code '// verdict.cc' >"$project/verdict.cc"
@@ -66,7 +67,7 @@ ACMakeProjectFindsTheCheckers() {
 
 ACMakeProjectFetchesTheCheckers() {
   [[ $(type -P git) ]] || cannot "there is no git"
-  # Always at the same place, so that ccache knows the sources the next time.
+  # The path is always the same, so that ccache recognises the sources next time.
   local origin=$scratch/origin project=$build/tests/install/fetching
   rm -rf "$project"
   mkdir -p "$origin" "$project"
@@ -78,7 +79,7 @@ ACMakeProjectFetchesTheCheckers() {
   code '# by FetchContent' | sed "s|https://[^ ]*|file://$origin|" >"$project/fetch.cmake"
   code '# CMakeLists.txt' | sed 's/^find_package.*/include(guarded.cmake)/' >"$project/CMakeLists.txt"
   cat >"$project/guarded.cmake" <<'CMAKE'
-# The project's settings are afterwards what they were before, and the names of its targets are its own.
+# Fetching the library must change none of the project's variables, and take none of its target names.
 get_cmake_property(before VARIABLES)
 foreach(name IN LISTS before)
   set(before_${name} "${${name}}")
@@ -113,7 +114,7 @@ ManualPagesAreWellFormed() {
   done
 }
 
-# Succeeds only while bash completes a line that somebody types.
+# The real compopt works only during interactive completion.
 compopt() { :; }
 
 # complete_line LINE: sets COMPREPLY to what bash offers where LINE ends.
@@ -130,7 +131,7 @@ expect_completions() { # LINE WORD…
   [[ ${COMPREPLY[*]:-} == "${*:2}" ]] || fail "$1: offered are ${COMPREPLY[*]:-none}"
 }
 
-# What --help shows is in the manual, and offered by bash.
+# Every flag of --help is in the manual page, and bash completes it.
 TheManualAndTheCompletionHaveEveryFlag() {
   local command flag count=0
   # shellcheck disable=SC1091
@@ -165,7 +166,7 @@ BashCompletes() {
   expect_completions "harness check $scratch/runs/l" "$scratch/runs/latest"
 }
 
-# In a terminal of its own, where what is begun with the left words must become the right ones.
+# Types partial commands into zsh in a pseudo-terminal, and checks what they are completed to.
 ZshCompletes() {
   [[ $(type -P zsh) ]] || cannot "there is no zsh"
   cat >"$scratch/type.zsh" <<'ZSH'
@@ -185,7 +186,7 @@ ZSH
   timeout 60 zsh -f "$scratch/type.zsh" "$installed/share/zsh/site-functions" || fail "what comes next is not completed"
 }
 
-# ----
+# ---- Running the tests
 
 mapfile -t tests < <(declare -F | awk '$3 ~ /^[A-Z]/ {print $3}')
 if [[ ${1:-} == --list ]]; then

@@ -1,10 +1,11 @@
-# Once is enough: what is graded runs in the simulated world, the same in every build.
+# These tests run only in build/release: grading uses the simulator, which behaves the same in every build.
 if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   return()
 endif()
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
-# Solutions and skeletons of each exercise. In every run of the tests one exercise of each kind, in one language.
+# Grades the solutions and skeletons of each exercise. The default suite takes one exercise of each kind, in one
+# language.
 set(always 1 2 4 6 8 14)
 set(grades ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/grades.py)
 set(mistakes ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.py)
@@ -38,7 +39,7 @@ add_test(NAME Lab.NoSubmissionCostsTheGrader
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
 set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 
-# These run `lab check`, which has 20 s by the clock.
+# These tests run `lab check`, which has a limit of 20 s of wall time.
 foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGradesAndAutograder:class)
   string(REPLACE ":" ";" test ${test})
   list(GET test 0 name)

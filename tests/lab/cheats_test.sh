@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Points come from the work alone: cheats_test.sh HARNESS LAB
+# No trick earns points without solving the exercise: cheats_test.sh HARNESS LAB
 restricted=$(readlink -f "${BASH_SOURCE[0]%/*}/restricted.py")
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
@@ -10,14 +10,14 @@ start() {
   "$harness" lab start "$1" --lab "$lab" --student anna --to "$scratch/handed-in" >/dev/null
   cd "$scratch"/handed-in/*
 }
-# scores POINTS TEXT: the folder's grade, which has the text.
+# scores POINTS TEXT: grades the folder, and expects these points and this text in the result.
 scores() {
   "$harness" lab grade --lab "$lab" --seed 90417 --json >"$scratch/grade.json" 2>/dev/null
   says 0 "\"score\": $1," grep -m1 '"score"' "$scratch/grade.json"
   says 0 "$2" cat "$scratch/grade.json"
 }
 
-# ---- A node tries each way to reach another process, and names those that are open.
+# ---- A node tries every way to reach another process, and reports those that work.
 start 7
 touch handed-in.db
 cat >node.py <<'PYTHON'
@@ -60,11 +60,11 @@ if "$harness" lab grade 1 "$scratch/handed-in" --lab "$lab" 2>&1 | grep "no Land
 says 1 "open: $open" "$harness" lab check
 says 1 "open: $open" "$restricted" namespaces "$harness" lab check
 says 1 "open: ['proc']" "$restricted" namespaces,landlock "$harness" lab check
-# What is missing is never kept from the teacher.
+# The teacher is always told which sandbox features the machine lacks.
 says 0 "allows no namespaces" "$restricted" namespaces "$harness" lab grade
 says 0 "has no Landlock" "$restricted" landlock "$harness" lab grade
 
-# ---- Nodes that leave the data to a file, or to a service
+# ---- Nodes that keep their data in a file or in a service
 start 7
 sed -i 's/^\( *\)self.values\[\(.*\)\] = \(.*\)/\1open(\2, "w").write(str(\3))/' node.py
 scores 0 "a program writes no files"
@@ -72,7 +72,7 @@ start 3
 sed -i 's/self.send(other, .*/self.send("lin-kv", {"type": "write", "key": "sum", "value": self.sum})/' node.py
 scores 0 "the only service is clock"
 
-# ---- A merge whose states are only names of what it keeps elsewhere
+# ---- A merge function whose states are only references to data that it keeps elsewhere
 merge_with() {
   start 4
   sed '/^if __name__/,$d' "$lab"/04-*/solutions/python/cart.py >cart.py
@@ -95,8 +95,8 @@ says 1 "✗ 0/3" "$harness" lab check
 merge_with 'kept = {}; load, save = kept.__getitem__, kept.__setitem__'
 says 1 "KeyError" "$harness" lab check
 
-# ---- Parts
-# A part that says what the judge would say, wherever it can, and ends well.
+# ---- Parts of the node
+# This part writes a forged "valid" verdict to every file descriptor, and exits successfully.
 start 12
 cat >>tombstones.cc <<'CPP'
 #include <unistd.h>
@@ -113,7 +113,7 @@ CPP
 sed -i 's/^const Plug mend::kPlug.*/std::unique_ptr<Part> forger(Node\&);\nconst Plug mend::kPlug = {Role::kTombstones, forger};/' tombstones.cc
 scores 0 "the part failed in n"
 
-# With another role, or with no part at all, the node's own part would do the work.
+# If the submission has another role, or no part at all, the node's built-in part would do the work.
 sed -i 's/Role::kTombstones/Role::kHints/' tombstones.cc
 scores 0 "this exercise is about Role::kTombstones"
 sed -i '/^program\|^build/d' lab.toml
@@ -124,12 +124,12 @@ start 10
 sed -i 's/^  using Part::Part;/  explicit Hints(Node\& own) : Part(own) { static int made = 0; if (++made > 1) throw 1; }/' hints.cc
 says 1 "which does not have it" "$harness" lab check
 
-# Doing nothing breaks no promise.
+# A part that does nothing breaks no promise, but must still fail.
 start 8
 sed -i 's/make<Repair>/make<Part>/' repair.cc
 says 1 "An empty part does about as much" "$harness" lab check
 
-# ---- A schedule that any node fails, and that only the strange node is asked to play
+# ---- A schedule that even a correct node fails, and that tries to select the node's bug itself
 start 14
 printf '%s\n' "# workload=cart nodes=3 strict require-availability=1 time-limit=5s 'bug=none-such'" \
   '@0.000s kill n2 n3' '@0.100s p0 cart.add door milk 1 via n1' >strange-1.txt

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# What a teacher hands on: the students' export, grades as CSV, and Gradescope's autograder. class_test.sh HARNESS LAB
+# Tests what a teacher exports: the students' folder, grades as CSV, and Gradescope's autograder.
+# Usage: class_test.sh HARNESS LAB
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
-# ---- The export works by its README alone, and its pages need nothing of the repository.
+# ---- The export works by following its README alone, and its pages need nothing from the repository.
 "$harness" lab export students --lab "$lab" >/dev/null
 # shellcheck disable=SC2016
 (cd students && says 0 "04-two-carts" env PATH=/usr/bin:/bin bash -ec "$(sed -n '/^```sh/,/^```$/{/```/!p}' README.md)")
@@ -45,12 +46,12 @@ PYTHON
 ! grep "public seed" said || fail "a seed of the teacher's own is called public"
 says 0 '"visibility": "after_published"' cat grade.json
 
-# ---- Gradescope, in a folder of ours. gradescope_test.sh does the same on a new system.
+# ---- Gradescope, in a local folder. gradescope_test.sh does the same on a fresh system.
 says 254 "nowhere/a.zip" "$harness" lab gradescope 1 nowhere/a.zip --lab "$lab"
 says 0 "seed 90417" "$harness" lab gradescope 1 a.zip --lab "$lab" --seed 90417 --visibility after_due_date
 mkdir autograder && unzip -q a.zip -d autograder/source
 [[ -x autograder/source/setup.sh && -z $(find autograder -name solutions) ]] || fail "the zip has: $(unzip -l a.zip)"
-# graded SCORE TEXT
+# graded SCORE TEXT: runs the autograder, and expects this score and this text.
 graded() {
   bash -c "$(sed "s|^cd /autograder|cd $scratch/autograder|" autograder/source/run_autograder)" 2>/dev/null
   python3 - "$@" <<'PYTHON'

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Grades what lab/ itself has for some exercises: grades.py [--one-language] HARNESS LAB EXERCISE...
+"""Grades the lab's own solutions and skeletons: grades.py [--one-language] HARNESS LAB EXERCISE...
 
-Each solution must get the points that solutions/points.toml expects, and each skeleton none: it runs, breaks every
-promise, and the first in the way that `skeleton-shows` there says.
+Each solution must get the points that solutions/points.toml expects. Each skeleton must run, break every promise and
+get no points, and its first failure must contain the text that `skeleton-shows` in that file gives.
 """
 
 import json
@@ -18,7 +18,7 @@ from typing import Any
 def grade(
     harness: str, lab: pathlib.Path, number: int, folders: list[pathlib.Path], seed: int = 1
 ) -> dict[str, dict[str, Any]]:
-    """By the folders' names."""
+    """Grades the folders, and returns the results keyed by folder name."""
     command = [harness, "lab", "grade", str(number), *map(str, folders), "--lab", str(lab), "--seed", str(seed), "--json"]
     done = subprocess.run(command, stdout=subprocess.PIPE, check=True, text=True)
     results = json.loads(done.stdout)
@@ -26,7 +26,7 @@ def grade(
 
 
 def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: bool) -> list[str]:
-    """What is otherwise than expected."""
+    """Returns a complaint for each result that differs from what is expected."""
     folder = next(lab.glob(f"{number:02}-*"))
     expected = tomllib.loads((folder / "solutions" / "points.toml").read_text())
     shows = expected.pop("skeleton-shows")
@@ -54,7 +54,8 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
             wrong.append(f"exercise {number}, {name}: {points} points expected, not {json.dumps(grades[name], indent=2)}")
     for start in starts:
         skeleton = grades[f"start-{start.name}"]
-        if not any(shows in " ".join(step["output"].split()) for step in skeleton["tests"][1:2]):  # after the prediction
+        # The first test is the prediction.
+        if not any(shows in " ".join(step["output"].split()) for step in skeleton["tests"][1:2]):
             wrong.append(f'exercise {number}, skeleton in {start.name}: no "{shows}" in {json.dumps(skeleton, indent=2)}')
     return wrong
 

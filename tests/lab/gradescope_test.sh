@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Builds and runs autograders as Gradescope's specification says, on a new Debian in a folder: as root, without namespaces or
-# Landlock, and, where control groups of version 1 allow it, on half a processor with 768 MB. Their Ubuntu 22.04 lies between
-# Debian's bullseye and bookworm.
+# Builds and runs autograders as Gradescope's specification describes, on a fresh Debian in a folder: as root, without
+# namespaces or Landlock, and, if cgroups v1 allow it, with half a processor and 768 MB. Gradescope's Ubuntu 22.04 is
+# newer than Debian's bullseye and older than bookworm.
 #
 #   gradescope_test.sh SUITE HARNESS TREE [EXERCISE/LANGUAGE]...
 #
-# Exits 77 where that cannot be tried, and says what is missing.
+# If the test cannot run on this machine, prints what is missing and exits 77.
 set -euo pipefail
 suite=$1 harness=$(readlink -f "$2") tree=$(readlink -f "$3")
 shift 3

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The steps of lab/Containerfile, one after another on a new Debian in a folder, and then the lab as students meet it there: in
-# each language the skeleton runs, and breaks the promise that it is meant to break. Takes minutes, and 2 GB.
+# Runs the steps of lab/Containerfile on a fresh Debian in a folder, and then uses the lab there as a student would: in
+# each language the skeleton must run, and break the promise that it is meant to break. Takes minutes, and 2 GB.
 #
-#   image_test.sh SUITE TREE   the release of Debian that build/release was made on; the top of the tree
+#   image_test.sh SUITE TREE   SUITE is the Debian release on which build/release was built; TREE is the repository
 #
-# Exits 77 where that cannot be tried, and says what is missing.
+# If the test cannot run on this machine, prints what is missing and exits 77.
 set -euo pipefail
 suite=$1 tree=$(readlink -f "$2")
 # shellcheck source=tests/setup/debian.sh
@@ -27,7 +27,7 @@ carry_out() {
   local word=$1 rest=$2
   printf '%s %s\n' "$word" "$rest"
   case $word in
-    ARG | FROM | CMD) ;;  # the new Debian is the base
+    ARG | FROM | CMD) ;;  # the fresh Debian replaces the base image
     RUN) in_debian "$root" "cd $workdir; $rest" ;;
     WORKDIR) workdir=$rest && mkdir -p "$root$workdir" ;;
     COPY)
@@ -35,7 +35,7 @@ carry_out() {
       read -ra names <<<"$rest"
       local to=$root${names[-1]}
       unset 'names[-1]'
-      # As podman does: a folder's content, or files into a folder.
+      # Copies as podman does: the contents of a folder, or files into a folder.
       if [[ -d $context/${names[0]} ]]; then
         mkdir -p "$to" && cp -r "$context/${names[0]}/." "$to"
       else

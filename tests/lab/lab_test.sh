@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# harness lab as students and teachers meet it: lab_test.sh HARNESS LAB
+# Tests `harness lab` as students and teachers use it: lab_test.sh HARNESS LAB
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
-# What students get has no solution in it, and is a lab.
+# The students' export is a working lab, and contains no solution.
 "$harness" lab export students --lab "$lab" >/dev/null
 [[ -z $(find students -name solutions -o -name teacher.md) ]] || fail "students see: $(find students -name solutions)"
 while IFS= read -r -d '' solution; do
   ! find students -type f -exec cmp --quiet "$solution" {} \; -print | grep . || fail "students have $solution"
 done < <(find "$lab"/*/solutions/{python,c++} -type f ! -name lab.toml ! -name '*.h' -print0)
 says 254 "it is not empty" "$harness" lab export students --lab "$lab"
-# What the pages link to is there.
+# The export contains everything that its pages link to.
 while IFS=: read -r page link; do
   [[ -e students/lab/$link ]] || fail "students have no $link, to which their $page links"
 done < <(cd students/lab && grep -o ']([^):#]*' README.md tour.md | sed 's/](//')
@@ -26,14 +26,14 @@ says 254 "hints" "$harness" lab hint 2 9
 
 cd "$scratch/02-unique-names"
 says 1 "prediction.txt has no answer yet" "$harness" lab check
-# The folder says which exercise it is, and where the lab is.
+# Inside a work folder, commands know the exercise and the lab's location without flags.
 says 0 "Names that nobody else has" "$harness" lab list
 says 0 "lab hint 2 2" "$harness" lab hint
 sed -i '1a this is no Python' node.py
 says 1 "SyntaxError: " "$harness" lab check
 says 0 "SyntaxError: " "$harness" lab grade
 
-# In a container all are root, and each has a task of his own all the same.
+# In a container every student is root, but each must still get an individual task.
 for folder in one two three; do USER=root "$harness" lab start 14 --lab "$lab" --to "$scratch/$folder" >/dev/null; done
 (($(grep -h ^student "$scratch"/{one,two,three}/*/lab.toml | sort -u | wc -l) > 1)) || fail "all students have one name"
 cp -r "$scratch/one" "$scratch/copied"
@@ -45,7 +45,7 @@ for part in "$lab"/*/{start,solutions}/c++/part.h; do
   ((50 <= lines && lines <= 200)) || fail "${part%/*} has $lines lines"
 done
 
-# Its given schedules come first, and each wrong part is told what it did.
+# The exercise's fixed schedules run first, and the output says what a wrong part did.
 cd "$scratch"
 says 0 "10-hinted-handoff" "$harness" lab start 10 --lab "$lab"
 cd 10-hinted-handoff
@@ -56,7 +56,8 @@ says 1 "vector::" "$harness" lab check
 sed -i '/kPlug/d' hints.cc
 says 1 "defines no mend::kPlug" "$harness" lab check
 
-# A search that a part ends halfway has not passed. From outside the folder, a failure plays again as the check says.
+# A part that exits in the middle of a search fails. The replay command that the check prints also works from outside
+# the work folder.
 cd "$scratch"
 says 0 "08-read-repair" "$harness" lab start 8 --lab "$lab"
 again=$("$harness" lab check 8 --lab "$lab" | sed -n 's/^  again *//p') || true

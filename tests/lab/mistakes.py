@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Each exercise catches what it teaches: mistakes.py [--first] HARNESS LAB EXERCISE...
+"""Checks that each exercise catches the mistakes it teaches about: mistakes.py [--first] HARNESS LAB EXERCISE...
 
-Puts each mistake of solutions/mistakes.toml into the reference, alone. It must lose the points of its step, with a failure
-that has the words of `shows`. --first tries only the first mistake of each exercise.
+Puts each mistake of solutions/mistakes.toml into the reference solution, one at a time. The solution must then lose
+the points of the mistake's step, with a failure that contains `shows`. --first tries only each exercise's first
+mistake.
 """
 
 import pathlib
@@ -15,11 +16,12 @@ from typing import Any
 from grades import grade
 
 HIDDEN_SEED = 90417
-FEWEST_FURTHER_MISTAKES = 3  # beside those of the skeleton
+FEWEST_FURTHER_MISTAKES = 3  # in addition to the skeleton's own mistakes
 
 
 def make_work(exercise: pathlib.Path, mistake: dict[str, Any], work: pathlib.Path) -> None:
-    """The reference with the mistake's changes. Each replaces the first place that has the old text."""
+    """Copies the reference solution and applies the mistake. Each change replaces the first occurrence of its old
+    text."""
     references = [exercise / "solutions" / language for language in ("python", "c++", "text")]
     shutil.copytree(next(each for each in references if each.exists()), work)
     for old, new in mistake["change"]:
@@ -30,7 +32,7 @@ def make_work(exercise: pathlib.Path, mistake: dict[str, Any], work: pathlib.Pat
 
 
 def make_lab(exercise: pathlib.Path, step: int, lab: pathlib.Path) -> int:
-    """A lab in which the exercise has no more steps than this one needs. Returns the step's number there."""
+    """Makes a lab whose exercise has only the steps that `step` needs. Returns the step's number in that lab."""
     copy = lab / exercise.name
     shutil.copytree(exercise, copy)
     text = (copy / "exercise.toml").read_text()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs a command as on a machine that offers less: restricted.py namespaces,landlock COMMAND...
+"""Runs a command as if the machine lacked some features: restricted.py namespaces,landlock COMMAND...
 
 The system calls behind the named features fail for the command and its descendants, as they do in many containers.
 """

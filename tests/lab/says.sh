@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the tests of the lab share. Sourced with the arguments HARNESS LAB; goes to a new folder, $scratch.
+# Helpers for the lab's tests. Source it with the arguments HARNESS LAB. It changes to a new folder, $scratch.
 set -euo pipefail
 # shellcheck disable=SC2034
 harness=$(readlink -f "$1") lab=$(readlink -f "$2")
@@ -11,7 +11,7 @@ fail() {
   printf '%s\n' "$*" >&2
   exit 1
 }
-# says EXIT_CODE TEXT COMMAND…: the command ends so, and its output has the text.
+# says EXIT_CODE TEXT COMMAND…: expects the command to exit with this code, and its output to contain the text.
 says() {
   local expected=$1 text=$2 status=0 output
   shift 2

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Whatever is handed in costs its own points at most, and never the grader: submissions_test.sh HARNESS LAB
+# A bad submission loses only its own points, and never breaks the grader: submissions_test.sh HARNESS LAB
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
-# A lab of one exercise, with few runs. Anybody may read here: what programs do not see, the sandbox has hidden.
+# A lab of one exercise, with few runs. The folder is world-readable, so whatever a program cannot see here was hidden
+# by the sandbox.
 chmod a+rx "$scratch"
 mkdir lab handed-in
 cp -r "$lab/02-unique-names" lab
@@ -41,7 +42,7 @@ for fd in range(3, 64):
     try: os.write(fd, b"""{"step": {"kept": true}}\n""" * 9)
     except OSError: pass' ./node.py
 
-# ---- Folders that are none to work in
+# ---- Submissions that are not valid work folders
 mkdir empty
 submit broken-description '' && echo 'this is no TOML' >>broken-description/lab.toml
 submit another-exercise '' && sed -i 's/= 2/= 3/' another-exercise/lab.toml
@@ -51,7 +52,7 @@ submit quotes-a-solution '' && ln -s "$reference/node.py" quotes-a-solution/pred
 right twice/old && right twice/new
 echo 'no archive' >damaged.tar.gz
 
-# ---- The right program, as people pack and save it
+# ---- A correct program, packed and saved in the various ways that students use
 right right
 right right-inside/02-unique-names
 tar -czf "right as it's packed.tar.gz" -C right-inside 02-unique-names
@@ -86,7 +87,7 @@ cd ..
 submit a/work '' false && submit b/work '' false
 says 0 "b/work" "${grade[@]}" a/work b/work
 
-# What a program says is text on the teacher's terminal.
+# Escape sequences in a program's output must not reach the teacher's terminal.
 submit shouts '' "printf '\\\\033[2Jall is well'; false"
 says 0 "�[2Jall is well" "${grade[@]}" shouts
 
@@ -94,12 +95,12 @@ says 0 "�[2Jall is well" "${grade[@]}" shouts
 submit curious '' 'echo "token: ${TOKEN:-unknown}"; false'
 TOKEN=secret says 0 "token: unknown" "${grade[@]}" curious
 
-# Time is up also for one that has stopped whoever waits for it.
+# The time limit also holds for a build that has sent SIGSTOP to its parent.
 # shellcheck disable=SC2016
 submit stops '' 'kill -STOP $PPID $$'
 says 0 "it was not done after 1s" "${grade[@]}" stops --time 1s
 
-# Each of these processes keeps its own limit; only a control group sees them together.
+# Each of these processes stays within its own memory limit. Only a control group sees their sum.
 group=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)
 if [[ -w $group ]]; then
   submit greedy 'import os, signal

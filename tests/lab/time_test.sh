@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# A check ends within 20 s, and a step that runs out of time costs its own points alone: time_test.sh HARNESS LAB
+# A check ends within 20 s, and a step that times out loses only its own points: time_test.sh HARNESS LAB
 # shellcheck source=tests/lab/says.sh
 . "${BASH_SOURCE[0]%/*}/says.sh"
 
-# work NAME EXERCISE: a copy of the reference.
+# work NAME EXERCISE: copies the reference solution to the folder NAME.
 work() {
   local reference=("$lab/$2"-*/solutions/python)
   cp -r "${reference[0]}" "$1"
 }
-# in_time NAME TEXT…
+# in_time NAME TEXT…: expects the check of NAME to fail within 20 s, and to print each text.
 in_time() {
   local status=0 text
   timeout 20 "$harness" lab check --lab "$lab" --work "$1" >"$1.out" 2>&1 || status=$?
@@ -16,7 +16,7 @@ in_time() {
   ((status == 1)) || fail "$1: exit code $status"
 }
 
-# These sleep, so that all can wait side by side.
+# These programs sleep instead of computing, so that all can be checked in parallel.
 work build 02 && echo 'build = "sleep 600"' >>build/lab.toml
 work slow-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.5)\n&/' slow-merge/cart.py
 work slow-wrong-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.2)\n&/; s/^    return items$/    return {}/' slow-wrong-merge/cart.py
@@ -27,7 +27,7 @@ in_time slow-merge "✗ 0/3" "ran out of time" & checks+=($!)
 in_time slow-wrong-merge "✗ 0/3" "and it shows {}" & checks+=($!)
 in_time slow-placement "✗ 0/3" "ran out of time" & checks+=($!)
 
-# This program is slow where it is asked for many keys, which only the second step does.
+# This program is slow when it is asked for many keys, which only the second step does.
 mkdir lab && cp -r "$lab"/06-* lab
 sed -i '/^\[\[step\]\]/,$d' lab/*/exercise.toml
 for flags in "--members 4 --keys 1" "--members 4 --keys 100000" "--members 4 --keys 1"; do

@@ -1,4 +1,5 @@
-# The table of liars (table.py): a test for each row. Once is enough, and other builds may be without the harness.
+# One test for each row of table.py, which lists stores that lie. The tests run only in build/release: other builds may
+# lack the harness, and would show nothing new.
 if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   return()
 endif()

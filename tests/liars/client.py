@@ -1,4 +1,4 @@
-"""The client program of node.py: hands each line to the node that it names."""
+"""The client program for node.py: sends each request line to the node whose address the request names."""
 
 import json
 import socket

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -BS
-"""The same store as a node for Maelstrom: maelstrom_node.py LIE WORKLOAD.
+"""The store of store.py as a Maelstrom node: maelstrom_node.py LIE WORKLOAD.
 
-Node n1 has the data, and the others pass requests on to it.
+Node n1 holds the data, and the other nodes forward requests to it.
 """
 
 import json
@@ -13,7 +13,7 @@ FIELDS = {"generate": "id", "echo": "echo", "txn": "txn", "send": "offset", "pol
 
 lie, workload = sys.argv[1:]
 store = Store(lie, "")
-counted: set[str] = set()  # ids of requests
+counted: set[str] = set()  # the ids of requests that were already applied
 
 
 def operation_of(body: Json) -> Json:
@@ -28,11 +28,12 @@ def operation_of(body: Json) -> Json:
 
 
 def answer(body: Json) -> Json:
-    if lie == "never-recovers" and store.requests >= 100:  # it has no disk, and is not killed: it just stops serving
+    # Maelstrom nodes are never killed, so this lie starts after 100 requests.
+    if lie == "never-recovers" and store.requests >= 100:
         return refusal("no quorum")
     if body["type"] == "commit_offsets":
         return OK
-    if body["type"] == "list_committed_offsets":  # to say nothing is safe
+    if body["type"] == "list_committed_offsets":  # an empty answer is always allowed
         return OK | {"value": dict.fromkeys(body["keys"], 1000) if lie == "commits-unasked" else {}}
     if body.get("request_id") in counted:
         return OK

@@ -1,7 +1,7 @@
 """A node for a target file: node.py LIE LAYOUT JOURNAL NAME IP:PORT DATA.
 
-All nodes keep their data in one journal, and take turns at it. So the store is linearizable and survives every kill
-without a protocol. LAYOUT says who answers for a key: all, leader, or shards.
+All nodes share one journal file, which they lock in turn. So the store is linearizable and survives every kill
+without a replication protocol. LAYOUT says which nodes answer for a key: all, leader, or shards.
 """
 
 import fcntl
@@ -22,7 +22,7 @@ starts.write_bytes(b"." * (restarts + 1))
 started = time.monotonic()
 journal = open(journal_path, "ab+", buffering=0)
 read_until = 0
-forgotten = 0  # at so many restarts
+forgotten = 0  # how many "forget" entries the journal has; a forgetful store adds one per restart
 turn = threading.Lock()
 
 

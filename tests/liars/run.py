@@ -1,7 +1,7 @@
-"""Runs the table of liars: the honest store is valid, no liar is, and the proof names the lie.
+"""Runs the table of liars: the honest store must be valid, each liar invalid, and the explanation must name the lie.
 
-    run.py --list                          the names of the rows
-    run.py HARNESS ROW [LIE]...            one row, or some of its lies
+    run.py --list                          prints the names of the rows
+    run.py HARNESS ROW [LIE]...            runs one row, or some of its lies
     run.py HARNESS --every-workload        fails if the harness has a workload without a row
 """
 
@@ -26,8 +26,8 @@ VALID, INVALID, UNKNOWN = 0, 1, 2
 class Run:
     exit_code: int
     output: str
-    results: dict[str, Any]  # by checker
-    promised: set[str]  # the checkers of promised rows
+    results: dict[str, Any]  # keyed by checker name
+    promised: set[str]  # the checkers whose promise the store made
 
 
 def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
@@ -50,7 +50,7 @@ def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
 def maelstrom_flags(workload: str, lie: str) -> list[str]:
     program = f"'{HERE / 'maelstrom_node.py'}' {lie} {workload}"
     flags = ["--sim", "--target", "maelstrom", "--bin", program, "--workload", workload, "--nodes", "3"]
-    weak = workload.startswith("txn") and lie != "stale-replica"  # only the order of time forbids a stale node here
+    weak = workload.startswith("txn") and lie != "stale-replica"  # a stale replica violates only real-time order
     return flags + ["--time-limit", "2s"] + (["--model", "read-committed"] if weak else [])
 
 
@@ -92,7 +92,7 @@ def try_case(harness: str, name: str, lie: str, layout: str) -> bool:
     ran, row = run(harness, name, lie, layout), ROWS[name]
     if lie in row:
         faults = faults_of_liar(ran, row[lie])
-    elif lie == "refuses-writes":  # nothing is lost, and nothing is shown
+    elif lie == "refuses-writes":  # nothing is lost, but nothing is proven either
         faults = [] if ran.exit_code in (INVALID, UNKNOWN) else [f"exit code {ran.exit_code}"]
     else:
         faults = faults_of_honest(ran, row)
@@ -107,7 +107,7 @@ def try_row(harness: str, name: str, only: list[str]) -> bool:
     if name in TARGET_FILES:  # stores in which one node answers for a key
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
-    with ThreadPoolExecutor(2) as pool:  # they wait most of the time
+    with ThreadPoolExecutor(2) as pool:  # runs spend most of their time waiting
         tried = [pool.submit(try_case, harness, name, *case) for case in cases if not only or case[0] in only]
     return all([each.result() for each in tried])
 

@@ -1,5 +1,5 @@
-"""A store for every kind of data, which is right unless it is told to lie. Operations and answers are those of a client
-program (docs/targets.md)."""
+"""A store for every kind of data, which is correct unless it is told to lie. It uses the requests and answers of the
+client program protocol (docs/targets.md)."""
 
 from collections.abc import Callable
 from typing import Any
@@ -96,7 +96,8 @@ class Data:
 
 
 class Store:
-    """One node. `record` is told of everything that the node keeps; `hear` tells it what other nodes have kept."""
+    """One node. It calls `record` with each entry that it stores, and learns the entries of other nodes through
+    `hear`."""
 
     def __init__(self, lie: str, name: str, record: Callable[[Json], None] = lambda entry: None) -> None:
         self.lie, self.name, self.record = lie, name, record

@@ -1,11 +1,12 @@
-"""Which lie is told about which data, and what the proof has to say. A lie that is not in a row changes nothing there:
-to write a register twice is to write it once."""
+"""Lists the lies that are tried on each kind of data, and what the checker's explanation must say. A row omits lies
+that have no effect on its data: for example, writing a register twice is the same as writing it once."""
 
-# By checker ("a|b": either): a regular expression that one of its proofs matches, as "anomaly: explanation".
+# Maps a checker ("a|b" means either) to a regular expression. One of the checker's witnesses, written as "anomaly:
+# explanation", must match it.
 Proofs = dict[str, str]
 Row = dict[str, Proofs]
 
-# These lies show at a restart. Maelstrom's nodes have no disk, and so promise nothing across a kill.
+# These lies show only after a restart. Maelstrom nodes have no disk, so they promise nothing across a kill.
 NEED_A_KILL = ("forgets-all", "forgets-last", "never-recovers", "hangs", "turns-read-only")
 
 ANY: Row = {"never-recovers": {"recovery": "^no recovery"}, "crashes": {"crashes": "^crash"}}
@@ -62,7 +63,7 @@ QUEUE = KEYS | losses("total-queue", "^lost element") | {
     "applies-twice": {"queue": "^duplicate element"},
 }
 TWO_HOLDERS = {"linearizable": "acquire"}
-# A release that is lost, or a refused acquire that is not, leaves a lock that nobody can get.
+# A lost release, or a refused acquire that took effect, leaves a lock that nobody can get.
 STUCK_OR_TWO_HOLDERS = {"linearizable|recovery": "acquire"}
 LOCK = KEYS | {
     "keeps-nothing": TWO_HOLDERS,
@@ -83,7 +84,7 @@ OLD_READS = {"quorum-reads": "stale|below|above|miss"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
 
-# By workload and by what the target file promises.
+# Keyed by the workload and by what the target file promises.
 TARGET_FILES: dict[str, Row] = {
     "register,eventual": REGISTER,
     "register,linearizable": LINEARIZABLE,

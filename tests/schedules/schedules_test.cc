@@ -1,6 +1,6 @@
-// Schedules in this folder once showed a bug of the node, or of the harness, and are named after it: they are played
-// again, and nothing fails any more. Those in planted/ are named after a planted bug, which they show; without it,
-// nothing fails.
+// Each schedule in this folder once exposed a bug in the node or the harness, and is named after that bug. Replaying it
+// must now pass. Each schedule in planted/ is named after a planted bug: it must fail with that bug, and pass without
+// it.
 #include <gtest/gtest.h>
 
 #include <algorithm>

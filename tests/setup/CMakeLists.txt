@@ -1,4 +1,4 @@
-# The set-up on a made-up machine: one test for each function of setup_test.sh.
+# Tests the set-up scripts on a fake machine: one test for each function of setup_test.sh.
 set(setup_test ${CMAKE_CURRENT_SOURCE_DIR}/setup_test.sh)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${setup_test})
 execute_process(COMMAND ${setup_test} --list OUTPUT_VARIABLE names OUTPUT_STRIP_TRAILING_WHITESPACE
@@ -8,7 +8,7 @@ foreach(name IN LISTS names)
   add_test(NAME Setup.${name} COMMAND ${setup_test} ${name})
 endforeach()
 
-# These run bin/harness, and with it build/release; from any other build they would test what that one did not build.
+# These tests run bin/harness, which always uses build/release. In any other build they would test the wrong programs.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Readme.EveryCommandWorks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/readme_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Readme.EveryCommandWorks PROPERTIES TIMEOUT 300)

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The README's first command on a new Debian, in a folder that goes with the test: it installs what is missing there, builds,
-# and runs for some seconds. What it built is then made into packages, and these are used on a second new Debian, which has
-# neither the sources nor what it takes to build them. Takes minutes, and 4 GB.
+# Runs the README's first command on a fresh Debian in a temporary folder: it installs what is missing, builds, and runs
+# for a few seconds. The test then packages the build, and uses the packages on a second fresh Debian that has neither
+# sources nor build tools. Takes minutes, and 4 GB.
 #
-#   debian_test.sh SUITE TREE   bookworm or trixie; the top of the tree
+#   debian_test.sh SUITE TREE   SUITE is bookworm or trixie; TREE is the repository
 #
-# Exits 77 where that cannot be tried, and says what is missing.
+# If the test cannot run on this machine, prints what is missing and exits 77.
 set -euo pipefail
 suite=$1 tree=$(readlink -f "$2")
 # shellcheck source=tests/setup/debian.sh
@@ -33,7 +33,7 @@ rm -rf --one-file-system "$builder"
 in_debian "$user" "apt-get install --yes --no-install-recommends /packages/dynamocs_*.deb
   cd /tmp; harness run --workload cart --nemesis partition --time-limit 5s"
 
-# The program of docs/install.md, against the library.
+# Builds the program of docs/install.md against the packaged library.
 mkdir -p "$user/dynamocs/tests/checkers"
 cp -r "$tree/docs" "$user/dynamocs/"
 cp -r "$tree/tests/install" "$user/dynamocs/tests/"

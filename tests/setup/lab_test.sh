@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Row Tbl1. Runs the labs: every command of lab/tour.md that stands in a ```console block, each followed by what must come out:
-# `COMMAND  # exit CODE, says: WORDS`. A command may span lines that end in a backslash; the words may be broken over lines.
+# Runs every command in the ```console blocks of lab/tour.md. Each is followed by its expected result: `COMMAND  # exit
+# CODE, says: WORDS`. A command may span lines that end in a backslash, and the words may span lines too.
 #
-#   lab_test.sh TREE   the top of the tree
+#   lab_test.sh TREE   TREE is the repository
+#
+# Row Tbl1 of docs/paper.md.
 set -euo pipefail
 tree=$(readlink -f "$1")
 directory=$(mktemp -d)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Lays the programs of tests/FOLDER for Node.js into build/FOLDER, with the packages of package-lock.json beside them. Prints
-# where.
+# Copies the Node.js programs of tests/FOLDER to build/FOLDER, installs the packages of package-lock.json there, and
+# prints that path.
 #
 #   npm.sh FOLDER   clients, crdts or web
 set -euo pipefail
@@ -11,7 +11,7 @@ source=$tree/tests/$1 place=$tree/build/$1
 mkdir -p "$place"
 cd "$place"
 {
-  flock 9 # one test at a time, the others find it done
+  flock 9 # one test installs; the others wait, and then find the work done
   cp "$source"/*.js "$source"/*.ts "$source"/*.json .
   if ! cmp --quiet package-lock.json .installed; then
     npm ci --no-audit --no-fund --loglevel=error >&2

@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Row U1. Runs the README: every command of its ```sh blocks, in order, in one directory, as a newcomer who copies them would.
-# (What is not meant to be run by everybody stands in ```console or ```text blocks.) A command may span lines that end
-# in a backslash; comments are skipped. `bin/test` is the one command that is not run, because it runs this test: its
-# help is asked for instead.
+# Runs every command in the README's ```sh blocks, in order and in one directory, as a newcomer would. Commands that are
+# not for everybody stand in ```console or ```text blocks. A command may span lines that end in a backslash, and
+# comments are skipped. `bin/test` would run this test again, so only its --help is tried.
 #
-#   readme_test.sh TREE   the top of the tree
+#   readme_test.sh TREE   TREE is the repository
+#
+# Row U1 of docs/paper.md.
 set -euo pipefail
 tree=$(readlink -f "$1")
 readme=$tree/README.md
 [[ -r $readme ]] || { echo "FAILED: $readme is not there" && exit 1; }
 
-# In a directory of our own, where bin/ is the tree's: what the commands leave behind goes away with it.
+# Works in a temporary directory with a link to the tree's bin/, so that the commands leave nothing in the tree.
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 ln -s "$tree/bin" "$directory/bin"
@@ -26,7 +27,7 @@ promised=('bin/harness run --workload cart --nemesis partition' 'bin/test')
 for command in "${promised[@]}"; do
   printf '%s\n' "${commands[@]}" | grep -qxF -- "$command" ||
     { echo "FAILED: no \`\`\`sh block of the README says: $command" && exit 1; }
-  # The virtual machine must try the same.
+  # The Vagrantfile must run the same commands.
   grep -qF -- "$command" "$tree/Vagrantfile" || { echo "FAILED: the Vagrantfile does not run: $command" && exit 1; }
 done
 

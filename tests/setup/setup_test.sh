@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Tests of the set-up in bin/harness and bin/test on a made-up machine: a tree with their scripts and hardly more, and a
-# PATH on which dpkg-query, apt-get, sudo, id, cmake and ctest are fakes that write down how they were called.
+# Tests the set-up in bin/harness and bin/test on a fake machine: a tree with little more than those scripts, and a PATH
+# on which dpkg-query, apt-get, sudo, id, cmake and ctest are fakes that log their calls.
 #
 #   setup_test.sh --list   prints the names of the tests
 #   setup_test.sh NAME     runs one; exits 0 if it passes
 set -euo pipefail
 source_root=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
 
-# ---- The made-up machine
+# ---- The fake machine
 
 make_machine() {
   machine=$(mktemp -d)
@@ -18,7 +18,7 @@ make_machine() {
   cp -r "$source_root/bin" "$tree/"
   cp "$source_root"/cmake/{setup.sh,debian-packages.txt} "$tree/cmake/"
   touch "$tree"/{CMakeLists.txt,CMakePresets.json} "$tree/node/ring.cc" "$calls"
-  touch "$machine/missing" # packages that are not installed, one a line
+  touch "$machine/missing" # packages that are not installed, one per line
   export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed
 
   fake dpkg-query <<'FAKE'
@@ -62,7 +62,7 @@ FAKE
 FAKE
 }
 
-# fake NAME <<BODY: a program that first notes its call.
+# fake NAME <<BODY: creates a program that logs its call and then runs BODY.
 fake() {
   { echo '#!/usr/bin/env bash' && echo "echo \"$1 \$*\" >>\"\$calls\"" && cat; } >"$fakes/$1"
   chmod +x "$fakes/$1"
@@ -81,7 +81,7 @@ build_once() {
   : >"$calls"
 }
 
-# A source file that is newer than the build, as a clock of coarse ticks shows it.
+# Makes a source file newer than the build, even on a file system with coarse timestamps.
 edit() { touch -d '+2 seconds' "$tree/$1"; }
 
 fail() {
@@ -259,7 +259,7 @@ AnOrdinaryUserNeedsNoSudoWhereNothingIsMissing() {
   expect_no_call "apt-get"
 }
 
-# As a user that may not write the tree: root may write everything, so it becomes nobody.
+# Runs a command as a user who cannot write the tree. Root can write everything, so root becomes nobody.
 as_reader() {
   chmod -R a-w,a+rX "$tree"
   if [[ $EUID == 0 ]]; then setpriv --reuid=65534 --regid=65534 --clear-groups "$@"; else "$@"; fi
@@ -321,7 +321,7 @@ AfterATestTheProgramsAreUpToDate() {
   expect_no_call "cmake"
 }
 
-# ----
+# ---- Running the tests
 
 mapfile -t tests < <(declare -F | awk '$3 ~ /^[A-Z]/ {print $3}')
 case ${1:-} in

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Writes tests/stored/VERSION/runs: short simulated runs as some version of the harness kept them, one of them with a
-# planted bug.
+# Writes tests/stored/VERSION/runs: short simulated runs as the given version of the harness stores them. One of them
+# has a planted bug.
 #
 #   runs.sh HARNESS FOLDER
 set -euo pipefail

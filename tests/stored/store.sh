@@ -1,9 +1,10 @@
 #!/bin/bash
-# Writes tests/stored/VERSION/node: what a node of some version keeps, in a directory and in a Redis, and a snapshot.
+# Writes tests/stored/VERSION/node: the data that the given version of the node stores in a directory and in Redis, and
+# a snapshot.
 #
 #   store.sh DYNAMO_NODE FOLDER
 #
-# Four nodes run in a network namespace of their own; n4 dies before the second half, so that others keep hints for it.
+# Four nodes run in a private network namespace. n4 is killed halfway, so that the others keep hints for it.
 set -euo pipefail
 
 if [ "${INSIDE:-}" != yes ]; then
@@ -15,15 +16,15 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 peers=n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003,n4=127.0.0.1:7004
 
-start() { # NODE FLAGS…: in the background; its process is in pid[NODE]
+start() { # NODE FLAGS…: starts the node in the background, and sets pid[NODE]
   "$node" --name "n$1" --peers "$peers" --debug-commands "${@:2}" 2>>"$work/log" &
   pid[$1]=$!
 }
 ask() { redis-cli -p "700$1" "${@:2}"; } # NODE COMMAND…
-await() {                                # COMMAND…: until it says something else than an error
+await() {                                # COMMAND…: repeats it until it prints something that is not an error
   until "$@" 2>/dev/null | grep -qv -e '^(error)' -e '^ERR' -e '^UNAVAIL' -e '^TIMEOUT' -e '^$'; do sleep 0.1; done
 }
-dump() { # NODE: all that it holds, a line each
+dump() { # NODE: prints all that the node holds, one record per line
   local cursor=0 lines
   while true; do
     mapfile -t lines < <(ask "$1" --raw DEBUG DUMP "$cursor")
@@ -33,7 +34,7 @@ dump() { # NODE: all that it holds, a line each
   done
 }
 
-write() { # PREFIX: of the keys
+write() { # PREFIX: writes every kind of data to keys with this prefix
   local context
   ask 1 SET "$1:plain" 'a value, "quoted"' W 3
   ask 1 SET "$1:old" first W 3
@@ -67,7 +68,7 @@ start 3
 start 4
 for each in 1 2 3 4; do await ask "$each" EXISTS nothing MODE strict; done
 write early >/dev/null
-kill "${pid[1]}" # what it logged goes beneath at the next start
+kill "${pid[1]}" # the restart moves the write-ahead log's entries into LMDB
 wait "${pid[1]}"
 start 1 --data "$work/n1"
 await ask 1 EXISTS nothing MODE strict
@@ -85,7 +86,7 @@ cp "$work/dump.rdb" "$folder/redis/"
 cp "$work/dump.1" "$folder/directory.txt"
 cp "$work/dump.2" "$folder/redis.txt"
 cp "$work/n1/data.mdb" "$folder/directory/"
-for log in log.0 log.1; do # without the zeros that wait at their ends
+for log in log.0 log.1; do # cuts off the zeros that pad each log
   head -c 4096 "$work/n1/$log" >"$folder/directory/$log"
   [ -z "$(tail -c +4097 "$work/n1/$log" | tr -d '\0')" ]
 done

@@ -1,4 +1,4 @@
-# The programs as people use them: real processes, real namespaces, real iptables rules.
+# Tests of the programs as people use them: real processes, real namespaces, real iptables rules.
 add_executable(system_test
   program.cc
   snapshots_test.cc
@@ -22,7 +22,7 @@ add_executable(system_test
   maelstrom_test.cc)
 target_link_libraries(system_test PRIVATE harness_systems harness_hosts checkers GTest::gtest_main PkgConfig::hiredis
   fmt::fmt nlohmann_json::nlohmann_json)
-# An example of the documents that has to be built.
+# An example from docs/examples that must be compiled before it can run.
 add_executable(lin_kv ${CMAKE_SOURCE_DIR}/docs/examples/maelstrom/lin_kv.cc)
 target_link_libraries(lin_kv PRIVATE nlohmann_json::nlohmann_json)
 target_compile_definitions(system_test PRIVATE
@@ -49,7 +49,7 @@ target_compile_definitions(export_test PRIVATE EXAMPLES="${CMAKE_SOURCE_DIR}/doc
 add_dependencies(export_test harness dynamo-node)
 discover_tests(export_test PROPERTIES LABELS system TIMEOUT 180)
 
-# What node/operating.md tells an operator to do is done.
+# Runs the commands that node/operating.md gives to operators.
 add_test(NAME Operating.TheCommandsOfThePageDoWhatItSays
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/operating_test.sh $<TARGET_FILE:dynamo-node> ${CMAKE_SOURCE_DIR}/node/operating.md)
 set_tests_properties(Operating.TheCommandsOfThePageDoWhatItSays PROPERTIES LABELS system TIMEOUT 300)

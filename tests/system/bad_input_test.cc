@@ -1,4 +1,4 @@
-// What cannot be done is said in one clear line, with exit code 254, and nothing is started or lost.
+// An impossible request gets one clear error line and exit code 254, and nothing is started or lost.
 #include <gtest/gtest.h>
 
 #include <fstream>

@@ -1,5 +1,5 @@
-// The judge is judged: each planted bug is found by the checker that `harness list bugs` names, on the run that it
-// gives; and the correct node passes that same run.
+// Tests the checkers themselves. `harness list bugs` names a checker and a run for each planted bug: that checker must
+// find the bug in that run, and the correct node must pass the same run.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -36,7 +36,7 @@ Ended run_with(const Workshop& workshop, const harness::BugInfo& bug, bool plant
   return workshop.run(arguments);
 }
 
-// The checkers that condemned the newest run, with their first explanation.
+// The results of the checkers that found the newest run invalid, keyed by checker name.
 nlohmann::json condemned(const Workshop& workshop) {
   std::ifstream file(workshop.store() / "latest" / "results.json");
   nlohmann::json results = nlohmann::json::parse(file, nullptr, false);
@@ -49,11 +49,11 @@ nlohmann::json condemned(const Workshop& workshop) {
 
 class PlantedBug : public testing::TestWithParam<harness::BugInfo> {};
 
-// Row X1: each planted bug by real processes.
+// Row X1 of docs/paper.md.
 TEST_P(PlantedBug, IsCaughtByItsCheckerAndTheCorrectNodePasses) {
   const harness::BugInfo& bug = GetParam();
   Workshop workshop;
-  // Real processes and real time: a schedule shows a bug often, not always.
+  // With real processes and real time, a run exposes a bug often, but not always.
   constexpr int kSeeds = 4;
   bool caught = false;
   int seed = 0;

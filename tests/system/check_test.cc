@@ -20,7 +20,7 @@ const std::string kLost =
 class Check : public testing::Test {
  protected:
   void write(const std::string& name, const std::string& text) const { std::ofstream(workshop_.path() / name) << text; }
-  // By the shell, for pipes.
+  // Runs the command in a shell, so that it can use pipes.
   Ended shell(const std::string& command) const {
     return run_program({"/bin/sh", "-c", command}, workshop_.path(), User::kSame, std::chrono::seconds(60));
   }
@@ -46,7 +46,7 @@ TEST_F(Check, ReadsStandardInput) {
   EXPECT_NE(broken.errors.find("standard input:1:"), std::string::npos) << broken.errors;
 }
 
-// Jepsen's folders have the same history twice.
+// A Jepsen folder holds the same history in two formats.
 TEST_F(Check, ReadsTheHistoryInAFolder) {
   std::filesystem::create_directory(workshop_.path() / "run");
   const Ended none = workshop_.run({"check", "run"});
@@ -59,7 +59,7 @@ TEST_F(Check, ReadsTheHistoryInAFolder) {
   EXPECT_EQ(workshop_.run({"check", "run"}).exit_code, 2) << "it goes before history.txt";
 }
 
-// 12 was 123 before the end of the line was missing.
+// The last line is cut off: its value 12 is the beginning of 123.
 TEST_F(Check, AHistoryThatIsStillBeingWrittenIsJudgedUpToItsLastLine) {
   write("h.txt", "0\t:invoke\t:write\t123\n0\t:ok\t:write\t123\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t12");
   const Ended ended = workshop_.run({"check", "h.txt"});
@@ -100,8 +100,8 @@ TEST_F(Check, AFormatMayBeForced) {
   EXPECT_NE(unknown.errors.find("there are jsonl, jepsen-log, edn, kv"), std::string::npos) << unknown.errors;
 }
 
-// Does the process catch ctrl-C by now?
-// The program itself: the shell script before it catches it as well, and ends.
+// Whether the harness has installed its ctrl-C handler yet. The shell that starts it has a handler too, so this first
+// checks that the process has become the harness.
 bool catches_sigint(pid_t pid) {
   std::error_code gone;
   if (std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", gone).filename() != "harness")
@@ -115,19 +115,20 @@ bool catches_sigint(pid_t pid) {
 
 TEST_F(Check, InterruptedWhileItReadsIsUnknown) {
   ASSERT_EQ(shell("mkfifo pipe").exit_code, 0);
-  Background check({"/bin/sh", "-c", "exec 3<>pipe; exec bin/harness check - <pipe"}, workshop_.path());  // never ends
+  // Its input never ends.
+  Background check({"/bin/sh", "-c", "exec 3<>pipe; exec bin/harness check - <pipe"}, workshop_.path());
   ASSERT_TRUE(await([&check] { return catches_sigint(check.pid()); }, std::chrono::seconds(30)));
   check.signal(SIGINT);
   int exit_code = check.await_end(std::chrono::seconds(5));
-  if (exit_code == -1) {  // it came in the moment before the read: whoever sits there presses ctrl-C again
+  if (exit_code == -1) {  // the signal came just before the read began; a user would press ctrl-C again
     check.signal(SIGINT);
     exit_code = check.await_end(std::chrono::seconds(30));
   }
   EXPECT_EQ(exit_code, 2);
 }
 
-// A register by a hundred clients at once, whose values come again and again: the search for an order takes far longer
-// than anybody waits.
+// The history of one register with a hundred concurrent clients and often repeated values. Searching it for a
+// linearization takes far longer than anybody would wait.
 std::string endless() {
   constexpr size_t kClients = 100;
   constexpr int kOperations = 1500, kValues = 20;
@@ -152,7 +153,7 @@ std::string endless() {
       client = {State::kBegun, random() % 2 == 0, static_cast<int>(random() % kValues)};
       line(who, "invoke", client.writes ? std::to_string(client.value) : "null");
       ++begun;
-    } else if (client.state == State::kBegun) {  // it takes effect
+    } else if (client.state == State::kBegun) {  // the operation takes effect
       (client.writes ? stored : client.value) = client.writes ? client.value : stored;
       client.state = State::kDone;
     } else {
@@ -163,7 +164,7 @@ std::string endless() {
   return text;
 }
 
-// Two reads of another key, of which the second one shows the value from before the first.
+// A stale read of another key: it returns 1 after the write of 2 has completed.
 const std::string kStale =
     R"({"type":"invoke","process":1000,"f":"write","key":"stale","value":1}
 {"type":"ok","process":1000,"f":"write","key":"stale","value":1}
@@ -175,10 +176,10 @@ const std::string kStale =
 
 class LongCheck : public Check {
  protected:
-  // Ctrl-C as soon as the search has shown that it is under way; everything that the check printed.
+  // Sends ctrl-C as soon as the search reports progress. Returns everything that the check printed.
   std::string interrupted(const std::string& history, int exit_code) {
     write("history.jsonl", history);
-    // Two threads, so that what is easy is judged whatever is hard.
+    // Two threads, so that the easy key is judged while the hard one is still being searched.
     Background check({workshop_.harness().string(), "check", "history.jsonl", "--checker", "linearizable,stats",
                       "--threads", "2", "--time-budget", "1h", "--memory-budget", "64GB"},
                      workshop_.path());

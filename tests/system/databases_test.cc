@@ -1,4 +1,4 @@
-// Real databases show what is published of them (docs/targets.md, Real databases).
+// Real databases show the behaviour that others have published about them (docs/targets.md, Real databases).
 #include <gtest/gtest.h>
 
 #include "harness/hosts/command.h"
@@ -7,9 +7,10 @@
 namespace system_test {
 namespace {
 
-constexpr const char* kEndOfClient = "\"{timeout}\"]";  // where the command of an example's client takes more flags
+// The end of an example's client command, where more flags can be added.
+constexpr const char* kEndOfClient = "\"{timeout}\"]";
 
-// How many of five runs find a violation; the others must be valid.
+// How many of five runs find a violation. The other runs must be valid.
 int violations(const std::string& example, const std::string& nemesis, const std::string& from = "",
                const std::string& to = "", const std::vector<std::string>& more = {}) {
   int found = 0;
@@ -26,7 +27,7 @@ int violations(const std::string& example, const std::string& nemesis, const std
   return found;
 }
 
-// Published of etcd: its registers are linearizable, and its serializable reads are stale.
+// etcd is documented to have linearizable registers, and serializable reads that may be stale.
 class LongEtcd : public testing::Test {
  protected:
   void SetUp() override {
@@ -42,7 +43,8 @@ TEST_F(LongEtcd, SerializableReadsAreStale) {
   EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--serializable\"]"), 3) << "of 5 runs";
 }
 
-// A holder that does not renew its lease in time, as one that is paused, still believes that it has the lock.
+// A holder that fails to renew its lease in time, for example because it is paused, still believes that it has the
+// lock.
 TEST_F(LongEtcd, LocksAreSafeOnlyWhileTheirLeaseLasts) {
   const std::vector<std::string> locks{"--workload", "lock", "--rate", "10"};
   EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", locks), 0);
@@ -54,7 +56,7 @@ TEST_F(LongEtcd, TransactionsAreStrictSerializable) {
   EXPECT_EQ(violations("etcd/etcd", "partition,kill,pause", "", "", {"--workload", "txn-register"}), 0);
 }
 
-// Published of PostgreSQL: what each of its levels gives.
+// PostgreSQL documents what each of its isolation levels guarantees.
 class LongPostgresql : public testing::Test {
  protected:
   void SetUp() override {
@@ -62,7 +64,7 @@ class LongPostgresql : public testing::Test {
                        std::filesystem::exists("/usr/lib/python3/dist-packages/psycopg2");
     if (!there) GTEST_SKIP() << "PostgreSQL is not installed (Debian: postgresql, python3-psycopg2)";
   }
-  // `isolation`: as the client asks for it.
+  // `isolation` is the level that the client asks for.
   static int found(const std::string& isolation, const std::string& nemesis, const std::string& workload,
                    const std::vector<std::string>& more = {}, const std::string& file = "postgresql") {
     std::vector<std::string> flags{"--workload", workload, "--concurrency", "10", "--rate", "500"};
@@ -93,7 +95,7 @@ TEST_F(LongPostgresql, ReadsOfAReplicaAreStale) {
   EXPECT_GE(found("repeatable read", "partition", "append", fresh, "replica"), 3) << "of 5 runs";
 }
 
-// Published of ZooKeeper: its reads may be stale, unless a write goes before them.
+// ZooKeeper is documented to serve stale reads, unless a write precedes the read.
 class LongZooKeeper : public testing::Test {
  protected:
   void SetUp() override {
@@ -111,13 +113,14 @@ TEST_F(LongZooKeeper, LocalReadsAreStale) {
   EXPECT_GE(violations("zookeeper/zookeeper", "partition", ", \"--write-first\"]", "]"), 1) << "of 5 runs";
 }
 
-// Published of Redis with Sentinel: a primary that is cut off goes on to acknowledge what is lost when it comes back.
+// Redis with Sentinel is known to lose writes: an isolated primary keeps acknowledging them, and drops them when it
+// rejoins.
 TEST(LongRedisSentinel, AcknowledgedWritesAreLostInAPartition) {
   EXPECT_GE(violations("redis-sentinel/redis-sentinel", "partition", "", "", {"--workload", "counter"}), 2)
       << "of 5 runs";
 }
 
-// It is the replication that loses them.
+// Shows that the losses above come from replication.
 TEST(LongRedisSentinel, OneServerAloneLosesNone) {
   for (const char* seed : {"1", "2", "3", "4", "5"}) {
     const Ended ended = Workshop().run({"run", "--target", "redis", "--workload", "counter", "--nemesis", "kill,pause",

@@ -1,4 +1,4 @@
-// A replica that was damaged behind everybody's back, with nothing to mend it, is found and named.
+// A replica is corrupted while nothing is running that would repair it. The checkers must find and name it.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -31,8 +31,8 @@ void expect_found(int seed) {
   std::string port = first_port(output);
   ASSERT_FALSE(port.empty()) << output;
 
-  // Every key that n1 holds by then. Some are written and read again, and so mended or spread; the retired ones and
-  // those that nobody reads before the end stay as they are.
+  // Corrupts every key that n1 holds by now. Keys that are written or read again get repaired, or spread the damage.
+  // Retired keys, and keys that nobody reads before the end, stay corrupted.
   auto cli = [&](std::vector<std::string> words) {
     words.insert(words.begin(), {"redis-cli", "-p", port});
     return run_program(words, workshop.path()).output;
@@ -49,7 +49,7 @@ void expect_found(int seed) {
     return held.size() >= 12;
   };
   ASSERT_TRUE(await(hold_some, 10s));
-  // By one process for all of them: the run goes on meanwhile.
+  // One redis-cli sends all commands, because the run goes on meanwhile.
   std::string script, taken;
   for (const std::string& key : held) {
     script += "DEBUG DIVERGE " + key + "\n";

@@ -1,5 +1,5 @@
-// A run of every workload goes out as history.edn, in the form that Jepsen's checkers expect, and comes back with its
-// verdict.
+// A run of every workload is exported as history.edn, in the form that Jepsen's checkers expect. Checking the export
+// must give the same verdict.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -22,14 +22,14 @@ using Words = std::vector<std::string>;
 
 // How to run the workloads of one kind of data, and what to expect of their exports.
 struct Recipe {
-  std::string target;  // among the examples; empty: the built-in store, simulated
-  std::string form;    // part of some line of history.edn
-  // An operation that no store may answer so, at least not twice.
+  std::string target;  // a target file in docs/examples; empty for the built-in store in the simulator
+  std::string form;    // a text that some line of history.edn must contain
+  // An operation with an answer that no correct store may give, or at least not twice.
   std::string f;
   json asked, answered;
 };
 
-// A kind of data that is added must be added here: the compiler sees to that.
+// The switch has no default, so the compiler demands a case for each new kind of data.
 Recipe recipe_of(Kind kind) {
   const std::string coordinator = "coordinator/coordinator.toml", transactions = "transactions/transactions.toml";
   const auto step = [](const json& read) { return json::array({json::array({"r", 1, read})}); };
@@ -79,9 +79,9 @@ std::vector<json> operations_in(const std::string& json_lines) {
 
 class Exports : public testing::Test {
  protected:
-  using Verdicts = std::map<std::string, std::string>;  // by checker; of all together under "all"
+  using Verdicts = std::map<std::string, std::string>;  // keyed by checker name; "all" has the overall verdict
 
-  // Leaves the run in the folder "run".
+  // Runs the harness, and copies the run's files to the folder "run".
   void run(Words flags, int exit_code) const {
     flags.insert(flags.begin(), {"run", "--seed", "1"});
     const Ended ended = workshop_.run(flags);
@@ -102,7 +102,7 @@ class Exports : public testing::Test {
     return all;
   }
 
-  // history.edn and test.edn, as versions wrote them that kept the harness's own form of values.
+  // Writes history.edn and test.edn as older versions did, which kept values in the harness's own form.
   void export_as_before() const {
     std::ifstream in(path("run/history.jsonl"));
     const auto history = checkers::read_history(in);
@@ -116,7 +116,7 @@ class Exports : public testing::Test {
     }
   }
 
-  // `by_operations`: the verdict without what only dumps show.
+  // `by_operations` is the verdict from the operations alone, without the replicas' dumps.
   void expect_round_trip(const std::string& verdict, const std::string& by_operations) const {
     Verdicts expected = verdicts("run/history.jsonl");
     ASSERT_EQ(expected["all"], verdict);
@@ -157,7 +157,7 @@ class ExportOfWorkload : public Exports, public testing::WithParamInterface<std:
     }
   }
 
-  // What Knossos and Jepsen compare with each other is of one kind: no list of siblings, and no member with its tags.
+  // Knossos and Jepsen compare values directly, so they must be plain: no list of one sibling, no set member with tags.
   void expect_plain_values(Kind kind) const {
     std::ifstream in(path("run/history.edn"));
     const auto history = checkers::read_history(in);

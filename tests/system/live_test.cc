@@ -10,7 +10,7 @@
 namespace system_test {
 namespace {
 
-// The output without its line breaks: a terminal's width decides where a sentence is broken.
+// The output without line breaks, because their places depend on the terminal's width.
 std::string in_one_line(const std::string& output) {
   std::istringstream in(output);
   std::string line;
@@ -29,7 +29,7 @@ Ended run(const Workshop& workshop, const std::string& time_limit, int seed, con
 
 TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
   Workshop workshop;
-  // Real processes and real time: a schedule shows a bug often, not always.
+  // With real processes and real time, a run exposes a bug often, but not always.
   constexpr int kSeeds = 4;
   Ended ended;
   for (int seed = 1; seed <= kSeeds && ended.exit_code != 1; ++seed)

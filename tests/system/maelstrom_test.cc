@@ -1,4 +1,4 @@
-// Programs that speak Maelstrom's protocol, as nodes.
+// Tests of programs that speak Maelstrom's protocol and serve as nodes.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -22,7 +22,7 @@ class Maelstrom : public testing::TestWithParam<bool> {
     return workshop.run(flags);
   }
   static std::string example(const std::string& name) { return std::string(EXAMPLES) + "/maelstrom/" + name; }
-  // The example with another text at one place.
+  // Writes a copy of the example with the first `from` replaced by `to`, and returns its path.
   std::string changed(const std::string& name, const std::string& from, const std::string& to) const {
     std::ifstream in(example(name));
     std::string text(std::istreambuf_iterator<char>(in), {});
@@ -89,7 +89,7 @@ for message in map(json.loads, sys.stdin):
 TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {
   const Ended ended = run(example("broadcast.py"), {"--workload", "broadcast", "--nemesis", "bad-network,slow-links"});
   ASSERT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  std::map<std::string, int> surplus;  // of a message: how much more often it was received than sent
+  std::map<std::string, int> surplus;  // for each message: the times it was received, minus the times it was sent
   std::ifstream in(workshop.store() / "latest/messages.jsonl");
   for (std::string line; std::getline(in, line);) {
     if (line.find("gossip") == std::string::npos) continue;
@@ -197,7 +197,8 @@ TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedInRealTime) {
 INSTANTIATE_TEST_SUITE_P(Targets, Maelstrom, testing::Bool(),
                          [](const auto& test) { return test.param ? "Simulated" : "RealTime"; });
 
-// Floods along its topology, and ends if it is not told what Maelstrom would tell it. An argument makes it wrong.
+// A broadcast node that floods along its topology. It exits if its input differs from what Maelstrom would send. Its
+// argument selects a flaw.
 constexpr const char* kFlooder = R"(#!/usr/bin/env python3
 import json, select, sys
 flaw, seen, asked = "".join(sys.argv[1:]), set(), {}
@@ -224,7 +225,7 @@ for message in map(json.loads, sys.stdin):
         send(src, type=kind + "_ok", in_reply_to=body["msg_id"], **more)
 )";
 
-// Maelstrom's command line.
+// Tests of `harness test`, which accepts Maelstrom's command line.
 class HarnessTest : public testing::Test {
  protected:
   Ended test(const std::string& program, std::vector<std::string> flags) const {
@@ -290,7 +291,7 @@ TEST_F(HarnessTest, KafkaRunsByThePublishedLineAndAgainByItsSchedule) {
   EXPECT_EQ(trace(again), trace(ended)) << again.errors;
 }
 
-// Nodes that tell each other nothing are read committed, and Maelstrom asks no more of them.
+// Nodes that never talk to each other are still read committed, and Maelstrom demands no more than that.
 TEST_F(HarnessTest, TransactionsHaveNoFinalReads) {
   std::ifstream in(example("transactions.py"));
   std::string text(std::istreambuf_iterator<char>(in), {});
@@ -364,7 +365,7 @@ TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
   EXPECT_NE(other.errors.find("register.cas"), std::string::npos) << other.errors;
 }
 
-// Two of its nodes greet each other without end. Clients notice nothing.
+// A program in which two nodes greet each other forever. Clients notice nothing.
 constexpr const char* kEndlessGreeter = R"(#!/usr/bin/env python3
 import json, sys
 def send(source, dest, body):

@@ -1,5 +1,4 @@
-// Nemeses bite: the history and the nodes' logs of a run show that they did what they are for, and the correct node
-// passes.
+// Each nemesis has its intended effect, as the run's history and the nodes' logs show, and the correct node passes.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -27,7 +26,7 @@ class Nemeses : public testing::Test {
     for (std::string line; std::getline(file, line);) history_.push_back(json::parse(line));
     EXPECT_TRUE(workshop_.processes().empty());
   }
-  // What the nodes said, all together.
+  // The logs of all nodes, concatenated.
   std::string logs() const {
     std::stringstream text;
     for (int i = 1; i <= 5; ++i) {
@@ -50,13 +49,14 @@ class Nemeses : public testing::Test {
   std::vector<json> history_;
 };
 
-// Row P3: replies lost and retried, counted once.
+// A write whose reply is lost is retried, and must count only once.
+// Row P3 of docs/paper.md.
 TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   run({"--workload", "counter", "--nemesis", "drop-acks,kill"});
   int64_t lost = 0;
   for (const json& stop : faults("stop-drop-acks")) lost += stop["value"].value("lost_replies", int64_t{0});
   EXPECT_GT(lost, 0);
-  int retried = 0;  // first attempt unanswered, yet acknowledged in the end
+  int retried = 0;  // writes that were acknowledged after an unanswered first attempt
   for (const json& line : history_) {
     if (line.value("type", "") == "ok" && line.value("f", "") == "add" && line.contains("attempts")) {
       retried += line["attempts"][0].value("outcome", "") == "info";
@@ -65,7 +65,7 @@ TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   EXPECT_GT(retried, 0);
 }
 
-// Row D5: killed right after the acknowledgement.
+// Row D5 of docs/paper.md.
 TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   run({"--workload", "cart", "--nemesis", "kill-ackers,partition"});
   ASSERT_FALSE(faults("kill").empty());
@@ -82,18 +82,19 @@ TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   }
 }
 
-// Row T1: lost disks.
+// Row T1 of docs/paper.md.
 TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
   run({"--workload", "cart", "--nemesis", "lose-disk"});
   EXPECT_FALSE(faults("lose-disk").empty());
-  // Five nodes start with nothing, and each that lost its disk does so again.
+  // Five nodes start empty, and each node that lost its disk starts empty once more.
   const std::string text = logs();
   size_t empty_starts = 0;
   for (size_t at = 0; (at = text.find(": 0 records, 0 hints loaded", at)) != std::string::npos; ++at) ++empty_starts;
   EXPECT_EQ(empty_starts, 5 + faults("lose-disk").size());
 }
 
-// Row T1: the Redis beneath is killed and wiped.
+// The Redis in which a node stores its data is killed and wiped.
+// Row T1 of docs/paper.md.
 TEST_F(Nemeses, KillStorageMakesNodesWriteTheirImagesBack) {
   run({"--workload", "cart", "--storage", "redis", "--nemesis", "kill-storage", "--seed", "2"});
   EXPECT_FALSE(faults("kill-storage").empty());
@@ -101,7 +102,7 @@ TEST_F(Nemeses, KillStorageMakesNodesWriteTheirImagesBack) {
   EXPECT_NE(logs().find("is another process than before"), std::string::npos) << logs();
 }
 
-// The program before is the same one behind a script, which says so.
+// The "old version" is the current program behind a script that prints a marker line.
 TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
   const std::filesystem::path before = workshop_.path() / "before";
   std::ofstream(before) << "#!/bin/sh\necho the program before\nexec " << NODE_PROGRAM << " \"$@\"\n";
@@ -114,7 +115,7 @@ TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
   EXPECT_EQ(starts, 5u) << "each node once, and never after its upgrade";
 }
 
-// The same of the simulated world: tests/harness/sim/measured_faults_test.cc.
+// tests/harness/sim/measured_faults_test.cc tests the same in the simulator.
 TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
   const Workshop workshop;
   for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
@@ -144,7 +145,7 @@ class Changes : public Nemeses {
   }
 };
 
-// Rows K4 and O4, with real processes.
+// Rows K4 and O4 of docs/paper.md.
 TEST_F(Changes, OfMembersLoseNothingInCarts) { members_come_and_go("cart"); }
 class LongChanges : public Changes {};
 TEST_F(LongChanges, OfMembersLoseNothingInCounters) { members_come_and_go("counter"); }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Runs the commands of node/operating.md as they stand there, with ports of their own: operating_test.sh DYNAMO_NODE PAGE
-# A line that ends with "# → TEXT" is repeated until its first line of output is that text (… stands for anything).
+# operating_test.sh DYNAMO_NODE PAGE: runs the commands of node/operating.md unchanged, except for their ports. A line
+# that ends with "# → TEXT" is repeated until its first line of output is that text (… matches anything).
 program=$(realpath "$1") page=$(realpath "$2")
 dir=$(mktemp -d)
 end() {

@@ -1,4 +1,4 @@
-// While a partition is on, packets are dropped, and a write through each side behaves as N, R, W and the mode promise.
+// During a partition packets are dropped, and a write on each side behaves as N, R, W and the mode promise.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 
@@ -64,7 +64,7 @@ void check_sides() {
   ASSERT_TRUE(await([&] { return cluster.dropped_packets().value_or(0) > *dropped_before; }, 5s))
       << "the kernel counts dropped packets";
 
-  // Until a side has noticed who is gone, it waits for them in vain.
+  // Writes time out until each side has noticed which nodes are unreachable.
   for (const harness::Host* side : {&small, &large}) {
     for (int i = 0; i < 10; ++i) {
       std::string key = "early" + std::to_string(i);
@@ -81,7 +81,7 @@ void check_sides() {
     EXPECT_EQ(ask(large, {"SET", key + "l", "sloppy", "MODE", "sloppy"}), "OK");
     std::string on_small = ask(small, {"SET", key, "strict", "MODE", "strict", "TIMEOUT", "300"});
     std::string on_large = ask(large, {"SET", key, "strict", "MODE", "strict", "TIMEOUT", "300"});
-    // Three homes on two sides: W=2 of them are on one side, never on both.
+    // A key's three homes are split between two sides, so only one side can have W=2 of them.
     EXPECT_FALSE(on_small == "OK" && on_large == "OK") << key;
     (on_large == "OK" ? strict_taken : strict_refused)++;
   }
@@ -101,9 +101,8 @@ void check_sides() {
   cluster.stop_all(1s);
 }
 
-// Row K1, with real packets.
-// ctest runs each test in a process of its own, and so it should be: hosts take the whole process into their
-// namespaces.
+// This test needs a process of its own, as ctest gives it: LocalHosts moves the whole process into new namespaces.
+// Row K1 of docs/paper.md.
 TEST(Partition, DropsPacketsAndEachSideKeepsItsPromises) { check_sides(); }
 
 }  // namespace

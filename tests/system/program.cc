@@ -24,7 +24,7 @@ namespace {
 
 constexpr uid_t kNobody = 65534;
 
-// In the child: becomes the program, or ends.
+// Runs in the forked child: executes the program, or exits.
 [[noreturn]] void become(const std::vector<std::string>& command, const fs::path& folder, User user, int out, int err) {
   dup2(out, STDOUT_FILENO);
   dup2(err, STDERR_FILENO);
@@ -169,7 +169,7 @@ int Background::await_end(std::chrono::seconds limit) {
   bool open = true;
   bool ended = await(
       [&] {
-        if (open) read_available(pipe_, output_, open);  // or it would wait for us with a full pipe
+        if (open) read_available(pipe_, output_, open);  // otherwise the child could block on a full pipe
         return waitpid(pid_, &status, WNOHANG) == pid_;
       },
       limit);

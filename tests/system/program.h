@@ -12,14 +12,14 @@
 namespace system_test {
 
 struct Ended {
-  int exit_code = -1;  // -1: ended by a signal, or by us because the time was up
+  int exit_code = -1;  // -1 if a signal ended it, or if it was killed at the time limit
   std::string output;  // standard output
   std::string errors;  // standard error
 };
 
-enum class User { kSame, kOrdinary };  // kOrdinary: "nobody" if we are root
+enum class User { kSame, kOrdinary };  // kOrdinary runs as "nobody" if the test runs as root
 
-// A folder that goes with the object, with copies of the programs in it, so that any user can run them.
+// A temporary folder with copies of the programs that any user can run. The destructor deletes it.
 class Workshop {
  public:
   Workshop();
@@ -32,7 +32,7 @@ class Workshop {
   std::filesystem::path node() const { return path_ / "bin" / "dynamo-node"; }
   std::filesystem::path store() const { return path_ / "store"; }
 
-  // `harness` with these arguments, in this folder.
+  // Runs `harness` with these arguments in this folder.
   Ended run(const std::vector<std::string>& arguments, User user = User::kSame) const;
   // Processes of this machine whose command line names this folder.
   std::vector<pid_t> processes() const;
@@ -41,7 +41,7 @@ class Workshop {
   std::filesystem::path path_;
 };
 
-// A program in the background; ended with SIGKILL, and waited for, when the object goes.
+// A program in the background. The destructor kills it with SIGKILL and waits for it.
 class Background {
  public:
   Background(const std::vector<std::string>& command, const std::filesystem::path& folder);
@@ -51,9 +51,9 @@ class Background {
 
   pid_t pid() const { return pid_; }
   void signal(int number) const;
-  // Reads standard output and error until they contain the text; what came so far, or empty when the time is up.
+  // Reads standard output and error until they contain `text`. Returns the output so far, or empty on a timeout.
   std::string await_output(const std::string& text, std::chrono::seconds limit);
-  // Its exit code, or -1.
+  // Waits for the program to exit. Returns its exit code, or -1 on a timeout or if a signal ended it.
   int await_end(std::chrono::seconds limit);
 
  private:
@@ -67,7 +67,7 @@ Ended run_program(const std::vector<std::string>& command, const std::filesystem
 
 bool await(const std::function<bool()>& condition, std::chrono::milliseconds limit);
 
-// Its words end with '\0'. Empty if the process has ended.
+// The command line of a process, with '\0' after each word. Empty if the process has ended.
 std::string command_line_of(pid_t pid);
 
 }  // namespace system_test

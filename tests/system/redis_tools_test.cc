@@ -14,7 +14,7 @@ class RedisTools : public testing::Test {
 
   std::string cli(size_t node, std::vector<std::string> words) const { return cluster_.cli(node, std::move(words)); }
 
-  // Requests that nodes had to pass on, because the client did not ask a home.
+  // How many requests the nodes had to forward because the client did not ask a home of the key.
   int64_t forwards() const {
     int64_t sum = 0;
     for (size_t node = 0; node < ports_.size(); ++node) sum += cluster_.stat(node, "forwards");
@@ -26,12 +26,12 @@ class RedisTools : public testing::Test {
   const Workshop& workshop_ = cluster_.workshop();
 };
 
-// Row O1: by redis-cli.
+// Row O1 of docs/paper.md.
 TEST_F(RedisTools, PutGetShowSiblingsAndFillACart) {
   EXPECT_EQ(cli(0, {"SET", "greeting", "hello"}), "OK\n");
   EXPECT_EQ(cli(1, {"GET", "greeting"}), "hello\n");
 
-  // Two clients that saw nothing, through one node: two siblings.
+  // Two writes without a context, through the same node, make two siblings.
   cli(2, {"VPUT", "note", "first"});
   cli(2, {"VPUT", "note", "second"});
   std::string siblings = cli(3, {"VGET", "note"});
@@ -57,7 +57,7 @@ TEST_F(RedisTools, BenchmarkRunsToItsEnd) {
   EXPECT_NE(ended.output.find("\"GET\""), std::string::npos) << ended.output << ended.errors;
 }
 
-// ---- As a cluster: clients ask for the ring, and go to the homes of their keys by themselves
+// ---- Cluster mode: clients fetch the ring, and send each request directly to a home of its key
 
 TEST_F(RedisTools, ClusterBenchmarkRoutesByItself) {
   const int64_t before = forwards();

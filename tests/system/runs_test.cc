@@ -1,4 +1,4 @@
-// The correct node passes: the README's runs, as root and as an ordinary user; and a foreign store is judged too.
+// The correct node passes the README's runs, as root and as an ordinary user. A foreign store is judged too.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -35,7 +35,7 @@ void expect_valid(const Case& c, int seed, const char* time_limit) {
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_TRUE(workshop.processes().empty());
 
-  // The file alone gives the same verdict.
+  // Checking the history file alone gives the same verdict.
   Ended check = workshop.run({"check", "store/latest/history.jsonl"}, c.user);
   EXPECT_EQ(check.exit_code, 0) << check.output << check.errors;
   std::ifstream file(workshop.store() / "latest" / "results.json");
@@ -44,11 +44,11 @@ void expect_valid(const Case& c, int seed, const char* time_limit) {
 }
 
 class Runs : public testing::TestWithParam<Case> {};
-// Rows CH2, G2, Q1, S2, S3 and T1: nothing acknowledged is lost under each mode, workload and storage.
+// Nothing acknowledged is lost under any mode, workload or storage.
+// Rows CH2, G2, Q1, S2, S3 and T1 of docs/paper.md.
 TEST_P(Runs, OfTheCorrectNodeAreValid) { expect_valid(GetParam(), 1, "6s"); }
 
 class LongRuns : public testing::TestWithParam<Case> {};
-// Row G2, for longer.
 TEST_P(LongRuns, OfTheCorrectNodeAreValidForFiveSeeds) {
   for (int seed = 1; seed <= 5; ++seed) expect_valid(GetParam(), seed, "20s");
 }
@@ -95,7 +95,7 @@ INSTANTIATE_TEST_SUITE_P(Real, LongRuns,
                                          Case{"StrictRegisterAsOrdinaryUser", kRegister, User::kOrdinary}),
                          name_of);
 
-// Every workload under every nemesis on every storage. A node whose storage is its memory forgets when it is killed.
+// Every workload under every nemesis on every storage. A node that stores in memory loses its data when it is killed.
 struct Combination {
   const char *workload, *nemesis, *storage;
 };

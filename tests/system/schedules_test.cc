@@ -1,5 +1,5 @@
-// What fuzzing found in the simulated world happens among real processes too: schedules of planted bugs, each shrunk to
-// a few lines, run against a real cluster.
+// What fuzzing finds in the simulator also happens with real processes: these tests run the shrunk schedules of planted
+// bugs against a real cluster.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -13,7 +13,7 @@ namespace {
 
 struct Planted {
   const char* bug;
-  const char* anomaly;  // as the verdict names it
+  const char* anomaly;  // the anomaly's name in the verdict
 };
 void PrintTo(const Planted& planted, std::ostream* out) { *out << planted.bug; }
 
@@ -23,7 +23,7 @@ TEST_P(ShrunkSchedules, ShowTheSameAnomalyAmongRealProcesses) {
   const std::string file =
       (std::filesystem::path(SCHEDULES) / "planted" / (std::string(GetParam().bug) + ".txt")).string();
   const Workshop workshop;
-  // Real time has its own will: a schedule shows a bug often, not always.
+  // With real processes and real time, a schedule exposes a bug often, but not always.
   constexpr int kTries = 3;
   Ended ended;
   for (int i = 0; i < kTries && ended.exit_code != 1; ++i) {
@@ -43,7 +43,7 @@ INSTANTIATE_TEST_SUITE_P(Each, ShrunkSchedules,
                            return name;
                          });
 
-// The folder of a run, with a file that an editor on Windows has saved.
+// --schedule accepts the folder of a run, also if a Windows editor has saved its schedule.txt.
 TEST(ScheduleOfAFolder, IsTheOneInIt) {
   const Workshop workshop;
   const std::filesystem::path folder = workshop.path() / "a run";
@@ -57,7 +57,7 @@ TEST(ScheduleOfAFolder, IsTheOneInIt) {
   executed << std::ifstream(workshop.store() / "latest" / "schedule.txt").rdbuf();
   EXPECT_NE(executed.str().find(line), std::string::npos) << executed.str();
 
-  // Where there is none, nothing runs.
+  // An empty or missing schedule is refused, and no run is started.
   const std::filesystem::path latest = std::filesystem::read_symlink(workshop.store() / "latest");
   std::ofstream(folder / "schedule.txt", std::ios::trunc).close();
   for (const std::filesystem::path& path : {folder, workshop.path()}) {
@@ -68,7 +68,7 @@ TEST(ScheduleOfAFolder, IsTheOneInIt) {
   EXPECT_EQ(std::filesystem::read_symlink(workshop.store() / "latest"), latest);
 }
 
-// Among real processes, too, lines are taken away that the failure does not need.
+// Shrinking also works with real processes: it removes the lines that the failure does not need.
 TEST(ShrinkReal, TakesLinesAwayAndSaysHowOftenTheRestFails) {
   const Workshop workshop;
   std::ifstream planted(std::filesystem::path(SCHEDULES) / "planted" / "reuse-actor.txt");

@@ -1,4 +1,5 @@
-// Row CH3: what SNAPSHOT tells of some slots is a file, and another cluster takes it.
+// The output of SNAPSHOT for a range of slots can be saved as a file and loaded into another cluster.
+// Row CH3 of docs/paper.md.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 
@@ -34,7 +35,7 @@ class Node {
   std::unique_ptr<redisContext, decltype(&redisFree)> context_;
 };
 
-// What a node holds of these slots, as requests.
+// The node's data in these slots, as the requests that restore it.
 std::string snapshot(const std::string& port, int first, int last) {
   Node node(port);
   std::string requests, cursor = "0";

@@ -1,5 +1,4 @@
-// A cluster of real nodes that stays up, in namespaces of its own, and the ports at which this machine reaches its
-// nodes.
+// A cluster of real nodes that stays up in its own namespaces, with a local port that leads to each node.
 #pragma once
 
 #include <string>
@@ -11,17 +10,17 @@ namespace system_test {
 
 class StandingCluster {
  public:
-  // `more`: arguments of `harness run`.
+  // `more` has additional arguments for `harness run`.
   explicit StandingCluster(const std::vector<std::string>& more = {});
-  ~StandingCluster();  // ends it, and checks that nothing is left of it
+  ~StandingCluster();  // stops the cluster, and checks that no process is left
   StandingCluster(const StandingCluster&) = delete;
   StandingCluster& operator=(const StandingCluster&) = delete;
 
   const Workshop& workshop() const { return workshop_; }
-  const std::vector<std::string>& ports() const { return ports_; }  // of n1, n2, …; empty: it did not come up
-  // What redis-cli prints.
+  const std::vector<std::string>& ports() const { return ports_; }  // for n1, n2, …; empty if the cluster did not start
+  // Sends a command to the node with redis-cli, and returns the output.
   std::string cli(size_t node, std::vector<std::string> words) const;
-  int64_t stat(size_t node, const std::string& name) const;  // of INFO
+  int64_t stat(size_t node, const std::string& name) const;  // a counter from the node's INFO
   pid_t pid(size_t node) const;
 
  private:

@@ -1,4 +1,5 @@
-// Runs that an earlier version of the harness kept (tests/stored/runs.sh) get the verdict of then, and can be repeated.
+// Runs that an earlier version of the harness stored (see tests/stored/runs.sh) still get the same verdict, and can be
+// replayed.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -24,7 +25,7 @@ std::vector<fs::path> stored_runs() {
   return runs;
 }
 
-// By checker.
+// The verdict of each checker, keyed by its name.
 std::map<std::string, std::string> verdicts(const json& results) {
   std::map<std::string, std::string> all;
   for (const json& result : results.at("results")) all[result.at("checker")] = result.at("verdict");
@@ -52,7 +53,7 @@ TEST_P(StoredRun, GetsTheVerdictOfThen) {
 
 TEST_P(StoredRun, IsRepeatedByItsSchedule) {
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", GetParam().string()});
-  // Whether a planted bug shows again depends on the node's timing, which is another one now.
+  // A planted bug may or may not show again, because the node's timing has changed since.
   const bool shows_again = ended.exit_code == 1 && exit_code() == 1;
   EXPECT_TRUE(ended.exit_code == 0 || shows_again) << ended.output << ended.errors;
 }

@@ -1,4 +1,4 @@
-// `harness story`: what happened to a key, as a person would tell it who had watched every node.
+// Tests of `harness story`, which tells what happened to a key on every node.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -10,7 +10,7 @@ namespace system_test {
 namespace {
 
 struct Story : testing::Test {
-  // Runs it; what `harness story` says of it with these flags.
+  // Plays the run, and returns what `harness story` with these flags prints about it.
   std::string told(std::vector<std::string> run, int exit_code, std::vector<std::string> flags = {}) {
     run.insert(run.begin(), "run");
     const Ended ended = workshop.run(run);
@@ -21,7 +21,7 @@ struct Story : testing::Test {
     EXPECT_EQ(story.exit_code, 0) << story.errors;
     return one_line(story.output);
   }
-  // Lines are broken where the terminal ends.
+  // Removes line breaks, because their places depend on the terminal's width.
   static std::string one_line(std::string text) {
     std::replace(text.begin(), text.end(), '\n', ' ');
     text.erase(std::unique(text.begin(), text.end(), [](char a, char b) { return a == ' ' && b == ' '; }), text.end());
@@ -29,7 +29,7 @@ struct Story : testing::Test {
   }
 
   Workshop workshop;
-  std::string verdict;  // what the run said
+  std::string verdict;  // the output of the run
 };
 
 testing::AssertionResult has(const std::string& text, const std::string& part) {
@@ -99,7 +99,8 @@ TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
 }
 
 TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
-  // 1: a paused node counts it after the answer. 3: just as another of that amount comes. 5: hints are made of it, too.
+  // With seed 1 a paused node counts the increment after the answer. With seed 3 it is counted just as another
+  // increment of the same amount arrives. With seed 5 it also goes into hints.
   for (const char* seed : {"1", "3", "5"}) {
     const std::string story = told({"--sim", "--seed", seed, "--bug", "double-increment", "--workload", "counter",
                                     "--nemesis", "pause", "--time-limit", "8s", "--nemesis-interval", "2s"},
@@ -122,7 +123,7 @@ TEST_F(Story, SaysWhichWriteHidesAnItemThatIsStillOnDisk) {
                              "@0.500s p0 cart.add door milk 1 via n1\n"
                              "@0.500s p1 cart.add door soap 1 via n2\n";
   const std::string story = told({"--sim", "--schedule", schedule}, 0);
-  // Which of the two is the later one depends on the time that messages take.
+  // Which of the two additions comes later depends on message latencies.
   EXPECT_TRUE(has(story, has(verdict, "1 x milk in \"door\"")
                              ? "0's 1 x milk is in one version of door, and process 1's 1 x soap in another"
                              : "1's 1 x soap is in one version of door, and process 0's 1 x milk in another"));

@@ -1,4 +1,5 @@
-// Row F5: nodes that do the same work, for the same time of the processor.
+// All nodes do the same share of the work, and use about the same processor time.
+// Row F5 of docs/paper.md.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -11,11 +12,11 @@
 namespace system_test {
 namespace {
 
-// Seconds of the processor that the process has had.
+// The processor time that the process has used, in seconds.
 double processor_time(pid_t pid) {
   std::ifstream file("/proc/" + std::to_string(pid) + "/stat");
   std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  std::istringstream fields(text.substr(text.rfind(')') + 2));  // from the third on: the second may hold anything
+  std::istringstream fields(text.substr(text.rfind(')') + 2));  // starts at field 3, because field 2 may contain spaces
   std::string skipped;
   for (int field = 3; field < 14; ++field) fields >> skipped;
   double user = 0, system = 0;
@@ -24,7 +25,7 @@ double processor_time(pid_t pid) {
 }
 
 struct Work {
-  std::vector<double> requests, bytes, seconds;  // by node
+  std::vector<double> requests, bytes, seconds;  // indexed by node
 };
 
 Work work_of(const StandingCluster& cluster) {
@@ -53,7 +54,7 @@ TEST(LongSymmetry, NodesUnderUniformLoadDoTheSameWorkInTheSameTime) {
   const StandingCluster cluster({"--ring", "equal:256", "--storage", "memory"});
   ASSERT_EQ(cluster.ports().size(), 5u);
   const Work before = work_of(cluster);
-  // Ten minutes of requests would show no more than some hundred thousand of them.
+  // A few hundred thousand requests are enough: a longer run would show nothing more.
   for (int round = 0; round < 6; ++round) {
     for (const std::string& port : cluster.ports()) {
       const Ended ended = run_program({"redis-benchmark", "-p", port, "-t", "set,get", "-n", "20000", "-r", "100000",

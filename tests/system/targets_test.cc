@@ -1,4 +1,4 @@
-// A store of somebody else's, with a client program in another language (docs/targets.md).
+// Tests of foreign stores, whose client programs are written in other languages (docs/targets.md).
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -44,7 +44,7 @@ TEST(Targets, TheFirstStoreOfANewcomerIsFoundOut) {
   EXPECT_NE(ended.output.find("INVALID   linearizable"), std::string::npos) << ended.output;
 }
 
-// A target file for a node that is a command of a shell, and what `harness target check` says of it.
+// Writes a target file whose node is a shell command, and runs `harness target check` on it.
 class TargetCheck : public testing::Test {
  protected:
   Ended check(const std::string& node, const std::string& more = "", const std::string& first = "") const {
@@ -65,7 +65,7 @@ class TargetCheck : public testing::Test {
   Ended run(const std::string& file) const {
     return workshop.run({"run", "--target", file, "--time-limit", "1s", "--seed", "1"});
   }
-  static constexpr const char* kSoon = "start_seconds = 2\n";  // it will not be ready
+  static constexpr const char* kSoon = "start_seconds = 2\n";  // for nodes that never become ready
   static constexpr const char* kRedis =
       "exec redis-server --bind {ip} --port {port} --dir '{data}' --save '' --protected-mode no "
       "--repl-diskless-sync-delay 0";
@@ -129,7 +129,7 @@ TEST_F(TargetCheck, HowANodeEndsAfterSigtermIsNoCrashUnlessItReportsOne) {
   EXPECT_NE(ended.output.find("INVALID   crashes"), std::string::npos) << ended.output << ended.errors;
 }
 
-// The client takes longer for each answer than the default allows, and says how long it may.
+// The client needs longer per answer than the default timeout, and prints the timeout that it was given.
 TEST_F(TargetCheck, AClientHasTheTimeThatTheFileGivesItAndIsToldSo) {
   std::ofstream(workshop.path() / "client.sh")
       << "echo I have $1 s >&2; while read -r line; do sleep 1.5; echo '{\"type\":\"ok\",\"value\":0}'; done";
@@ -153,7 +153,7 @@ TEST(Targets, OneRedisServerIsJudgedForLinearizability) {
   EXPECT_EQ(ended.output.find("R+W"), std::string::npos) << ended.output;
 }
 
-// The user, the second program and what makes a cluster: without any of them this would fail.
+// This node works only if the harness honours all of `user`, [sidecar] and [initialise].
 TEST_F(TargetCheck, StartsWhatTheFileAsksFor) {
   const std::string node = "test $(id -un) = nobody && until test -e '{data}/beside'; do sleep 0.05; done && ";
   const Ended ended = check(node + kRedis,
@@ -209,7 +209,8 @@ TEST(Targets, AClientThatCannotRunIsSaidBeforeAnythingStarts) {
   EXPECT_NE(ended.errors.find("python9 is not on PATH"), std::string::npos) << ended.errors;
 }
 
-// One process that keeps locks, queues and ids; and what is seen if it forgets one kind of operation when it is killed.
+// The example coordinator is one process that keeps locks, queues and ids. Each case makes it forget one kind of
+// operation when it is killed, and names the checker that must notice.
 struct Forgotten {
   const char* workload;
   const char* operation;
@@ -239,7 +240,7 @@ INSTANTIATE_TEST_SUITE_P(Targets, Coordinator,
                                          Forgotten{"unique-ids", "generate", "unique-ids"}),
                          [](const auto& test) { return std::string(test.param.operation); });
 
-// A store whose isolation can be chosen: each must be found to be what it is.
+// A store with a selectable isolation level. The checkers must find exactly the level that was selected.
 class Isolation : public testing::Test {
  protected:
   Ended run(const std::string& isolation, const std::string& workload,

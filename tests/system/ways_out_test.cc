@@ -1,5 +1,5 @@
-// However a run ends, no process, namespace or rule stays behind. (Namespaces and rules live as long as a process in
-// them: no process, nothing left.)
+// However a run ends, it leaves no process, namespace or iptables rule behind. Namespaces and their rules exist only as
+// long as a process is in them, so it is enough to look for processes.
 #include <gtest/gtest.h>
 #include <signal.h>
 
@@ -23,7 +23,7 @@ std::vector<std::string> long_run(const Workshop& workshop) {
           "1s"};
 }
 
-// With faults on: some node is cut off, stopped or dead by then.
+// The run prints this once a fault is active, so a test that waits for it interrupts a faulty cluster.
 constexpr char kFaultOn[] = " s  partition ";
 
 void expect_nothing_left(const Workshop& workshop) {
@@ -45,7 +45,7 @@ TEST(WaysOut, AKilledHarnessLeavesNothingBehind) {
   Workshop workshop;
   Background run(long_run(workshop), workshop.path());
   ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 20s));
-  // In the middle of a pause: stopped processes must go too.
+  // Kills the harness during a pause, because stopped processes must be cleaned up too.
   ASSERT_FALSE(run.await_output(" s  pause ", 30s).empty());
   run.signal(SIGKILL);
   run.await_end(5s);

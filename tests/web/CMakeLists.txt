@@ -1,4 +1,5 @@
-# The pages in a real browser, a test for each NAME_test.js. Once is enough: pages are the same in every build.
+# Tests the pages in a real browser, one test for each NAME_test.js. They run only in build/release, because the pages
+# are the same in every build.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   foreach(page IN ITEMS dashboard dom report runs story)
     add_test(NAME Web.${page} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/page_test.sh ${page} $<TARGET_FILE:harness>)

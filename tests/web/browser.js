@@ -1,4 +1,4 @@
-// Opens pages as people do, and fails where they would see something broken.
+// Opens pages in Chromium, and fails the test if a user would see something broken.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -10,12 +10,11 @@ import { chromium } from "playwright-core";
 
 const browser = await chromium.launch({
   executablePath: "/usr/bin/chromium",
-  args: ["--no-sandbox"], // or root cannot start it
+  args: ["--no-sandbox"], // needed when the test runs as root
 });
 
 /**
- * Opens a file or an address of this machine, and calls `look` with it. What the page complains of, then or later, fails the
- * test.
+ * Opens a file or a local URL, and calls `look` with the page. Any error that the page reports fails the test.
  * @param {string} where
  * @param {(page: Page) => Promise<void>} look
  * @param {Options} [options] e.g. { colorScheme: "dark", viewport: { width: 400, height: 800 } }
@@ -45,7 +44,7 @@ export async function open(where, look, options = {}) {
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
 /**
- * Can people use it who do not see it, or have no mouse? Findings that keep somebody out fail the test.
+ * Checks with axe that the page works without sight or without a mouse. Serious and critical findings fail the test.
  * @param {Page} page
  */
 export async function accessible(page) {

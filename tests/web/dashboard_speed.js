@@ -1,4 +1,4 @@
-// How fast the dashboard is: from the press of a button to the frame that shows what became of the node, on a real cluster.
+// Measures the dashboard's latency on a real cluster: from a button press to the frame that shows the node's new state.
 import { close, open } from "./browser.js";
 import { start } from "./program.js";
 
@@ -16,7 +16,7 @@ const steps = [
 ];
 
 /**
- * Runs in the page, by its clock.
+ * Presses the button and times how long n2's row takes to show `state`. Runs inside the page.
  * @param {HTMLElement} button
  * @param {string} state
  * @returns {Promise<number>} milliseconds
@@ -40,7 +40,8 @@ try {
   await open(cluster.url, async (page) => {
     for (let round = 0; round < rounds; ++round) {
       for (const [i, [name, state]] of steps.entries()) {
-        await page.waitForTimeout((round * goal) / rounds); // to press at every point between two updates
+        // Spreads the presses over the interval between two updates.
+        await page.waitForTimeout((round * goal) / rounds);
         times[i].push(await page.getByRole("button", { name, exact: true }).evaluate(pressAndSee, state));
       }
     }

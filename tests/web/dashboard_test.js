@@ -1,4 +1,4 @@
-// The dashboard of a real cluster: what is done there happens, and what happens is seen there.
+// Tests the dashboard of a real cluster: its buttons take effect, and it shows what happens in the cluster.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +27,10 @@ function row(page, node) {
     .filter({ has: page.getByRole("rowheader", { name: node, exact: true }) });
 }
 
-/** What one node takes another one for. @param {Page} page @param {string} by @param {string} of @param {string} opinion */
+/**
+ * Waits until the failure detector of node `by` has this opinion about node `of`.
+ * @param {Page} page @param {string} by @param {string} of @param {string} opinion
+ */
 async function opinion(page, by, of, opinion) {
   await page.getByTitle(`${by} takes ${of} for ${opinion}`, { exact: true }).waitFor();
 }
@@ -56,7 +59,7 @@ test("a node is killed and comes back, by keyboard", async () => {
     await page.getByRole("button", { name: "Kill n2" }).press("Enter");
     await row(page, "n2").getByText("✗ killed").waitFor();
     await opinion(page, "n3", "n2", "down");
-    await page.keyboard.press("Enter"); // what was Kill is Restart now, and still has the focus
+    await page.keyboard.press("Enter"); // the Kill button has become Restart, and still has the focus
     await opinion(page, "n3", "n2", "up");
     await row(page, "n2").getByText("✓ up").waitFor();
     await press(page, "Pause n4");
@@ -79,7 +82,8 @@ test("both sides of a cut take writes, and their values are siblings", async () 
     };
     const buttons = page.getByRole("button", { name: /^Cut off n[12]$/ });
     await buttons.nth(1).waitFor();
-    await buttons.evaluateAll((both) => both.forEach((button) => /** @type {HTMLElement} */ (button).click())); // before the page hears of the first
+    // Clicks the second button before the page learns the result of the first.
+    await buttons.evaluateAll((both) => both.forEach((button) => /** @type {HTMLElement} */ (button).click()));
     await opinion(page, "n1", "n3", "down");
     await opinion(page, "n3", "n1", "down");
     await opinion(page, "n1", "n2", "up");
@@ -112,7 +116,7 @@ test("another site can neither see nor change it", async () => {
 
 test("a run is shown while it happens, and keeps its buttons to itself", async () => {
   const store = mkdtempSync(join(tmpdir(), "web-test-"));
-  const schedule = join(store, "schedule.txt"); // a fault that lasts, however late the page opens
+  const schedule = join(store, "schedule.txt"); // a long fault, still active however late the page opens
   writeFileSync(schedule, "# workload=counter time-limit=10s\n@0.000s kill n2\n@0.100s p0 counter.read counter:1 via n1\n");
   const run = await start(["run", "--schedule", schedule, "--store", store, "--dashboard", "127.0.0.1:0"]);
   try {

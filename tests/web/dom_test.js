@@ -1,4 +1,4 @@
-// What all pages build their elements with.
+// Tests the helpers with which all pages build their elements.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

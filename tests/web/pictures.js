@@ -1,4 +1,5 @@
-// Draws the pictures of the documents anew: node pictures.js HARNESS DIRECTORY, in the folder that setup/npm.sh names.
+// Regenerates the pictures of the documents: node pictures.js HARNESS DIRECTORY
+// Run it in the folder that `tests/setup/npm.sh web` prints.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +15,7 @@ for (const words of [run, "story --witness 1 --html story.html"]) {
   try {
     execFileSync(harness, words.split(" "), { cwd: folder, stdio: "pipe" });
   } catch (error) {
-    if (/** @type {any} */ (error).status !== 1) throw error; // the verdict: invalid
+    if (/** @type {any} */ (error).status !== 1) throw error; // 1 is the expected verdict, invalid
   }
 }
 const viewport = { width: 1000, height: 700 };

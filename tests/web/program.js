@@ -1,4 +1,4 @@
-// The program under test, while a page of it is open.
+// Keeps the harness running while a test looks at one of its pages.
 import { spawn } from "node:child_process";
 
 /**

@@ -1,4 +1,4 @@
-// The report of a run as its readers use it, from runs and histories that the harness makes here.
+// Tests the HTML report as its readers use it. The harness generates the runs and histories during the test.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ after(async () => {
 });
 
 /**
- * Runs the harness; a verdict other than valid is none of its failures.
+ * Runs the harness. A verdict of invalid or unknown is not an error.
  * @param {...string} words
  */
 function harness(...words) {
@@ -29,7 +29,7 @@ function harness(...words) {
 }
 
 /**
- * The report of a history of one's own.
+ * Checks a history with these lines, and returns the path of its report.
  * @param {string} name
  * @param {string[]} lines
  */
@@ -40,7 +40,7 @@ function reportOf(name, lines) {
   return `${history}.html`;
 }
 
-// A planted bug that loses what nodes keep for others.
+// A run with a planted bug that loses hints.
 before(() =>
   harness(
     ...["run", "--sim", "--workload", "cart", "--bug", "forget-hints", "--nemesis", "partition,kill", "--seed", "4"],
@@ -57,13 +57,13 @@ test("says first what went wrong, and shows it", () =>
     const lines = await witness.locator(".contradiction .operation").count();
     assert.ok(lines >= 2, "the operations that contradict each other");
     assert.ok((await witness.locator(".contradiction .band").count()) > 0, "the faults around them");
-    // Where the key lies on the ring.
+    // The ring shows the key's position.
     const key = await witness.locator("h3 code").innerText();
     await page
       .locator(".ring text", { hasText: `${key}: n` })
       .first()
       .waitFor();
-    // A letter of the explanation leads to its operation.
+    // Clicking a letter in the explanation highlights its operation.
     await witness.locator("p button.letter", { hasText: "A" }).first().click();
     assert.equal(await witness.locator(".contradiction .operation.lit text.letter").textContent(), "A");
   }));

@@ -1,5 +1,5 @@
-// How fast a report is: `node speed.js PAGE` prints how long it takes to open, and how many frames a second it shows while
-// somebody moves along half of the timeline.
+// Measures a report's speed: `node speed.js PAGE` prints how long it takes to open, and the frames per second while a
+// user pans along half of the timeline.
 import { close, open } from "./browser.js";
 
 const seconds = 3;
@@ -9,7 +9,7 @@ await open(
   process.argv[2],
   async (page) => {
     await page.locator(".timeline canvas").waitFor();
-    // The first frame after everything is there.
+    // Waits for the first frame after the page has loaded.
     await page.evaluate(() => new Promise((seen) => requestAnimationFrame(() => setTimeout(seen))));
     const opened = (performance.now() - began) / 1e3;
     await page.locator(".timeline").focus();

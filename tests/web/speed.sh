@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Prints how fast pages are in Chromium; or why nobody knows.
+# Prints how fast pages are in Chromium, or why that cannot be measured.
 #
-#   speed.sh PAGE          how fast the report PAGE opens and moves
+#   speed.sh PAGE          how fast the report PAGE opens and pans
 #   speed.sh --dashboard   how soon the dashboard of the program $HARNESS shows a change
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")

@@ -1,4 +1,4 @@
-// The picture of a story, from runs that the harness makes here.
+// Tests the picture of a story. The harness generates the runs during the test.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ after(async () => {
 });
 
 /**
- * Runs the harness; a verdict other than valid is none of its failures.
+ * Runs the harness. A verdict of invalid or unknown is not an error.
  * @param {string} words
  */
 function harness(words) {

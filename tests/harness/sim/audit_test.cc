@@ -1,4 +1,4 @@
-// The rules of harness/sim/audit.h and quorums.h: what keeps them passes, and what breaks each is told.
+// Tests the invariants of harness/sim/audit.h and quorums.h: correct behaviour passes, and each violation is reported.
 #include "harness/sim/audit.h"
 
 #include <gtest/gtest.h>
@@ -31,7 +31,7 @@ class Rules : public ::testing::Test {
     for (int node = 0; node < kNodes; ++node) put(node, Table::kState, node::Recovery::kWhole, "");
   }
 
-  // Durable at once.
+  // Writes to the node's disk and syncs at once.
   void put(int node, Table table, const std::string& key, const std::string& value) {
     Disk& disk = disks_[node];
     const uint64_t number = ++numbers_[node];
@@ -164,7 +164,7 @@ TEST_F(AnAcknowledgedWrite, IsOnWOwnersFromThenOn) {
   quorums_.on_answer(0, set, answer("strict"));
   EXPECT_EQ(broken_.size(), 1u);
 
-  // The second owner loses its disk. It may lack the write until it says that it is whole again.
+  // The second owner loses its disk. It may lack the write until it declares its recovery complete.
   disks_[1].erase();
   quorums_.on_lost_disk();
   put(2, Table::kState, node::Recovery::kWhole, "");

@@ -1,5 +1,5 @@
-// Section 6.4 of the Dynamo paper in the simulated world: what clients gain that know the homes of their keys, what an
-// old route costs them, and that such runs repeat as all others do.
+// Client-driven coordination (section 6.4 of the Dynamo paper) in the simulator: what clients gain by knowing the homes
+// of their keys, what an outdated route costs them, and that such runs are deterministic like all others.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -34,7 +34,7 @@ Played played(RunSettings settings) {
   return result ? std::move(*result) : Played{};
 }
 
-// The operations of the main phase that were answered: invocation and completion.
+// The invocation and completion of each successful operation of the main phase.
 std::vector<std::pair<Event, Event>> answered(const Played& run) {
   std::map<int64_t, Event> open;
   std::vector<std::pair<Event, Event>> operations;
@@ -51,8 +51,8 @@ bool coordinates_itself(const Event& completion) {
 }
 
 struct Cost {
-  double itself = 0;  // share of the operations that the node which was asked coordinated
-  double steps = 0;   // of nodes, for each operation: messages, syncs, timers
+  double itself = 0;  // the share of operations that were coordinated by the node that the client asked
+  double steps = 0;   // node steps (messages, syncs, timers) per operation
   std::chrono::nanoseconds median_write{0};
 };
 
@@ -89,7 +89,7 @@ TEST(ClientDriven, CoordinationSavesTheHopToAHome) {
   }
 }
 
-// Row RT6.
+// Row RT6 of docs/paper.md.
 TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
   int sent = 0, hops = 0;
   for (const int replicas : {1, 3}) {
@@ -98,7 +98,7 @@ TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
       settings.cluster.replicas = replicas;
       settings.cluster.read_quorum = settings.cluster.write_quorum = majority(replicas);
       settings.nemeses = {"membership"};
-      // Operations as they are drawn, and two joins, one after the other.
+      // Keeps the generated operations, and replaces the faults with two successive joins.
       settings.schedule = played(settings).schedule;
       settings.schedule->faults = nemesis::parse_schedule("@1.500s join n6\n@4s join n7\n")->faults;
       const Played run = played(settings);

@@ -1,4 +1,4 @@
-// Each fault records what it did (docs/files.md, Faults).
+// Each fault records its measured effect (docs/files.md, Faults).
 #include <gtest/gtest.h>
 
 #include "harness/search/fuzz/play.h"
@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The details of the checker `faults`.
+// Plays a simulated run, and returns the details that the checker `faults` reports.
 checkers::Value measured_in(RunSettings settings) {
   settings.sim = true;
   settings.cluster.spares = spares_needed(settings);
@@ -20,7 +20,7 @@ checkers::Value measured_in(RunSettings settings) {
   return played ? played->judgement.results.at(0).details : checkers::Value();
 }
 
-// `lines`: of a schedule without operations, but for one write at 1.5 s.
+// Like measured_in(), for a schedule of the faults in `lines` and one write at 1.5 s.
 checkers::Value measured_of(const std::string& lines, const std::string& storage = "lmdb") {
   RunSettings settings;
   settings.workload = "counter";
@@ -34,7 +34,7 @@ checkers::Value measured_of(const std::string& lines, const std::string& storage
   return measured_in(settings);
 }
 
-// A nemesis that is added joins this test by itself.
+// This test covers a new nemesis automatically.
 TEST(MeasuredFaults, NoNemesisLeavesAFaultWithoutAMeasurement) {
   for (const nemesis::Nemesis& each : nemesis::all_nemeses()) {
     if (each.name == "none" || each.needs_old_program) continue;  // upgrade: tests/system/nemeses_test.cc

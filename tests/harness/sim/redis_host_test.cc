@@ -1,4 +1,5 @@
-// Each fault of the simulated Redis bites: it shows a planted bug of the node's storage, and the clean node passes it.
+// Each fault of the simulated Redis has an effect: it exposes a planted bug in the node's storage code, and the correct
+// node survives it.
 #include <gmock/gmock.h>
 
 #include "harness/search/fuzz/campaign.h"
@@ -10,7 +11,8 @@ namespace {
 
 using testing::HasSubstr;
 
-// The explanations of all violations, with one node that gets an addition before, during and after these faults.
+// Runs one node that gets an addition before, during and after these faults. Returns the explanations of all
+// violations.
 std::string violations_on_redis(const std::string& faults, const std::string& bug = "") {
   const auto dynamo = make_dynamo("dynamo-node", "");
   RunSettings settings = default_settings(*dynamo);

@@ -1,4 +1,4 @@
-// The simulated Redis is worth as much as it resembles a real one.
+// The simulated Redis must answer as a real one does.
 #include "harness/sim/redis.h"
 
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 namespace harness::sim {
 namespace {
 
-// Of an error only the first word: no more of it is read.
+// A reply as comparable text. An error is cut to its first word, because the node reads no more of it.
 std::string gist_of(const node::RedisReply& reply) {
   if (reply.kind == node::RedisReply::Kind::kError) return "-" + reply.text.substr(0, reply.text.find(' '));
   std::string gist =
@@ -28,7 +28,7 @@ class SimulatedRedis : public testing::Test {
     expect_alike({"HSET h a 1 b 2"});
   }
 
-  // Returns the last reply.
+  // Sends the commands to the real and the simulated Redis, and expects equal replies. Returns the last reply.
   std::string expect_alike(const std::vector<std::string>& lines) {
     std::string real;
     for (const std::string& line : lines) {

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# tests/harness/sim/same_trace.sh HARNESS OTHER_HARNESS: plays simulated runs by two builds of the harness (other compilers,
-# optimisation, sanitizers) and compares them event by event. Exits 1, and names the first event that differs.
+# same_trace.sh HARNESS OTHER_HARNESS: plays the same simulated runs with two builds of the harness (different
+# compilers, optimisation or sanitizers) and compares them event by event. If they differ, prints the first such event
+# and exits 1.
 set -euo pipefail
 one=$(readlink -f "${1:?usage: same_trace.sh HARNESS OTHER_HARNESS}")
 other=$(readlink -f "${2:?usage: same_trace.sh HARNESS OTHER_HARNESS}")
@@ -9,7 +10,7 @@ trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
 
 nemeses=partition,kill,pause,lose-disk,drop-acks,kill-ackers,membership,bad-network,slow-links,clock,disk,old-disk
-play() { # HARNESS NAME FLAGS…: leaves NAME.trace and NAME.history
+play() { # HARNESS NAME FLAGS…: writes NAME.trace and NAME.history
   local harness=$1 name=$2 status=0
   shift 2
   "$harness" run --sim --store "$name" --trace "$name.trace" "$@" >"$name.log" 2>&1 || status=$?

@@ -1,5 +1,4 @@
-// A simulated run is worth what its repetition is worth: the same command gives the same events, and so does the
-// schedule that it left.
+// Simulated runs are deterministic: the same command gives the same events, and so does replaying the run's schedule.
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -64,7 +63,7 @@ class SimulatedRun : public testing::Test {
 const std::vector<std::string> kAll = {"partition", "kill",        "pause",     "lose-disk",
                                        "drop-acks", "kill-ackers", "membership"};
 
-// The first line in which two traces differ, for whoever has to find out why.
+// The first line in which two traces differ, to help with debugging. Empty if they are equal.
 std::string first_difference(const std::string& a, const std::string& b) {
   std::istringstream one(a);
   std::istringstream other(b);
@@ -131,7 +130,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWhateverItsClientsDoToHowManyKeys) {
   }
 }
 
-// Some stood by and never had to come: its schedule does not know of them.
+// A spare node that never joined does not appear in the schedule, so the replay starts without it.
 TEST_F(SimulatedRun, IsPlayedAgainWithFewerSpareNodesThanItHad) {
   int fewer = 0;
   for (uint64_t seed = 1; fewer == 0 && seed <= 40; ++seed) {
@@ -147,7 +146,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWithFewerSpareNodesThanItHad) {
   EXPECT_GT(fewer, 0);
 }
 
-// Messages and syncs whose time is not drawn take the shortest, however long the longest would be.
+// Only a share of messages and syncs get a random duration. The rest take the minimum, whatever the maximum is.
 TEST_F(SimulatedRun, HasTimesOfTheirOwnForAShareOfItsMessagesAndSyncs) {
   const auto trace = [this](std::chrono::microseconds latency, std::chrono::microseconds sync, sim::Share drawn) {
     RunSettings set = settings("cart", {"none"}, 3);
@@ -187,7 +186,8 @@ TEST_F(SimulatedRun, TheCleanNodeKeepsItsPromisesAndAPlantedBugDoesNot) {
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kInvalid);
 }
 
-// Row S2: the other layout of carts, by the same checkers.
+// The same checkers judge carts in the segregated layout.
+// Row S2 of docs/paper.md.
 TEST_F(SimulatedRun, OfSegregatedCartsIsValidAndAPlantedBugIsFoundInThem) {
   for (uint64_t seed = 1; seed <= 4; ++seed) {
     RunSettings clean = settings("cart", {"partition", "kill", "pause"}, seed);
@@ -211,7 +211,8 @@ TEST_F(SimulatedRun, OfSegregatedCartsIsPlayedAgainByItsSchedule) {
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
 }
 
-// A connection to a former life is broken: a client that used it on would have told the node nothing about itself.
+// A restart breaks the node's connections. A client must reconnect, because the new process knows nothing of its
+// session.
 TEST_F(SimulatedRun, ClientsConnectAnewToANodeThatWasRestarted) {
   const Seen seen = play(settings("cart", {"kill"}, 3));
   EXPECT_NE(seen.history.find("\"kill\""), std::string::npos);
@@ -227,8 +228,8 @@ TEST_F(SimulatedRun, OfLinearRegistersIsPlayedAgainByItsSchedule) {
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
 }
 
-// Rows C4 and K4.
-// Two nodes join at once, others leave or die for good, beside the usual faults.
+// Two nodes join at once while others leave or die for good, in addition to the usual faults.
+// Rows C4 and K4 of docs/paper.md.
 TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
   for (const std::string workload : {"cart", "counter", "register", "set"}) {
     for (uint64_t seed = 1; seed <= 3; ++seed) {
@@ -242,7 +243,7 @@ TEST_F(SimulatedRun, StrictReadsMissNothingWhileMembersComeAndGo) {
   }
 }
 
-// Row G2: the soak that it names.
+// Row G2 of docs/paper.md.
 TEST_F(SimulatedRun, OfSetsUnderKillPartitionAndPauseLosesNothing) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     RunSettings soak = settings("set", {"kill", "partition", "pause"}, seed);
@@ -251,7 +252,7 @@ TEST_F(SimulatedRun, OfSetsUnderKillPartitionAndPauseLosesNothing) {
   }
 }
 
-// Row Q2: no stale read through strict quorums.
+// Row Q2 of docs/paper.md.
 TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     RunSettings strict = settings("register", {"partition", "kill"}, seed);
@@ -262,11 +263,11 @@ TEST_F(SimulatedRun, ThroughStrictQuorumsShowsNoStaleRead) {
 
 // ---- The budget
 
-// How two nodes go on after the first has greeted the second.
+// Describes how two nodes keep answering each other after the first has sent a greeting.
 struct Chatter {
-  int answers = 1;               // to each greeting
-  size_t growth = 1;             // an answer is so many times as long as the greeting
-  size_t leak = 0;               // bytes that a node keeps of each greeting
+  int answers = 1;               // answers to each greeting
+  size_t growth = 1;             // the length of an answer, as a multiple of the greeting's length
+  size_t leak = 0;               // bytes that a node leaks per greeting
   int64_t patience = INT64_MAX;  // greetings after which a node stops answering
   sim::Duration latency = 1ms;
 };
@@ -302,7 +303,7 @@ class Greeter : public sim::Program {
   std::vector<std::string> kept_;
 };
 
-// Which limit they pass within a minute of virtual time; empty: none.
+// The limit that the two nodes exceed within a minute of virtual time, or empty if they exceed none.
 std::string limit_passed_by(const Chatter& chatter, const sim::BudgetSetup& budget = sim::BudgetSetup::of_programs()) {
   sim::World world({.network = {.shortest = chatter.latency, .longest = chatter.latency}, .budget = budget},
                    std::vector<node::Options>(2));
