@@ -11,7 +11,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(Options)
 include(Libraries)
 
-# The folders are the roles of a trial; each may depend only on those above it, and harness/ on both sides.
+# Each folder may depend only on those above it. node/ shares no code with the next three; harness/ uses them all.
 add_subdirectory(node)
 add_subdirectory(checkers)
 add_subdirectory(workloads)

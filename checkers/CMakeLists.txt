@@ -1,4 +1,4 @@
-# The judge: reads histories, knows no node. Links no I/O library.
+# The checkers read histories, and know nothing of the node. They link no I/O library.
 add_subdirectory(formats)
 
 add_library(checkers STATIC
@@ -101,5 +101,5 @@ add_library(checkers STATIC
   collections/kafka.cc
   cluster/messages.cc)
 target_link_libraries(checkers PUBLIC history_formats)
-# The table: a program may bring its own.
+# all.cc holds the table of checkers. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

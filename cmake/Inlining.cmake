@@ -1,5 +1,5 @@
-# For hot code that is made of tiny functions: g++ stops inlining those in units as large as ours. Where it inlines more, it
-# warns of overflows inside fmt and the standard library that cannot happen.
+# For hot code made of tiny functions, which g++ stops inlining in translation units as large as ours. With more
+# inlining it warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
 function(inline_eagerly target)
   target_compile_options(${target} PRIVATE
     "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-O3;-fno-plt;--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")

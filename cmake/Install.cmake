@@ -1,5 +1,5 @@
-# What `cmake --install` puts where, in two components: the programs with their manual, and the library of checkers.
-# Install only what `harness` needs to be built: then everything is there once bin/harness has run.
+# The rules of `cmake --install`, in two components: the programs with their manual, and the library of checkers. Only
+# targets that `harness` depends on are installed, so that everything is built once bin/harness has run.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
@@ -28,5 +28,5 @@ install(CODE "
   set(headers \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_INCLUDEDIR}/dynamocs\")
   include(\"${scripts}/install_headers.cmake\")" COMPONENT library)
 
-# The licence, once its owner has chosen one.
+# Installs the licence if the tree has one.
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright OPTIONAL COMPONENT programs)

@@ -1,5 +1,5 @@
-# DynamoCS inside another project, by FetchContent or add_subdirectory: the checkers as one library, dynamocs::checkers, and
-# nothing else. No setting of that project changes, and no name of a target that it might have itself is taken.
+# Used when another project includes DynamoCS by FetchContent or add_subdirectory. It defines only the library
+# dynamocs::checkers, changes no setting of that project, and takes no target name that the project might use itself.
 if(NOT TARGET fmt::fmt)
   find_package(fmt 9 REQUIRED)
 endif()

@@ -1,5 +1,5 @@
-# Libraries from Debian 12 or 13, each as one target. Folders name exactly those that they use: the layers of the
-# architecture are visible in the link lines.
+# Libraries from Debian 12 or 13, each as one target. A folder links exactly those that it uses, so the link lines show
+# the layers of the architecture.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
@@ -10,12 +10,12 @@ pkg_check_modules(libevent_pthreads REQUIRED IMPORTED_TARGET libevent_pthreads)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
 pkg_check_modules(tomlplusplus REQUIRED IMPORTED_TARGET tomlplusplus)
 pkg_check_modules(lmdb REQUIRED IMPORTED_TARGET lmdb)
-# A node has hundreds of messages in hand at a time, a simulated run or a history millions of small pieces; libc's
-# allocator spends up to a third of their time. The library alone, without headers; where it is missing, libc's does.
+# The programs make millions of small allocations, and libc's allocator takes up to a third of their time. jemalloc is
+# optional, and needs no headers: if it is missing, libc's allocator is used.
 find_library(JEMALLOC NAMES libjemalloc.so.2 jemalloc)
 function(allocate_by_jemalloc program)
   if(JEMALLOC AND NOT DYNAMOCS_SANITIZE AND NOT DYNAMOCS_SANITIZE_THREADS)
-    # Nothing names one of its symbols: the linker is told to keep it.
+    # No code names a symbol of jemalloc, so the linker must be told to keep it.
     target_link_libraries(${program} PRIVATE -Wl,--push-state,--no-as-needed ${JEMALLOC} -Wl,--pop-state)
   endif()
 endfunction()

@@ -13,7 +13,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-# Objects do not say where the tree lies, so that all clones of a machine share one cache.
+# Keeps the tree's path out of object files, so that all clones on a machine share one ccache.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 find_program(CCACHE ccache)
 if(CCACHE)
@@ -22,13 +22,13 @@ endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror=return-type -Werror=switch)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  # False alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the sanitizers look for the same.
-  # A class of a .cc file may hold what only that file knows, though in unity sources the file counts as a header.
+  # The first two are false alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the
+  # sanitizers look for the same bugs. The third fires because unity builds treat a .cc file as a header.
   add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-subobject-linkage)
 endif()
 if(DYNAMOCS_SANITIZE)
-  # Without those checks of UndefinedBehaviorSanitizer that AddressSanitizer makes in its own way: they double the time
-  # of a build.
+  # Leaves out the checks of UndefinedBehaviorSanitizer that AddressSanitizer also covers, because they double the build
+  # time.
   add_compile_options(-fsanitize=address,undefined -fno-sanitize=null,object-size,vptr -fno-sanitize-recover=all
                       -fno-omit-frame-pointer)
   add_link_options(-fsanitize=address,undefined)

@@ -1,5 +1,5 @@
-# `cpack -G DEB` in a release build: the packages dynamocs (programs) and libdynamocs-dev (the library of checkers), for the
-# Debian on which it runs.
+# `cpack -G DEB` in a release build makes the packages dynamocs (programs) and libdynamocs-dev (the library of checkers)
+# for the Debian release on which it runs.
 set(DYNAMOCS_MAINTAINER "Local build <root@localhost>" CACHE STRING "Maintainer of the Debian packages: Name <address>")
 
 set(CPACK_PACKAGE_NAME dynamocs)
@@ -14,8 +14,8 @@ set(CPACK_PRE_BUILD_SCRIPTS ${PROJECT_SOURCE_DIR}/cmake/tidy_package.cmake)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION database)
-# What the harness calls: ip and iptables in every run; redis-server for --target redis, redis-cli by hand;
-# unzip for what students hand in.
+# Programs that the harness needs: ip and iptables in every real run, redis-server for --target redis, and unzip for
+# students' submissions. redis-cli is for users.
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_NAME dynamocs)
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "iproute2, iptables")
 set(CPACK_DEBIAN_PROGRAMS_PACKAGE_RECOMMENDS redis-tools)

@@ -1,5 +1,5 @@
-# Installs the public headers of the checkers, those that docs/write-a-checker.md names, and what they include.
-# Expects `source` and `headers`, the folder to fill.
+# Installs the public headers of the checkers (those that docs/write-a-checker.md names) and every header that they
+# include. Expects the variables `source` (the repository) and `headers` (the destination).
 cmake_minimum_required(VERSION 3.25)
 set(open checkers/explain.h checkers/headway.h checkers/history_file.h checkers/operations.h checkers/subject.h
   checkers/trial.h checkers/verdict.h)

@@ -1,10 +1,10 @@
-# Installs what is read rather than run: manual pages and completion, which the harness writes from the programs' own
-# command lines, and the documents that their texts refer to. Expects `harness`, `source`, and the folders to fill: `manual`,
-# `data`, `documents`.
+# Installs the manual pages and shell completions, which the harness generates from the programs' command lines, and the
+# documents that they refer to. Expects the variables `harness`, `source`, and the destinations `manual`, `data` and
+# `documents`.
 
 cmake_minimum_required(VERSION 3.25)
 
-# text(KIND PROGRAM FOLDER NAME): what `harness text KIND PROGRAM` prints, as a file that is installed.
+# text(KIND PROGRAM FOLDER NAME): installs the output of `harness text KIND PROGRAM` as FOLDER/NAME.
 macro(text kind program folder name)
   message(STATUS "Installing: $ENV{DESTDIR}${folder}/${name}")
   file(MAKE_DIRECTORY $ENV{DESTDIR}${folder})
@@ -13,7 +13,7 @@ macro(text kind program folder name)
   list(APPEND CMAKE_INSTALL_MANIFEST_FILES ${folder}/${name})
 endmacro()
 
-# Debian's zsh looks elsewhere for what packages bring than for what was installed by hand.
+# Debian's zsh has one folder for completions from packages, and another for those installed by hand.
 set(zsh ${data}/zsh/site-functions)
 if(CMAKE_INSTALL_PREFIX MATCHES "/usr$" AND EXISTS /etc/debian_version)
   set(zsh ${data}/zsh/vendor-completions)
@@ -24,7 +24,7 @@ foreach(program harness dynamo-node)
   text(zsh ${program} ${zsh} _${program})
 endforeach()
 
-# Under their paths in the tree, by which texts and pages name them.
+# Documents keep their paths from the tree, because help texts and other documents refer to them that way.
 file(GLOB pages RELATIVE ${source} ${source}/README.md ${source}/docs/*.md ${source}/checkers/*.md ${source}/node/*.md
   ${source}/node/*.toml)
 foreach(page IN LISTS pages)

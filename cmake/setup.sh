@@ -1,28 +1,28 @@
 # shellcheck shell=bash
-# Set-up that bin/harness, bin/test and .ci/run share: the Debian packages, then the release build. Sourced, never run;
-# expects in `self` the path of the script that sources it. Talks on standard error only, so that a program's --json
-# output stays clean.
+# Set-up shared by bin/harness, bin/test and .ci/run: installs the Debian packages, then makes the release build. Source
+# this file with `self` set to the path of the calling script. It prints only to standard error, so that a program's
+# --json output stays clean.
 
 root=${BASH_SOURCE[0]%/cmake/setup.sh}
-program=${self:?must be set} # for messages: bin/harness
+program=${self:?must be set} # the name used in messages, such as bin/harness
 program=${program#"$root"/}
 release=$root/build/release
-stamp=$release/.programs-built # as old as the start of the last build of the programs
+stamp=$release/.programs-built # its time is the start of the last successful build
 
-# iptables and ip stand in /usr/sbin, which an ordinary user's PATH lacks on Debian.
+# iptables and ip are in /usr/sbin, which an ordinary user's PATH lacks on Debian.
 export PATH=$PATH:/usr/sbin:/sbin
 export NINJA_STATUS='[%f/%t, %es] '
 
 say() { printf '%s: %s\n' "$program" "$*" >&2; }
 
-# 255: the harness itself failed, whatever it would have found.
+# Exit code 255 means that the harness itself failed, and says nothing about the store.
 die() {
   say "$@"
   exit 255
 }
 
-# True if the programs are at least as new as everything that they are built from. Called at every start: two files are
-# looked at, then one `find` walks the sources (directories too: their time tells of files that came or went).
+# True if the programs are at least as new as all their sources. This runs at every start, so it is only one `find`.
+# That also looks at directories, whose times show that files were added or removed.
 programs_up_to_date() {
   [[ -x $release/bin/harness && -x $release/bin/dynamo-node && -e $stamp ]] || return 1
   local newer
@@ -45,7 +45,7 @@ missing_packages() {
   done
 }
 
-# Installs what is missing of the given stages; does nothing, and needs neither network nor rights, where nothing is.
+# Installs the missing packages of the given stages. If none is missing, needs neither a network nor root.
 install_packages() {
   local missing install as_root=()
   if [[ -z $(type -P dpkg-query) ]]; then
@@ -67,7 +67,7 @@ install_packages() {
   fi
   as_root+=(env DEBIAN_FRONTEND=noninteractive)
   say "installing them now: ${as_root[*]} ${install[*]}"
-  # Package lists may be absent (a new machine) or name versions that are gone: refresh them only then.
+  # Refreshes the package lists only if they are absent (a new machine) or name versions that are gone.
   {
     { apt-get install --simulate "${missing[@]}" >/dev/null 2>&1 && "${as_root[@]}" "${install[@]}"; } ||
       { "${as_root[@]}" apt-get update && "${as_root[@]}" "${install[@]}"; }
@@ -81,10 +81,10 @@ configure() {
     cmake --preset release --fresh # the tree has been moved or copied: cmake refuses the old cache
   elif [[ ! $release/build.ninja -nt CMakePresets.json ]]; then
     cmake --preset release
-  fi # else ninja configures again by itself when it has to
+  fi # otherwise ninja reconfigures by itself when needed
 }
 
-# True if the build can write its files: in the build directory, or where that would be made.
+# True if the build directory is writable or, if it does not exist yet, can be created.
 release_is_writable() {
   local directory=$release
   until [[ -e $directory ]]; do directory=${directory%/*}; done
@@ -100,13 +100,13 @@ build_release() {
       say "waiting for another build in $release"
       flock 9
     }
-    if [[ $1 != all ]] && programs_up_to_date; then exit; fi # built while we waited
+    if [[ $1 != all ]] && programs_up_to_date; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
     install_packages run 9>&-
-    # Stamped before the build: a file that changes while it runs counts as newer.
+    # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"
     say "building $* in $release$([[ -e $release/build.ninja ]] || echo ' (the first time this takes some minutes)')"
-    # A home that is not there or cannot be written is no reason not to build.
+    # ccache needs a writable home directory, but the build should work without one.
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
     { configure && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"

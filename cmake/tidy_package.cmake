@@ -1,5 +1,5 @@
-# Runs when files are in place for a Debian package, before they are packed: manual pages are compressed, as Debian has
-# them, and the static libraries lose what only a debugger reads, most of their size.
+# Runs just before a Debian package is packed. Compresses the manual pages, as Debian requires, and strips debug
+# information from the static libraries, which is most of their size.
 cmake_minimum_required(VERSION 3.25)
 file(GLOB_RECURSE pages ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/*.1)
 file(GLOB_RECURSE libraries ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/*.a)

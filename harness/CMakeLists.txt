@@ -11,7 +11,7 @@ target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_web nemesis workloads checkers
   PRIVATE harness_maelstrom_process harness_mend node_runtime PkgConfig::libevent PkgConfig::tomlplusplus nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
 
-# What the lab hands on: grades, the students' export, autograders.
+# The lab's exports: grades, the students' folder, autograders.
 add_library(harness_lab_output STATIC lab/bundle.cc lab/grade_formats.cc lab/handout.cc)
 target_link_libraries(harness_lab_output PUBLIC harness_lib PRIVATE fmt::fmt)
 
@@ -22,14 +22,14 @@ target_link_libraries(harness_reconcile PUBLIC harness_base node_core nlohmann_j
 add_library(harness_explore STATIC search/explore/explore.cc search/explore/tiny_world.cc)
 target_link_libraries(harness_explore PUBLIC harness_world PRIVATE nlohmann_json::nlohmann_json fmt::fmt)
 
-# The command line; a library, so that tests build a harness that has more in its tables.
+# The command line is a library, so that tests can build a harness with additional faults and workloads.
 add_library(harness_cli STATIC)
 target_compile_definitions(harness_cli PRIVATE DYNAMOCS_VERSION="${PROJECT_VERSION}")
 target_link_libraries(harness_cli
   PUBLIC harness_lib harness_explore harness_reconcile node_core nlohmann_json::nlohmann_json
   PRIVATE harness_lab_output CLI11::CLI11 fmt::fmt)
 
-# In the order of their layers. A folder lists its own sources.
+# The folders, in the order of their layers. Each lists its own sources.
 foreach(folder base web hosts systems settings report run sim maelstrom browser session search lab bench cli)
   add_subdirectory(${folder})
 endforeach()

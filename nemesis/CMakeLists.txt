@@ -21,5 +21,5 @@ add_library(nemesis STATIC
   schedule.cc
   track.cc)
 target_link_libraries(nemesis PUBLIC workloads PRIVATE fmt::fmt)
-# The table: a program may bring its own.
+# all.cc holds the table of nemeses. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

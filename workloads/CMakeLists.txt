@@ -18,5 +18,5 @@ add_library(workloads STATIC
   workload.cc
   kafka.cc)
 target_link_libraries(workloads PUBLIC checkers)
-# The table: a program may bring its own.
+# all.cc holds the table of workloads. It is an object file of its own, so that a program can link a different table.
 set_source_files_properties(all.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

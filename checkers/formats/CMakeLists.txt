@@ -1,4 +1,5 @@
-# Histories as files, and the history itself: all that the fuzz targets of the readers need.
+# The history and its file formats. This is a separate library, because the fuzz targets of the readers need nothing
+# else.
 add_library(history_formats STATIC
   ../base/history.cc
   ../base/packed_history.cc

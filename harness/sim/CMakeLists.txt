@@ -1,5 +1,5 @@
-# The simulated world: node cores, network, disks and clocks on virtual time. (What makes it the environment of a run is part of
-# harness_lib.)
+# The simulator: node cores, network, disks and clocks on virtual time. The sources that connect it to the runner belong
+# to harness_lib.
 add_library(harness_world STATIC audit.cc disk.cc network.cc quorums.cc world.cc budget.cc)
 target_link_libraries(harness_world PUBLIC node_core)
 target_sources(harness_lib PRIVATE

@@ -29,6 +29,6 @@ target_link_libraries(harness_systems
   PUBLIC workloads checkers
   PRIVATE harness_hosts node_core
   PRIVATE PkgConfig::libevent PkgConfig::hiredis PkgConfig::tomlplusplus fmt::fmt)
-# They see the names of harness/hosts, which others here use for things of their own.
+# These files include harness/hosts, whose names would collide with those of other files here in a unity build.
 set_source_files_properties(program/program_client.cc program/program_target.cc program/target_file.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,4 +1,5 @@
-# Pages for the browser. What they are made of is compiled into the program, so that they need neither files nor a network.
+# Pages for the browser. Their scripts and styles are compiled into the program, so that they need neither files nor a
+# network.
 set(dygraphs /usr/share/javascript/dygraphs/dygraph.min.js) # Debian's libjs-dygraphs
 if(NOT EXISTS ${dygraphs})
   message(FATAL_ERROR "${dygraphs} is missing: install libjs-dygraphs")

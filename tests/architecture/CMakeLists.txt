@@ -24,7 +24,7 @@ links_of(checkers CHECKERS_LINKS)
 
 find_program(NM nm REQUIRED)
 
-# Never linked: only its symbols are looked at.
+# This library is never linked. The tests only inspect its symbols.
 add_library(architecture_planted STATIC planted/chance.cc planted/clock.cc planted/files.cc planted/pure.cc
             planted/surroundings.cc planted/terminal.cc planted/threads.cc)
 set_target_properties(architecture_planted PROPERTIES UNITY_BUILD OFF)

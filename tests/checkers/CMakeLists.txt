@@ -43,7 +43,7 @@ add_executable(checkers_test
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)
-# Minutes under sanitizers: bin/test has them, the sanitized run leaves them out.
+# These tests take minutes under sanitizers. bin/test runs them, and the sanitized run leaves them out.
 string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* Siblings.AreCondemnedExactly*)
 discover_tests(checkers_test TEST_FILTER -${soaks})
 discover_tests(checkers_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)

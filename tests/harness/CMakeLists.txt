@@ -52,9 +52,9 @@ target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DI
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/search/fuzz")
 target_link_libraries(harness_test PRIVATE harness_lib PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
-# Those with threads of their own: checkers side by side, the recorder's writer.
+# Tests that start threads: parallel checkers, and the recorder's writer.
 string(JOIN ":" threaded Workers.* CheckProgress* Recorder*)
-# Programs are searched at some hundred messages a second, and each failure is made small.
+# Slow tests: they fuzz external programs at a few hundred messages per second, and shrink each failure.
 string(JOIN ":" searches Programs.*MadeSmall Programs.*NotShrunk)
 discover_tests(harness_test TEST_FILTER -${threaded}:${searches})
 discover_tests(harness_test TEST_FILTER ${searches} PROPERTIES LABELS long TIMEOUT 900)

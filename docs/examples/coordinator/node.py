@@ -1,6 +1,6 @@
-"""One process that keeps locks, queues and a generator of ids, as services that others coordinate by.
+"""A coordination service in one process: it keeps locks and queues, and generates ids.
 
-A request is a line of JSON, and so is the answer. What changed something is in a log on disk before it is answered.
+Requests and answers are lines of JSON. Every change is logged to disk before it is answered.
 """
 
 import argparse
@@ -15,7 +15,7 @@ Json = dict[str, Any]
 
 
 class Coordinator:
-    """What it holds, and the log from which that comes back after a crash."""
+    """The state, and the log that restores it after a crash."""
 
     def __init__(self, folder: str, unlogged: str) -> None:
         self.unlogged = unlogged
@@ -29,11 +29,11 @@ class Coordinator:
             try:
                 self.apply(json.loads(line))
             except ValueError:
-                pass  # a crash broke it off: nobody had an answer
+                pass  # a crash cut this line short, so it was never acknowledged
         self.log.write("\n")
 
     def apply(self, operation: Json) -> Json:
-        """Changes what is in memory, and answers."""
+        """Applies the operation in memory, and returns the answer."""
         key, value = operation["key"], operation.get("value")
         match operation["f"]:
             case "acquire" if key not in self.holders:
@@ -52,7 +52,7 @@ class Coordinator:
         return {"type": "ok", "value": value}
 
     def carry_out(self, operation: Json) -> Json:
-        """One at a time."""
+        """Applies and logs operations, one at a time."""
         with self.lock:
             answer = self.apply(operation)
             if answer["type"] == "ok" and operation["f"] not in ("echo", self.unlogged):

@@ -1,6 +1,6 @@
-"""Registers, transactions and locks in etcd, by its JSON gateway.
+"""A client for registers, transactions and locks in etcd, through its JSON gateway.
 
-An operation a line in, its outcome a line out (docs/targets.md).
+Reads one operation per line, and prints one outcome per line (docs/targets.md).
 """
 
 import argparse
@@ -18,17 +18,17 @@ parser.add_argument("--serializable", action="store_true", help="reads are answe
 parser.add_argument("--lease", type=int, default=3600, help="seconds after which etcd takes a lock away from its holder")
 parser.add_argument("--timeout", type=float, default=1, help="seconds for an operation, with all of its requests")
 flags = parser.parse_args()
-deadline = 0.0  # of the operation under way, by time.monotonic()
+deadline = 0.0  # for the current operation, on the scale of time.monotonic()
 connections: dict[str, http.client.HTTPConnection] = {}
 
 
 def encode(text: str) -> str:
-    """Keys and values are bytes to etcd."""
+    """The gateway expects keys and values in Base64."""
     return base64.b64encode(text.encode()).decode()
 
 
 def ask(address: str, path: str, body: Json) -> Json:
-    """What the node answers, over a connection that stays open."""
+    """Sends a request over a persistent connection, and returns the node's answer."""
     connection = connections[address]
     try:
         connection.timeout = max(deadline - time.monotonic(), 0.001)
@@ -46,13 +46,13 @@ def ask(address: str, path: str, body: Json) -> Json:
 
 
 def change_if(address: str, condition: Json, change: Json) -> Json:
-    """Changes a lock, if it is as it should be."""
+    """Applies `change` to a lock if `condition` holds."""
     answer = ask(address, "/v3/kv/txn", {"compare": [condition], "success": [change]})
     return {"type": "ok"} if answer.get("succeeded") else {"type": "fail", "refused": True, "error": "somebody else has it"}
 
 
 def transact(address: str, steps: list[list[Any]]) -> Json:
-    """Reads all keys at one moment, and writes if none has changed since."""
+    """Reads all keys in one snapshot, and then writes only if none has changed since."""
     keys = {key: encode(f"txn:{key}") for _, key, _ in steps}
     reads = [{"request_range": {"key": key, "serializable": flags.serializable}} for key in keys.values()]
     answers = ask(address, "/v3/kv/txn", {"success": reads})["responses"]
@@ -74,7 +74,7 @@ def transact(address: str, steps: list[list[Any]]) -> Json:
 
 
 def answer_to(operation: Json) -> Json:
-    """Carries it out. Whatever gets no certain answer may have happened."""
+    """Carries out the operation. Without a definite answer, it may or may not have happened."""
     if operation["f"] == "txn":
         return transact(operation["address"], operation["value"])
     address, key, value = operation["address"], encode(operation["key"]), operation.get("value", "")
@@ -85,7 +85,7 @@ def answer_to(operation: Json) -> Json:
         case "write":
             ask(address, "/v3/kv/put", {"key": key, "value": encode(value)})
             return {"type": "ok"}
-        case "acquire":  # nobody renews the lease: as if the holder were paused
+        case "acquire":  # the lease is never renewed, as if the holder were paused
             lease = ask(address, "/v3/lease/grant", {"TTL": flags.lease})["ID"]
             put = {"request_put": {"key": key, "value": encode(value), "lease": lease}}
             return change_if(address, {"key": key, "target": "CREATE", "create_revision": 0}, put)
@@ -95,7 +95,7 @@ def answer_to(operation: Json) -> Json:
 
 
 def carry_out(operation: Json) -> Json:
-    """At the node that the operation names."""
+    """Connects to the node that the operation names, and carries the operation out there."""
     address = operation["address"]
     connection = connections.setdefault(address, http.client.HTTPConnection(address))
     try:
@@ -103,7 +103,7 @@ def carry_out(operation: Json) -> Json:
         if connection.sock is None:
             connection.connect()
     except OSError as error:
-        return {"type": "fail", "error": f"not connected: {error}"}  # it surely did nothing
+        return {"type": "fail", "error": f"not connected: {error}"}  # the request was never sent
     try:
         return answer_to(operation)
     except TimeoutError as error:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A node for the workload broadcast: tells all others what it knows until they have heard it."""
+"""A node for the workload broadcast: it resends its messages to each other node until that node confirms them."""
 
 import json
 import sys
@@ -9,7 +9,7 @@ RETRY_MS = 200
 
 
 class Node:
-    """What it knows, and what each other node is known to know."""
+    """The node's messages, and those that each other node is known to have."""
 
     def __init__(self) -> None:
         self.name = ""
@@ -18,22 +18,23 @@ class Node:
         self.met: set[str] = set()
 
     def send(self, dest: str, body: dict[str, Any]) -> None:
-        """A line of JSON."""
+        """Prints a message as a line of JSON."""
         print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
 
     def sleep(self) -> None:
-        """The clock answers after that time; `--sim` has no other one."""
+        """Asks the service `clock` to answer after RETRY_MS. Under `--sim` this is the only timer."""
         self.send("clock", {"type": "sleep", "ms": RETRY_MS})
 
     def tell_others(self) -> None:
-        """What they may have missed. Who is new, or was killed, knows nothing, and says so until it is heard."""
+        """Sends each node what it may have missed. After a start or a kill this node knows nothing, and keeps saying
+        so."""
         for other, heard in self.heard.items():
             missing, new = self.messages - heard, other not in self.met
             if missing or new:
                 self.send(other, {"type": "gossip", "messages": sorted(missing), "new": new})
 
     def handle(self, source: str, body: dict[str, Any]) -> None:
-        """One message."""
+        """Handles one message."""
         reply = {"type": body["type"] + "_ok", "in_reply_to": body.get("msg_id")}
         match body["type"]:
             case "init":

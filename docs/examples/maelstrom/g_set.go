@@ -31,7 +31,7 @@ type message struct {
 type node struct {
 	name   string
 	others []string
-	held   map[string]bool // elements, as JSON
+	held   map[string]bool // the set's elements, as JSON
 }
 
 func (n *node) send(dest string, b body) {
@@ -42,7 +42,7 @@ func (n *node) send(dest string, b body) {
 	os.Stdout.Write(append(line, '\n'))
 }
 
-// In order: the same run writes the same lines.
+// Returns the elements sorted, so that the same run prints the same lines.
 func (n *node) elements() []json.RawMessage {
 	all := make([]json.RawMessage, 0, len(n.held))
 	for element := range n.held {
@@ -62,7 +62,7 @@ func (n *node) handle(from string, b body) {
 				n.others = append(n.others, other)
 			}
 		}
-		n.send("clock", body{Type: "sleep", MS: gossipMS}) // --sim has no other clock
+		n.send("clock", body{Type: "sleep", MS: gossipMS}) // under --sim this is the only timer
 	case "add":
 		n.held[string(b.Element)] = true
 	case "read":

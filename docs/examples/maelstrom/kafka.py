@@ -5,7 +5,7 @@ import json
 import sys
 from typing import Any
 
-PAGE = 5  # messages of a log in one answer
+PAGE = 5  # the most messages of one log in an answer
 
 first = ""
 logs: dict[str, list[Any]] = {}

@@ -9,7 +9,7 @@ using nlohmann::json;
 int main() {
   std::ios::sync_with_stdio(false);
   std::string name, line;
-  std::map<int, std::pair<json, json>> asked;  // by our number: the client, and its
+  std::map<int, std::pair<json, json>> asked;  // our msg_id -> the client and its msg_id
   int number = 0;
   const auto send = [&name](const json& dest, const json& body) {
     std::cout << json{{"src", name}, {"dest", dest}, {"body", body}} << std::endl;

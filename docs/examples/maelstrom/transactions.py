@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """A node for the workloads txn-list-append and txn-rw-register.
 
-The first node carries out all transactions, one after another, and the others pass theirs on to it. It has no disk: a
-kill of the first node makes all forget.
+The first node carries out all transactions, one after another, and the others forward theirs to it. It has no disk,
+so killing the first node loses all data.
 """
 
 import json
@@ -11,7 +11,7 @@ from typing import Any
 
 
 class Node:
-    """The data, if it is the first one; and who waits for answers to what was passed on."""
+    """Holds the data if it is the first node. Otherwise remembers which client waits for each forwarded request."""
 
     def __init__(self) -> None:
         self.name = ""
@@ -21,11 +21,11 @@ class Node:
         self.count = 0
 
     def send(self, dest: str, body: dict[str, Any]) -> None:
-        """A line of JSON."""
+        """Prints a message as a line of JSON."""
         print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
 
     def carry_out(self, f: str, key: int, value: Any) -> list[Any]:
-        """A step, with what it saw if it is a read."""
+        """Carries out one step of a transaction, and returns it. A read is returned with the value that it saw."""
         match f:
             case "append":
                 self.values[key] = self.values.get(key, []) + [value]
@@ -36,7 +36,7 @@ class Node:
         return [f, key, value]
 
     def handle(self, source: str, body: dict[str, Any]) -> None:
-        """One message."""
+        """Handles one message."""
         match body["type"]:
             case "init":
                 self.name, self.first = body["node_id"], body["node_ids"][0]

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""A node for the workloads unique-ids and echo. An id is the node's name, the number of its life, and a count.
+"""A node for the workloads unique-ids and echo. An id consists of the node's name, its number of starts, and a
+counter.
 
-A node that was killed has forgotten its count. So the service lin-kv keeps how often each node has started.
+A killed node forgets its counter, so the service lin-kv stores how often each node has started.
 """
 
 import json
@@ -12,26 +13,26 @@ NO_SUCH_KEY = 20
 
 
 class Node:
-    """Answers for itself: no other node is asked."""
+    """Generates ids without asking any other node."""
 
     def __init__(self) -> None:
         self.name = ""
         self.life = 0
         self.count = 0
-        self.init: tuple[str, int] = ("", 0)  # who waits for the answer to it
+        self.init: tuple[str, int] = ("", 0)  # the sender and msg_id of `init`, which is answered later
 
     def send(self, dest: str, body: dict[str, Any]) -> None:
-        """A line of JSON."""
+        """Prints a message as a line of JSON."""
         print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
 
     def begin(self, lives: int) -> None:
-        """So many were there before this one."""
+        """Records this start in lin-kv. `lives` is the number of earlier starts."""
         self.life = lives + 1
         change = {"from": lives, "to": self.life, "create_if_not_exists": True}
         self.send("lin-kv", {"type": "cas", "msg_id": 2, "key": self.name, **change})
 
     def handle(self, source: str, body: dict[str, Any]) -> None:
-        """One message."""
+        """Handles one message."""
         match body["type"]:
             case "init":
                 self.name = body["node_id"]

@@ -1,4 +1,5 @@
-"""Transactions in MongoDB. An operation a line in, its outcome a line out (docs/targets.md)."""
+"""A client for transactions in MongoDB. Reads one operation per line, and prints one outcome per line
+(docs/targets.md)."""
 
 import argparse
 import json
@@ -20,7 +21,7 @@ CONCERNS = {"read_concern": pymongo.read_concern.ReadConcern("snapshot"), "write
 
 
 def transact(collection: Any, session: Any, steps: list[list[Any]]) -> list[list[Any]]:
-    """The steps, with what the reads among them saw."""
+    """Carries out the steps, and returns them with the values that the reads saw."""
     done = []
     for f, key, value in steps:
         if f == "r":
@@ -33,7 +34,7 @@ def transact(collection: Any, session: Any, steps: list[list[Any]]) -> list[list
 
 
 def answer_to(operation: Json) -> Json:
-    """Before the commit is sent nothing can have taken effect. After an error of the commit, it may have."""
+    """An error before the commit means that nothing happened. After an error in the commit, the outcome is unknown."""
     address = operation["address"]
     if address not in clients:
         timeouts = {name: TIMEOUT_MS for name in ("serverSelectionTimeoutMS", "connectTimeoutMS", "socketTimeoutMS")}

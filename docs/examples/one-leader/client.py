@@ -1,4 +1,5 @@
-"""The client of the store one-leader: an operation a line in, its outcome a line out (docs/targets.md)."""
+"""The client of the store one-leader. Reads one operation per line, and prints one outcome per line
+(docs/targets.md)."""
 
 import argparse
 import json
@@ -17,7 +18,7 @@ def carry_out(operation: dict[str, Any]) -> dict[str, Any]:
     try:
         connection = socket.create_connection((host, int(port)), timeout=flags.timeout / 2)
     except OSError as error:
-        return {"type": "fail", "error": f"not connected: {error}"}  # it surely did nothing
+        return {"type": "fail", "error": f"not connected: {error}"}  # the request was never sent
     with connection:
         try:
             connection.sendall(json.dumps(operation).encode() + b"\n")

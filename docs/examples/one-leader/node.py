@@ -1,6 +1,6 @@
-"""A store whose first node decides alone; the others pass everything on to it.
+"""A store whose first node holds all data. The other nodes forward every request to it.
 
-A request is a line of JSON, and so is the answer. What was answered is in a log on disk.
+Requests and answers are lines of JSON. Every write is logged to disk before it is answered.
 """
 
 import argparse
@@ -15,7 +15,7 @@ Json = dict[str, Any]
 
 
 class Leader:
-    """Values by key, and the log from which they come back after a crash."""
+    """The values by key, and the log that restores them after a crash."""
 
     def __init__(self, folder: str) -> None:
         self.values: dict[str, Any] = {}
@@ -26,16 +26,16 @@ class Leader:
             try:
                 self.apply(json.loads(line))
             except ValueError:
-                pass  # a crash broke it off: nobody had an answer
+                pass  # a crash cut this line short, so it was never acknowledged
         self.log.write("\n")
 
     def apply(self, operation: Json) -> None:
-        """Changes what is in memory."""
+        """Applies a write in memory."""
         key, value = operation["key"], operation["value"]
         self.values[key] = self.values.get(key, 0) + value if operation["f"] == "add" else value
 
     def carry_out(self, operation: Json) -> Json:
-        """One at a time. A write is on disk before anybody sees it."""
+        """Carries out operations one at a time. A write is on disk before anybody sees it."""
         with self.lock:
             if operation["f"] != "read":
                 self.log.write(json.dumps(operation) + "\n")
@@ -46,7 +46,7 @@ class Leader:
 
 
 class Follower:
-    """Asks the leader; with a cache, only for what it has not read before."""
+    """Forwards requests to the leader. With a cache, it answers repeated reads by itself."""
 
     def __init__(self, address: tuple[str, int], cached: bool) -> None:
         self.address = address
@@ -54,7 +54,7 @@ class Follower:
         self.cache: dict[str, Json] = {}
 
     def carry_out(self, operation: Json) -> Json:
-        """Reads may come from the cache, which is quick and wrong: others write, too."""
+        """A cached read is fast but wrong, because the key may have been written since."""
         key = operation["key"]
         if operation["f"] == "read" and key in self.cache:
             return self.cache[key]
@@ -64,7 +64,7 @@ class Follower:
         return answer
 
     def ask_leader(self, operation: Json) -> Json:
-        """The answer of the leader, or what is known without it."""
+        """Returns the leader's answer, or else `fail` or `info`, depending on whether the request was sent."""
         try:
             connection = socket.create_connection(self.address, timeout=0.2)
         except OSError as error:

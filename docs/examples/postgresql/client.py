@@ -1,4 +1,7 @@
-"""Transactions and transfers in PostgreSQL. An operation a line in, its outcome a line out (docs/targets.md)."""
+"""A client for transactions and transfers in PostgreSQL.
+
+Reads one operation per line, and prints one outcome per line (docs/targets.md).
+"""
 
 import argparse
 import json
@@ -17,14 +20,14 @@ connections: dict[str, Any] = {}
 
 APPEND = "insert into lists values (%s, array[%s]) on conflict (key) do update set value = lists.value || excluded.value"
 WRITE = "insert into registers values (%s, %s) on conflict (key) do update set value = excluded.value"
-READ_ONLY = "25006"  # what a replica says to a write
-ROLLED_BACK = "40"  # class of errors: somebody else's transaction was in the way
+READ_ONLY = "25006"  # the error with which a replica refuses a write
+ROLLED_BACK = "40"  # the class of errors for conflicts with another transaction
 
 
 def connect(address: str) -> Any:
-    """A connection that stays open. What somebody else has locked is not waited for long."""
+    """Opens a persistent connection, with a short timeout for locks."""
     host, port = address.split(":")
-    lock_ms = int(1000 * flags.timeout / 6)  # each step of a transaction may wait so long
+    lock_ms = int(1000 * flags.timeout / 6)  # the longest wait for each step of a transaction
     connect_s = max(2, int(flags.timeout) - 1)
     options = f"-c lock_timeout={lock_ms}"
     connection = psycopg2.connect(host=host, port=port, user="postgres", connect_timeout=connect_s, options=options)
@@ -33,7 +36,7 @@ def connect(address: str) -> Any:
 
 
 def transact(cursor: Any, table: str, steps: list[list[Any]]) -> list[list[Any]]:
-    """The steps, with what the reads among them saw."""
+    """Carries out the steps, and returns them with the values that the reads saw."""
     done = []
     for f, key, value in steps:
         if f == "r":
@@ -57,7 +60,7 @@ def transfer(cursor: Any, source: int, target: int, amount: int) -> None:
 
 
 def carry_out(cursor: Any, operation: Json) -> Any:
-    """All but the commit; returns what was read."""
+    """Carries out everything but the commit, and returns what was read."""
     value: Any = operation.get("value")
     match operation["f"]:
         case "txn":
@@ -70,7 +73,7 @@ def carry_out(cursor: Any, operation: Json) -> Any:
 
 
 def roll_back(connection: Any) -> None:
-    """And keep the connection, if it is still good."""
+    """Rolls back, and closes the connection if that fails."""
     try:
         connection.rollback()
     except psycopg2.Error:
@@ -78,7 +81,7 @@ def roll_back(connection: Any) -> None:
 
 
 def answer_to(operation: Json) -> Json:
-    """Before the commit is sent nothing can have taken effect; whether one without an answer did, nobody knows."""
+    """An error before the commit means that nothing happened. If the commit gets no answer, the outcome is unknown."""
     address = operation["address"]
     try:
         if address not in connections or connections[address].closed:

@@ -1,12 +1,12 @@
 #!/bin/sh
-# node.sh DATA IP:PORT ALL: a server of PostgreSQL. The first of ALL, which are IP:PORT with commas between, is the
-# primary; the others copy it, and follow it from then on.
+# node.sh DATA IP:PORT ALL: runs a PostgreSQL server. ALL lists IP:PORT of every node, separated by commas. The first is
+# the primary; the others copy it, and then follow it.
 set -eu
 database=$1/database address=$2 primary=${3%%,*}
 # shellcheck disable=SC2012 # these names have no spaces
 bin=$(ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
 
-# All processes of the server inherit the lock. Those that a kill has left end soon, and until then no other one can start.
+# All processes of the server inherit this lock, so a new server waits until the remains of a killed one have exited.
 exec 9>"$1/lock"
 flock 9
 
@@ -26,13 +26,13 @@ copy_primary() {
     --write-recovery-conf --checkpoint fast --no-sync
 }
 
-# A name of its own until it is whole: the node may be killed before.
+# Builds the database under a temporary name, because the node may be killed before it is complete.
 if [ ! -d "$database" ]; then
   rm -rf "$database.new"
   if [ "$address" = "$primary" ]; then make_database "$database.new"; else copy_primary "$database.new"; fi
   mv "$database.new" "$database"
 fi
 
-# Both ends of a connection that a partition has cut give it up soon.
+# Short timeouts make both ends give up a connection soon after a partition has cut it.
 exec "$bin/postgres" -D "$database" -c "listen_addresses=${address%:*}" -c "port=${address#*:}" \
   -c unix_socket_directories= -c wal_sender_timeout=2s -c wal_receiver_timeout=2s -c wal_retrieve_retry_interval=500ms

@@ -1,4 +1,4 @@
-// A counter. Its state has, for each actor, how many increments it made and their sum.
+// A counter. For each actor, the state holds the number of its increments and their sum.
 #include <iostream>
 #include <nlohmann/json.hpp>
 
@@ -11,7 +11,7 @@ static json answer(json request) {
   };
   if (request["op"] == "describe") return {{"kinds", {"counter"}}};
   State state = state_in(request["op"] == "merge" ? "a" : "state");
-  for (const auto& [actor, entry] : state_in("b")) state[actor] = std::max(state[actor], entry);  // the later one
+  for (const auto& [actor, entry] : state_in("b")) state[actor] = std::max(state[actor], entry);  // more increments win
   if (request["op"] == "increment") {
     auto& [count, total] = state[request["actor"]];
     ++count;

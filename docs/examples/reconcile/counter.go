@@ -1,4 +1,4 @@
-// A counter. Its state has, for each actor, how many increments it made and their sum.
+// A counter. For each actor, the state holds the number of its increments and their sum.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// A counter. Its state has, for each actor, how many increments it made and their sum.
+// A counter. For each actor, the state holds the number of its increments and their sum.
 /** @typedef {Record<string, [number, number]> | null} State */
 /** @param {{op: string, state: State, a: State, b: State, actor: string, amount: number}} request */
 function answer({ op, state, a, b, actor, amount }) {

@@ -1,9 +1,9 @@
-"""A merge that no model knows: a user's profile, with a name that the later edit wins and a best score."""
+"""A merge without a built-in model: a user's profile, in which the later edit of the name and the higher score win."""
 import json
 import sys
 from typing import Any
 
-EMPTY: dict[str, Any] = {"name": [0, ""], "best": 0}  # the name has the number of its edit before it
+EMPTY: dict[str, Any] = {"name": [0, ""], "best": 0}  # "name" is [number of the edit, name]
 
 
 def answer(request: dict[str, Any]) -> dict[str, Any]:

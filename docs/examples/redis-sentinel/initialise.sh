@@ -1,6 +1,6 @@
 #!/bin/sh
-# initialise.sh IP:PORT,IP:PORT,…: makes the first server the primary of the others, and has the sentinels watch it. May run
-# again: it fails until all know each other.
+# initialise.sh IP:PORT,IP:PORT,…: makes the first server the primary of the others, and has the sentinels watch it.
+# Fails until all know each other, and is safe to repeat.
 set -eu
 nodes=$(echo "$1" | tr , ' ')
 first=${1%%,*}

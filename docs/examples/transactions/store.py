@@ -1,7 +1,7 @@
-"""One process that takes transactions. Each works on the data as it was when it began, and is checked when it commits:
-how much of it is checked makes the isolation.
+"""A transactional store in one process. Each transaction works on a snapshot, and is validated when it commits. The
+isolation level decides which keys are validated.
 
-A request is a line of JSON, and so is the answer.
+Requests and answers are lines of JSON.
 """
 
 import argparse
@@ -12,15 +12,15 @@ import time
 from typing import Any
 
 Json = dict[str, Any]
-STEP_S = 0.001  # of work, in which others may commit
+STEP_S = 0.001  # the duration of a read, during which other transactions may commit
 
 
 class Conflict(Exception):
-    """Somebody else has committed what this transaction depends on."""
+    """Another transaction has changed a key that this one depends on."""
 
 
 class Transaction:
-    """What it read and wrote. Others see nothing of it before it commits."""
+    """A transaction's reads and writes. Others see none of its writes before it commits."""
 
     def __init__(self, values: dict[Any, Any], began: int) -> None:
         self.values = values
@@ -29,19 +29,19 @@ class Transaction:
         self.written: set[Any] = set()
 
     def get(self, key: Any) -> Any:
-        """Its own write, or what was there when it began."""
+        """Returns the transaction's own write, or else the value in its snapshot."""
         time.sleep(STEP_S)
         self.read.add(key)
         return self.values.get(key)
 
     def put(self, key: Any, value: Any) -> None:
-        """Into its own copy."""
+        """Writes to the transaction's private copy."""
         self.written.add(key)
         self.values[key] = value
 
 
 class Store:
-    """The committed values, and which commit each is of."""
+    """The committed values, each with the number of the commit that wrote it."""
 
     def __init__(self, isolation: str) -> None:
         self.isolation = isolation
@@ -51,12 +51,12 @@ class Store:
         self.lock = threading.Lock()
 
     def begin(self) -> Transaction:
-        """Sees all that is committed by now."""
+        """Starts a transaction on a snapshot of everything committed so far."""
         with self.lock:
             return Transaction(dict(self.values), self.commits)
 
     def commit(self, done: Transaction) -> None:
-        """All or nothing."""
+        """Commits all of the transaction's writes, or raises Conflict."""
         checked = {"serializable": done.read | done.written, "snapshot": done.written, "none": set()}[self.isolation]
         with self.lock:
             if any(self.commit_of.get(key, 0) > done.began for key in checked):
@@ -68,7 +68,7 @@ class Store:
 
 
 def run_step(work: Transaction, f: str, key: int, value: Any) -> list[Any]:
-    """A step of a transaction, with what it saw if it is a read."""
+    """Carries out one step of a transaction, and returns it. A read is returned with the value that it saw."""
     if f == "append":
         work.put(key, (work.get(key) or []) + [value])
     elif f == "w":
@@ -79,7 +79,7 @@ def run_step(work: Transaction, f: str, key: int, value: Any) -> list[Any]:
 
 
 def run(work: Transaction, operation: Json) -> Any:
-    """All of an operation but the commit; returns what was read."""
+    """Carries out everything but the commit, and returns what was read."""
     value: Any = operation.get("value")
     match operation["f"]:
         case "txn":

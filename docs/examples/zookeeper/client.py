@@ -1,4 +1,7 @@
-"""Registers in ZooKeeper, by its own protocol. An operation a line in, its outcome a line out (docs/targets.md)."""
+"""A client for registers in ZooKeeper, in ZooKeeper's own protocol.
+
+Reads one operation per line, and prints one outcome per line (docs/targets.md).
+"""
 
 import argparse
 import json
@@ -18,34 +21,34 @@ flags = parser.parse_args()
 SESSION_MS = 10_000
 CREATE, GET, SET, SYNC_UP = 1, 4, 5, 9  # kinds of requests
 OK, NO_NODE, NODE_EXISTS = 0, -101, -110  # errors
-ANYBODY = struct.pack(">ii", 1, 31) + b"\0\0\0\5world\0\0\0\6anyone"  # may do everything
+ANYBODY = struct.pack(">ii", 1, 31) + b"\0\0\0\5world\0\0\0\6anyone"  # an ACL that allows everything
 
 
 def text(value: str) -> bytes:
-    """Texts and bytes begin with their length."""
+    """Encodes a string with its length in front."""
     return struct.pack(">i", len(value.encode())) + value.encode()
 
 
 class Session:
-    """A connection to one node, which must be used again: a new one would make the node catch up."""
+    """A connection to one node. It must be reused: a new session would make the node catch up, and hide stale reads."""
 
     def __init__(self, address: str) -> None:
         host, port = address.split(":")
-        self.deadline = time.monotonic() + flags.timeout * 2 / 3  # for what is under way
+        self.deadline = time.monotonic() + flags.timeout * 2 / 3  # for the current operation
         self.socket = socket.create_connection((host, int(port)), timeout=flags.timeout / 3)
         self.send(struct.pack(">iqiqi16s", 0, 0, SESSION_MS, 0, 16, b""))
         self.receive()
 
     def send(self, packet: bytes) -> None:
-        """With its length in front."""
+        """Sends a packet with its length in front."""
         self.socket.sendall(struct.pack(">i", len(packet)) + packet)
 
     def receive(self) -> bytes:
-        """The next packet."""
+        """Receives the next packet."""
         return self.read(struct.unpack(">i", self.read(4))[0])
 
     def read(self, size: int) -> bytes:
-        """So many bytes."""
+        """Receives exactly `size` bytes."""
         data = b""
         while len(data) < size:
             self.socket.settimeout(max(self.deadline - time.monotonic(), 0.001))
@@ -56,14 +59,14 @@ class Session:
         return data
 
     def ask(self, kind: int, body: bytes) -> tuple[int, bytes]:
-        """Error and answer."""
+        """Sends a request, and returns the error code and the answer."""
         self.send(struct.pack(">ii", 1, kind) + body)
         answer = self.receive()
         return struct.unpack(">i", answer[12:16])[0], answer[16:]
 
 
 def read(session: Session, path: bytes) -> Json:
-    """Null if there is no such node."""
+    """Reads a register. Its value is null if the znode does not exist."""
     error = OK
     if flags.write_first:
         error, _ = session.ask(SET, text("/") + text("") + struct.pack(">i", -1))
@@ -80,7 +83,7 @@ def read(session: Session, path: bytes) -> Json:
 
 
 def write(session: Session, path: bytes, value: bytes) -> Json:
-    """The first write of a key creates it, unless somebody else was quicker."""
+    """Writes a register. The first write creates the znode, unless another client was faster."""
     error, _ = session.ask(SET, path + value + struct.pack(">i", -1))
     if error == NO_NODE:
         error, _ = session.ask(CREATE, path + value + ANYBODY + struct.pack(">i", 0))
@@ -89,7 +92,7 @@ def write(session: Session, path: bytes, value: bytes) -> Json:
     return {"type": "ok"} if error == OK else {"type": "info", "error": f"error {error}"}
 
 
-# Those that read have sessions of their own: in one session, reads wait for the writes before them.
+# Reads have their own sessions, because within one session a read waits for earlier writes.
 sessions: dict[tuple[str, bool], Session] = {}
 
 
@@ -100,7 +103,7 @@ def carry_out(operation: Json) -> Json:
     try:
         session = sessions.get(place) or Session(operation["address"])
     except (OSError, struct.error) as error:
-        return {"type": "fail", "error": f"not connected: {error}"}  # it surely did nothing
+        return {"type": "fail", "error": f"not connected: {error}"}  # the request was never sent
     sessions[place] = session
     session.deadline = time.monotonic() + flags.timeout / 3
     path = text("/" + operation["key"])

@@ -1,5 +1,5 @@
 #!/bin/sh
-# node.sh NAME IP PORT DATA n1=IP:2888:3888,…: writes the files that ZooKeeper reads, and becomes ZooKeeper.
+# node.sh NAME IP PORT DATA n1=IP:2888:3888,…: writes ZooKeeper's configuration files, and runs ZooKeeper.
 set -eu
 name=$1 ip=$2 port=$3 data=$4 servers=$5
 
@@ -15,6 +15,6 @@ maxClientCnxns=0
 admin.enableServer=false
 $(echo "$servers" | tr , '\n' | sed 's/^n/server./')
 END
-# What a process has written outlives a kill. Only a machine that fails needs more, and waiting for disks takes long.
+# Syncing is off because it is slow. Written data survives a kill anyway; only a machine failure would lose it.
 exec java -Xmx256m -Dzookeeper.forceSync=no -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \
   org.apache.zookeeper.server.quorum.QuorumPeerMain "$data/zoo.cfg"

@@ -1,4 +1,4 @@
-# What is judged when all faults are over: durability, recovery, and that no promise went unjudged.
+# Tests of the checkers that judge after all faults have ended: durability, recovery, and that every promise was judged.
 add_executable(end_of_run_test ../scenario.cc coverage_test.cc durability_test.cc recovery_test.cc)
 target_link_libraries(end_of_run_test PRIVATE checkers GTest::gtest_main)
 discover_tests(end_of_run_test)

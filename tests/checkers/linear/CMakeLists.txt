@@ -4,7 +4,7 @@ add_executable(linear_test
   random_history.cc)
 target_link_libraries(linear_test PRIVATE checkers GTest::gtest_main)
 discover_tests(linear_test)
-# The same against many more histories, for `bin/test --long`.
+# The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Linearizability.IsDecidedRightlyOnMillionsOfHistories COMMAND linear_test --gtest_filter=*IsDecidedRightly:*Agrees*)
 set_tests_properties(Linearizability.IsDecidedRightlyOnMillionsOfHistories PROPERTIES LABELS long ENVIRONMENT
                      ORACLE_CASES=400000 TIMEOUT 1800)

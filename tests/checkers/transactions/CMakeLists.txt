@@ -10,11 +10,11 @@ add_executable(transactions_test
   ../scenario.cc)
 target_compile_definitions(transactions_test PRIVATE CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/../corpus")
 target_link_libraries(transactions_test PRIVATE checkers GTest::gtest_main)
-# The sanitized run leaves out what takes many seconds there.
+# These tests take many seconds under sanitizers, so the sanitized run leaves them out.
 string(JOIN ":" soaks LongHistories.WithOne* LongHistories.AreUnknownIfTheTime*)
 discover_tests(transactions_test TEST_FILTER -${soaks})
 discover_tests(transactions_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
-# The same against many more histories, for `bin/test --long`.
+# The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Isolation.IsDecidedRightlyOnManyHistories COMMAND transactions_test --gtest_filter=Isolation.*)
 set_tests_properties(Isolation.IsDecidedRightlyOnManyHistories PROPERTIES LABELS long ENVIRONMENT ORACLE_CASES=50000
                      TIMEOUT 3600)

@@ -2,7 +2,7 @@ add_executable(base_test line_reader_test.cc subprocess_test.cc)
 target_link_libraries(base_test PRIVATE harness_base GTest::gtest_main)
 discover_tests(base_test PROPERTIES TIMEOUT 120)
 
-# Other builds may be without the harness.
+# Builds other than build/release may lack the harness.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Subprocess.NoCommandLeavesTheChildrenOfItsPrograms
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/nothing_is_left.sh $<TARGET_FILE:harness>)

@@ -2,7 +2,8 @@ add_executable(reconcile_test reconcile_test.cc)
 target_link_libraries(reconcile_test PRIVATE harness_reconcile GTest::gtest_main)
 discover_tests(reconcile_test)
 
-# The command, with the programs of table.py: a test for each row. Other builds may be without the harness.
+# Tests `harness fuzz reconcile` with the programs of table.py, one test for each row. Builds other than build/release
+# may lack the harness.
 if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   return()
 endif()
