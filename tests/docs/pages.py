@@ -1,11 +1,27 @@
 #!/usr/bin/env python3
-"""Checks the documents of a tree: pages.py TREE. Prints each line that is too long, and each broken link."""
+"""Checks the documents and comments of a tree: pages.py TREE.
+
+Prints each line of a document that is too long, each broken link, and each path in a document or a comment that names
+nothing in the tree.
+"""
 
 import re
 import sys
 from pathlib import Path
 
 WIDEST = 130
+FOLDERS = ("bin", "checkers", "cmake", "docs", "harness", "lab", "nemesis", "node", "tests", "workloads")
+# A path from the top of the tree: a file with a suffix, or a folder with a final slash.
+PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(FOLDERS)})/(?:[\w+-]+/)*(?:[\w+-]+(?:\.[a-z]+)+\b|(?![\w*.<{{$…]))")
+COMMENT = re.compile(r"(?:^|\s)(?://|#|/?\*+) (.*)")
+SOURCES = {"", ".cc", ".cmake", ".css", ".go", ".h", ".js", ".py", ".sh", ".toml", ".ts", ".txt"}
+# The guides tell their readers to create these files.
+EXAMPLES = {
+    "checkers/growing_ids.cc",
+    "nemesis/faults/loose_cable.cc",
+    "tests/checkers/growing_ids_test.cc",
+    "workloads/likes.cc",
+}
 
 
 def anchors_of(page: Path) -> set[str]:
@@ -31,10 +47,24 @@ def complaints_about(page: Path) -> list[str]:
     return found
 
 
+def missing_paths_in(file: Path, tree: Path) -> list[str]:
+    """A path may also start at the file's own folder, or at any folder above it."""
+    starts = [folder for folder in file.parents if folder.is_relative_to(tree)]
+    found = []
+    for number, line in enumerate(file.read_text("utf-8", "replace").splitlines(), 1):
+        text = line if file.suffix == ".md" else " ".join(COMMENT.findall(line))
+        for path in PATH.findall(text):
+            if path not in EXAMPLES and not any((start / path).exists() for start in starts):
+                found.append(f"{file}:{number}: {path} is not in the tree")
+    return found
+
+
 def main() -> int:
     tree = Path(sys.argv[1])
     pages = [page for page in tree.rglob("*.md") if page.relative_to(tree).parts[0] not in {"build", "store"}]
     found = [complaint for page in sorted(pages) for complaint in complaints_about(page)]
+    sources = [file for folder in FOLDERS for file in (tree / folder).rglob("*") if file.suffix in SOURCES and file.is_file()]
+    found += [complaint for file in sorted(pages + sources) for complaint in missing_paths_in(file, tree)]
     print("\n".join(found) or f"{len(pages)} documents are in order")
     return 1 if found or not pages else 0
 
