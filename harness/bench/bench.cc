@@ -18,6 +18,7 @@
 #include "harness/bench/own_run.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
+#include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/system.h"
 
 namespace harness {

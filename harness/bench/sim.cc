@@ -11,6 +11,8 @@
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/session/run.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/bugs.h"
 
 namespace harness {
 

@@ -18,6 +18,7 @@
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
 #include "harness/settings/run_flags.h"
+#include "harness/systems/all.h"
 #include "nemesis/nemesis.h"
 
 namespace harness {

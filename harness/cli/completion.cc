@@ -10,6 +10,8 @@
 #include "checkers/verdict.h"
 #include "harness/base/shell.h"
 #include "harness/cli/grammar.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"

@@ -22,6 +22,8 @@
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 
@@ -110,8 +112,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   provide_storage(tried);
   if (!frame.mode.empty()) tried.cluster.mode = frame.mode;
   if (frame.mode == "lin") tried.workload = frame.workload.empty() ? "register" : frame.workload;
-  tried.cluster.bug = frame.bug;
-  tried.cluster.mend = frame.mend;
+  dynamo_of(tried.cluster).bug = frame.bug;
+  dynamo_of(tried.cluster).mend = frame.mend;
   if (frame.time_limit) tried.time_limit = *frame.time_limit;
   frame.flags = flags.of_runs;
   if (auto read = read_flags(frame.flags, tried); !read) return tl::unexpected(read.error());

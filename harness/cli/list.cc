@@ -11,6 +11,8 @@
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"

@@ -14,6 +14,8 @@
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/anomalies.h"
 #include "harness/session/run.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 
@@ -97,7 +99,7 @@ tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& argument
     auto played = play(*settings, system);
     if (!played) return tl::unexpected(played.error());
     cell.counts += count_anomalies(*played, *settings);
-    if (cell.broken.empty() && settings->cluster.bug.empty() && !played->failures.empty())
+    if (cell.broken.empty() && dynamo_of(settings->cluster).bug.empty() && !played->failures.empty())
       cell.broken = fmt::format("{} (--seed {})", to_text(played->failures.front()), seed);
   }
   return cell;

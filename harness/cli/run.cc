@@ -10,6 +10,7 @@
 #include "harness/cli/command.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/settings/schedule_file.h"
+#include "harness/systems/all.h"
 
 namespace harness {
 

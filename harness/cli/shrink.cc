@@ -26,6 +26,7 @@
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
 #include "harness/settings/schedule_file.h"
+#include "harness/systems/all.h"
 
 namespace harness {
 

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/socket.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -13,13 +12,11 @@
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
-#include "harness/hosts/posix.h"
 #include "harness/report/terminal.h"
-#include "harness/run/hosts_thread.h"
 #include "harness/run/node_log.h"
-#include "harness/run/phases.h"
-#include "harness/session/run.h"
+#include "harness/session/session.h"
 #include "harness/session/store.h"
+#include "harness/systems/all.h"
 #include "harness/systems/client.h"
 
 namespace harness {
@@ -74,34 +71,20 @@ bool finds_nothing(const checkers::History& history) {
 // then a read of all keys through every node. The same checkers judge what came out.
 class TargetCheck {
  public:
-  TargetCheck(const System& system, std::vector<RunSettings> workloads, LocalHosts& hosts)
+  TargetCheck(const System& system, std::vector<RunSettings> workloads, Session& session)
       : system_(system),
         workloads_(std::move(workloads)),
-        hosts_(hosts),
-        connector_(system.connector(loop_.base())),
-        worker_(hosts, loop_,
-                [this](const ProcessEnd& end) {
-                  if (!end.expected && ended_.empty()) ended_ = end.host;
-                  phases_->node_ended(end, "");
-                }),
-        unread_(test_info(workloads_.front(), system), loop_) {
-    Phases::Watcher watcher;
-    watcher.interrupted = Signals::interrupted;
-    watcher.note = [](const std::string& text) { complain(0, text); };
-    phases_ = std::make_unique<Phases>(workloads_.front(), system, Environment{loop_, *connector_, hosts, worker_},
-                                       unread_, nemesis::Schedule{}, false, std::move(watcher));
-  }
-  ~TargetCheck() {
-    phases_->stopping();
-    worker_.run_and_wait([this](Hosts& all) { all.stop_all(system_.stops_within()); });
-  }
+        session_(session),
+        hosts_(session.environment().hosts),
+        loop_(session.environment().loop) {}
+  ~TargetCheck() { session_.stop_nodes(); }
   TargetCheck(const TargetCheck&) = delete;
   TargetCheck& operator=(const TargetCheck&) = delete;
 
   Tried start() {
-    const auto started = phases_->start_nodes();
+    const auto started = session_.start_nodes().map_error([](const RunError& error) { return error.message; });
     if (started) return {};
-    silent_ = phases_->silent();
+    silent_ = session_.phases().silent();
     std::string listening;  // the address of the first silent node
     for (const Host& host : hosts_.hosts()) {
       if (std::find(silent_.begin(), silent_.end(), host.name) == silent_.end()) continue;
@@ -113,7 +96,7 @@ class TargetCheck {
                                                  started.error(), address, host.name));
     }
     // [initialise] and [ready] fail for reasons of their own, before any client has asked.
-    if (listening.empty() || phases_->command_failed()) return trouble(kHarnessFailed, started.error());
+    if (listening.empty() || session_.phases().command_failed()) return trouble(kHarnessFailed, started.error());
     return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), listening));
   }
 
@@ -124,17 +107,18 @@ class TargetCheck {
       trials.push_back(std::make_unique<Trial>(*this, settings));
       if (auto carried_out = trials.back()->operate(); !carried_out) return carried_out;
     }
-    loop_.run_until(Signals::interrupted, loop_.now() + system_.settles_within());
+    loop_.run_until(Signals::interrupted, loop_.now() + system_.traits().settles_within);
     for (const auto& trial : trials) {
       if (auto kept = trial->read_and_judge(terminal); !kept) return kept;
     }
-    if (ended_.empty()) return {};
-    return trouble(kHarnessFailed, fmt::format("node {} ended by itself: it must run until it is stopped", ended_));
+    if (session_.first_crashed().empty()) return {};
+    return trouble(kHarnessFailed,
+                   fmt::format("node {} ended by itself: it must run until it is stopped", session_.first_crashed()));
   }
 
   // The nodes whose logs may tell what went wrong: the first that exited, else those that did not get ready, else n1.
   std::vector<std::string> suspects() const {
-    if (!ended_.empty()) return {ended_};
+    if (!session_.first_crashed().empty()) return {session_.first_crashed()};
     return silent_.empty() ? std::vector{hosts_.hosts().front().name} : silent_;
   }
 
@@ -147,7 +131,8 @@ class TargetCheck {
               run.workload, {.keys_at_once = 2, .registers = registers(run.cluster), .layout = {}, .shape = {}})),
           recorder(test_info(run, check.system_), loop),
           operations(*workload, static_cast<size_t>(run.nodes)),
-          clients(loop, *check.connector_, check.system_, check.hosts_.hosts(), *workload, operations, recorder,
+          clients(loop, check.session_.environment().connector, check.system_, check.hosts_.hosts(), *workload,
+                  operations, recorder,
                   {.concurrency = 1,
                    .request_timeout = run.cluster.request_timeout,
                    .read_quorum = run.cluster.read_quorum,
@@ -212,7 +197,7 @@ class TargetCheck {
       if (!clients.idle()) clients.abandon("the check was interrupted");
     }
 
-    EventLoop& loop;
+    Loop& loop;
     const RunSettings& settings;
     const std::unique_ptr<workloads::Workload> workload;
     Recorder recorder;
@@ -221,24 +206,21 @@ class TargetCheck {
   };
 
   bool accepts_connections(const Host& host) {
-    // A client of Redis says "not sent" only where there was no connection.
-    Client probe(loop_.base(), host.ip, host.port, {});
+    EventLoop loop;
+    // A RESP client reports "not sent" only if it could not connect.
+    Client probe(loop.base(), host.ip, host.port, {});
     std::optional<Connection::Outcome> outcome;
     probe.send({"PING"}, std::chrono::seconds(1), [&outcome](Connection::Outcome got) { outcome = std::move(got); });
-    loop_.run_until([&outcome] { return outcome.has_value(); });
+    loop.run_until([&outcome] { return outcome.has_value(); });
     return outcome->answered || outcome->loss != Script::Loss::kNotSent;
   }
 
   const System& system_;
   const std::vector<RunSettings> workloads_;
-  LocalHosts& hosts_;
-  std::string ended_;                // the first node that ended by itself
+  Session& session_;
+  const Hosts& hosts_;
+  Loop& loop_;
   std::vector<std::string> silent_;  // nodes that did not get ready
-  EventLoop loop_;
-  const std::unique_ptr<Connector> connector_;
-  std::unique_ptr<Phases> phases_;
-  HostsThread worker_;
-  Recorder unread_;  // of the start
 };
 
 // One for each kind of data that the system takes.
@@ -247,7 +229,7 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
     const std::string name(workload.name);
     if (name != workloads::name_of(workload.data)) continue;
-    if (!system.check(system.default_settings(), name, system.default_nodes())) continue;
+    if (!system.check(system.traits().settings, name, system.traits().nodes)) continue;
     auto settings = settings_of({{"workload", name}, {"nemesis", "none"}, {"seed", "1"}}, system);
     if (!settings) return tl::unexpected(settings.error());
     all.push_back(std::move(*settings));
@@ -273,21 +255,23 @@ std::string keep_logs(const std::filesystem::path& scratch, const std::filesyste
 int check_target(const std::string& file, const std::filesystem::path& store, bool json) {
   const auto system = make_system(file, node_program());
   if (!system) return complain(kBadArguments, system.error());
-  if ((*system)->can("standard-streams")) {
+  if ((*system)->can(Capability::kStandardStreams)) {
     return complain(kBadArguments, fmt::format("{} is no target file: it needs harness run --bin", file));
   }
   auto workloads = all_settings(**system);
   if (!workloads) return complain(kBadArguments, workloads.error());
   const Signals signals;
   const Scratch scratch("target");
-  auto hosts = LocalHosts::create(
-      {.count = workloads->front().nodes, .directory = scratch.path(), .memory_mb = (*system)->memory_mb()});
-  if (!hosts) return complain(kHarnessFailed, hosts.error());
+  Session::Options options{.nodes = scratch.path()};
+  options.watcher.note = [](const std::string& text) { complain(0, text); };
+  const auto session = Session::create(workloads->front(), **system, std::move(options));
+  if (!session) return complain(session.error().exit_code, session.error().message);
+  const int nodes = workloads->front().nodes;
   Terminal terminal(json ? stderr : stdout);
-  TargetCheck check(**system, std::move(*workloads), **hosts);
+  TargetCheck check(**system, std::move(*workloads), **session);
   Tried tried = check.start();
   if (tried && !Signals::interrupted()) {
-    terminal.print_line(fmt::format("  {} nodes run", (*hosts)->hosts().size()));
+    terminal.print_line(fmt::format("  {} nodes run", nodes));
     tried = check.try_workloads(terminal);
   }
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
@@ -300,7 +284,7 @@ int check_target(const std::string& file, const std::filesystem::path& store, bo
                     fmt::format("{}{}\n{}", tried.error().sentence, log_ends(scratch.path(), check.suspects()),
                                 keep_logs(scratch.path(), store)));
   }
-  const std::string_view fault = (*hosts)->hosts().size() > 1 ? "partition" : "kill";  // one node cannot be cut off
+  const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
   terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}", (*system)->name(),
                                   program_name(), shell_quoted(file), fault));
   return 0;

@@ -9,6 +9,7 @@
 
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
+#include "harness/systems/all.h"
 
 namespace harness {
 

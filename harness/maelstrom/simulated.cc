@@ -2,6 +2,7 @@
 
 #include "checkers/cluster/messages.h"
 #include "checkers/common/looks.h"
+#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 
@@ -21,7 +22,7 @@ sim::WorldSetup world_setup(const RunSettings& settings) {
                                                     : distribution == "exponential" ? Distribution::kExponential
                                                                                     : Distribution::kConstant};
   setup.first_number = settings.programs.first_node;
-  setup.audited = settings.cluster.mend.empty();  // what students write is judged by what clients see
+  setup.audited = dynamo_of(settings.cluster).mend.empty();  // what students write is judged by what clients see
   return setup;
 }
 
@@ -32,7 +33,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   const int nodes = settings.nodes + settings.cluster.spares;
   Simulated made;
   sim::Inhabitants inhabitants;
-  const bool programs = system.can("standard-streams");
+  const bool programs = system.can(Capability::kStandardStreams);
   if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
   if (programs) {
     const ProgramSettings& rules = settings.programs;

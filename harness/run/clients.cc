@@ -31,11 +31,6 @@ struct OpenOperation {
 // Of what is due at one moment: after the faults, each client in its turn.
 constexpr int kFirstRank = 1;
 
-bool takes_contexts(const System& system) {
-  const std::vector<std::string> capabilities = system.capabilities();
-  return std::find(capabilities.begin(), capabilities.end(), "contexts") != capabilities.end();
-}
-
 }  // namespace
 
 struct Clients::Worker {
@@ -73,9 +68,9 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       operations_(operations),
       recorder_(recorder),
       options_(std::move(options)),
-      greeting_(system.greeting()),
-      takes_contexts_(takes_contexts(system)),
-      routing_(options_.client_driven ? system.routing() : nullptr) {
+      greeting_(system.traits().greeting),
+      takes_contexts_(system.can(Capability::kContexts)),
+      routing_(options_.client_driven ? system.traits().routing : nullptr) {
   if (routing_ != nullptr) {
     routes_ = std::make_unique<Routes>(loop, connector, *routing_, hosts, options_.request_timeout + kReplyGrace);
   }

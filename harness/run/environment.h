@@ -13,7 +13,8 @@ struct Environment {
   Loop& loop;
   Connector& connector;
   Hosts& hosts;
-  HostsWorker& worker;  // once the loop runs, the hosts are touched through it alone
+  HostsWorker& worker;   // once the loop runs, the hosts are touched through it alone
+  bool audited = false;  // nodes are held to rules that a slow real machine could break by itself
 };
 
 }  // namespace harness

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include "harness/systems/membership.h"
 
 namespace harness {
 
@@ -53,7 +54,7 @@ void Members::step(Errand& errand) {
     errand.again.disarm();
     errand.connection = connector_.connect(host, {}, 0);
     errand.connection->send(
-        system_.members_request(), kTimeout,
+        system_.traits().membership->status_request(), kTimeout,
         [this, &errand, by = host.name](const Connection::Outcome& outcome) { told(errand, by, outcome); });
     return;
   }
@@ -72,7 +73,7 @@ bool Members::most_agree(const Errand& errand) const {
 void Members::told(Errand& errand, const std::string& by, const Connection::Outcome& outcome) {
   errand.again.arm(kInterval);
   if (!outcome.answered) return;
-  errand.state = system_.member_state(outcome.reply, errand.node);
+  errand.state = system_.traits().membership->state_of(outcome.reply, errand.node);
   if (errand.may_rejoin) {
     errand.may_rejoin = by != errand.node || errand.state.empty() || errand.state == "joining";
     return errand.agreed.clear();
@@ -89,14 +90,15 @@ void Members::told(Errand& errand, const std::string& by, const Connection::Outc
   const bool must_be_told = errand.state == "member" || (errand.wanted == Wanted::kRemoved && half_way);
   if (joins || !must_be_told) return;
   errand.again.disarm();
-  errand.connection->send(system_.change_request(errand.wanted == Wanted::kLeft ? "leave" : "remove", errand.node),
-                          kTimeout, [this, &errand](const Connection::Outcome& answer) {
-                            const bool refused = answer.answered && system_.never(answer.reply);
-                            // Who is dead stays dead: it can be removed once another one has joined.
-                            if (refused && errand.wanted == Wanted::kRemoved) errand.refusal = answer.reply.text;
-                            if (refused && errand.wanted != Wanted::kRemoved) return finish(errand, answer.reply.text);
-                            errand.again.arm(kInterval);
-                          });
+  errand.connection->send(
+      system_.traits().membership->change_request(errand.wanted == Wanted::kLeft ? "leave" : "remove", errand.node),
+      kTimeout, [this, &errand](const Connection::Outcome& answer) {
+        const bool refused = answer.answered && system_.traits().membership->is_final_refusal(answer.reply);
+        // Who is dead stays dead: it can be removed once another one has joined.
+        if (refused && errand.wanted == Wanted::kRemoved) errand.refusal = answer.reply.text;
+        if (refused && errand.wanted != Wanted::kRemoved) return finish(errand, answer.reply.text);
+        errand.again.arm(kInterval);
+      });
 }
 
 void Members::finish(Errand& errand, const std::string& error) {

@@ -64,9 +64,9 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                                              .registers = registers(settings.cluster),
                                                              .layout = cart_layout(settings.cluster),
                                                              .shape = settings.shape,
-                                                             .cas = system.can("cas"),
-                                                             .tags = system.can("contexts"),
-                                                             .zeros = system.can("standard-streams"),
+                                                             .cas = system.can(Capability::kCas),
+                                                             .tags = system.can(Capability::kContexts),
+                                                             .zeros = system.can(Capability::kStandardStreams),
                                                              .half_reads = settings.programs.as_maelstrom})),
       roster_(environment.hosts.hosts(), settings.cluster.spares),
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
@@ -92,7 +92,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
   // A schedule names its own keys. Contexts and tags show a lost write even after later ones.
-  const bool retires_keys = !listed && (!capable("contexts") || cluster.one_value());
+  const bool retires_keys = !listed && (!system_.can(Capability::kContexts) || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this, retires_keys](const std::string& text) {
                                        if (retires_keys) workload_->leave_recent_keys_alone();
@@ -102,9 +102,9 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const std::vector<Host>& hosts = environment_.hosts.hosts();
   for (size_t i = static_cast<size_t>(settings_.nodes); i < hosts.size(); ++i) {
     auto& commands = membership.commands[hosts[i].name];
-    const std::vector<std::string> storage = system_.storage_command(cluster, hosts[i]);
-    if (!storage.empty()) commands.emplace_back(storage_of(hosts[i].name), storage);
-    commands.emplace_back(hosts[i].name, system_.command(cluster, hosts, i));
+    const Launch launch = system_.launch(cluster, hosts, i);
+    if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
+    commands.emplace_back(hosts[i].name, launch.node);
   }
   faults_->allow_changes(std::move(membership));
   if (members_change)
@@ -128,7 +128,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
 // Whether a black box is there is asked by one of its operations, so the question gets as much time as those do.
 Millis Phases::ping_timeout() const {
   constexpr Millis kUsual{1'000};
-  return system_.can("black-box") ? std::max(kUsual, settings_.cluster.request_timeout) : kUsual;
+  return system_.can(Capability::kBlackBox) ? std::max(kUsual, settings_.cluster.request_timeout) : kUsual;
 }
 
 bool Phases::ended() const { return failed_ || (watcher_.interrupted && watcher_.interrupted()); }
@@ -136,7 +136,7 @@ bool Phases::ended() const { return failed_ || (watcher_.interrupted && watcher_
 std::vector<std::string> Phases::wait_for(Replicas::Need need) {
   bool told = started_;
   const auto began = environment_.loop.now();
-  return replicas_->wait_for(need, healed_, began + system_.starts_within(), [this, &told, began] {
+  return replicas_->wait_for(need, healed_, began + system_.traits().starts_within, [this, &told, began] {
     if (!told && environment_.loop.now() - began > kUsualStart) {
       told = true;
       const std::vector<std::string> awaited = replicas_->awaited();
@@ -151,11 +151,11 @@ std::vector<std::string> Phases::wait_for(Replicas::Need need) {
 // Where the node is to be upgraded, that of the program before: it may know no change log.
 std::vector<std::string> Phases::first_command(size_t node) {
   std::vector<Host> hosts = environment_.hosts.hosts();
-  std::vector<std::string> command = system_.command(settings_.cluster, hosts, node);
+  std::vector<std::string> command = system_.launch(settings_.cluster, hosts, node).node;
   if (settings_.upgrade_from.empty()) return command;
   environment_.hosts.prepare_upgrade(hosts[node].name, command);
   hosts[node].changes.clear();
-  command = system_.command(settings_.cluster, hosts, node);
+  command = system_.launch(settings_.cluster, hosts, node).node;
   command.front() = std::filesystem::absolute(settings_.upgrade_from).string();
   return command;
 }
@@ -169,11 +169,11 @@ Phases::Status Phases::start_nodes() {
     return {};
   };
   const auto nodes = static_cast<size_t>(settings_.nodes);
-  const bool one_by_one = system_.starts_one_by_one();
+  const bool one_by_one = system_.traits().starts_one_by_one;
   for (size_t i = 0; one_by_one && i < nodes; ++i) roster_.leave(hosts[i].name);
   for (size_t i = 0; i < nodes; ++i) {
-    std::vector<std::string> beside = system_.storage_command(settings_.cluster, hosts[i]);
-    if (beside.empty()) beside = system_.sidecar_command(hosts, i);
+    const Launch launch = system_.launch(settings_.cluster, hosts, i);
+    const std::vector<std::string>& beside = launch.storage.empty() ? launch.sidecar : launch.storage;
     if (!beside.empty()) {
       if (auto started = start(storage_of(hosts[i].name), beside); !started) return started;
     }
@@ -182,7 +182,8 @@ Phases::Status Phases::start_nodes() {
     roster_.enter(hosts[i].name);
     if (auto ready = await_ready(); !ready || ended()) return ready;
   }
-  if (auto made = repeat_until_success(system_.initial_command(hosts), "initialises the cluster"); !made || ended()) {
+  const Launch first = system_.launch(settings_.cluster, hosts, 0);
+  if (auto made = repeat_until_success(first.initialise, "initialises the cluster"); !made || ended()) {
     if (!made && !ended()) {  // the command does not tell which nodes it waited for
       silent_ = replicas_->wait_for(Replicas::Need::kAnswering, healed_, environment_.loop.now() + kLastLook,
                                     [this] { return ended(); });
@@ -199,7 +200,7 @@ Phases::Status Phases::await_ready() {
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!roster_.has(hosts[i].name)) continue;
     const std::string purpose = fmt::format("tells whether {} is ready", hosts[i].name);
-    if (auto ready = repeat_until_success(system_.ready_command(hosts, i), purpose); !ready) {
+    if (auto ready = repeat_until_success(system_.launch(settings_.cluster, hosts, i).ready, purpose); !ready) {
       if (start_failure_.empty()) silent_ = {hosts[i].name};
       return ready;
     }
@@ -209,14 +210,14 @@ Phases::Status Phases::await_ready() {
   if (ended() || silent.empty()) return {};
   silent_ = std::move(silent);
   return tl::unexpected(fmt::format("{} did not get ready within {}; {}: {}", fmt::join(silent_, ", "),
-                                    to_flag(system_.starts_within()), silent_.front(),
+                                    to_flag(system_.traits().starts_within), silent_.front(),
                                     replicas_->why_silent(silent_.front())));
 }
 
 Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose) {
   if (argv.empty()) return {};
   Loop& loop = environment_.loop;
-  const auto deadline = loop.now() + system_.starts_within();
+  const auto deadline = loop.now() + system_.traits().starts_within;
   std::string why;
   while (loop.now() < deadline) {
     auto command = Command::start({.argv = argv});
@@ -229,8 +230,8 @@ Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv
     loop.run_until([this] { return ended(); }, loop.now() + kInitialInterval);
   }
   command_failed_ = true;
-  return tl::unexpected(
-      fmt::format("the command that {} did not succeed within {}: {}", purpose, to_flag(system_.starts_within()), why));
+  return tl::unexpected(fmt::format("the command that {} did not succeed within {}: {}", purpose,
+                                    to_flag(system_.traits().starts_within), why));
 }
 
 Phases::Status Phases::main_phase() {
@@ -281,8 +282,7 @@ void Phases::report_stalled_changes() {
   const std::vector<std::string> first = node_names(settings_.nodes);
   const bool reachable =
       std::any_of(first.begin(), first.end(), [this](const auto& node) { return roster_.has(node); });
-  const bool audited = settings_.sim && settings_.cluster.mend.empty();
-  if (!audited || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
+  if (!environment_.audited || !reachable || !majority_remembers(settings_.cluster, faults_->executed())) return;
   for (const std::string& node : members_->stalled()) {
     recorder_.add(checkers::NodeExit::broken_rule(
         node, fmt::format("{} is still coming or going, {} s after the last fault or change", node,
@@ -294,8 +294,9 @@ void Phases::report_stalled_changes() {
 void Phases::look_and_read() {
   if (ended() || stopped_early_ || !has_final_reads(settings_)) return;
   const std::vector<std::string> keys = workload_->written_keys();
-  const Millis settling = system_.can("standard-streams") ? settings_.convergence_limit : system_.settles_within();
-  if (capable("dump")) {
+  const Millis settling =
+      system_.can(Capability::kStandardStreams) ? settings_.convergence_limit : system_.traits().settles_within;
+  if (system_.can(Capability::kDump)) {
     show("converging");
     // Who waits for a dead node waits in vain.
     const auto limit = silent_.empty() ? settings_.convergence_limit : Millis(0);
@@ -308,13 +309,13 @@ void Phases::look_and_read() {
   // A sloppy read turns to other nodes while homes seem away. So soon after the faults they may seem so though they are
   // back, and a read would show what is stale for no lasting reason.
   // Nodes of other stores are ready when they answer, and heal() has waited for that as long as they may take.
-  if (capable("dump") || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
+  if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
   if (ended()) return;
   show("final reads");
   recorder_.phase("final-reads");
   await_recovery(keys);
   if (ended()) return clients_->abandon("the run was interrupted");
-  if (capable("dump")) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
+  if (system_.can(Capability::kDump)) dump_stage("after-reads", environment_.loop.now() + kSettleLimit, false);
   Probe(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), roster_, recorder_).run([this] {
     return ended();
   });
@@ -329,7 +330,8 @@ void Phases::await_recovery(std::vector<std::string> keys) {
     keys = clients_->unanswered();
     return keys.empty();
   });
-  if (!readable || ended() || capable("dump") || !WriteProbe::is_needed(*workloads::kind_of(settings_.workload)))
+  if (!readable || ended() || system_.can(Capability::kDump) ||
+      !WriteProbe::is_needed(*workloads::kind_of(settings_.workload)))
     return;
   WriteProbe probe(environment_, system_, roster_, *workload_,
                    settings_.cluster.request_timeout + Clients::kReplyGrace);
@@ -341,12 +343,12 @@ void Phases::await_recovery(std::vector<std::string> keys) {
 // is a violation. True if an attempt succeeded.
 bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt) {
   Loop& loop = environment_.loop;
-  const auto limit = healed_ + system_.starts_within();
+  const auto limit = healed_ + system_.traits().starts_within;
   auto pause = kFirstRecoveryPause;
   for (bool last = false; !attempt(); pause *= 2) {
     // A store that has never carried out a write has nothing to recover to.
     if (last || ended() || !anything_acknowledged_) return false;
-    detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.starts_within()));
+    detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.traits().starts_within));
     show(shown_phase_);
     if (loop.run_until([this] { return ended(); }, std::min(loop.now() + pause, limit))) return false;
     last = loop.now() >= limit;
@@ -358,7 +360,8 @@ bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::f
 void Phases::power_cycle() {
   if (tables_) tables_->stop();
   const bool durable = settings_.cluster.storage != "memory";
-  if (ended() || stopped_early_ || !capable("dump") || !capable("restart") || !durable) return;
+  if (ended() || stopped_early_ || !system_.can(Capability::kDump) || !system_.can(Capability::kRestart) || !durable)
+    return;
   show("power cycle");
   recorder_.phase("power-cycle");
   std::string problem;
@@ -442,11 +445,6 @@ void Phases::show(const std::string& phase, std::optional<Millis> left) {
 
 void Phases::note(const std::string& text) const {
   if (watcher_.note) watcher_.note(text);
-}
-
-bool Phases::capable(std::string_view capability) const {
-  const std::vector<std::string> all = system_.capabilities();
-  return std::find(all.begin(), all.end(), capability) != all.end();
 }
 
 }  // namespace harness

@@ -81,7 +81,6 @@ class Phases {
   bool retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt);
   void dump_stage(const std::string& stage, SteadyClock::time_point deadline, bool record_polls);
   std::vector<std::string> wait_for(Replicas::Need need);
-  bool capable(std::string_view capability) const;
   void note(const std::string& text) const;
   void report_stalled_changes();
   void look_for_violation();

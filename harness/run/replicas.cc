@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/systems/dumps.h"
+#include "harness/systems/membership.h"
 #include "harness/systems/segregated_cart.h"
 
 namespace harness {
@@ -79,19 +81,19 @@ std::vector<std::string> Replicas::awaited() const {
 }
 
 void Replicas::ping(Look& look) {
-  const Request request = need_ == Need::kReady ? system_.ready_request() : system_.ping_request();
   const auto calm = std::chrono::floor<std::chrono::milliseconds>(loop_.now() - calm_since_);
-  look.client->send(request, ping_timeout_, [this, calm, &look](const Connection::Outcome& outcome) {
-    // Redis answers -LOADING while it reads its files.
-    const bool fine = outcome.answered && system_.answers_ping(outcome.reply);
-    if (!fine || (need_ == Need::kReady && !system_.is_ready(outcome.reply, calm))) {
-      const std::string status = outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";  // HTTP
-      look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
-      return ping_again(look);
-    }
-    if (need_ == Need::kReady && !system_.members_request().empty()) return ask_for_epoch(look);
-    look.done = true;
-  });
+  const Question question = need_ == Need::kReady ? system_.ready(calm) : system_.ping();
+  look.client->send(question.request, ping_timeout_,
+                    [this, is_yes = question.is_yes, &look](const Connection::Outcome& outcome) {
+                      if (!outcome.answered || !is_yes(outcome.reply)) {
+                        const std::string status =
+                            outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";  // HTTP
+                        look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
+                        return ping_again(look);
+                      }
+                      if (need_ == Need::kReady && system_.traits().membership != nullptr) return ask_for_epoch(look);
+                      look.done = true;
+                    });
 }
 
 void Replicas::ping_again(Look& look) {
@@ -101,18 +103,19 @@ void Replicas::ping_again(Look& look) {
 
 // A node that has not heard of the newest members would ask those of before.
 void Replicas::ask_for_epoch(Look& look) {
-  look.client->send(system_.members_request(), ping_timeout_, [this, &look](const Connection::Outcome& outcome) {
-    if (!outcome.answered) return ping_again(look);
-    look.epoch = system_.members_epoch(outcome.reply);
-    look.done = true;
-    uint64_t newest = 0;
-    for (const auto& other : looks_) newest = std::max(newest, other->epoch);
-    for (const auto& other : looks_) {
-      if (!roster_.has(other->name) || !other->done || other->epoch == newest) continue;
-      other->done = false;
-      ping_again(*other);
-    }
-  });
+  look.client->send(system_.traits().membership->status_request(), ping_timeout_,
+                    [this, &look](const Connection::Outcome& outcome) {
+                      if (!outcome.answered) return ping_again(look);
+                      look.epoch = system_.traits().membership->epoch(outcome.reply);
+                      look.done = true;
+                      uint64_t newest = 0;
+                      for (const auto& other : looks_) newest = std::max(newest, other->epoch);
+                      for (const auto& other : looks_) {
+                        if (!roster_.has(other->name) || !other->done || other->epoch == newest) continue;
+                        other->done = false;
+                        ping_again(*other);
+                      }
+                    });
 }
 
 std::vector<checkers::Dump> Replicas::dump(const std::string& stage, const std::function<bool()>& stop) {
@@ -134,23 +137,24 @@ std::vector<checkers::Dump> Replicas::dump(const std::string& stage, const std::
 }
 
 void Replicas::next_page(Look& look, const std::string& cursor) {
-  look.client->send(system_.dump_request(cursor), kPageTimeout, [this, &look](const Connection::Outcome& outcome) {
-    if (!outcome.answered) {
-      look.dump.error = outcome.why;
-      look.done = true;
-      return;
-    }
-    auto next = system_.read_dump_page(outcome.reply, reader_, look.dump);
-    if (!next) {
-      look.dump.error = next.error();
-      look.done = true;
-    } else if (*next == "0") {
-      if (segregated_carts_) gather_carts(look.dump);
-      look.done = true;
-    } else {
-      next_page(look, *next);
-    }
-  });
+  look.client->send(system_.traits().dumps->page_request(cursor), kPageTimeout,
+                    [this, &look](const Connection::Outcome& outcome) {
+                      if (!outcome.answered) {
+                        look.dump.error = outcome.why;
+                        look.done = true;
+                        return;
+                      }
+                      auto next = system_.traits().dumps->read_page(outcome.reply, reader_, look.dump);
+                      if (!next) {
+                        look.dump.error = next.error();
+                        look.done = true;
+                      } else if (*next == "0") {
+                        if (segregated_carts_) gather_carts(look.dump);
+                        look.done = true;
+                      } else {
+                        next_page(look, *next);
+                      }
+                    });
 }
 
 }  // namespace harness

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "checkers/common/looks.h"
+#include "harness/systems/membership.h"
 
 namespace harness {
 
@@ -31,15 +32,16 @@ void Tables::stop() {
 }
 
 void Tables::ask(Look& look) {
-  look.client->send(system_.members_request(), kLookTimeout, [this, &look](const Connection::Outcome& outcome) {
-    if (outcome.answered) note(look, outcome.reply);
-    look.again.arm(kLookInterval);
-  });
+  look.client->send(system_.traits().membership->status_request(), kLookTimeout,
+                    [this, &look](const Connection::Outcome& outcome) {
+                      if (outcome.answered) note(look, outcome.reply);
+                      look.again.arm(kLookInterval);
+                    });
 }
 
 void Tables::note(Look& look, const Reply& reply) {
-  const uint64_t epoch = system_.members_epoch(reply);
-  std::string digest = system_.members_digest(reply);
+  const uint64_t epoch = system_.traits().membership->epoch(reply);
+  std::string digest = system_.traits().membership->digest(reply);
   if (epoch == 0 || digest.empty()) return;  // it has none yet
   std::string told = std::to_string(epoch) + " " + digest;
   if (told == look.told) return;

@@ -24,7 +24,7 @@ Operation WriteProbe::draw_write() {
 }
 
 Completion WriteProbe::carry_out(const Operation& write, const Host& host, const std::function<bool()>& stop) {
-  const std::unique_ptr<Connection> connection = environment_.connector.connect(host, system_.greeting(), 1);
+  const std::unique_ptr<Connection> connection = environment_.connector.connect(host, system_.traits().greeting, 1);
   const std::unique_ptr<Script> script = system_.script(write);
   for (;;) {
     std::optional<Connection::Outcome> outcome;

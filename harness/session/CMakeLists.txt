@@ -6,4 +6,9 @@ target_sources(harness_lib PRIVATE
   report_facts.cc
   run.cc
   store.cc
-  up.cc)
+  up.cc
+  possible_faults.cc
+  program_output.cc
+  real_testbed.cc
+  session.cc
+  simulated_testbed.cc)

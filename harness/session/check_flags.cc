@@ -156,9 +156,7 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
     std::error_code ignored;
     how.logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
   }
-  how.for_each = [&workers](size_t count, const Judging::Work& work) { workers.for_each(count, work); };
-  how.clock = [] { return std::chrono::nanoseconds(SteadyClock::now().time_since_epoch()); };
-  how.stop = [] { return Signals::interrupted(); };
+  lend_machine(how, workers);
   return how;
 }
 

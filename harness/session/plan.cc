@@ -9,31 +9,16 @@
 
 namespace harness {
 
+std::string title_of(const RunSettings& settings) {
+  return fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
+}
+
 std::string cluster_text(const RunSettings& settings, const System& system) {
-  const ClusterSettings& c = settings.cluster;
-  if (system.can("black-box")) {
-    const std::string promised = c.mode == "lin" ? "linearizable" : "eventual";
-    return fmt::format("{} {} of {}, promises: {}, survives: {}", settings.nodes,
-                       settings.nodes == 1 ? "node" : "nodes", system.name(),
-                       c.isolation.empty() ? promised : c.isolation, c.storage == "memory" ? "nothing" : "kill");
-  }
-  std::string text =
-      fmt::format("{} {} of {}, N={} R={} W={}, {} quorums", settings.nodes, settings.nodes == 1 ? "node" : "nodes",
-                  system.name(), c.replicas, c.read_quorum, c.write_quorum, c.mode);
-  if (data_of(settings) == "register" && c.one_value()) text += ", one value a key";
-  if (!c.ring.empty()) text += ", ring " + c.ring;
-  if (!c.experiment.empty()) text += ", experiment " + c.experiment;
-  if (!c.hints) text += ", no hints";
-  if (!c.anti_entropy) text += ", no anti-entropy";
-  if (!c.repair_first) text += ", repair in the background";
-  return text + ", storage " + c.storage;
+  return fmt::format("{} {} of {}, {}", settings.nodes, settings.nodes == 1 ? "node" : "nodes", system.name(),
+                     system.describe(settings.cluster, data_of(settings)).front().second);
 }
 
 namespace {
-
-std::string carts_text(const ClusterSettings& c) {
-  return "merged by " + c.merge + (cart_layout(c) == workloads::CartLayout::kSegregated ? ", a key for each item" : "");
-}
 
 std::string clients_text(const RunSettings& settings) {
   const std::string rate = settings.rate > 0 ? fmt::format("{} operations a second together", settings.rate)
@@ -55,17 +40,16 @@ std::string doors_text(const Hosts& hosts) {
 void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
                 const std::filesystem::path& directory, const std::vector<checkers::Promise>& promises) {
   const ClusterSettings& c = settings.cluster;
-  const std::string what = fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
   terminal.print_line("");
-  terminal.print_line(terminal.paint(Colour::kBold, what) + fmt::format(", seed {}", c.seed));
-  print_facts(terminal, {{"cluster", cluster_text(settings, system)},
-                         {"carts", data_of(settings) == "cart" ? carts_text(c) : ""},
-                         {"sets", data_of(settings) == "set" ? "merged by " + c.merge : ""},
-                         {"bug", c.bug.empty() ? "" : c.bug + ", planted on purpose"},
-                         {"hosts", hosts.describe()},
-                         {"clients", clients_text(settings)},
-                         {"look inside", system.serves_outside() ? doors_text(hosts) : ""},
-                         {"store", shown(directory)}});
+  terminal.print_line(terminal.paint(Colour::kBold, title_of(settings)) + fmt::format(", seed {}", c.seed));
+  std::vector<Fact> facts;
+  for (const auto& [label, text] : system.describe(c, data_of(settings))) facts.push_back({label, text});
+  facts.front() = {"cluster", cluster_text(settings, system)};
+  facts.insert(facts.end(), {{"hosts", hosts.describe()},
+                             {"clients", clients_text(settings)},
+                             {"look inside", system.traits().serves_outside ? doors_text(hosts) : ""},
+                             {"store", shown(directory)}});
+  print_facts(terminal, facts);
   print_promises(terminal, promises);
   terminal.print_line("");
 }

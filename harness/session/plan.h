@@ -11,6 +11,8 @@
 
 namespace harness {
 
+std::string title_of(const RunSettings& settings);  // "cart under partition, kill"
+
 void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
                 const std::filesystem::path& directory, const std::vector<checkers::Promise>& promises);
 

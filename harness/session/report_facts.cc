@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "harness/session/plan.h"
 #include "harness/settings/run_flags.h"
+#include "harness/systems/ring_layout.h"
 
 namespace harness {
 
@@ -15,16 +17,18 @@ using checkers::Value;
 
 Value ring_of(const RunSettings& settings, const System& system) {
   List ring;
-  for (const Arc& arc : system.ring(settings.cluster, node_names(settings.nodes)))
+  if (system.traits().ring == nullptr) return ring;
+  for (const Arc& arc : system.traits().ring->arcs(settings.cluster, node_names(settings.nodes)))
     ring.emplace_back(Map{{"from", arc.from}, {"to", arc.to}, {"homes", List(arc.homes.begin(), arc.homes.end())}});
   return ring;
 }
 
 Value places_of(const System& system, const checkers::Judgement& judgement) {
   Value places{Map{}};
+  if (system.traits().ring == nullptr) return places;
   for (const checkers::Result& result : judgement.results) {
     for (const checkers::Witness& witness : result.witnesses) {
-      if (!witness.key.empty()) places.set(witness.key, system.place_on_ring(witness.key));
+      if (!witness.key.empty()) places.set(witness.key, system.traits().ring->position(witness.key));
     }
   }
   return places;
@@ -38,7 +42,7 @@ ReportFacts report_facts(const RunSettings& settings, const System& system,
   faults.header = schedule_header(settings);
   faults.faults = executed;
   ReportFacts facts;
-  facts.title = fmt::format("{} under {}", settings.workload, fmt::join(settings.nemeses, ", "));
+  facts.title = title_of(settings);
   facts.facts = {{"again", command_line(settings, system)}, {"seed", std::to_string(settings.cluster.seed)}};
   facts.schedule = nemesis::to_text(faults);
   facts.ring = ring_of(settings, system);

@@ -1,9 +1,5 @@
-// One run, from nothing to a verdict:
-//
-//   set up → start nodes → main phase (operations and faults) → heal → wait for convergence → dump → final reads → dump
-//   → kill all, restart, dump → stop → judge → store
-//
-// Whatever happens on the way, when `run` returns no node, namespace or rule is left.
+// `harness run`: one session (session.h), with its progress on the terminal and its files in the store. When `run`
+// returns, no node, namespace or firewall rule is left, whatever happened.
 #pragma once
 
 #include <string>
@@ -14,19 +10,11 @@
 #include "harness/base/loop.h"
 #include "harness/maelstrom/said.h"
 #include "harness/report/terminal.h"
+#include "harness/session/run_error.h"
 #include "harness/settings/settings.h"
 #include "harness/systems/system.h"
 
 namespace harness {
-
-// Exit codes of the program (checkers::exit_code gives 0 valid, 1 invalid, 2 unknown).
-inline constexpr int kBadArguments = 254;
-inline constexpr int kHarnessFailed = 255;
-
-struct RunError {
-  int exit_code = kHarnessFailed;
-  std::string message;
-};
 
 struct RunResult {
   checkers::Verdict verdict = checkers::Verdict::kUnknown;

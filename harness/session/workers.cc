@@ -7,6 +7,9 @@
 #include <thread>
 #include <vector>
 
+#include "harness/base/loop.h"
+#include "harness/base/signals.h"
+
 namespace harness {
 
 Workers::Workers(size_t threads)
@@ -46,6 +49,12 @@ void Workers::for_each(size_t count, const std::function<void(size_t)>& work) {
   for (std::thread& thread : running) thread.join();
   idle_ += helpers;
   if (thrown) std::rethrow_exception(thrown);
+}
+
+void lend_machine(checkers::Judging& how, Workers& workers) {
+  how.for_each = [&workers](size_t count, const checkers::Judging::Work& work) { workers.for_each(count, work); };
+  how.clock = [] { return std::chrono::nanoseconds(SteadyClock::now().time_since_epoch()); };
+  how.stop = [] { return Signals::interrupted(); };
 }
 
 }  // namespace harness

@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <functional>
 
+#include "checkers/judging.h"
+
 namespace harness {
 
 // However many ask at once, and from within each other's work, no more than `threads` run at any time: those that ask
@@ -26,5 +28,8 @@ class Workers {
   const size_t threads_;
   std::atomic<size_t> idle_;  // beside those that ask
 };
+
+// Gives the checkers threads, a clock and ctrl-C. `workers` must outlive `how`.
+void lend_machine(checkers::Judging& how, Workers& workers);
 
 }  // namespace harness

@@ -17,23 +17,23 @@ namespace harness {
 
 using Millis = std::chrono::milliseconds;
 
-// The simulated world where nothing is wrong: how long messages and syncs take.
+// How long messages and syncs take in the simulated world while there is no fault.
 struct WorldSettings {
   std::chrono::microseconds shortest_latency{200};
   std::chrono::microseconds longest_latency{2'000};
   std::chrono::microseconds shortest_sync{100};
   std::chrono::microseconds longest_sync{2'000};
-  sim::Share drawn;  // of the messages and syncs: the others take the shortest
+  sim::Share drawn;  // the share of messages and syncs whose time is drawn; the others take the shortest
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
-// Of nodes that speak Maelstrom's protocol (docs/maelstrom.md).
+// Settings for nodes that speak Maelstrom's protocol (docs/maelstrom.md).
 struct ProgramSettings {
-  int first_node = 1;         // the number in its name: n1, or n0
+  int first_node = 1;         // 1 if the names begin at n1, 0 if at n0
   std::string topology;       // out of maelstrom::kTopologies; empty: total
-  Millis latency{0};          // mean, of messages between nodes and services, beside that of the world
+  Millis latency{0};          // the mean extra delay of messages among nodes and services
   std::string latency_dist;   // uniform or exponential; constant or empty
-  bool as_maelstrom = false;  // Maelstrom's rules, where ours differ on purpose
+  bool as_maelstrom = false;  // follow Maelstrom's rules where the harness's own differ
   // Limits of the checker `messages`; 0: none.
   double most_msgs_per_op = 0;
   Millis most_median_latency{0};
@@ -48,10 +48,11 @@ struct ProgramSettings {
 struct RunSettings {
   std::string workload = "cart";                // out of workloads::all_workloads()
   std::vector<std::string> nemeses = {"none"};  // out of nemesis::all_nemeses()
-  bool all_nemeses = false;                     // "all" was asked for: what this machine refuses is left out
+  bool all_nemeses = false;                     // --nemesis all: leave out what the hosts cannot do
   std::string target = "dynamo";                // System::name()
   int nodes = 5;                                // 1 to kMaxNodes
-  ClusterSettings cluster;                      // N, R, W, mode, merge, storage, planted bug, request time-out, seed
+  ClusterSettings cluster;                      // what concerns the store, and the seed
+  bool derived_quorums = false;                 // N, R and W follow from the nodes (Traits::every_node_is_a_replica)
   Millis time_limit{20'000};                    // length of the main phase
   double rate = 200;  // operations a second over all clients; 0: each client as fast as it is answered
   std::string coordination =
@@ -66,14 +67,15 @@ struct RunSettings {
   std::string kill_targets;                    // "one", "minority", "all"; empty: drawn for each kill
   std::string upgrade_from;                    // program that nodes run until they are upgraded; empty: the usual one
   Millis convergence_limit{30'000};            // fault-free time after which unequal replicas are a violation
+  Millis time_budget{60'000};                  // of the checkers that search for an order
   std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
   std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
   bool sim = false;                            // in the simulated world, on virtual time
   WorldSettings world;                         // of a simulated run
   ProgramSettings programs;
-  std::optional<nemesis::Schedule> schedule;  // its operations and faults instead of drawn ones
-  std::filesystem::path schedule_file;        // where it was read, for the command line
-  std::filesystem::path trace;                // of a simulated run: a line for each event; empty: none
+  std::optional<nemesis::Schedule> schedule;  // replayed instead of drawing operations and faults
+  std::filesystem::path schedule_file;        // where the schedule was read from
+  std::filesystem::path trace;                // a simulated run writes a line per event there
   bool json = false;                          // results on standard output, all else on standard error
   bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
   std::optional<std::string> dashboard;       // show the run in a browser, at this address; empty: the usual one
@@ -82,7 +84,7 @@ struct RunSettings {
   bool verbose = false;
 };
 
-inline constexpr int kClientsPerNode = 2;  // unless --concurrency says it
+inline constexpr int kClientsPerNode = 2;  // the default of --concurrency
 inline constexpr int kMaxNodes = 50;
 inline constexpr int kMaxConcurrency = 10'000;
 inline constexpr int kMaxKeys = 1'000'000;
@@ -94,34 +96,33 @@ RunSettings default_settings(const System& system);
 // Ranges and conflicts, the system's own limits included. The error is one line that names the thing and both numbers.
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
 
-// Every nemesis that these settings can take, each together with those before it; what they are set to does not count.
+// What --nemesis all stands for: each nemesis that fits the settings and the nemeses chosen before it.
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system);
 
 // What the keys of the workload hold: cart, counter, register or set.
 std::string data_of(const RunSettings& settings);
+bool has_transactions(const RunSettings& settings);
+bool changes_members(const RunSettings& settings);  // one of the nemeses does
 
-int majority(int replicas);
-// R and W are majorities unless somebody says otherwise: in mode lin, and where the workload is about them.
+// True if R and W default to majorities: in mode lin, and for workloads that test quorums.
 bool by_majorities(const RunSettings& settings);
 
-// The nodes of a program of the user's own are all replicas: how many there are, and what is a majority of them,
-// follows the number of nodes. Of other targets N is a setting, and stays as it is.
+// Call it after changing the number of nodes. If the quorums are derived, it adjusts them.
 void count_replicas(RunSettings& settings);
 
-// How many nodes, numbered behind the others, do not run at first and join: what the nemesis membership or the schedule
-// needs.
+// How many extra nodes the nemesis membership or the schedule needs. They get the last numbers, and join later.
 int spares_needed(const RunSettings& settings);
 std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
 
-// False where Maelstrom's rules are asked for, and it has none.
+// False under Maelstrom's rules, for the workloads in which Maelstrom makes no final reads.
 bool has_final_reads(const RunSettings& settings);
 
-// How the workloads register and cart go about it.
+// The variants of the workloads register and cart that these settings call for.
 workloads::Registers registers(const ClusterSettings& cluster);
 workloads::CartLayout cart_layout(const ClusterSettings& cluster);
 inline bool client_driven(const RunSettings& settings) { return settings.coordination == "client"; }
 
-// The settings as the nemesis wants them.
+// The part of the settings that the nemesis needs.
 nemesis::Settings nemesis_settings(const RunSettings& settings);
 
 // The first record of the history, promise table included.

@@ -24,10 +24,14 @@ add_library(harness_systems STATIC
   all.cc
   dynamo/dynamo_inspector.cc
   definite_errors.cc
-  reply.cc)
+  reply.cc
+  capabilities.cc
+  system.cc
+  dynamo/dynamo_admin.cc
+  dynamo/settings.cc)
 target_link_libraries(harness_systems
   PUBLIC workloads checkers
-  PRIVATE harness_hosts node_core
+  PRIVATE harness_hosts nemesis node_core
   PRIVATE PkgConfig::libevent PkgConfig::hiredis PkgConfig::tomlplusplus fmt::fmt)
 # These files include harness/hosts, whose names would collide with those of other files here in a unity build.
 set_source_files_properties(program/program_client.cc program/program_target.cc program/target_file.cc

@@ -1,16 +1,16 @@
+#include "harness/systems/all.h"
+
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <cstdlib>
 #include <sstream>
 
-#include "harness/systems/client.h"
 #include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/dynamo/settings.h"
 #include "harness/systems/program/maelstrom.h"
 #include "harness/systems/program/program_target.h"
 #include "harness/systems/redis/redis.h"
-#include "harness/systems/system.h"
 
 namespace harness {
 namespace {
@@ -35,19 +35,6 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
 }
 
 }  // namespace
-
-std::unique_ptr<Connector> System::connector(event_base* base, std::chrono::milliseconds /*timeout*/) const {
-  return std::make_unique<SocketConnector>(base);
-}
-
-std::unique_ptr<Connector> System::connector(event_base* base) const {
-  return connector(base, default_settings().request_timeout);
-}
-
-tl::expected<void, std::string> System::takes(const std::string& data, const std::vector<std::string>& known) const {
-  if (std::find(known.begin(), known.end(), data) != known.end()) return {};
-  return tl::unexpected(fmt::format("workload {}: {} takes {}", data, name(), fmt::join(known, ", ")));
-}
 
 const std::vector<SystemInfo>& all_systems() {
   static const std::vector<SystemInfo> kAll = {
@@ -77,5 +64,7 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
   return tl::unexpected(fmt::format("unknown target \"{}\": it is one of {}, or a file NAME.toml", name, known));
 }
+
+std::vector<FlagRow<ClusterSettings>> store_flags() { return dynamo_flags(); }
 
 }  // namespace harness

@@ -36,6 +36,7 @@ add_executable(harness_test
   run/recorder_test.cc
   run/routes_test.cc
   settings/settings_test.cc
+  settings/foreign_store_test.cc
   session/store_test.cc
   sim/audit_test.cc
   sim/client_driven_test.cc

@@ -7,6 +7,7 @@
 #include <ostream>
 #include <sstream>
 
+#include "harness/systems/dynamo/bugs.h"
 #include "harness/systems/system.h"
 #include "tests/system/program.h"
 

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "harness/hosts/local/local_hosts.h"
+#include "harness/systems/all.h"
 #include "harness/systems/system.h"
 #include "tests/system/program.h"
 
@@ -43,7 +44,7 @@ void check_sides() {
   harness::ClusterSettings settings;
   settings.storage = "memory";
   for (size_t i = 0; i < cluster.hosts().size(); ++i) {
-    auto started = cluster.start(cluster.hosts()[i].name, (*system)->command(settings, cluster.hosts(), i));
+    auto started = cluster.start(cluster.hosts()[i].name, (*system)->launch(settings, cluster.hosts(), i).node);
     ASSERT_TRUE(started.has_value()) << started.error();
   }
   for (const harness::Host& host : cluster.hosts()) {

@@ -50,8 +50,8 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
                            {"about", cluster_.about},
                            {"whole", cluster_.why_whole},
                            {"playground", cluster_.playground},
-                           {"members", cluster_.system.can("membership")},
-                           {"values", cluster_.playground && cluster_.system.inspector() != nullptr}};
+                           {"members", cluster_.system.can(Capability::kMembership)},
+                           {"values", cluster_.playground && cluster_.system.traits().inspector != nullptr}};
     return http::html(web::page(cluster_.title, "dashboard", checkers::to_json(data)));
   });
   server_.stream("/events");
@@ -135,7 +135,7 @@ Map Dashboard::node(const Host& host) const {
   Map shown{{"name", host.name},
             {"takes_part", cluster_.phases.roster().has(host.name)},
             {"answers", seen.answers},
-            {"port", cluster_.system.serves_outside() ? Value(int64_t{host.outside_port}) : Value()},
+            {"port", cluster_.system.traits().serves_outside ? Value(int64_t{host.outside_port}) : Value()},
             {"undo", names(cluster_.phases.faults().undone_by(host.name))}};
   for (const auto& [name, value] : seen.report.map()) {
     if (name != "members" && name != "shares" && name != "change") shown.emplace_back(name, value);
@@ -193,7 +193,7 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
     return tl::unexpected(fmt::format("{} cannot be done by hand", name));
   if (takes_nodes == fault.nodes.empty())
     return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
-  if (changes && !cluster_.system.can("membership"))
+  if (changes && !cluster_.system.can(Capability::kMembership))
     return tl::unexpected(fmt::format("nodes of {} neither come nor go", cluster_.system.name()));
   if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
   return cuts ? cut(fault.nodes, !reconnects) : fault;
@@ -251,7 +251,7 @@ void Dashboard::add_node(const http::Server::Reply& reply) {
 }
 
 void Dashboard::try_value(const http::Request& request, const http::Server::Reply& reply) {
-  const Inspector* inspector = cluster_.system.inspector();
+  const Inspector* inspector = cluster_.system.traits().inspector;
   const auto host = std::find_if(cluster_.hosts.begin(), cluster_.hosts.end(),
                                  [&](const Host& each) { return each.name == request.field("node"); });
   const std::string key = request.field("key");
@@ -263,7 +263,7 @@ void Dashboard::try_value(const http::Request& request, const http::Server::Repl
   const bool writes = request.fields.count("value") > 0;
   attempt->requests =
       writes ? inspector->put(key, request.field("value"), request.field("context")) : inspector->get(key);
-  attempt->connection = cluster_.connector.connect(*host, cluster_.system.greeting(), 0);
+  attempt->connection = cluster_.connector.connect(*host, cluster_.system.traits().greeting, 0);
   attempt->done = reply;
   attempt->began = cluster_.loop.now();
   tries_.insert(attempt);
@@ -278,7 +278,7 @@ void Dashboard::next_step(const std::shared_ptr<Try>& attempt) {
     if (outcome.answered) attempt->replies.push_back(outcome.reply);
     if (outcome.answered && attempt->replies.size() < attempt->requests.size()) return next_step(attempt);
     Value told = attempt->replies.empty() ? Value(Map{{"error", outcome.why}})
-                                          : cluster_.system.inspector()->answer(attempt->replies);
+                                          : cluster_.system.traits().inspector->answer(attempt->replies);
     told.set("milliseconds", attempt->milliseconds);
     attempt->done(http::json(checkers::to_json(told)));
     cluster_.loop.post([attempt] {});  // it ends after the call of its connection that this is

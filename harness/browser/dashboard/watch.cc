@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "harness/systems/dumps.h"
 
 namespace harness {
 
@@ -9,9 +10,9 @@ Watch::Watch(Loop& loop, Connector& connector, const System& system, const std::
              std::chrono::milliseconds ping_timeout)
     : loop_(loop),
       system_(system),
-      inspector_(system.inspector()),
+      inspector_(system.traits().inspector),
       timeout_(inspector_ == nullptr ? ping_timeout : kPatience) {
-  requests_ = inspector_ == nullptr ? std::vector<Request>{system.ping_request()} : inspector_->report_requests();
+  requests_ = inspector_ == nullptr ? std::vector<Request>{system.ping().request} : inspector_->report_requests();
   for (const Host& host : hosts) {
     auto& look = looks_[host.name];
     look = std::make_unique<Look>(loop, [this, &look] { ask(*look); });
@@ -57,7 +58,7 @@ void Watch::told(Look& look, const Connection::Outcome& outcome) {
   look.seen.report = std::move(*report);
   const int64_t table = look.seen.report["table"].integer();
   if (table > table_) return ask_for_ranges(look, table);
-  if (system_.can("dump") && loop_.now() >= look.next_page) return ask_for_page(look);
+  if (system_.can(Capability::kDump) && loop_.now() >= look.next_page) return ask_for_page(look);
   pause(look);
 }
 
@@ -76,7 +77,7 @@ void Watch::ask_for_ranges(Look& look, int64_t table) {
 
 void Watch::ask_for_page(Look& look) {
   look.next_page = loop_.now() + kPageInterval;
-  look.connection->send(system_.dump_request(look.cursor), kPatience,
+  look.connection->send(system_.traits().dumps->page_request(look.cursor), kPatience,
                         [this, &look](const Connection::Outcome& outcome) {
                           if (outcome.answered) read_page(look, outcome.reply);
                           pause(look);
@@ -86,7 +87,7 @@ void Watch::ask_for_page(Look& look) {
 void Watch::read_page(Look& look, const Reply& reply) {
   DumpReader reader;
   checkers::Dump dump;
-  const auto cursor = system_.read_dump_page(reply, reader, dump);
+  const auto cursor = system_.traits().dumps->read_page(reply, reader, dump);
   look.cursor = cursor ? *cursor : "0";
   if (!cursor) return look.found.clear();
   for (const checkers::Record& record : dump.records) {

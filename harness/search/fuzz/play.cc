@@ -5,9 +5,10 @@
 #include <algorithm>
 
 #include "harness/base/signals.h"
-#include "harness/maelstrom/simulated.h"
-#include "harness/run/phases.h"
 #include "harness/session/artifacts.h"
+#include "harness/session/possible_faults.h"
+#include "harness/session/session.h"
+#include "harness/session/simulated_testbed.h"
 
 namespace harness {
 
@@ -62,64 +63,44 @@ std::string to_folder(const FailureClass& failure) {
 
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system, const PlayOptions& options) {
   [[maybe_unused]] static const bool kKept = keep_memory();
-  auto schedule = settings.schedule ? *settings.schedule : nemesis::draw_schedule(nemesis_settings(settings));
+  auto schedule = schedule_of(settings);
   if (!schedule) return tl::unexpected(schedule.error());
-  std::filesystem::path logs;
-  if (!options.directory.empty() && system.can("standard-streams")) {
-    logs = options.directory / "nodes";
-    std::error_code ignored;
-    std::filesystem::create_directory(logs, ignored);
+  maelstrom::Cluster* programs = nullptr;  // stays null if the nodes are cores
+  const auto enough = [&] { return programs != nullptr && options.enough && options.enough(programs->said()); };
+  Session::Options setup{.schedule = std::move(*schedule)};
+  setup.watcher.interrupted = enough;
+  if (!options.directory.empty()) {
+    setup.history = options.directory / "history.jsonl";
+    if (system.can(Capability::kStandardStreams)) setup.nodes = options.directory / "nodes";
   }
-  const Simulated simulated = make_simulated(settings, system, logs);
-  sim::Simulation& simulation = *simulated.simulation;
-  maelstrom::Cluster* programs = simulated.cluster.get();  // null: nodes are cores
-  const Loop& loop = simulation.environment().loop;
-  tl::expected<std::unique_ptr<Recorder>, std::string> made =
-      options.directory.empty()
-          ? std::make_unique<Recorder>(test_info(settings, system), loop)
-          : Recorder::create(options.directory / "history.jsonl", test_info(settings, system), loop);
-  if (!made) return tl::unexpected(made.error());
-  Recorder& recorder = **made;
-  Phases::Watcher watcher;
-  const auto called_off = [&options, programs] {
-    if (Signals::interrupted()) return true;
-    return programs != nullptr &&
-           (!programs->refusal().empty() || (options.enough && options.enough(programs->said())));
-  };
-  watcher.interrupted = [&] { return simulation.over_budget() || called_off(); };
-  Phases phases(settings, system, simulation.environment(), recorder, *schedule, settings.schedule.has_value(),
-                watcher);
-  simulation.on_exit([&phases, programs](const ProcessEnd& end) {
-    phases.node_ended(end, programs == nullptr || end.expected ? "" : programs->last_words(end.host));
-  });
-  const auto failed = [programs](const std::string& why) {
-    return tl::unexpected(programs == nullptr || programs->refusal().empty() ? why : programs->refusal());
-  };
-  if (auto started = phases.start_nodes(); !started) return failed(started.error());
-  if (auto ran = phases.main_phase(); !ran) return failed(ran.error());
-  phases.heal();
-  phases.look_and_read();
-  phases.power_cycle();
-  if (!phases.ended()) simulation.finish_long_exchanges();
+  const auto made = Session::create(settings, system, std::move(setup));
+  if (!made) return tl::unexpected(made.error().message);
+  Session& session = **made;
+  programs = session.simulated()->programs();
+
+  if (auto done = session.start_nodes(); !done) return tl::unexpected(done.error().message);
+  if (auto done = session.run_phases(); !done) return tl::unexpected(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
-  if (called_off() || (phases.ended() && !simulation.over_budget())) return failed("interrupted");
-  for (checkers::NodeExit& broken : simulation.broken_contracts()) recorder.add(std::move(broken));
-  if (programs != nullptr) recorder.add(messages_record(*programs, settings.programs));
-  recorder.phase("end");
-  auto history = recorder.finish();
-  if (!history) return tl::unexpected(history.error());
+  const Testbed& testbed = session.testbed();
+  if (!testbed.refusal().empty()) return tl::unexpected(testbed.refusal());
+  if (Signals::interrupted() || enough() || (!session.is_complete() && !testbed.over_budget()))
+    return tl::unexpected(std::string("interrupted"));
+  auto history = session.finish();
+  if (!history) return tl::unexpected(history.error().message);
 
   Played played;
   played.history = std::move(*history);
   checkers::Judging how;
   if (!options.only.empty()) how.only = {options.only};
-  played.judgement = checkers::judge(played.history, how);
+  played.judgement = session.judge(played.history, 1, how);  // a search runs one process per processor already
+  if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
   played.failures = classes_of(played.judgement, programs != nullptr);
-  played.schedule = executed_schedule(settings, played.history, phases.faults().executed());
-  played.trace_hash = simulation.world().hash();
-  played.events = simulation.world().events();
-  if (const auto& budget = simulation.world().budget()) played.budget_used = budget->most_used();
-  played.virtual_time = simulation.world().now();
+  played.schedule = executed_schedule(settings, played.history, session.phases().faults().executed());
+  const sim::World& world = session.simulated()->world();
+  played.trace_hash = world.hash();
+  played.events = world.events();
+  if (const auto& budget = world.budget()) played.budget_used = budget->most_used();
+  played.virtual_time = world.now();
   if (programs != nullptr) played.said = programs->said();
   return played;
 }

@@ -9,6 +9,7 @@
 
 #include "harness/base/signals.h"
 #include "harness/settings/run_flags.h"
+#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 
@@ -279,7 +280,7 @@ class Shrinker {
   RunSettings under_other_luck() {
     RunSettings settings = settings_;
     settings.cluster.seed = ++lucks_;
-    if (settings.cluster.rare_paths != 0) settings.cluster.rare_paths = lucks_;
+    if (dynamo_of(settings.cluster).rare_paths != 0) dynamo_of(settings.cluster).rare_paths = lucks_;
     return settings;
   }
 
@@ -322,11 +323,11 @@ class Shrinker {
     const RunSettings& usual = options_.usual;
     const ClusterSettings& usual_cluster = usual.cluster;
     fewer_nemeses();
-    try_settings([&](RunSettings& s) { s.cluster.rare_paths = 0; });
+    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).rare_paths = 0; });
     try_settings([&](RunSettings& s) { s.coordination = usual.coordination; });
-    try_settings([&](RunSettings& s) { s.cluster.hints = true; });
-    try_settings([&](RunSettings& s) { s.cluster.anti_entropy = true; });
-    try_settings([&](RunSettings& s) { s.cluster.repair_first = true; });
+    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).hints = true; });
+    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).anti_entropy = true; });
+    try_settings([&](RunSettings& s) { dynamo_of(s.cluster).repair_first = true; });
     try_settings([&](RunSettings& s) { s.cluster.merge = usual_cluster.merge; });
     try_settings([&](RunSettings& s) { s.cluster.storage = usual_cluster.storage; });
     try_settings([&](RunSettings& s) { s.cluster.request_timeout = usual_cluster.request_timeout; });

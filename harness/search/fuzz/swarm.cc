@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/systems/dynamo/settings.h"
 #include "nemesis/nemesis.h"
 #include "workloads/workload.h"
 
@@ -21,7 +22,7 @@ std::string any_workload(const System& system, Random& random) {
   for (const auto& info : workloads::all_workloads()) {
     if (info.name != workloads::name_of(info.data)) continue;  // it draws from another
     const std::string name(info.name);
-    if (system.check(system.default_settings(), name, system.default_nodes())) names.push_back(name);
+    if (system.check(system.traits().settings, name, system.traits().nodes)) names.push_back(name);
   }
   return one_of(names, random);
 }
@@ -69,11 +70,11 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   const uint64_t merge = random.below(10);
   c.merge = merge == 0 ? "union" : merge == 1 ? "last-write-wins" : "observed-remove";
   c.storage = random.chance(80) ? "lmdb" : "memory";
-  c.hints = !random.chance(20);
+  dynamo_of(c).hints = !random.chance(20);
   if (data_of(s) == "cart" && random.chance(20)) c.cart_layout = "segregated";
-  if (random.chance(20)) c.ring = "equal:256";
+  if (random.chance(20)) dynamo_of(c).ring = "equal:256";
   draw_latencies(s, random);
-  if (random.chance(50)) c.rare_paths = 1 + random.below(1'000'000);
+  if (random.chance(50)) dynamo_of(c).rare_paths = 1 + random.below(1'000'000);
   c.request_timeout = Millis(300 + 100 * static_cast<int64_t>(random.below(8)));
 }
 
@@ -171,8 +172,8 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     RunSettings s = default_settings(system);
     s.sim = true;
     s.cluster.seed = seed;
-    s.cluster.bug = frame.bug;
-    s.cluster.mend = frame.mend;
+    dynamo_of(s.cluster).bug = frame.bug;
+    dynamo_of(s.cluster).mend = frame.mend;
     s.require_availability = frame.require_availability;
     s.workload = frame.workload.empty() ? any_workload(system, random) : frame.workload;
     if (frame.workload.empty() && frame.mode.empty() && random.chance(15)) s.workload = "register";  // for MODE lin

@@ -1,10 +1,11 @@
 // The planted bugs. Quorums and anti-entropy repair much, so each names a run in which its damage stays visible: the
 // fault that it needs, at a pace that gives it several chances in a few seconds.
+#include "harness/systems/dynamo/bugs.h"
+
 #include <algorithm>
 #include <charconv>
 #include <iterator>
 
-#include "harness/systems/system.h"
 #include "node/base/hash.h"
 
 namespace harness {

@@ -3,34 +3,49 @@
 #include <algorithm>
 #include <numeric>
 
+#include "harness/systems/dynamo/settings.h"
 #include "node/ring/ring.h"
 #include "node/ring/routing_table.h"
 
 namespace harness {
 
-std::vector<Arc> dynamo_ring(const ClusterSettings& settings, const std::vector<std::string>& members) {
-  node::Options options;
-  options.replicas = settings.replicas;
-  if (const auto kind = node::RingKind::parse(settings.ring)) options.ring = *kind;
-  for (const std::string& name : members) options.peers.push_back({name, "-"});
-  const node::RoutingTable table = node::RoutingTable::first(options);
-  std::vector<node::NodeIndex> all(table.members.size());
-  std::iota(all.begin(), all.end(), node::NodeIndex{0});
-  const node::Ring ring(table.points, all);
+namespace {
 
-  std::vector<Arc> arcs;
-  for (unsigned slot = 0; slot < node::kSlots;) {
-    const unsigned end = ring.end(static_cast<node::Slot>(slot));
-    Arc arc{static_cast<double>(slot) / node::kSlots, static_cast<double>(end) / node::kSlots, {}};
-    const auto& walk = ring.walk(static_cast<node::Slot>(slot));
-    const size_t homes = std::min(walk.size(), static_cast<size_t>(settings.replicas));
-    for (size_t i = 0; i < homes; ++i) arc.homes.push_back(table.members[walk[i]].name);
-    arcs.push_back(std::move(arc));
-    slot = end;
+class DynamoRing : public RingLayout {
+ public:
+  std::vector<Arc> arcs(const ClusterSettings& settings, const std::vector<std::string>& members) const override {
+    node::Options options;
+    options.replicas = settings.replicas;
+    if (const auto kind = node::RingKind::parse(dynamo_of(settings).ring)) options.ring = *kind;
+    for (const std::string& name : members) options.peers.push_back({name, "-"});
+    const node::RoutingTable table = node::RoutingTable::first(options);
+    std::vector<node::NodeIndex> all(table.members.size());
+    std::iota(all.begin(), all.end(), node::NodeIndex{0});
+    const node::Ring ring(table.points, all);
+
+    std::vector<Arc> arcs;
+    for (unsigned slot = 0; slot < node::kSlots;) {
+      const unsigned end = ring.end(static_cast<node::Slot>(slot));
+      Arc arc{static_cast<double>(slot) / node::kSlots, static_cast<double>(end) / node::kSlots, {}};
+      const auto& walk = ring.walk(static_cast<node::Slot>(slot));
+      const size_t homes = std::min(walk.size(), static_cast<size_t>(settings.replicas));
+      for (size_t i = 0; i < homes; ++i) arc.homes.push_back(table.members[walk[i]].name);
+      arcs.push_back(std::move(arc));
+      slot = end;
+    }
+    return arcs;
   }
-  return arcs;
-}
 
-double place_on_dynamo_ring(const std::string& key) { return static_cast<double>(node::slot_of(key)) / node::kSlots; }
+  double position(const std::string& key) const override {
+    return static_cast<double>(node::slot_of(key)) / node::kSlots;
+  }
+};
+
+}  // namespace
+
+const RingLayout& dynamo_ring() {
+  static const DynamoRing kRing;
+  return kRing;
+}
 
 }  // namespace harness

@@ -44,51 +44,43 @@ Placeholders client_placeholders(const TargetFile& target, std::chrono::millisec
            {"timeout", fmt::format("{:g}", std::chrono::duration<double>(timeout).count())}}};
 }
 
+Traits traits_of(const TargetFile& target) {
+  using std::chrono::seconds;
+  Traits traits{.name = target.name,
+                .capabilities = {Capability::kBlackBox},
+                .data = target.workloads,
+                .nodes = target.nodes,
+                .memory_mb = target.memory_mb,
+                .starts_one_by_one = target.one_by_one,
+                .starts_within = seconds(target.start_seconds),
+                .stops_within = seconds(target.stop_seconds),
+                // A linearizable store needs it too: a write without an answer may take effect between two final reads.
+                .settles_within = seconds(target.settle_seconds)};
+  if (target.survives_kill) traits.capabilities.push_back(Capability::kRestart);
+  if (!target.linearizable) traits.capabilities.push_back(Capability::kSloppy);
+  ClusterSettings& settings = traits.settings;
+  settings.replicas = target.nodes;
+  settings.read_quorum = settings.write_quorum = target.linearizable ? majority(target.nodes) : 1;
+  settings.mode = target.linearizable ? "lin" : "sloppy";
+  settings.plain = !target.linearizable;
+  settings.isolation = target.isolation;
+  settings.storage = target.survives_kill ? "disk" : "memory";
+  settings.request_timeout = target.timeout;
+  return traits;
+}
+
 class ProgramTarget : public System {
  public:
-  ProgramTarget(TargetFile target, Words become) : target_(std::move(target)), become_(std::move(become)) {}
+  ProgramTarget(TargetFile target, Words become)
+      : System(traits_of(target)), target_(std::move(target)), become_(std::move(become)) {}
 
-  std::string_view name() const override { return target_.name; }
-  std::vector<std::string> capabilities() const override {
-    std::vector<std::string> all = {"black-box"};
-    if (target_.survives_kill) all.emplace_back("restart");
-    if (!target_.linearizable) all.emplace_back("sloppy");  // where two values met, either may have won
-    return all;
+  Launch launch(const ClusterSettings& /*settings*/, const std::vector<Host>& hosts, size_t index) const override {
+    const Placeholders known = placeholders(target_, hosts, index);
+    return {.node = as_user(*fill_in(target_.node, known)),
+            .sidecar = as_user(*fill_in(target_.sidecar, known)),
+            .ready = *fill_in(target_.ready, known),
+            .initialise = *fill_in(target_.initialise, known)};
   }
-
-  ClusterSettings default_settings() const override {
-    ClusterSettings settings;
-    settings.replicas = target_.nodes;
-    settings.read_quorum = settings.write_quorum = target_.linearizable ? target_.nodes / 2 + 1 : 1;
-    settings.mode = target_.linearizable ? "lin" : "sloppy";
-    settings.plain = !target_.linearizable;
-    settings.isolation = target_.isolation;
-    settings.storage = target_.survives_kill ? "disk" : "memory";
-    settings.request_timeout = target_.timeout;
-    return settings;
-  }
-  int default_nodes() const override { return target_.nodes; }
-
-  Status check(const ClusterSettings& /*settings*/, const std::string& workload, int /*nodes*/) const override {
-    return takes(workload, target_.workloads);
-  }
-
-  Words command(const ClusterSettings& /*settings*/, const std::vector<Host>& hosts, size_t index) const override {
-    return on_host(target_.node, hosts, index);
-  }
-  Words sidecar_command(const std::vector<Host>& hosts, size_t index) const override {
-    return target_.sidecar.empty() ? Words{} : on_host(target_.sidecar, hosts, index);
-  }
-  Words initial_command(const std::vector<Host>& hosts) const override {
-    return *fill_in(target_.initialise, placeholders(target_, hosts, 0));
-  }
-  Words ready_command(const std::vector<Host>& hosts, size_t index) const override {
-    return *fill_in(target_.ready, placeholders(target_, hosts, index));
-  }
-  std::chrono::milliseconds stops_within() const override { return std::chrono::seconds(target_.stop_seconds); }
-  int memory_mb() const override { return target_.memory_mb; }
-  bool starts_one_by_one() const override { return target_.one_by_one; }
-  std::chrono::milliseconds starts_within() const override { return std::chrono::seconds(target_.start_seconds); }
 
   static Placeholders placeholders(const TargetFile& target, const std::vector<Host>& hosts, size_t index) {
     const Host& own = hosts[index];
@@ -107,39 +99,26 @@ class ProgramTarget : public System {
       return std::make_unique<SocketConnector>(base, protocol == Protocol::kHttp ? http_wire() : resp_wire());
     return std::make_unique<ProgramConnector>(base, *fill_in(target_.client, client_placeholders(target_, timeout)));
   }
-  std::vector<Request> greeting() const override { return {}; }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
     return template_script(target_.requests, workloads::name_of(operation.kind), json_script(operation));
   }
-  // Linearizable stores too: until then a write without an answer may still take effect, between two reads.
-  std::chrono::milliseconds settles_within() const override { return std::chrono::seconds(target_.settle_seconds); }
-  Request ping_request() const override {
-    const std::string& data = target_.workloads.front();
-    const Request ping = json_ping(data);
-    return target_.requests.protocol == Protocol::kNone ? ping : filled_request(target_.requests, data, ping);
+  // Over a protocol the node itself answers, so any answer shows that it is there.
+  Question ping() const override {
+    const Request request = json_ping(target_.workloads.front());
+    if (target_.requests.protocol == Protocol::kNone) return {request, is_alive};
+    return {filled_request(target_.requests, target_.workloads.front(), request), [](const Reply&) { return true; }};
   }
-  // By a protocol the node itself answers: it is there, whatever it says.
-  bool answers_ping(const Reply& reply) const override {
-    return target_.requests.protocol != Protocol::kNone || is_alive(reply);
-  }
-  bool is_ready(const Reply& reply, std::chrono::milliseconds /*calm*/) const override {
-    if (target_.requests.protocol == Protocol::kNone) return is_alive(reply);
-    return is_ready_answer(target_.requests, target_.workloads.front(), reply);
-  }
-
-  Request dump_request(const std::string& /*cursor*/) const override { return ping_request(); }
-  tl::expected<std::string, std::string> read_dump_page(const Reply& /*reply*/, DumpReader& /*reader*/,
-                                                        checkers::Dump& /*dump*/) const override {
-    return tl::unexpected(std::string("replicas of a target file cannot be dumped"));
+  Question ready(std::chrono::milliseconds /*calm*/) const override {
+    if (target_.requests.protocol == Protocol::kNone) return ping();
+    return {ping().request,
+            [this](const Reply& reply) { return is_ready_answer(target_.requests, target_.workloads.front(), reply); }};
   }
 
  private:
-  Words on_host(const Words& command, const std::vector<Host>& hosts, size_t index) const {
-    Words words = become_;
-    const Words filled = *fill_in(command, placeholders(target_, hosts, index));
-    words.insert(words.end(), filled.begin(), filled.end());
-    return words;
+  Words as_user(Words command) const {
+    if (!command.empty()) command.insert(command.begin(), become_.begin(), become_.end());
+    return command;
   }
 
   const TargetFile target_;

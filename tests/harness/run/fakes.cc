@@ -12,6 +12,8 @@
 
 #include "harness/systems/resp.h"
 
+#include "harness/systems/dumps.h"
+
 namespace harness::fake {
 
 using checkers::EventType;
@@ -96,31 +98,47 @@ std::unique_ptr<Script> FakeSystem::script(const workloads::Operation& operation
   return std::make_unique<FakeScript>(operation);
 }
 
-tl::expected<std::string, std::string> FakeSystem::read_dump_page(const Reply& reply, DumpReader& /*reader*/,
-                                                                  checkers::Dump& dump) const {
-  if (reply.kind == Reply::Kind::kError) return tl::unexpected(reply.text);
-  std::istringstream keys(reply.text);
-  for (std::string key; std::getline(keys, key, ',');) {
-    if (key.ends_with('!')) {  // belongs to another node
-      ++dump.strays;
-      key.pop_back();
+namespace {
+
+// A dump is a status with keys, separated by commas. Each key is a record whose version is its own name.
+class FakeDumps : public Dumps {
+ public:
+  Request page_request(const std::string& cursor) const override { return {"DUMP", cursor}; }
+  Parsed<std::string> read_page(const Reply& reply, DumpReader& /*reader*/, checkers::Dump& dump) const override {
+    if (reply.kind == Reply::Kind::kError) return tl::unexpected(reply.text);
+    std::istringstream keys(reply.text);
+    for (std::string key; std::getline(keys, key, ',');) {
+      if (key.ends_with('!')) {  // belongs to another node
+        ++dump.strays;
+        key.pop_back();
+      }
+      checkers::Record record;
+      record.key = key;
+      checkers::Value version;
+      version.set("id", key);
+      version.set("value", key);
+      record.versions = {version};
+      if (const size_t home = key.find('>'); home != std::string::npos) {  // a hint
+        record.home = key.substr(home + 1);
+        record.key = key.substr(0, home);
+        dump.hints.push_back(std::move(record));
+      } else {
+        dump.records.push_back(std::move(record));
+      }
     }
-    checkers::Record record;
-    record.key = key;
-    checkers::Value version;
-    version.set("id", key);
-    version.set("value", key);
-    record.versions = {version};
-    if (const size_t home = key.find('>'); home != std::string::npos) {  // a hint
-      record.home = key.substr(home + 1);
-      record.key = key.substr(0, home);
-      dump.hints.push_back(std::move(record));
-    } else {
-      dump.records.push_back(std::move(record));
-    }
+    return "0";
   }
-  return "0";
-}
+};
+const FakeDumps kFakeDumps;
+
+}  // namespace
+
+FakeSystem::FakeSystem()
+    : System({.name = "fake",
+              .capabilities = {Capability::kDump, Capability::kOperationIds, Capability::kRestart},
+              .data = {"cart", "counter", "register", "set"},
+              .every_node_is_a_replica = false,
+              .dumps = &kFakeDumps}) {}
 
 workloads::Operation FakeWorkload::final_read(const std::string& key) const {
   workloads::Operation operation;

@@ -51,23 +51,13 @@ class Node {
 // the operation has a session, else it is info (a read: fail).
 class FakeSystem : public System {
  public:
-  std::string_view name() const override { return "fake"; }
-  std::vector<std::string> capabilities() const override { return abilities; }
-  std::vector<std::string> abilities = {"dump", "operation-ids", "restart"};
-  // Storage "server" has one under each node.
-  std::vector<std::string> storage_command(const ClusterSettings& settings, const Host&) const override {
-    return settings.storage == "server" ? std::vector<std::string>{"true"} : std::vector<std::string>{};
+  FakeSystem();
+  void add(Capability capability) { traits_.capabilities.push_back(capability); }
+  // With the storage "server" there is a storage server under each node.
+  Launch launch(const ClusterSettings& settings, const std::vector<Host>&, size_t) const override {
+    return {.node = {"true"}, .storage = settings.storage == "server" ? Launch::Words{"true"} : Launch::Words{}};
   }
-  tl::expected<void, std::string> check(const ClusterSettings&, const std::string&, int) const override { return {}; }
-  std::vector<std::string> command(const ClusterSettings&, const std::vector<Host>&, size_t) const override {
-    return {"true"};
-  }
-  std::vector<Request> greeting() const override { return {}; }
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override;
-  Request dump_request(const std::string& cursor) const override { return {"DUMP", cursor}; }
-  // A dump is a status: keys, separated by commas; each is a record with its own name as version.
-  tl::expected<std::string, std::string> read_dump_page(const Reply& reply, DumpReader& reader,
-                                                        checkers::Dump& dump) const override;
 };
 
 // Draws the operation `sample` again and again.

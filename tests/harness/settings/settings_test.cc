@@ -7,6 +7,7 @@
 
 #include "harness/base/shell.h"
 #include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/dynamo/settings.h"
 #include "harness/systems/program/maelstrom.h"
 #include "harness/systems/redis/redis.h"
 #include "tests/harness/run/fakes.h"
@@ -20,6 +21,10 @@ class SettingsTest : public testing::Test {
  protected:
   std::string error() const {
     auto valid = validate(settings_, system_);
+    return valid ? "" : valid.error();
+  }
+  std::string dynamo_error() const {
+    auto valid = validate(settings_, *make_dynamo("dynamo-node", ""));
     return valid ? "" : valid.error();
   }
   fake::FakeSystem system_;
@@ -115,11 +120,10 @@ TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
 }
 
 TEST_F(SettingsTest, AMendedPartIsALibrary) {
-  system_.abilities.emplace_back("mended-parts");
-  settings_.cluster.mend = "/nowhere/part.so";
-  EXPECT_EQ(error(), "--mend /nowhere/part.so: there is no such file, or it cannot be read");
-  settings_.cluster.mend = "/dev/null";
-  EXPECT_EQ(error(), "--mend /dev/null is no shared library: `harness lab check` compiles one");
+  dynamo_of(settings_.cluster).mend = "/nowhere/part.so";
+  EXPECT_EQ(dynamo_error(), "--mend /nowhere/part.so: there is no such file, or it cannot be read");
+  dynamo_of(settings_.cluster).mend = "/dev/null";
+  EXPECT_EQ(dynamo_error(), "--mend /dev/null is no shared library: `harness lab check` compiles one");
 }
 
 TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
@@ -140,7 +144,7 @@ TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
   EXPECT_EQ(error(), "");
   settings_.nemeses = {"kill-ackers"};
   EXPECT_EQ(error(), "nemesis kill-ackers needs replies that name who acknowledged, and those of fake do not");
-  system_.abilities.emplace_back("acks");
+  system_.add(Capability::kAcks);
   EXPECT_EQ(error(), "");
 }
 
@@ -185,7 +189,7 @@ TEST_F(SettingsTest, TheCommandThatRepeatsARunSaysWhatIsUnusualAndTheSeed) {
   settings_.nemeses = {"partition", "kill"};
   settings_.cluster.seed = 7;
   settings_.cluster.mode = "strict";
-  settings_.cluster.hints = false;
+  dynamo_of(settings_.cluster).hints = false;
   settings_.time_limit = 1min;
   EXPECT_EQ(
       command_line(settings_, system_),
@@ -259,7 +263,7 @@ TEST_F(SettingsTest, TheScheduleHeaderHoldsEverySetting) {
 TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
   settings_.sim = true;
   EXPECT_EQ(error(), "--sim: the target is fake, whose nodes cannot be simulated");
-  system_.abilities.emplace_back("simulation");
+  system_.add(Capability::kSimulation);
   EXPECT_EQ(error(), "");
   settings_.cluster.storage = "server";
   EXPECT_EQ(error(), "--sim: storage server is not simulated: take redis, lmdb or memory");
@@ -281,19 +285,18 @@ TEST_F(SettingsTest, FaultsThatOnlyASimulatedWorldCanHaveNeedOne) {
 }
 
 TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {
-  system_.abilities.emplace_back("repair");
   settings_.nemeses = {"lose-disk"};
-  EXPECT_EQ(error(), "");
-  settings_.cluster.anti_entropy = false;
+  EXPECT_EQ(dynamo_error(), "");
+  dynamo_of(settings_.cluster).anti_entropy = false;
   EXPECT_EQ(
-      error(),
+      dynamo_error(),
       "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised");
 }
 
 // A change is agreed on by a majority of the members that remembers what it voted for.
 TEST_F(SettingsTest, MembersDoNotChangeWhereMostDisksAreWipedAtOnce) {
   const std::string nothing = "nothing is promised";
-  const auto refused = [&] { return error().find(nothing) != std::string::npos; };
+  const auto refused = [&] { return dynamo_error().find(nothing) != std::string::npos; };
   settings_.nemeses = {"membership", "lose-disk"};
   EXPECT_FALSE(refused()) << "one of five";
   settings_.nemeses = {"membership", "lose-many-disks"};
@@ -316,13 +319,13 @@ TEST(DynamoSettings, AnExperimentNeedsWhatItMeasuresToBeLeftAlone) {
     const auto valid = validate(settings, *dynamo);
     return valid ? "" : valid.error();
   };
-  settings.cluster.experiment = "shrinking";
-  EXPECT_EQ(error(), "unknown experiment \"shrinking\": it is one of non-expanding");
-  settings.cluster.experiment = "non-expanding";
+  dynamo_of(settings.cluster).experiment = "shrinking";
+  EXPECT_EQ(error(), "unknown experiment \"shrinking\": there are non-expanding");
+  dynamo_of(settings.cluster).experiment = "non-expanding";
   EXPECT_EQ(error(),
-            "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they mend what it measures");
+            "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures");
   settings.cluster.mode = "strict";
-  settings.cluster.hints = settings.cluster.anti_entropy = false;
+  dynamo_of(settings.cluster).hints = dynamo_of(settings.cluster).anti_entropy = false;
   EXPECT_EQ(error(), "");
 }
 
@@ -338,7 +341,7 @@ TEST_F(SettingsTest, ALayoutIsOneOfCartsAndARingOneOfDynamo) {
   settings_.cluster.cart_layout = "object";
   const auto redis = make_redis("redis-server");
   RunSettings settings = default_settings(*redis);
-  settings.cluster.ring = "equal";
+  dynamo_of(settings.cluster).ring = "equal";
   const auto valid = validate(settings, *redis);
   ASSERT_FALSE(valid);
   EXPECT_EQ(valid.error(), "--ring equal has no effect: the target is redis");
@@ -388,7 +391,8 @@ TEST_F(SettingsTest, IncrementsAreSentAgainToWhoIsToldTheirIds) {
   EXPECT_FALSE(counts());
   const auto redis = make_redis("redis-server");
   EXPECT_EQ(settings_of({{"workload", "retried-counter"}}, *redis).error(),
-            "workload retried-counter sends increments again, and nodes of redis are not told which they know");
+            "workload retried-counter sends increments again, and nodes of redis cannot recognise one that they "
+            "already have");
 }
 
 TEST_F(SettingsTest, OneRedisServerIsJudgedForLinearizability) {

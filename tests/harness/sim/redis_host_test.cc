@@ -4,6 +4,7 @@
 
 #include "harness/search/fuzz/campaign.h"
 #include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/dynamo/settings.h"
 #include "node/bugs.h"
 
 namespace harness {
@@ -19,7 +20,7 @@ std::string violations_on_redis(const std::string& faults, const std::string& bu
   settings.sim = true;
   settings.nodes = settings.cluster.replicas = settings.cluster.read_quorum = settings.cluster.write_quorum = 1;
   settings.cluster.storage = "redis";
-  settings.cluster.bug = bug;
+  dynamo_of(settings.cluster).bug = bug;
   settings.time_limit = std::chrono::seconds(30);
   std::string lines;
   for (int cart = 0; cart < 100; ++cart) lines += "@0.000s p0 cart.add cart:" + std::to_string(cart) + " milk 1\n";

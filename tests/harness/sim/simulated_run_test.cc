@@ -10,6 +10,7 @@
 #include "harness/session/run.h"
 #include "harness/sim/world.h"
 #include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/dynamo/settings.h"
 #include "nemesis/schedule.h"
 #include "node/wire/message.h"
 #include "tests/harness/run/fakes.h"
@@ -182,7 +183,7 @@ TEST_F(SimulatedRun, TheCleanNodeKeepsItsPromisesAndAPlantedBugDoesNot) {
   RunSettings clean = settings("cart", {"kill"}, 1);
   clean.kill_targets = "all";
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kValid);
-  clean.cluster.bug = "persist-late";
+  dynamo_of(clean.cluster).bug = "persist-late";
   EXPECT_EQ(play(clean).verdict, checkers::Verdict::kInvalid);
 }
 
@@ -199,7 +200,7 @@ TEST_F(SimulatedRun, OfSegregatedCartsIsValidAndAPlantedBugIsFoundInThem) {
   killed.cluster.cart_layout = "segregated";
   killed.kill_targets = "all";
   EXPECT_EQ(play(killed).verdict, checkers::Verdict::kValid);
-  killed.cluster.bug = "persist-late";
+  dynamo_of(killed.cluster).bug = "persist-late";
   EXPECT_EQ(play(killed).verdict, checkers::Verdict::kInvalid);
 }
 

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "harness/systems/all.h"
 #include "harness/systems/dump_json.h"
 #include "harness/systems/system.h"
 #include "tests/harness/systems/replies.h"

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/bugs.h"
+#include "harness/systems/dynamo/settings.h"
 #include "tests/harness/systems/replies.h"
 
 namespace harness {
@@ -40,10 +43,10 @@ std::string refusal(const System& system, const ClusterSettings& settings, const
 TEST(Dynamo, ANodeIsToldItsNameItsPeersAndTheSettings) {
   ClusterSettings settings;
   settings.read_quorum = 1;
-  settings.hints = false;
+  dynamo_of(settings).hints = false;
   std::vector<Host> two = hosts(2);
   two[1].listen_fd = 9;
-  EXPECT_EQ(joined(dynamo_system()->command(settings, two, 1)),
+  EXPECT_EQ(joined(dynamo_system()->launch(settings, two, 1).node),
             "/bin/sh --name n2 --listen 10.0.0.2:7000 --listen-fd 9 --peers n1=10.0.0.1:7000,n2=10.0.0.2:7000 "
             "--replicas 3 --read-quorum 1 --write-quorum 2 --mode sloppy --merge observed-remove --storage lmdb "
             "--data /data/n2 --hints off --anti-entropy on --request-timeout 1000 --debug-commands");
@@ -51,11 +54,11 @@ TEST(Dynamo, ANodeIsToldItsNameItsPeersAndTheSettings) {
 
 TEST(Dynamo, StrictModeARingAndAPlantedBugReachTheNode) {
   ClusterSettings settings;
-  settings.ring = "equal:256";
-  EXPECT_NE(joined(dynamo_system()->command(settings, hosts(1), 0)).find("--ring equal:256"), std::string::npos);
+  dynamo_of(settings).ring = "equal:256";
+  EXPECT_NE(joined(dynamo_system()->launch(settings, hosts(1), 0).node).find("--ring equal:256"), std::string::npos);
   settings.mode = "strict";
-  settings.bug = "persist-late";
-  const std::string line = joined(dynamo_system()->command(settings, hosts(1), 0));
+  dynamo_of(settings).bug = "persist-late";
+  const std::string line = joined(dynamo_system()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--mode strict"), std::string::npos) << line;
   EXPECT_NE(line.find("--bug persist-late"), std::string::npos) << line;
   EXPECT_EQ(line.find("--listen-fd"), std::string::npos) << line;
@@ -67,32 +70,22 @@ TEST(Dynamo, ModeLinIsForRegisters) {
   EXPECT_TRUE(dynamo_system()->check(settings, "register", 5));
   EXPECT_EQ(dynamo_system()->check(settings, "cart", 5).error(),
             "mode lin is for registers, and the workload is cart: take --workload register");
-  EXPECT_NE(joined(dynamo_system()->command(settings, hosts(1), 0)).find("--mode lin"), std::string::npos);
+  EXPECT_NE(joined(dynamo_system()->launch(settings, hosts(1), 0).node).find("--mode lin"), std::string::npos);
 }
 
 TEST(Dynamo, ASettingThatDoesNotFitIsNamedWithItsLimit) {
   const ClusterSettings good;
   EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 5), "accepted");
-  EXPECT_EQ(refusal(*dynamo_system(), good, "cart", 2), "replicas 3 exceeds nodes 2");
   EXPECT_EQ(refusal(*dynamo_system(), good, "queue", 5), "workload queue: dynamo takes cart, counter, register, set");
   ClusterSettings bad = good;
-  bad.read_quorum = 4;
-  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "read_quorum 4 exceeds replicas 3");
-  bad = good;
-  bad.write_quorum = 0;
-  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "write_quorum 0 is less than 1");
-  bad = good;
   bad.storage = "aof";
   EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5),
-            "unknown storage \"aof\": it is one of memory, lmdb, redis, redis-everysec");
+            "unknown storage \"aof\": there are memory, lmdb, redis, redis-everysec");
   bad = good;
-  bad.merge = "newest";
-  EXPECT_NE(refusal(*dynamo_system(), bad, "cart", 5), "accepted");
+  dynamo_of(bad).ring = "round:5";
+  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "unknown ring \"round\": there are tokens, equal");
   bad = good;
-  bad.ring = "round:5";
-  EXPECT_EQ(refusal(*dynamo_system(), bad, "cart", 5), "unknown ring \"round\": it is one of tokens, equal");
-  bad = good;
-  bad.bug = "eat-my-data";
+  dynamo_of(bad).bug = "eat-my-data";
   EXPECT_NE(refusal(*dynamo_system(), bad, "cart", 5), "accepted");
 }
 
@@ -101,53 +94,44 @@ TEST(Dynamo, OnRedisEachNodeHasAServerOfItsOwn) {
   one[0].storage_ip = "127.0.0.1";
   one[0].storage_port = 6379;
   ClusterSettings settings;
-  EXPECT_TRUE(dynamo_system()->storage_command(settings, one[0]).empty());
+  EXPECT_TRUE(dynamo_system()->launch(settings, one, 0).storage.empty());
   settings.storage = "redis";
   EXPECT_EQ(refusal(*dynamo_system(), settings, "cart", 5), "accepted");
-  const std::string node = joined(dynamo_system()->command(settings, one, 0));
+  const std::string node = joined(dynamo_system()->launch(settings, one, 0).node);
   EXPECT_NE(node.find("--storage redis://127.0.0.1:6379"), std::string::npos) << node;
   EXPECT_EQ(node.find("--data"), std::string::npos) << node;
-  std::string server = joined(dynamo_system()->storage_command(settings, one[0]));
+  std::string server = joined(dynamo_system()->launch(settings, one, 0).storage);
   EXPECT_NE(server.find("--bind 127.0.0.1 --port 6379 --dir /data/n1"), std::string::npos) << server;
   EXPECT_NE(server.find("--appendonly yes --appendfsync always"), std::string::npos) << server;
   settings.storage = "redis-everysec";
-  server = joined(dynamo_system()->storage_command(settings, one[0]));
+  server = joined(dynamo_system()->launch(settings, one, 0).storage);
   EXPECT_NE(server.find("--appendonly yes --appendfsync everysec"), std::string::npos) << server;
 }
 
 TEST(Redis, OneServerSyncsBeforeItAnswersUnlessItIsToKeepNothing) {
-  ClusterSettings settings = redis()->default_settings();
-  std::string line = joined(redis()->command(settings, hosts(1), 0));
+  ClusterSettings settings = redis()->traits().settings;
+  std::string line = joined(redis()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--bind 10.0.0.1 --port 7000 --dir /data/n1"), std::string::npos) << line;
   EXPECT_NE(line.find("--save '' --appendonly yes --appendfsync always"), std::string::npos) << line;
   settings.storage = "memory";
-  line = joined(redis()->command(settings, hosts(1), 0));
+  line = joined(redis()->launch(settings, hosts(1), 0).node);
   EXPECT_NE(line.find("--save '' --appendonly no"), std::string::npos) << line;
 }
 
 TEST(Redis, WhatOneServerCannotDoIsRefusedWithTheReason) {
-  const ClusterSettings good = redis()->default_settings();
+  const ClusterSettings good = redis()->traits().settings;
   EXPECT_EQ(refusal(*redis(), good, "register", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "counter", 1), "accepted");
   EXPECT_EQ(refusal(*redis(), good, "set", 1), "accepted");
-  EXPECT_EQ(refusal(*redis(), good, "cart", 1),
-            "redis has no carts that merge: --target redis takes register, counter and set");
+  EXPECT_EQ(refusal(*redis(), good, "cart", 1), "workload cart: redis takes register, counter, set");
   EXPECT_EQ(refusal(*redis(), good, "register", 5), "nodes 5: the target redis is one redis-server");
   ClusterSettings bad = good;
-  bad.replicas = 3;
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1),
-            "replicas 3, read_quorum 1, write_quorum 1: one redis-server has one copy, all are 1");
-  bad = good;
   bad.mode = "sloppy";
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1),
-            "mode sloppy: one redis-server has no other nodes to stand in for it, and is linearizable");
+  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "--sloppy has no effect: one redis-server is linearizable");
   bad = good;
   bad.storage = "lmdb";
   EXPECT_EQ(refusal(*redis(), bad, "register", 1),
             "unknown storage \"lmdb\": with redis it is aof (synced before each reply) or memory");
-  bad = good;
-  bad.bug = "forget-hints";
-  EXPECT_EQ(refusal(*redis(), bad, "register", 1), "bug \"forget-hints\": bugs are planted in dynamo-node alone");
 }
 
 TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {
@@ -155,7 +139,7 @@ TEST(Systems, EveryListedOneCanBeMadeAndAcceptsItsOwnDefaults) {
     const auto made = make_system(info.name, "/bin/sh");
     ASSERT_TRUE(made) << made.error();
     EXPECT_EQ((*made)->name(), info.name);
-    EXPECT_EQ(refusal(**made, (*made)->default_settings(), "counter", (*made)->default_nodes()), "accepted");
+    EXPECT_EQ(refusal(**made, (*made)->traits().settings, "counter", (*made)->traits().nodes), "accepted");
   }
 }
 
@@ -168,7 +152,7 @@ TEST(Systems, AnUnknownNameOrAMissingProgramIsAnError) {
 TEST(Bugs, EachIsKnownToTheNodesSystem) {
   for (const BugInfo& bug : all_bugs()) {
     ClusterSettings settings;
-    settings.bug = bug.name;
+    dynamo_of(settings).bug = bug.name;
     EXPECT_EQ(refusal(*dynamo_system(), settings, "cart", 5), "accepted") << bug.name;
     EXPECT_NE(bug.flags.find("--workload "), std::string_view::npos) << bug.name;
     EXPECT_FALSE(bug.checker.empty()) << bug.name;
@@ -184,10 +168,10 @@ TEST(DynamoReady, OnceAllHaveHeardEachOtherSinceItIsCalm) {
     };
     return array({member("n1", "up", "0"), member("n2", state, milliseconds)});
   };
-  EXPECT_TRUE(dynamo->is_ready(ring("up", "80"), std::chrono::milliseconds(80)));
-  EXPECT_FALSE(dynamo->is_ready(ring("up", "81"), std::chrono::milliseconds(80)));
-  EXPECT_FALSE(dynamo->is_ready(ring("down", "10"), std::chrono::milliseconds(80)));
-  EXPECT_FALSE(dynamo->is_ready(array({}), std::chrono::milliseconds(80)));
+  EXPECT_TRUE(dynamo->ready(std::chrono::milliseconds(80)).is_yes(ring("up", "80")));
+  EXPECT_FALSE(dynamo->ready(std::chrono::milliseconds(80)).is_yes(ring("up", "81")));
+  EXPECT_FALSE(dynamo->ready(std::chrono::milliseconds(80)).is_yes(ring("down", "10")));
+  EXPECT_FALSE(dynamo->ready(std::chrono::milliseconds(80)).is_yes(array({})));
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/settings.h"
 
 namespace harness {
 namespace {
@@ -58,7 +60,7 @@ TEST(Anomalies, LastWriteWinsLosesAdditionsUnionBringsItemsBackAndObservedRemove
 TEST(Anomalies, AnIncrementThatIsCountedAgainWhenItIsRepeatedIsTwice) {
   RunSettings settings = of("counter");
   EXPECT_EQ(under_partitions(settings)[Anomaly::kTwice].count, 0);
-  settings.cluster.bug = "double-increment";
+  dynamo_of(settings.cluster).bug = "double-increment";
   EXPECT_GT(under_partitions(settings)[Anomaly::kTwice].count, 0);
 }
 

@@ -8,6 +8,7 @@
 #include "harness/search/fuzz/children.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/dynamo.h"
+#include "harness/systems/dynamo/settings.h"
 #include "tests/harness/run/fakes.h"
 
 namespace harness {
@@ -46,7 +47,7 @@ TEST(Swarm, WhatIsFixedIsNotDrawn) {
     const RunSettings settings = draw_swarm(frame, *dynamo, seed);
     EXPECT_EQ(settings.workload, "counter");
     EXPECT_EQ(settings.nemeses, std::vector<std::string>{"kill"});
-    EXPECT_EQ(settings.cluster.bug, "persist-late");
+    EXPECT_EQ(dynamo_of(settings.cluster).bug, "persist-late");
     EXPECT_EQ(settings.cluster.mode, "strict");
   }
 }

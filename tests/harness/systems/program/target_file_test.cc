@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "harness/systems/all.h"
 #include "harness/systems/program/json_script.h"
 
 namespace harness {
@@ -111,15 +112,15 @@ TEST_F(TargetFileTest, LimitsTheTimeOfClientsAndTheMemoryOfNodes) {
                          << last;
     return std::move(make_system(file_.string(), "").value());
   };
-  EXPECT_EQ(system("", "")->default_settings().request_timeout, milliseconds(1000));
-  EXPECT_EQ(system("", "timeout_seconds = 3")->default_settings().request_timeout, milliseconds(3000));
-  EXPECT_EQ(system("", "timeout_seconds = 0.25")->default_settings().request_timeout, milliseconds(250));
+  EXPECT_EQ(system("", "")->traits().settings.request_timeout, milliseconds(1000));
+  EXPECT_EQ(system("", "timeout_seconds = 3")->traits().settings.request_timeout, milliseconds(3000));
+  EXPECT_EQ(system("", "timeout_seconds = 0.25")->traits().settings.request_timeout, milliseconds(250));
   for (const char* wrong : {"0", "61", "nan", "'1s'", "true"}) {
     EXPECT_EQ(error_of(kWhole + std::string("timeout_seconds = ") + wrong),
               "line 7: client.timeout_seconds: expected a number of seconds from 0.01 to 60");
   }
-  EXPECT_EQ(system("", "")->memory_mb(), 0);
-  EXPECT_EQ(system("memory_mb = 512\n", "")->memory_mb(), 512);
+  EXPECT_EQ(system("", "")->traits().memory_mb, 0);
+  EXPECT_EQ(system("memory_mb = 512\n", "")->traits().memory_mb, 512);
   EXPECT_EQ(error_of("memory_mb = -1"), "line 1: memory_mb: expected a whole number from 0 to 1048576");
 }
 

@@ -1,0 +1,48 @@
+// Checks of what a user typed. Each error is one line that names the thing and its limit.
+#pragma once
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace harness {
+
+using Checked = tl::expected<void, std::string>;
+
+inline Checked first_error(std::initializer_list<Checked> checks) {
+  for (const Checked& check : checks) {
+    if (!check) return check;
+  }
+  return {};
+}
+
+inline Checked check_word(std::string_view what, std::string_view word, const std::vector<std::string>& words) {
+  if (std::find(words.begin(), words.end(), word) != words.end()) return {};
+  return tl::unexpected(fmt::format("unknown {} \"{}\": there are {}", what, word, fmt::join(words, ", ")));
+}
+
+// `table`: rows that have a `name`.
+template <typename Table>
+Checked check_name(std::string_view what, std::string_view name, const Table& table) {
+  std::vector<std::string> names;
+  for (const auto& row : table) {
+    if (row.name == name) return {};
+    names.emplace_back(row.name);
+  }
+  return check_word(what, name, names);
+}
+
+inline Checked check_range(std::string_view what, int64_t value, int64_t least, int64_t most) {
+  if (value < least) return tl::unexpected(fmt::format("{} {} is less than {}", what, value, least));
+  if (value > most) return tl::unexpected(fmt::format("{} {} exceeds {}", what, value, most));
+  return {};
+}
+
+}  // namespace harness

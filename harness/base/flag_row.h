@@ -1,0 +1,134 @@
+// A flag of the command line as one row of a table. Parsing, `--help`, the header of a schedule and the command that
+// repeats a run all follow from the row.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <chrono>
+#include <functional>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <type_traits>
+#include <vector>
+
+#include "harness/base/duration.h"
+
+namespace harness {
+
+template <typename Settings>
+struct FlagRow {
+  std::string_view name;           // without dashes
+  std::string_view argument = {};  // "COUNT"; in brackets if it is optional; empty for a switch
+  std::string_view group = {};     // the heading in --help
+  std::string_view help = {};
+  // Stores the typed value, which is "" for a switch. The error says what was typed and what would be right.
+  std::function<tl::expected<void, std::string>(Settings&, const std::string&)> read = nullptr;
+  // The value as a user would type it, or nothing if the flag can be left out. Null if the flag does not affect a run.
+  std::function<std::optional<std::string>(const Settings&)> write = nullptr;
+  std::vector<std::string_view> excludes = {};
+  std::string_view usual = {};  // the default for --help, unless `help` names it
+  std::string_view letter = {};
+  std::string_view only_for = {};  // the one target that accepts this flag; empty if all do
+};
+
+// Each of these completes a row so that it reads and writes one member of the settings.
+namespace rows {
+
+using Read = tl::expected<void, std::string>;
+using Written = std::optional<std::string>;
+
+// Not written while it is empty.
+template <typename Settings>
+FlagRow<Settings> text(FlagRow<Settings> row, std::string Settings::*member) {
+  row.read = [member](Settings& settings, const std::string& typed) -> Read {
+    settings.*member = typed;
+    return {};
+  };
+  row.write = [member](const Settings& settings) {
+    return (settings.*member).empty() ? std::nullopt : Written(settings.*member);
+  };
+  return row;
+}
+
+// Not written while it has the value `unset`.
+template <typename Settings, typename Number>
+FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
+                         std::type_identity_t<std::optional<Number>> unset = Number{}) {
+  row.read = [member, name = row.name](Settings& settings, const std::string& typed) -> Read {
+    const char* end = typed.data() + typed.size();
+    const auto [rest, error] = std::from_chars(typed.data(), end, settings.*member);
+    if (error == std::errc() && rest == end) return {};
+    std::string wanted = "a number";
+    if constexpr (std::is_integral_v<Number>)
+      wanted = fmt::format("a whole number, {} at most", std::numeric_limits<Number>::max());
+    return tl::unexpected(fmt::format("--{} \"{}\": write {}", name, typed, wanted));
+  };
+  row.write = [member, unset](const Settings& settings) {
+    return settings.*member == unset ? std::nullopt : Written(fmt::format("{}", settings.*member));
+  };
+  return row;
+}
+inline constexpr std::nullopt_t kAlwaysWritten = std::nullopt;  // for `unset`
+
+template <typename Settings>
+FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Settings::*member) {
+  row.read = [member, name = row.name](Settings& settings, const std::string& typed) -> Read {
+    const auto time = parse_duration(typed);
+    if (!time) return tl::unexpected(fmt::format("--{}: {}", name, time.error()));
+    settings.*member = *time;
+    return {};
+  };
+  row.write = [member](const Settings& settings) { return Written(to_flag(settings.*member)); };
+  return row;
+}
+
+// A switch that sets the member to `on`.
+template <typename Settings, typename T>
+FlagRow<Settings> choice(FlagRow<Settings> row, T Settings::*member, std::type_identity_t<T> on) {
+  row.read = [member, on](Settings& settings, const std::string& /*typed*/) -> Read {
+    settings.*member = on;
+    return {};
+  };
+  row.write = [member, on](const Settings& settings) { return settings.*member == on ? Written("") : std::nullopt; };
+  return row;
+}
+
+// A switch or a text that does not affect what a run does. It is never written.
+template <typename Settings, typename T>
+FlagRow<Settings> unwritten(FlagRow<Settings> row, T Settings::*member) {
+  row.read = [member](Settings& settings, const std::string& typed) -> Read {
+    if constexpr (std::is_same_v<T, bool>) {
+      settings.*member = true;
+    } else {
+      settings.*member = typed;
+    }
+    return {};
+  };
+  return row;
+}
+
+// Appends rows that belong to a part of the settings. `part` leads there: a member pointer, or a function.
+template <typename Whole, typename Part, typename Access>
+void append(std::vector<FlagRow<Whole>>& table, const std::vector<FlagRow<Part>>& more, Access part) {
+  for (const FlagRow<Part>& row : more) {
+    table.push_back({row.name, row.argument, row.group, row.help, nullptr, nullptr, row.excludes, row.usual, row.letter,
+                     row.only_for});
+    table.back().read = [read = row.read, part](Whole& whole, const std::string& typed) {
+      return read(std::invoke(part, whole), typed);
+    };
+    if (!row.write) continue;
+    table.back().write = [write = row.write, part](const Whole& whole) { return write(std::invoke(part, whole)); };
+  }
+}
+
+template <typename Settings>
+void append(std::vector<FlagRow<Settings>>& table, const std::vector<FlagRow<Settings>>& more) {
+  table.insert(table.end(), more.begin(), more.end());
+}
+
+}  // namespace rows
+}  // namespace harness

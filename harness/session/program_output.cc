@@ -1,0 +1,49 @@
+#include "harness/session/program_output.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "harness/base/duration.h"
+#include "harness/session/artifacts.h"
+#include "harness/session/store.h"
+
+namespace harness {
+namespace {
+
+constexpr const char* kMessagesFile = "messages.jsonl";
+
+}  // namespace
+
+ProgramOutput::ProgramOutput(Session& session, maelstrom::Cluster& programs, std::filesystem::path directory,
+                             Progress& progress)
+    : programs_(programs),
+      directory_(std::move(directory)),
+      progress_(progress),
+      messages_(directory_ / kMessagesFile),
+      picture_(programs.setup().names) {
+  const ProgramSettings& settings = session.settings().programs;
+  programs.on_message = [this, &session, &settings](std::string_view type, std::string_view line) {
+    picture_.add(type, line);
+    messages_.add(session.phases().started() ? session.recorder().now() : checkers::Nanos{0}, type, line);
+    if (type == "send" ? settings.log_sent : settings.log_received) progress_.note(fmt::format("{} {}", type, line));
+  };
+  if (!settings.log_stderr) return;
+  for (const auto& [node, log] : session.testbed().logs()) followed_.emplace(node, log);
+}
+
+void ProgramOutput::print_new_logs() {
+  for (auto& [node, log] : followed_) {
+    for (const std::string& line : log.new_lines()) progress_.note(fmt::format("{}: {}", node, line));
+  }
+}
+
+std::string ProgramOutput::finish() {
+  std::string problem = messages_.flush();
+  const auto drawn = write_file(directory_ / "messages.svg", picture_.svg());
+  if (!drawn && problem.empty()) problem = drawn.error();
+  return fmt::format("{}, in {} and .svg{}", with_commas(static_cast<int64_t>(programs_.messages())),
+                     shown(directory_ / kMessagesFile), problem.empty() ? "" : "; " + problem);
+}
+
+}  // namespace harness

@@ -1,0 +1,39 @@
+// What `harness run` keeps and prints of nodes that speak Maelstrom's protocol: their messages and their logs.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+
+#include "harness/maelstrom/cluster.h"
+#include "harness/maelstrom/log_follower.h"
+#include "harness/maelstrom/message_log.h"
+#include "harness/maelstrom/message_picture.h"
+#include "harness/report/progress.h"
+#include "harness/session/session.h"
+
+namespace harness {
+
+class ProgramOutput {
+ public:
+  // Writes messages.jsonl in `directory` from now on.
+  ProgramOutput(Session& session, maelstrom::Cluster& programs, std::filesystem::path directory, Progress& progress);
+  ~ProgramOutput() { programs_.on_message = nullptr; }
+  ProgramOutput(const ProgramOutput&) = delete;
+  ProgramOutput& operator=(const ProgramOutput&) = delete;
+
+  // With --log-stderr: prints what the nodes have logged since the last call.
+  void print_new_logs();
+  // Completes the log and draws messages.svg. Returns how many messages there were and where they are.
+  std::string finish();
+
+ private:
+  maelstrom::Cluster& programs_;
+  const std::filesystem::path directory_;
+  Progress& progress_;
+  maelstrom::MessageLog messages_;
+  maelstrom::MessagePicture picture_;
+  std::map<std::string, maelstrom::LogFollower> followed_;  // by node
+};
+
+}  // namespace harness

@@ -1,0 +1,36 @@
+// Nodes as real processes on hosts, in real time.
+#pragma once
+
+#include <memory>
+#include <tl/expected.hpp>
+
+#include "harness/base/event_loop.h"
+#include "harness/run/hosts_thread.h"
+#include "harness/session/run_error.h"
+#include "harness/session/testbed.h"
+#include "harness/settings/settings.h"
+
+namespace harness {
+
+class RealTestbed : public Testbed {
+ public:
+  // The calling process must have one thread, because it enters the network of the hosts. The nodes keep their data
+  // and logs in `directory`.
+  static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(const RunSettings& settings, const System& system,
+                                                                     const std::filesystem::path& directory,
+                                                                     OnExit on_exit);
+  RealTestbed(std::unique_ptr<LocalHosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
+
+  Environment environment() override { return {loop_, *connector_, *hosts_, worker_}; }
+  void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
+
+  EventLoop& loop() { return loop_; }
+
+ private:
+  std::unique_ptr<LocalHosts> hosts_;
+  EventLoop loop_;
+  std::unique_ptr<Connector> connector_;
+  HostsThread worker_;
+};
+
+}  // namespace harness

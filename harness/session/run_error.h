@@ -1,0 +1,17 @@
+// Why a run has no verdict.
+#pragma once
+
+#include <string>
+
+namespace harness {
+
+// Exit codes of the program. checkers::exit_code gives the others: 0 valid, 1 invalid, 2 unknown.
+inline constexpr int kBadArguments = 254;
+inline constexpr int kHarnessFailed = 255;
+
+struct RunError {
+  int exit_code = kHarnessFailed;
+  std::string message;
+};
+
+}  // namespace harness

@@ -1,0 +1,189 @@
+#include "harness/session/session.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "harness/base/signals.h"
+#include "harness/browser/dashboard/dashboard.h"
+#include "harness/run/node_log.h"
+#include "harness/session/plan.h"
+#include "harness/session/possible_faults.h"
+#include "harness/session/real_testbed.h"
+#include "harness/session/simulated_testbed.h"
+#include "harness/session/workers.h"
+
+namespace harness {
+
+tl::expected<std::unique_ptr<Session>, RunError> Session::create(RunSettings settings, const System& system,
+                                                                 Options options) {
+  auto session = std::make_unique<Session>(std::move(settings), system);
+  if (auto ready = session->set_up(std::move(options)); !ready) return tl::unexpected(ready.error());
+  return session;
+}
+
+Session::Session(RunSettings settings, const System& system) : settings_(std::move(settings)), system_(system) {}
+
+Session::~Session() = default;
+
+Session::Status Session::set_up(Options options) {
+  note_ = options.watcher.note ? options.watcher.note : [](const std::string&) {};
+  const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
+
+  std::optional<http::Listener> listener;
+  if (settings_.dashboard) {  // opened first, because this process is about to leave the user's network
+    auto opened = http::Listener::open(*settings_.dashboard);
+    if (!opened)
+      return tl::unexpected(
+          RunError{kBadArguments, (options.playground ? "--listen: " : "--dashboard: ") + opened.error()});
+    listener.emplace(std::move(*opened));
+  }
+
+  EventLoop* real_loop = nullptr;
+  if (settings_.sim || system_.can(Capability::kStandardStreams)) {
+    auto made = SimulatedTestbed::create(settings_, system_, options.nodes, on_exit);
+    if (!made) return tl::unexpected(made.error());
+    simulated_ = made->get();
+    testbed_ = std::move(*made);
+  } else {
+    auto made = RealTestbed::create(settings_, system_, options.nodes, on_exit);
+    if (!made) return tl::unexpected(made.error());
+    real_loop = &(*made)->loop();
+    testbed_ = std::move(*made);
+  }
+  const Environment& environment = environment_.emplace(testbed_->environment());
+
+  const auto refusals = leave_out_impossible(settings_, options.schedule, environment.hosts);
+  if (!refusals) return tl::unexpected(RunError{kBadArguments, refusals.error()});
+  for (const std::string& refusal : *refusals) note_("left out: " + refusal);
+
+  auto recorder = options.history.empty()
+                      ? std::make_unique<Recorder>(test_info(settings_, system_), environment.loop)
+                      : Recorder::create(options.history, test_info(settings_, system_), environment.loop);
+  if (!recorder) return tl::unexpected(failure(recorder.error()));
+  recorder_ = std::move(*recorder);
+  if (settings_.live) recorder_->judge_live();
+  phases_ = std::make_unique<Phases>(settings_, system_, environment, *recorder_, std::move(options.schedule),
+                                     settings_.schedule.has_value(), extend(std::move(options.watcher)));
+
+  if (!listener || real_loop == nullptr) return {};
+  dashboard_ = std::make_unique<Dashboard>(
+      Dashboard::Cluster{.loop = *real_loop,
+                         .connector = environment.connector,
+                         .system = system_,
+                         .worker = environment.worker,
+                         .hosts = environment.hosts.hosts(),
+                         .phases = *phases_,
+                         .title = options.title.empty() ? title_of(settings_) : options.title,
+                         .about = cluster_text(settings_, system_),
+                         .why_whole = environment.hosts.why_no_partitions(),
+                         .playground = options.playground},
+      std::move(*listener));
+  return {};
+}
+
+// Adds what every session needs: it ends on ctrl-C or when the testbed says so, and its dashboard hears everything.
+Phases::Watcher Session::extend(Phases::Watcher watcher) {
+  watcher.interrupted = [this, also = std::move(watcher.interrupted)] {
+    return Signals::interrupted() || testbed_->over_budget() || !testbed_->refusal().empty() || (also && also());
+  };
+  if (!settings_.dashboard) return watcher;
+  for (auto* tell : {&watcher.note, &watcher.fault}) {
+    *tell = [this, also = std::move(*tell)](const std::string& text) {
+      if (also) also(text);
+      if (dashboard_) dashboard_->note(text);
+    };
+  }
+  if (!watcher.state) return watcher;
+  watcher.state = [this, also = std::move(watcher.state)](const Progress::State& state) {
+    also(state);
+    if (dashboard_) dashboard_->show(state);
+  };
+  return watcher;
+}
+
+// If the testbed refuses the nodes, any other failure is a consequence of that.
+RunError Session::failure(std::string message) const {
+  std::string refusal = testbed_->refusal();
+  if (!refusal.empty()) return {kBadArguments, std::move(refusal)};
+  return {kHarnessFailed, std::move(message)};
+}
+
+Session::Status Session::start_nodes() {
+  if (auto started = phases_->start_nodes(); !started) return tl::unexpected(failure(started.error()));
+  return {};
+}
+
+Session::Status Session::run_phases() {
+  if (auto done = phases_->main_phase(); !done) return tl::unexpected(failure(done.error()));
+  phases_->heal();
+  phases_->look_and_read();
+  phases_->power_cycle();
+  if (!phases_->ended()) testbed_->after_phases();
+  complete_ = !phases_->ended() && !phases_->stopped_early();
+  if (!testbed_->refusal().empty()) return tl::unexpected(failure(""));
+  return {};
+}
+
+void Session::stop_nodes() {
+  testbed_->stop_nodes(system_.traits().stops_within, [this] {
+    phases_->stopping();
+    if (!finished_) phases_->show("stopping the nodes");
+    if (dashboard_) dashboard_->rest();
+  });
+}
+
+tl::expected<checkers::History, RunError> Session::finish() {
+  environment_->loop.on_tick(nullptr);
+  for (checkers::NodeExit& broken : testbed_->broken_rules()) recorder_->add(std::move(broken));
+  record_late_crash_reports();
+  for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
+  recorder_->phase("end");
+  recorder_->lateness(environment_->loop.lateness());
+  finished_ = true;
+  return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
+}
+
+checkers::Judgement Session::judge(const checkers::History& history, size_t threads, checkers::Judging how) const {
+  Workers workers(threads);
+  lend_machine(how, workers);
+  how.time_budget = settings_.time_budget;
+  if (Signals::interrupted()) how.stop = nullptr;  // that ctrl-C ended the run, and the user waits for its verdict
+  checkers::Judgement judgement = checkers::judge(history, how);
+  const bool cut_short = !complete_ || how.stopped();
+  if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
+  return judgement;
+}
+
+void Session::node_ended(const ProcessEnd& end) {
+  constexpr size_t kLogTailLines = 15;
+  if (finished_) {
+    if (!end.expected) note_(fmt::format("node {} ended by itself", end.host));
+    return;
+  }
+  if (!end.expected && first_crashed_.empty()) first_crashed_ = end.host;
+  std::optional<std::string> report = end.expected ? std::nullopt : testbed_->last_words(end.host);
+  if (const auto log = testbed_->logs().find(end.host); !report && log != testbed_->logs().end()) {
+    const bool failed_to_start = !phases_->started() && !end.expected;
+    std::string found;
+    if (failed_to_start || !reported_.contains(end.host))
+      found = failed_to_start ? log_tail(log->second, kLogTailLines) : crash_report(log->second);
+    if (!found.empty()) report = std::move(found);
+  }
+  if (report) reported_.insert(end.host);
+  phases_->node_ended(end, report.value_or(""));
+}
+
+// A sanitizer may report an error and let the process live on, or report it while the node shuts down.
+void Session::record_late_crash_reports() {
+  for (const auto& [node, log] : testbed_->logs()) {
+    if (reported_.contains(node)) continue;
+    checkers::NodeExit exit;
+    exit.node = node;
+    exit.expected = true;
+    exit.report = crash_report(log);
+    if (!exit.report.empty()) recorder_->add(std::move(exit));
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,89 @@
+// Puts a run together: a testbed, a recorder, the phases, and a dashboard if one is wanted. The commands `run`, `fuzz`,
+// `up` and `target check` all use it, and differ in which of its steps they take and in what they print.
+//
+//   create → start_nodes → run_phases → stop_nodes → finish → judge
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "checkers/verdict.h"
+#include "harness/run/phases.h"
+#include "harness/session/run_error.h"
+#include "harness/session/testbed.h"
+
+namespace harness {
+
+class Dashboard;
+class SimulatedTestbed;
+
+class Session {
+ public:
+  struct Options {
+    nemesis::Schedule schedule = {};
+    std::filesystem::path history = {};  // the file to write; if empty, the history is only kept in memory
+    std::filesystem::path nodes = {};    // the folder for the nodes' data and logs; may be empty for simulated nodes
+    Phases::Watcher watcher = {};
+    std::string title = {};   // of the dashboard, which is opened if the settings have an address for it
+    bool playground = false;  // the dashboard lets the user read and write
+  };
+  using Status = tl::expected<void, RunError>;
+
+  // `settings` must be valid. For real nodes the calling process must have one thread. Destroying the session leaves
+  // no node, namespace or firewall rule behind.
+  static tl::expected<std::unique_ptr<Session>, RunError> create(RunSettings settings, const System& system,
+                                                                 Options options);
+  Session(RunSettings settings, const System& system);
+  ~Session();
+
+  Status start_nodes();
+  // Operations and faults, then healing, final reads and the power cycle. An interrupted run is not an error.
+  Status run_phases();
+  void stop_nodes();
+  // Ends the history. Afterwards a node that exits is only reported to the watcher.
+  tl::expected<checkers::History, RunError> finish();
+  // Judges as `harness check` does, within the time budget and until ctrl-C. A run that was cut short cannot be valid.
+  // `threads` 0 means one per processor.
+  checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::Judging how = {}) const;
+
+  // The nemeses may be fewer than were asked for: see leave_out_impossible().
+  const RunSettings& settings() const { return settings_; }
+  const Environment& environment() const { return *environment_; }
+  Testbed& testbed() const { return *testbed_; }
+  SimulatedTestbed* simulated() const { return simulated_; }  // null if the nodes run on real hosts
+  Phases& phases() const { return *phases_; }
+  Recorder& recorder() const { return *recorder_; }
+  Dashboard* dashboard() const { return dashboard_.get(); }            // null if there is none
+  bool is_complete() const { return complete_; }                       // every phase ran to its end
+  const std::string& first_crashed() const { return first_crashed_; }  // the first node that exited by itself, or empty
+
+ private:
+  Status set_up(Options options);
+  Phases::Watcher extend(Phases::Watcher watcher);
+  RunError failure(std::string message) const;
+  void node_ended(const ProcessEnd& end);
+  void record_late_crash_reports();
+
+  RunSettings settings_;
+  const System& system_;
+  std::function<void(const std::string&)> note_;
+
+  // Each of these uses those above it.
+  std::unique_ptr<Testbed> testbed_;
+  SimulatedTestbed* simulated_ = nullptr;
+  std::optional<Environment> environment_;
+  std::unique_ptr<Recorder> recorder_;
+  std::unique_ptr<Phases> phases_;
+  std::unique_ptr<Dashboard> dashboard_;
+
+  bool complete_ = false;
+  bool finished_ = false;
+  std::string first_crashed_;
+  std::set<std::string> reported_;  // nodes whose crash report is in the history
+};
+
+}  // namespace harness

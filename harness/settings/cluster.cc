@@ -1,0 +1,166 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <charconv>
+#include <filesystem>
+
+#include "harness/settings/subjects.h"
+
+namespace harness {
+namespace {
+
+RunFlag range(RunFlag flag, std::chrono::microseconds WorldSettings::*shortest,
+              std::chrono::microseconds WorldSettings::*longest) {
+  flag.read = [shortest, longest, name = flag.name](RunSettings& settings, const std::string& typed) -> Checked {
+    const auto ends = parse_range(typed);
+    if (!ends) return tl::unexpected(fmt::format("--{} {}", name, ends.error()));
+    settings.world.*shortest = ends->first;
+    settings.world.*longest = ends->second;
+    return {};
+  };
+  flag.write = [shortest, longest](const RunSettings& settings) -> rows::Written {
+    const WorldSettings usual, &world = settings.world;
+    if (world.*shortest == usual.*shortest && world.*longest == usual.*longest) return std::nullopt;
+    return fmt::format("{}us-{}us", (world.*shortest).count(), (world.*longest).count());
+  };
+  return flag;
+}
+
+Checked read_share(RunSettings& settings, const std::string& text) {
+  constexpr uint32_t kMostParts = 1u << 20;
+  sim::Share& share = settings.world.drawn;
+  const char* end = text.data() + text.size();
+  const auto [slash, error] = std::from_chars(text.data(), end, share.part);
+  if (error == std::errc() && slash != end && *slash == '/') {
+    const auto [rest, wrong] = std::from_chars(slash + 1, end, share.of);
+    const bool good = wrong == std::errc() && rest == end && share.of <= kMostParts;
+    if (good && share.part < share.of) return {};
+  }
+  return tl::unexpected(
+      fmt::format("--sim-drawn \"{}\": write the part and how many there are, as in 3/8; parts count from 0, and "
+                  "there are at most {}",
+                  text, kMostParts));
+}
+
+// The quorums of other stores than the built-in one are derived, so this fails only for what a user typed.
+Checked check_quorums(const RunSettings& s) {
+  const ClusterSettings& c = s.cluster;
+  if (auto in_range = first_error({check_range("replicas", c.replicas, 1, kMaxNodes),
+                                   check_range("read_quorum", c.read_quorum, 1, kMaxNodes),
+                                   check_range("write_quorum", c.write_quorum, 1, kMaxNodes)});
+      !in_range) {
+    return in_range;
+  }
+  if (c.replicas > s.nodes) return tl::unexpected(fmt::format("replicas {} exceeds nodes {}", c.replicas, s.nodes));
+  if (c.read_quorum > c.replicas) {
+    return tl::unexpected(fmt::format("read_quorum {} exceeds replicas {}", c.read_quorum, c.replicas));
+  }
+  if (c.write_quorum > c.replicas) {
+    return tl::unexpected(fmt::format("write_quorum {} exceeds replicas {}", c.write_quorum, c.replicas));
+  }
+  if (c.mode == "lin" && (c.read_quorum != majority(c.replicas) || c.write_quorum != majority(c.replicas))) {
+    return tl::unexpected(
+        fmt::format("read_quorum {} and write_quorum {} have no effect: mode lin takes majorities, {} of {} replicas",
+                    c.read_quorum, c.write_quorum, majority(c.replicas), c.replicas));
+  }
+  return {};
+}
+
+Checked check_upgrade(const RunSettings& s) {
+  if (s.upgrade_from.empty()) return {};
+  if (s.sim) return tl::unexpected(std::string("--upgrade-from: simulated nodes run no program of their own"));
+  std::error_code error;
+  if (std::filesystem::is_regular_file(s.upgrade_from, error) && access(s.upgrade_from.c_str(), X_OK) == 0) return {};
+  return tl::unexpected(fmt::format("--upgrade-from {}: there is no such program", s.upgrade_from));
+}
+
+Checked check_world(const RunSettings& s, const System& system) {
+  if (s.dashboard && system.can(Capability::kStandardStreams))
+    return tl::unexpected(
+        fmt::format("--dashboard: nodes of {} are asked through their standard input alone", s.target));
+  const std::vector<std::string> server = storage_server(s, system);
+  if (!s.sim) {
+    if (!server.empty() && server.front().empty()) {
+      return tl::unexpected(fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server",
+                                        s.cluster.storage));
+    }
+    // A request that is sent ahead is invoked when the node begins it, and only the simulated world knows that moment.
+    if (s.send_ahead > 0 && !s.schedule) return tl::unexpected(std::string("--send-ahead needs --sim"));
+    if (s.trace.empty()) return {};
+    return tl::unexpected(std::string("--trace writes the events of a simulated run: it needs --sim"));
+  }
+  if (!system.can(Capability::kSimulation)) {
+    return tl::unexpected(fmt::format("--sim: the target is {}, whose nodes cannot be simulated", s.target));
+  }
+  if (!server.empty() && s.cluster.storage != "redis") {
+    return tl::unexpected(
+        fmt::format("--sim: storage {} is not simulated: take redis, lmdb or memory", s.cluster.storage));
+  }
+  if (s.live) return tl::unexpected(std::string("--live: a simulated run takes seconds, and is judged at its end"));
+  if (s.dashboard)
+    return tl::unexpected(std::string("--dashboard: a simulated run takes seconds, and has no nodes to look at"));
+  if (s.keep_running)
+    return tl::unexpected(std::string("--keep-running: a simulated cluster is gone when it is judged"));
+  return {};
+}
+
+Checked check_members(const RunSettings& s, const System& system) {
+  const bool changes = changes_members(s) || s.cluster.spares > 0;
+  if (changes && !system.can(Capability::kMembership)) {
+    return tl::unexpected(fmt::format("nemesis membership: nodes of {} cannot join or leave", s.target));
+  }
+  return check_range("nodes, those that join included,", s.nodes + s.cluster.spares, 1, kMaxNodes);
+}
+
+}  // namespace
+
+std::vector<RunFlag> node_count_flags() {
+  return {rows::number({"nodes", "COUNT", kClusterFlags, "nodes, each a process on a host of its own (default 5)"},
+                       &RunSettings::nodes, rows::kAlwaysWritten)};
+}
+
+std::vector<RunFlag> cluster_flags() {
+  std::vector<RunFlag> table = {
+      range({"sim-latency", "RANGE", kClusterFlags, "with --sim: how long a message takes (default 200us-2ms)"},
+            &WorldSettings::shortest_latency, &WorldSettings::longest_latency),
+      range({"sim-sync", "RANGE", kClusterFlags, "with --sim: how long a sync of a disk takes (default 100us-2ms)"},
+            &WorldSettings::shortest_sync, &WorldSettings::longest_sync),
+      {.name = "sim-drawn",
+       .argument = "PART/OF",
+       .group = kClusterFlags,
+       .help = "with --sim: draw only one in OF of these times, those of part PART; others are shortest (default 0/1)",
+       .read = read_share,
+       .write = [](const RunSettings& s) -> rows::Written {
+         const sim::Share& drawn = s.world.drawn;
+         return drawn == sim::Share{} ? std::nullopt : rows::Written(fmt::format("{}/{}", drawn.part, drawn.of));
+       }},
+  };
+  rows::append(
+      table,
+      std::vector{rows::duration({"request-timeout", "TIME", kClusterFlags,
+                                  "a node answers a request within this time (default 1s, or the target file's)"},
+                                 &ClusterSettings::request_timeout)},
+      &RunSettings::cluster);
+  table.push_back(
+      rows::number({"memory-mb", "MIB", kClusterFlags,
+                    "a node whose processes use more memory is killed (default 2048, or the target file's)"},
+                   &RunSettings::memory_mb));
+  return table;
+}
+
+Checked check_cluster(const RunSettings& s, const System& system) {
+  return first_error({check_range("nodes", s.nodes, 1, kMaxNodes), check_quorums(s),
+                      check_word("merge", s.cluster.merge, {"observed-remove", "union", "last-write-wins"}),
+                      check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
+                      check_range("memory-mb", s.memory_mb, 0, 1 << 20), check_upgrade(s), check_world(s, system),
+                      check_members(s, system)});
+}
+
+std::vector<std::string> storage_server(const RunSettings& settings, const System& system) {
+  ClusterSettings alone = settings.cluster;
+  alone.spares = 0;
+  return system.launch(alone, {Host{}}, 0).storage;
+}
+
+}  // namespace harness

@@ -1,0 +1,212 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/settings/subjects.h"
+#include "nemesis/partitions.h"
+
+namespace harness {
+namespace {
+
+bool has_nemesis(const RunSettings& settings, std::string_view name) {
+  return std::find(settings.nemeses.begin(), settings.nemeses.end(), name) != settings.nemeses.end();
+}
+
+// The harness carries the messages of nodes on standard streams, in real time too.
+bool has_world(const RunSettings& s, const System& system) { return s.sim || system.can(Capability::kStandardStreams); }
+
+Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
+  const std::string& storage = s.cluster.storage;
+  if (nemesis.needs_disk && storage == "memory") {
+    return tl::unexpected(
+        fmt::format("nemesis {} has nothing to hurt: storage memory keeps nothing on a disk", nemesis.name));
+  }
+  if (nemesis.loses_disks && !nemesis.loses_too_many && s.derived_quorums) {
+    if (s.nodes < 2) return tl::unexpected(fmt::format("nemesis {} needs 2 nodes, and there is 1", nemesis.name));
+    if (storage == "memory" && s.cluster.write_quorum < 2)
+      return tl::unexpected(
+          fmt::format("nemesis {} has nothing to hurt: nodes of {} keep nothing on a disk", nemesis.name, s.target));
+  }
+  if (nemesis.needs_storage_server && storage_server(s, system).empty()) {
+    return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
+                                      nemesis.name, storage));
+  }
+  if (nemesis.needs_simulation && !has_world(s, system) && !s.schedule) {  // of a schedule the lines count
+    return tl::unexpected(fmt::format("nemesis {} is one of the simulated world: add --sim", nemesis.name));
+  }
+  if (nemesis.needs_old_program && s.upgrade_from.empty()) {
+    return tl::unexpected(
+        fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));
+  }
+  if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
+    return tl::unexpected(fmt::format("nemesis {} needs replies that name who acknowledged, and those of {} do not",
+                                      nemesis.name, s.target));
+  }
+  return {};
+}
+
+Checked check_aims(const RunSettings& s) {
+  for (const std::string& shape : nemesis::shapes_in(s.partition_shape)) {
+    if (auto known = check_name("partition shape", shape, nemesis::partition_shapes()); !known) return known;
+  }
+  if (!s.kill_targets.empty()) {
+    if (auto known = check_word("kill target", s.kill_targets, {"one", "minority", "all"}); !known) return known;
+  }
+  return {};
+}
+
+Checked check_nemeses(const RunSettings& s, const System& system) {
+  if (s.nemeses.empty()) return tl::unexpected(std::string("the list of nemeses is empty: write none for no faults"));
+  for (const std::string& name : s.nemeses) {
+    if (auto known = check_name("nemesis", name, nemesis::all_nemeses()); !known) return known;
+    if (std::count(s.nemeses.begin(), s.nemeses.end(), name) > 1) {
+      return tl::unexpected(fmt::format("nemesis {} is named twice", name));
+    }
+  }
+  if (s.nemeses.size() > 1 && has_nemesis(s, "none")) {
+    return tl::unexpected(fmt::format("nemesis none excludes the others in {}", fmt::join(s.nemeses, ",")));
+  }
+  if (!s.partition_shape.empty() && !has_nemesis(s, "partition")) {
+    return tl::unexpected(fmt::format("--partition {} has no effect: partition is not among the nemeses ({})",
+                                      s.partition_shape, fmt::join(s.nemeses, ",")));
+  }
+  if (!s.kill_targets.empty() && !has_nemesis(s, "kill")) {
+    return tl::unexpected(fmt::format("--kill {} has no effect: kill is not among the nemeses ({})", s.kill_targets,
+                                      fmt::join(s.nemeses, ",")));
+  }
+  if (auto promised = system.check_faults(s.cluster, s.nemeses, s.kill_targets); !promised) return promised;
+  for (const std::string& name : s.nemeses) {
+    if (auto possible = check_needs(*nemesis::find_nemesis(name), s, system); !possible) return possible;
+  }
+  if (has_nemesis(s, "partition") && s.nodes < 2) {
+    return tl::unexpected(fmt::format("a partition needs 2 nodes, and there is {}", s.nodes));
+  }
+  return {};
+}
+
+// Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
+constexpr Millis kLate{1000};
+
+}  // namespace
+
+std::vector<RunFlag> fault_flags() {
+  return {
+      rows::duration({"nemesis-interval", "TIME", kLoadFlags, "mean time between two faults of a kind (default 4s)"},
+                     &RunSettings::nemesis_interval),
+      rows::text({"partition", "SHAPE", kLoadFlags,
+                  "isolate-one, halves, majorities-ring, bridge, one-way; or some of them (default: all)"},
+                 &RunSettings::partition_shape),
+      rows::text({"kill", "TARGETS", kLoadFlags, "how many nodes at once: one, minority or all (default: drawn)"},
+                 &RunSettings::kill_targets),
+  };
+}
+
+Checked check_faults(const RunSettings& s, const System& system) {
+  return first_error(
+      {check_aims(s), check_nemeses(s, system), check_time("nemesis-interval", s.nemesis_interval, Millis(100))});
+}
+
+// Every line must name existing nodes and come before the end of the main phase.
+Checked check_schedule(const RunSettings& s, const System& system) {
+  if (!s.schedule) return {};
+  const std::vector<std::string> nodes = node_names(s.nodes + s.cluster.spares, s.programs.first_node);
+  const auto check = [&](Millis at, const std::string& line, const std::string& node) -> Checked {
+    if (at > s.time_limit + kLate) {
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\" comes after the main phase, which lasts {}", line, to_flag(s.time_limit)));
+    }
+    if (node.empty() || std::find(nodes.begin(), nodes.end(), node) != nodes.end()) return {};
+    return tl::unexpected(
+        fmt::format("schedule: \"{}\" names {}, and the nodes are {} to {}", line, node, nodes.front(), nodes.back()));
+  };
+  for (const nemesis::FaultEvent& fault : s.schedule->faults) {
+    if (!has_world(s, system) && nemesis::only_simulated(fault.action)) {
+      return tl::unexpected(
+          fmt::format("schedule: only a simulated world can do \"{}\": add --sim", nemesis::to_line(fault)));
+    }
+    if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty()) {
+      return tl::unexpected(fmt::format("schedule: \"{}\" needs --upgrade-from PROGRAM", nemesis::to_line(fault)));
+    }
+    std::vector<std::string> named = fault.nodes;
+    for (const nemesis::Cut& cut : fault.cuts) named.insert(named.end(), {cut.from, cut.to});
+    named.emplace_back();
+    for (const std::string& node : named) {
+      if (auto fits = check(fault.at, nemesis::to_line(fault), node); !fits) return fits;
+    }
+  }
+  for (const nemesis::OperationEvent& operation : s.schedule->operations) {
+    if (auto fits = check(operation.at, nemesis::to_line(operation), operation.node); !fits) return fits;
+    if (operation.operation.kind != workloads::kind_of(s.workload)) {
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\" is no operation of the workload {}", nemesis::to_line(operation), s.workload));
+    }
+    if (operation.operation.f == "cas" && (s.workload != "lin-kv" || !system.can(Capability::kCas))) {
+      return tl::unexpected(
+          fmt::format("schedule: \"{}\" needs --target maelstrom and --workload lin-kv", nemesis::to_line(operation)));
+    }
+  }
+  return {};
+}
+
+std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system) {
+  std::vector<std::string> possible;
+  for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
+    if (info.name == "none") continue;
+    RunSettings tried = settings;
+    tried.nemeses = possible;
+    tried.nemeses.emplace_back(info.name);
+    if (!has_nemesis(tried, "partition")) tried.partition_shape.clear();
+    if (!has_nemesis(tried, "kill")) tried.kill_targets.clear();
+    tried.cluster.spares = spares_needed(tried);
+    if (validate(tried, system) && nemesis::draw_schedule(nemesis_settings(tried))) possible = tried.nemeses;
+  }
+  return possible.empty() ? std::vector<std::string>{"none"} : possible;
+}
+
+int spares_needed(const RunSettings& settings) {
+  constexpr int kUsual = 2;  // two can join at once
+  if (!settings.schedule) return changes_members(settings) ? kUsual : 0;
+  const std::vector<std::string> most = node_names(kMaxNodes);
+  int last = settings.nodes;
+  for (const nemesis::FaultEvent& fault : settings.schedule->faults) {
+    if (!nemesis::changes_members(fault.action))
+      continue;  // nodes that leave count too: shrinking may have removed the line in which they joined
+    for (const std::string& node : fault.nodes) {
+      const auto found = std::find(most.begin(), most.end(), node);
+      if (found != most.end()) last = std::max(last, static_cast<int>(found - most.begin()) + 1);
+    }
+  }
+  return last - settings.nodes;
+}
+
+nemesis::Settings nemesis_settings(const RunSettings& settings) {
+  nemesis::Settings out;
+  out.nemeses = settings.nemeses;
+  out.nodes = node_names(settings.nodes, settings.programs.first_node);
+  for (int i = 1; i <= settings.cluster.spares; ++i) out.spares.push_back(fmt::format("n{}", settings.nodes + i));
+  out.least_members = static_cast<size_t>(settings.cluster.replicas);
+  out.seed = settings.cluster.seed;
+  out.time_limit = settings.time_limit;
+  out.interval = settings.nemesis_interval;
+  out.partition_shape = settings.partition_shape;
+  out.kill_targets = settings.kill_targets;
+  // An acknowledged write survives W-1 lost disks. A user who names the targets of kills may want to lose more.
+  const ClusterSettings& cluster = settings.cluster;
+  const bool loses_disks = cluster.storage == "memory";
+  out.write_quorum = cluster.write_quorum;
+  if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = cluster.write_quorum - 1;
+  if (loses_disks &&
+      changes_members(settings)) {  // a majority of as few as N members must remember what they agreed on
+    out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
+  }
+  // The user did not choose the quorums of another store. It loses one disk, and the checkers allow for that.
+  if (settings.derived_quorums && !loses_disks) out.write_quorum = std::max(2, out.write_quorum);
+  return out;
+}
+
+bool changes_members(const RunSettings& settings) {
+  return nemesis::any_of(settings.nemeses, &nemesis::Nemesis::changes_members);
+}
+
+}  // namespace harness

@@ -1,0 +1,154 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <charconv>
+
+#include "harness/settings/subjects.h"
+#include "workloads/workload.h"
+
+namespace harness {
+namespace {
+
+std::vector<FlagRow<workloads::Shape>> shape_flags() {
+  using workloads::Shape;
+  return {
+      rows::number(
+          {"keys-a-slot", "COUNT", kLoadFlags, "keys that share a slot, and so their homes (default: by chance)"},
+          &Shape::keys_a_slot),
+      rows::number({"key-life", "COUNT", kLoadFlags,
+                    "operations on a key before it is retired, at most (default: some hundred)"},
+                   &Shape::key_life),
+      rows::number(
+          {"items", "COUNT", kLoadFlags, "carts and sets: number of different items, 1 or more (default: all)"},
+          &Shape::items),
+      rows::number({"unidentified", "PERCENT", kLoadFlags,
+                    "counters: share of increments without identity, which are never retried (default 0)"},
+                   &Shape::unidentified_percent),
+      rows::number({"max-txn-length", "COUNT", kLoadFlags,
+                    "transactions: steps of one, at most (default: as they come, up to 9)"},
+                   &Shape::txn_length),
+      rows::number({"max-writes-per-key", "COUNT", kLoadFlags,
+                    "transactions and kafka: writes to a key before it is retired (default: kafka 16)"},
+                   &Shape::writes_per_key),
+  };
+}
+
+Checked check_shape(const RunSettings& s) {
+  const bool numbered = has_transactions(s) || data_of(s) == "bank";
+  if (s.shape.keys_a_slot != 0 && numbered) {
+    return tl::unexpected(fmt::format("--keys-a-slot {} has no effect: the workload is {}, whose keys are numbers",
+                                      s.shape.keys_a_slot, s.workload));
+  }
+  if (data_of(s) == "bank" && (s.keys != 0 || s.shape.key_life != 0)) {
+    return tl::unexpected(std::string("--keys and --key-life have no effect: a bank always has the same accounts"));
+  }
+  const bool bags = data_of(s) == "cart" || data_of(s) == "set";
+  if (s.shape.items != 0 && !bags) {
+    return tl::unexpected(fmt::format("--items {} has no effect: the workload is {}, and carts and sets have items",
+                                      s.shape.items, s.workload));
+  }
+  if (s.shape.unidentified_percent != 0 && data_of(s) != "counter") {
+    return tl::unexpected(fmt::format("--unidentified {} has no effect: the workload is {}, and it is for counters",
+                                      s.shape.unidentified_percent, s.workload));
+  }
+  if (s.shape.txn_length != 0 && !has_transactions(s)) {
+    return tl::unexpected(
+        fmt::format("--max-txn-length {} has no effect: the workload is {}, and it is for transactions",
+                    s.shape.txn_length, s.workload));
+  }
+  if (s.shape.writes_per_key != 0 && !has_transactions(s) && data_of(s) != "kafka") {
+    return tl::unexpected(
+        fmt::format("--max-writes-per-key {} has no effect: the workload is {}, and it is for transactions and kafka",
+                    s.shape.writes_per_key, s.workload));
+  }
+  return first_error(
+      {check_range("max-txn-length", s.shape.txn_length, 0, 100),
+       check_range("max-writes-per-key", s.shape.writes_per_key, 0, 1'000'000),
+       check_range("keys", s.keys, 0, kMaxKeys), check_range("keys-a-slot", s.shape.keys_a_slot, 0, kMaxKeys),
+       check_range("key-life", s.shape.key_life, 0, 1'000'000), check_range("items", s.shape.items, 0, 100),
+       check_range("unidentified", s.shape.unidentified_percent, 0, 100)});
+}
+
+Checked check_retries(const RunSettings& s, const System& system) {
+  const bool known = system.can(Capability::kOperationIds) || system.can(Capability::kRequestIds);
+  if (known || !workloads::find_workload(s.workload)->retried) return {};
+  return tl::unexpected(
+      fmt::format("workload {} sends increments again, and nodes of {} cannot recognise one that they already have",
+                  s.workload, s.target));
+}
+
+Checked check_coordination(const RunSettings& s, const System& system) {
+  if (s.coordination == "server" || system.traits().routing != nullptr) return {};
+  return tl::unexpected(fmt::format("--coordination {}: the target is {}, whose clients cannot route by themselves",
+                                    s.coordination, s.target));
+}
+
+Checked check_cart_layout(const RunSettings& s) {
+  const std::string& layout = s.cluster.cart_layout;
+  if (auto known = check_word("cart layout", layout, {"object", "segregated"}); !known) return known;
+  if (data_of(s) == "cart" || layout == "object") return {};
+  return tl::unexpected(fmt::format("--cart-layout {} has no effect: the workload is {}", layout, s.workload));
+}
+
+Checked check_rate(double rate) {
+  if (rate < 0) return tl::unexpected(fmt::format("rate {} is less than 0", rate));
+  if (rate > 1e6) return tl::unexpected(fmt::format("rate {} exceeds 1000000", rate));
+  return {};
+}
+
+}  // namespace
+
+std::vector<RunFlag> load_flags() {
+  std::vector<RunFlag> table = {
+      rows::duration({"time-limit", "TIME", kLoadFlags, "length of the main phase (default 20s)"},
+                     &RunSettings::time_limit),
+      rows::number(
+          {"rate", "OPS", kLoadFlags, "operations a second of all clients; 0: as fast as possible (default 200)"},
+          &RunSettings::rate, rows::kAlwaysWritten),
+      {.name = "concurrency",
+       .argument = "COUNT",
+       .group = kLoadFlags,
+       .help = "clients, or 2n: two for each node (default 2n)",
+       .read = [](RunSettings& s, const std::string& typed) -> Checked {
+         const auto clients = parse_concurrency(typed, s.nodes);
+         if (!clients) return tl::unexpected(clients.error());
+         s.concurrency = *clients;
+         return {};
+       },
+       .write = [](const RunSettings& s) { return rows::Written(std::to_string(s.concurrency)); }},
+      rows::number({"send-ahead", "PERCENT", kLoadFlags,
+                    "with --sim: share of additions that a read follows without waiting for the answer (default 0)"},
+                   &RunSettings::send_ahead),
+      rows::number({"keys", "COUNT", kLoadFlags, "keys in use at a time (default: two for each client)"},
+                   &RunSettings::keys),
+  };
+  rows::append(table, shape_flags(), &RunSettings::shape);
+  table.push_back(
+      rows::text({"coordination", "WHO", kLoadFlags,
+                  "server: each client asks one node for all keys; client: it asks a home of the key (default server)"},
+                 &RunSettings::coordination));
+  return table;
+}
+
+Checked check_load(const RunSettings& s, const System& system) {
+  return first_error({check_cart_layout(s), check_word("coordination", s.coordination, {"client", "server"}),
+                      check_time("time-limit", s.time_limit, Millis(100), std::chrono::hours(24)),
+                      check_range("concurrency", s.concurrency, 1, kMaxConcurrency),
+                      check_range("send-ahead", s.send_ahead, 0, 100), check_rate(s.rate), check_shape(s),
+                      check_retries(s, system), check_coordination(s, system)});
+}
+
+tl::expected<int, std::string> parse_concurrency(const std::string& text, int nodes) {
+  int number = 0;
+  auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  std::string_view unit(rest, static_cast<size_t>(text.data() + text.size() - rest));
+  if (error == std::errc::result_out_of_range || number > kMaxConcurrency) {
+    return tl::unexpected(fmt::format("concurrency {} exceeds {}", text, kMaxConcurrency));
+  }
+  if (error != std::errc() || !(unit.empty() || unit == "n") || number < 1) {
+    return tl::unexpected(fmt::format("concurrency \"{}\": write a number of clients, or 2n for two a node", text));
+  }
+  return unit == "n" ? number * nodes : number;
+}
+
+}  // namespace harness

@@ -1,0 +1,95 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/settings/subjects.h"
+#include "harness/settings/topology.h"
+
+namespace harness {
+namespace {
+
+// A plain number means milliseconds, as in Maelstrom. The flag is not written while it is 0.
+FlagRow<ProgramSettings> milliseconds_of(FlagRow<ProgramSettings> flag, Millis ProgramSettings::*member) {
+  flag = rows::duration(std::move(flag), member);
+  flag.read = [read = flag.read](ProgramSettings& settings, const std::string& typed) {
+    const bool plain = !typed.empty() && typed.find_first_not_of("0123456789") == std::string::npos;
+    return read(settings, plain ? typed + "ms" : typed);
+  };
+  flag.write = [member, write = flag.write](const ProgramSettings& settings) {
+    return settings.*member == Millis(0) ? std::nullopt : write(settings);
+  };
+  return flag;
+}
+
+std::vector<FlagRow<ProgramSettings>> program_rows() {
+  return {
+      rows::choice({"as-maelstrom", "", kProgramFlags,
+                    "Maelstrom's rules for fields, reads and final reads, as harness test has them"},
+                   &ProgramSettings::as_maelstrom, true),
+      rows::number({"first-node", "NUMBER", kProgramFlags, "0: the nodes are n0, n1, … (default 1)"},
+                   &ProgramSettings::first_node, 1),
+      rows::text({"topology", "SHAPE", kProgramFlags,
+                  "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default total)"},
+                 &ProgramSettings::topology),
+      milliseconds_of(
+          {"latency", "MILLIS", kProgramFlags, "mean delay of messages among nodes and services (default 0)"},
+          &ProgramSettings::latency),
+      rows::text(
+          {"latency-dist", "TYPE", kProgramFlags, "of that delay: constant, uniform or exponential (default constant)"},
+          &ProgramSettings::latency_dist),
+      rows::number({"require-msgs-per-op", "COUNT", kProgramFlags,
+                    "most messages between servers per operation (default: reported only)"},
+                   &ProgramSettings::most_msgs_per_op),
+      milliseconds_of({"require-median-latency", "MILLIS", kProgramFlags,
+                       "broadcast and g-set: limit of the median stable latency"},
+                      &ProgramSettings::most_median_latency),
+      milliseconds_of(
+          {"require-max-latency", "MILLIS", kProgramFlags, "broadcast and g-set: limit of the largest stable latency"},
+          &ProgramSettings::most_latency),
+      rows::unwritten({"log-stderr", "", kProgramFlags, "print what nodes write to their standard error"},
+                      &ProgramSettings::log_stderr),
+      rows::unwritten({"log-net-send", "", kProgramFlags, "print each message that a node sends"},
+                      &ProgramSettings::log_sent),
+      rows::unwritten({"log-net-recv", "", kProgramFlags, "print each message that a node receives"},
+                      &ProgramSettings::log_received),
+  };
+}
+
+}  // namespace
+
+std::vector<RunFlag> program_flags() {
+  std::vector<RunFlag> table;
+  rows::append(table, program_rows(), &RunSettings::programs);
+  return table;
+}
+
+Checked check_programs(const RunSettings& s, const System& system) {
+  const ProgramSettings& p = s.programs;
+  if (p == ProgramSettings{}) return {};
+  if (!system.can(Capability::kStandardStreams)) {
+    return tl::unexpected(fmt::format("the flags for Maelstrom's nodes have no effect: the target is {}", s.target));
+  }
+  const bool has_latencies = s.workload == "broadcast" || s.workload == "g-set";
+  if (!has_latencies && std::max(p.most_median_latency, p.most_latency) > Millis(0)) {
+    return tl::unexpected(
+        fmt::format("the workload {} has no stable latencies to limit: broadcast and g-set have", s.workload));
+  }
+  if (!(p.most_msgs_per_op >= 0 && p.most_msgs_per_op <= 1e9)) {
+    return tl::unexpected(fmt::format("require-msgs-per-op {} is not between 0 and 1000000000", p.most_msgs_per_op));
+  }
+  return first_error(
+      {check_range("first-node", p.first_node, 0, 1), check_range("latency in ms", p.latency.count(), 0, 60'000),
+       p.topology.empty() ? Checked() : check_word("topology", p.topology, maelstrom::kTopologies),
+       p.latency_dist.empty()
+           ? Checked()
+           : check_word("distribution of latencies", p.latency_dist, {"constant", "uniform", "exponential"})});
+}
+
+bool has_final_reads(const RunSettings& settings) {
+  constexpr std::string_view kWithout[] = {"echo", "unique-ids", "lin-kv", "txn-list-append", "txn-rw-register"};
+  return !settings.programs.as_maelstrom ||
+         std::find(std::begin(kWithout), std::end(kWithout), settings.workload) == std::end(kWithout);
+}
+
+}  // namespace harness

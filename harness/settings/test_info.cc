@@ -1,0 +1,86 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "checkers/common/effects.h"
+#include "checkers/judge/coverage.h"
+#include "checkers/promises.h"
+#include "checkers/transactions/models.h"
+#include "checkers/verdict.h"
+#include "harness/base/duration.h"
+#include "harness/settings/settings.h"
+
+namespace harness {
+namespace {
+
+// The limits as the text of a promise; empty if there are none.
+std::string limits_of_messages(const ProgramSettings& p) {
+  std::vector<std::string> limits;
+  if (p.most_msgs_per_op > 0)
+    limits.push_back(fmt::format("{} messages between servers per operation", p.most_msgs_per_op));
+  if (p.most_median_latency > Millis(0))
+    limits.push_back("a median stable latency of " + to_flag(p.most_median_latency));
+  if (p.most_latency > Millis(0)) limits.push_back("a stable latency of " + to_flag(p.most_latency));
+  return limits.empty() ? "" : fmt::format("at most {}", fmt::join(limits, ", "));
+}
+
+// What the nemeses or the schedule might do to a node's data. The promises depend on it.
+std::vector<std::string> effects_of(const RunSettings& s) {
+  using checkers::Effect;
+  using nemesis::Nemesis;
+  const auto drawn = [&s](bool Nemesis::*kind) { return nemesis::any_of(s.nemeses, kind); };
+  bool kills = drawn(&Nemesis::kills);
+  bool wipes =
+      drawn(&Nemesis::loses_disks) || drawn(&Nemesis::changes_members) || drawn(&Nemesis::needs_storage_server);
+  if (s.schedule) {
+    for (const nemesis::FaultEvent& fault : s.schedule->faults) {
+      kills = kills || nemesis::kills(fault.action);
+      wipes = wipes || nemesis::wipes(fault.action);
+    }
+  }
+  std::vector<std::string> effects;
+  if (kills) effects.emplace_back(checkers::to_string(Effect::kDown));
+  if (wipes) effects.emplace_back(checkers::to_string(Effect::kDiskLost));
+  return effects;
+}
+
+}  // namespace
+
+checkers::TestInfo test_info(const RunSettings& settings, const System& system) {
+  checkers::TestInfo test;
+  test.workload = data_of(settings);
+  if (test.workload != settings.workload) test.drawn_by = settings.workload;
+  test.nemesis = settings.nemeses;
+  test.effects = effects_of(settings);
+  test.system = system.name();
+  test.seed = settings.cluster.seed;
+  test.nodes = node_names(settings.nodes, settings.programs.first_node);
+  test.replicas = settings.cluster.replicas;
+  test.read_quorum = settings.cluster.read_quorum;
+  test.write_quorum = settings.cluster.write_quorum;
+  test.mode = settings.cluster.mode;
+  test.client_driven = client_driven(settings);
+  test.merge = settings.cluster.merge;
+  test.segregated_carts = cart_layout(settings.cluster) == workloads::CartLayout::kSegregated;
+  test.storage = settings.cluster.storage;
+  if (has_transactions(settings)) {
+    const std::string& promised = settings.cluster.isolation;
+    test.isolation = promised.empty() ? name_of(checkers::transactions::Model{}) : promised;
+  }
+  system.record(settings.cluster, test);
+  for (const Capability capability : system.traits().capabilities) {
+    const bool of_siblings = capability == Capability::kSiblings || capability == Capability::kContexts;
+    if (!of_siblings || !settings.cluster.one_value()) test.capabilities.emplace_back(to_string(capability));
+  }
+  if (workloads::find_workload(settings.workload)->retried && system.can(Capability::kRequestIds))
+    test.capabilities.emplace_back(to_string(Capability::kOperationIds));
+  if (!has_final_reads(settings)) test.capabilities.emplace_back(checkers::kNoFinalReads);
+  test.require_availability = settings.require_availability;
+  test.convergence_limit = settings.convergence_limit;
+  test.promises = checkers::derive_promises(test);
+  if (const std::string limits = limits_of_messages(settings.programs); !limits.empty()) {
+    test.promises.push_back({"messages", checkers::Promise::Status::kPromised, limits});
+  }
+  return test;
+}
+
+}  // namespace harness

@@ -1,0 +1,30 @@
+// The table of stores: the only place that knows them all by name.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/base/flag_row.h"
+#include "harness/systems/system.h"
+
+namespace harness {
+
+struct SystemInfo {
+  std::string_view name;
+  std::string_view what;
+};
+const std::vector<SystemInfo>& all_systems();
+
+// `name` is one of all_systems(), or the path of a target file (docs/targets.md). `node_binary` is the path of
+// dynamo-node. The error names an unknown store or a program that is missing.
+tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
+                                                               const std::filesystem::path& node_binary);
+
+// The flags that stores add to `harness run`.
+std::vector<FlagRow<ClusterSettings>> store_flags();
+
+}  // namespace harness

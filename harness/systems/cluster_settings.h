@@ -1,0 +1,36 @@
+// The settings of a run that concern the store.
+#pragma once
+
+#include <any>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace harness {
+
+struct ClusterSettings {
+  // What the checkers may expect of the store. It is recorded in the history (docs/files.md). The user chooses it for
+  // the built-in store; other stores derive it from what they promise.
+  int replicas = 3;
+  int read_quorum = 2;
+  int write_quorum = 2;
+  std::string mode = "sloppy";  // or strict; or lin, which uses majorities whatever the quorums are
+  bool plain = false;           // a register has one value instead of siblings, as it always has in mode lin
+  std::string merge = "observed-remove";
+  std::string cart_layout = "object";  // or segregated: one key for each item of a cart
+  std::string storage = "lmdb";        // "memory" means that a killed node loses its data
+  std::string isolation;               // the model promised to transactions; empty: strict-serializable
+
+  std::vector<std::string> program;  // the user's node and its arguments, for stores that run one
+  int spares = 0;                    // the number of hosts, at the end of the list, whose nodes join later
+  uint64_t seed = 0;
+  std::chrono::milliseconds request_timeout{1000};
+  std::any own;  // settings that only one store understands, such as DynamoSettings
+
+  bool one_value() const { return plain || mode == "lin"; }
+};
+
+inline int majority(int replicas) { return replicas / 2 + 1; }
+
+}  // namespace harness

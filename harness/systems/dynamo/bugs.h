@@ -1,0 +1,21 @@
+// The bugs that can be planted in dynamo-node, for `harness list bugs` and --bug.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace harness {
+
+struct BugInfo {
+  std::string_view name;
+  std::string_view what;
+  std::string_view checker;  // the one that catches it
+  std::string_view flags;    // of a run that shows it, without --bug; the correct node passes that run
+};
+const std::vector<BugInfo>& all_bugs();
+
+// The bug that a name stands for. The lab uses "strange:WHO:N" for the N-th bug that the student WHO has to find: it
+// differs between students, and no output reveals it.
+std::string_view bug_behind(std::string_view name);
+
+}  // namespace harness

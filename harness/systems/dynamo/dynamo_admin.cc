@@ -1,0 +1,72 @@
+#include "harness/systems/dynamo/dynamo_admin.h"
+
+#include <cstdlib>
+
+#include "harness/systems/dump_json.h"
+
+namespace harness {
+namespace {
+
+class DynamoMembership : public Membership {
+ public:
+  Request status_request() const override { return {"ADMIN", "STATUS"}; }
+  uint64_t epoch(const Reply& reply) const override {
+    return std::strtoull(field(reply, "epoch").c_str(), nullptr, 10);
+  }
+  std::string digest(const Reply& reply) const override { return field(reply, "digest"); }
+  std::string state_of(const Reply& reply, const std::string& node) const override {
+    const std::string list = "," + field(reply, "members") + ",";  // n1=member,n2=left
+    const size_t at = list.find("," + node + "=");
+    if (at == std::string::npos) return "";
+    const size_t begin = at + node.size() + 2;
+    return list.substr(begin, list.find(',', begin) - begin);
+  }
+  Request change_request(std::string_view what, const std::string& node) const override {
+    return {"ADMIN", what == "leave" ? "LEAVE" : "REMOVE", node};
+  }
+
+  bool is_final_refusal(const Reply& reply) const override {
+    if (reply.kind != Reply::Kind::kError) return false;
+    const auto says = [&reply](const char* what) { return reply.text.find(what) != std::string::npos; };
+    return says("members would be left") || says("no member is named");
+  }
+
+ private:
+  // ADMIN STATUS answers with names and values in turn. Returns the value of `name`, or "".
+  static std::string field(const Reply& reply, std::string_view name) {
+    for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
+      if (reply.elements[i].text == name) return reply.elements[i + 1].text;
+    }
+    return "";
+  }
+};
+
+class DynamoDumps : public Dumps {
+ public:
+  Request page_request(const std::string& cursor) const override { return {"DEBUG", "DUMP", cursor}; }
+
+  Parsed<std::string> read_page(const Reply& reply, DumpReader& reader, checkers::Dump& dump) const override {
+    if (reply.kind != Reply::Kind::kArray || reply.elements.empty()) {
+      return tl::unexpected("DEBUG DUMP: expected [cursor, JSON …], got " + describe(reply));
+    }
+    for (size_t i = 1; i < reply.elements.size(); ++i) {
+      if (auto added = reader.add(reply.elements[i].text, dump); !added) return tl::unexpected(added.error());
+    }
+    const Reply& cursor = reply.elements[0];
+    return cursor.kind == Reply::Kind::kInteger ? std::to_string(cursor.integer) : cursor.text;
+  }
+};
+
+}  // namespace
+
+const Membership& dynamo_membership() {
+  static const DynamoMembership kMembership;
+  return kMembership;
+}
+
+const Dumps& dynamo_dumps() {
+  static const DynamoDumps kDumps;
+  return kDumps;
+}
+
+}  // namespace harness

@@ -1,0 +1,211 @@
+#include "harness/systems/dynamo/settings.h"
+
+#include <elf.h>
+#include <fmt/format.h>
+
+#include <fstream>
+
+#include "harness/base/checks.h"
+#include "harness/systems/dynamo/bugs.h"
+#include "nemesis/nemesis.h"
+
+namespace harness {
+namespace {
+
+constexpr std::string_view kDynamoGroup = "The built-in store";
+
+std::vector<FlagRow<DynamoSettings>> planted_flags() {
+  using Own = DynamoSettings;
+  return {
+      rows::text({.name = "bug",
+                  .argument = "NAME",
+                  .group = kDynamoGroup,
+                  .help = "plant a bug in every node; see harness list bugs",
+                  .only_for = "dynamo"},
+                 &Own::bug),
+      rows::text({.name = "mend",
+                  .argument = "FILE",
+                  .group = kDynamoGroup,
+                  .help = "a library that replaces a part of every node, as in the course (node/mend/)",
+                  .only_for = "dynamo"},
+                 &Own::mend),
+      rows::number({"rare-paths", "N", kDynamoGroup,
+                    "for tests: nodes take their rare code paths often, others for each number (dynamo-node --help)"},
+                   &Own::rare_paths)};
+}
+
+// It switches off what would repair the staleness that it measures. A mode that was typed is read later, and wins.
+FlagRow<ClusterSettings> experiment_flag() {
+  return {.name = "experiment",
+          .argument = "NAME",
+          .group = kDynamoGroup,
+          .help = "non-expanding: requests reach R or W random homes only; strict, no hints, no anti-entropy",
+          .read = [](ClusterSettings& cluster, const std::string& typed) -> Checked {
+            DynamoSettings& own = dynamo_of(cluster);
+            own.experiment = typed;
+            own.hints = own.anti_entropy = false;
+            cluster.mode = "strict";
+            return {};
+          },
+          .write =
+              [](const ClusterSettings& cluster) {
+                const std::string& name = dynamo_of(cluster).experiment;
+                return name.empty() ? std::nullopt : rows::Written(name);
+              },
+          .only_for = "dynamo"};
+}
+
+std::vector<FlagRow<ClusterSettings>> replication_flags() {
+  using Cluster = ClusterSettings;
+  using rows::choice, rows::kAlwaysWritten, rows::number, rows::text;
+  return {
+      number({"replicas", "N", kDynamoGroup, "N: copies of each key (default 3)"}, &Cluster::replicas, kAlwaysWritten),
+      number({"read-quorum", "R", kDynamoGroup, "R: replies that a read waits for (default 2)"}, &Cluster::read_quorum,
+             kAlwaysWritten),
+      number({"write-quorum", "W", kDynamoGroup, "W: acknowledgements that a write waits for (default 2)"},
+             &Cluster::write_quorum, kAlwaysWritten),
+      experiment_flag(),
+      choice({"sloppy", "", kDynamoGroup, "other nodes stand in for homes that cannot be reached (default)"},
+             &Cluster::mode, "sloppy"),
+      choice({"strict", "", kDynamoGroup, "only the N homes of a key count", nullptr, nullptr, {"sloppy"}},
+             &Cluster::mode, "strict"),
+      choice({.name = "lin",
+              .group = kDynamoGroup,
+              .help = "registers are linearizable, by majorities, whatever R and W are",
+              .excludes = {"sloppy", "strict"}},
+             &Cluster::mode, "lin"),
+      choice({.name = "plain",
+              .group = kDynamoGroup,
+              .help = "registers have one value, by GET and SET, instead of siblings",
+              .excludes = {"lin"}},
+             &Cluster::plain, true),
+      text({"merge", "NAME", kDynamoGroup,
+            "carts and sets: observed-remove, union or last-write-wins (default observed-remove)"},
+           &Cluster::merge),
+      text({"cart-layout", "NAME", kDynamoGroup,
+            "object: one key per cart; segregated: one key per item of a cart (default object)"},
+           &Cluster::cart_layout),
+      text({"storage", "NAME", kDynamoGroup,
+            "lmdb; redis or redis-everysec, a Redis under each node; memory, lost with the process (default lmdb)"},
+           &Cluster::storage)};
+}
+
+std::vector<FlagRow<DynamoSettings>> repair_flags() {
+  using Own = DynamoSettings;
+  return {
+      rows::text({.name = "ring",
+                  .argument = "KIND",
+                  .group = kDynamoGroup,
+                  .help = "tokens:64, 64 virtual nodes per node; equal:256, 256 equal partitions (default tokens:64)",
+                  .only_for = "dynamo"},
+                 &Own::ring),
+      rows::choice({"no-hints", "", kDynamoGroup, "no hinted handoff"}, &Own::hints, false),
+      rows::choice({"no-anti-entropy", "", kDynamoGroup, "replicas do not compare their data"}, &Own::anti_entropy,
+                   false),
+      rows::choice(
+          {"background-repair", "", kDynamoGroup, "reads are answered before they repair replicas that are behind"},
+          &Own::repair_first, false)};
+}
+
+// GET and SET are commands of registers, and MODE lin has no others.
+Checked check_one_value(const ClusterSettings& cluster, const std::string& data) {
+  if (!cluster.one_value() || data == "register") return {};
+  return tl::unexpected(fmt::format("{} is for registers, and the workload is {}: take --workload register",
+                                    cluster.mode == "lin" ? "mode lin" : "--plain", data));
+}
+
+Checked check_experiment(const ClusterSettings& cluster) {
+  const DynamoSettings& own = dynamo_of(cluster);
+  if (own.experiment.empty()) return {};
+  if (auto known = check_word("experiment", own.experiment, {"non-expanding"}); !known) return known;
+  if (cluster.mode == "strict" && !own.hints && !own.anti_entropy) return {};
+  return tl::unexpected(std::string(
+      "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures"));
+}
+
+// The library is not loaded here, because loading would run its code.
+Checked check_library(const std::string& path) {
+  if (path.empty()) return {};
+  std::ifstream library(path, std::ios::binary);
+  if (!library) return tl::unexpected(fmt::format("--mend {}: there is no such file, or it cannot be read", path));
+  std::string magic(SELFMAG, '\0');
+  if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
+  return tl::unexpected(fmt::format("--mend {} is no shared library: `harness lab check` compiles one", path));
+}
+
+}  // namespace
+
+const DynamoSettings& dynamo_of(const ClusterSettings& cluster) {
+  static const DynamoSettings kDefaults;
+  const auto* own = std::any_cast<DynamoSettings>(&cluster.own);
+  return own == nullptr ? kDefaults : *own;
+}
+
+DynamoSettings& dynamo_of(ClusterSettings& cluster) {
+  auto* own = std::any_cast<DynamoSettings>(&cluster.own);
+  return own == nullptr ? cluster.own.emplace<DynamoSettings>() : *own;
+}
+
+std::vector<FlagRow<ClusterSettings>> dynamo_flags() {
+  const auto own = [](auto& cluster) -> auto& { return dynamo_of(cluster); };
+  std::vector<FlagRow<ClusterSettings>> table;
+  rows::append(table, planted_flags(), own);
+  rows::append(table, replication_flags());
+  rows::append(table, repair_flags(), own);
+  return table;
+}
+
+Checked check_dynamo_settings(const ClusterSettings& cluster, const std::string& data) {
+  const DynamoSettings& own = dynamo_of(cluster);
+  return first_error(
+      {check_word("mode", cluster.mode, {"strict", "sloppy", "lin"}), check_one_value(cluster, data),
+       check_word("storage", cluster.storage, {"memory", "lmdb", "redis", "redis-everysec"}),
+       own.ring.empty() ? Checked() : check_word("ring", own.ring.substr(0, own.ring.find(':')), {"tokens", "equal"}),
+       own.bug.empty() ? Checked() : check_name("bug", bug_behind(own.bug), all_bugs()), check_experiment(cluster),
+       check_library(own.mend)});
+}
+
+Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::string> nemeses,
+                            const std::string& kill_targets) {
+  using nemesis::Nemesis;
+  const auto any = [&nemeses](bool Nemesis::*kind) { return nemesis::any_of(nemeses, kind); };
+  const bool in_memory = cluster.storage == "memory";  // then a kill loses the node's disk
+  const bool loses_disks = any(&Nemesis::loses_disks) || (in_memory && any(&Nemesis::kills));
+  if (loses_disks && !dynamo_of(cluster).anti_entropy) {
+    return tl::unexpected(std::string(
+        "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised"));
+  }
+  // The members agree on a change by a majority of their disks, and the cluster may shrink to N members. If most of
+  // those lose their disks, no majority remembers what was agreed.
+  const bool kills_many = in_memory && !kill_targets.empty() && kill_targets != "one";
+  if (any(&Nemesis::changes_members) &&
+      (any(&Nemesis::loses_too_many) || kills_many || (loses_disks && cluster.replicas < 3))) {
+    return tl::unexpected(fmt::format(
+        "what the members agree on is on the disks of a majority, there may be no more than {} of them left, and "
+        "these nemeses may wipe the disks of most at once: nothing is promised",
+        cluster.replicas));
+  }
+  if (!kill_targets.empty()) std::erase(nemeses, "kill");  // a user who names the targets wants the loss
+  if (in_memory && any(&Nemesis::kills) && cluster.write_quorum < 2) {
+    return tl::unexpected(fmt::format(
+        "nemesis kill with storage memory loses data, and write_quorum {} allows for 0 lost nodes: take storage lmdb, "
+        "a write_quorum of 2, or name the targets with --kill",
+        cluster.write_quorum));
+  }
+  return {};
+}
+
+std::string dynamo_text(const ClusterSettings& cluster, const std::string& data) {
+  const DynamoSettings& own = dynamo_of(cluster);
+  std::string text = fmt::format("N={} R={} W={}, {} quorums", cluster.replicas, cluster.read_quorum,
+                                 cluster.write_quorum, cluster.mode);
+  if (data == "register" && cluster.one_value()) text += ", one value per key";
+  if (!own.ring.empty()) text += ", ring " + own.ring;
+  if (!own.experiment.empty()) text += ", experiment " + own.experiment;
+  if (!own.hints) text += ", no hints";
+  if (!own.anti_entropy) text += ", no anti-entropy";
+  if (!own.repair_first) text += ", repair in the background";
+  return text + ", storage " + cluster.storage;
+}
+
+}  // namespace harness

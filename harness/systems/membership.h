@@ -1,0 +1,31 @@
+// An optional part of a store: asking a node about the members of its cluster, and asking it to change them.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "harness/systems/reply.h"
+
+namespace harness {
+
+class Membership {
+ public:
+  virtual ~Membership() = default;
+
+  // The next three functions read the reply to this request.
+  virtual Request status_request() const = 0;
+  // Member, joining, leaving, lost or left; empty if the node that answered does not know `node`.
+  virtual std::string state_of(const Reply& status, const std::string& node) const = 0;
+  // Grows with each change of the members.
+  virtual uint64_t epoch(const Reply& status) const = 0;
+  // Equal on all nodes that know the same epoch.
+  virtual std::string digest(const Reply& status) const = 0;
+
+  // `what` is "leave" or "remove". A node that joins asks by itself.
+  virtual Request change_request(std::string_view what, const std::string& node) const = 0;
+  // True if the reply to a change is a refusal that asking again will not overcome.
+  virtual bool is_final_refusal(const Reply& reply) const = 0;
+};
+
+}  // namespace harness

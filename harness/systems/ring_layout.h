@@ -1,0 +1,26 @@
+// An optional part of a store: where it places keys on a ring. Only pictures use it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/systems/cluster_settings.h"
+
+namespace harness {
+
+// A part of the ring, and the nodes that keep its keys. Positions run from 0 to 1.
+struct Arc {
+  double from = 0;
+  double to = 0;
+  std::vector<std::string> homes;
+};
+
+class RingLayout {
+ public:
+  virtual ~RingLayout() = default;
+  // The whole ring in order, as it is when the cluster starts with these members.
+  virtual std::vector<Arc> arcs(const ClusterSettings& settings, const std::vector<std::string>& members) const = 0;
+  virtual double position(const std::string& key) const = 0;
+};
+
+}  // namespace harness

@@ -1,0 +1,57 @@
+#include "harness/systems/system.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "harness/base/checks.h"
+#include "harness/systems/client.h"
+
+namespace harness {
+
+bool System::can(Capability capability) const {
+  return std::find(traits_.capabilities.begin(), traits_.capabilities.end(), capability) != traits_.capabilities.end();
+}
+
+Checked System::check(const ClusterSettings& settings, const std::string& data, int nodes) const {
+  if (std::find(traits_.data.begin(), traits_.data.end(), data) == traits_.data.end())
+    return tl::unexpected(fmt::format("workload {}: {} takes {}", data, name(), fmt::join(traits_.data, ", ")));
+  return check_settings(settings, data, nodes);
+}
+
+std::unique_ptr<Connector> System::connector(event_base* base, std::chrono::milliseconds /*timeout*/) const {
+  return std::make_unique<SocketConnector>(base);
+}
+
+// Redis answers with the error LOADING while it reads its files.
+Question System::ping() const {
+  return {{"PING"}, [](const Reply& reply) { return reply.kind != Reply::Kind::kError; }};
+}
+
+Question System::ready(std::chrono::milliseconds /*calm*/) const { return ping(); }
+
+std::vector<Request> System::probe_requests(const std::string& /*key*/) const { return {}; }
+
+Checked System::check_faults(const ClusterSettings& /*settings*/, const std::vector<std::string>& /*nemeses*/,
+                             const std::string& /*kill_targets*/) const {
+  return {};
+}
+
+System::Description System::describe(const ClusterSettings& settings, const std::string& /*data*/) const {
+  std::string promise = "eventual";
+  if (settings.mode == "strict" && settings.read_quorum + settings.write_quorum > settings.replicas)
+    promise = "no stale reads";
+  if (settings.mode == "lin") promise = "linearizable";
+  if (!settings.isolation.empty()) promise = settings.isolation;
+  return {{"cluster",
+           fmt::format("promises: {}, survives: {}", promise, settings.storage == "memory" ? "nothing" : "kill")}};
+}
+
+void System::record(const ClusterSettings& /*settings*/, checkers::TestInfo& /*test*/) const {}
+
+Checked System::check_settings(const ClusterSettings& /*settings*/, const std::string& /*data*/, int /*nodes*/) const {
+  return {};
+}
+
+}  // namespace harness

@@ -1,0 +1,68 @@
+// The user of another store than the built-in one never chose N, R or W. They must fit whatever the user asks for, and
+// appear in no description.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/base/scratch.h"
+#include "harness/session/plan.h"
+#include "harness/settings/run_flags.h"
+#include "harness/systems/all.h"
+
+namespace harness {
+namespace {
+
+class ForeignStore : public testing::TestWithParam<std::string> {
+ protected:
+  void SetUp() override {
+    const auto file = scratch_.path() / "store.toml";
+    std::ofstream(file) << "nodes = 3\nworkloads = [\"register\"]\npromises = \"" << GetParam()
+                        << "\"\n[node]\ncommand = [\"true\"]\n[client]\ncommand = [\"true\"]\n";
+    auto made = GetParam() == "maelstrom" ? make_system("maelstrom", "") : make_system(file.string(), "");
+    ASSERT_TRUE(made) << made.error();
+    store_ = std::move(*made);
+  }
+
+  tl::expected<RunSettings, std::string> settings(TypedFlags flags) const {
+    if (GetParam() == "maelstrom") flags["bin"] = "/bin/true";
+    return settings_of(flags, *store_);
+  }
+
+  Scratch scratch_{"foreign"};
+  std::unique_ptr<System> store_;
+};
+
+TEST_P(ForeignStore, RunsOnAnyNumberOfNodesAndIsNotDescribedByQuorums) {
+  for (const char* nodes : {"1", "2", "3", "7"}) {
+    const auto made = settings({{"nodes", nodes}});
+    ASSERT_TRUE(made) << made.error();
+    EXPECT_EQ(made->cluster.replicas, made->nodes);
+    EXPECT_THAT(cluster_text(*made, *store_) + command_line(*made, *store_),
+                testing::Not(testing::ContainsRegex("quorum|replicas|sloppy|N=")));
+  }
+}
+
+TEST_P(ForeignStore, NoNemesisIsRefusedBecauseOfQuorums) {
+  for (const char* nodes : {"1", "3"}) {
+    for (const nemesis::Nemesis& nemesis : nemesis::all_nemeses()) {
+      const auto drawn =
+          settings({{"nodes", nodes}, {"nemesis", std::string(nemesis.name)}}).and_then([](const RunSettings& made) {
+            return nemesis::draw_schedule(nemesis_settings(made));
+          });
+      EXPECT_THAT(drawn ? "" : drawn.error(), testing::Not(testing::ContainsRegex("quorum|replicas|sloppy")))
+          << nemesis.name;
+    }
+  }
+}
+
+TEST_P(ForeignStore, APlantedBugIsRefused) {
+  const auto made = settings({{"bug", "forget-hints"}});
+  ASSERT_FALSE(made);
+  EXPECT_THAT(made.error(), testing::StartsWith("--bug forget-hints has no effect: the target is "));
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, ForeignStore, testing::Values("linearizable", "eventual", "maelstrom"));
+
+}  // namespace
+}  // namespace harness
