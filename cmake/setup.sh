@@ -65,8 +65,8 @@ install_packages() {
     fi
     as_root=(sudo)
   fi
-  as_root+=(env DEBIAN_FRONTEND=noninteractive)
-  say "installing them now: ${as_root[*]} ${install[*]}"
+  as_root+=("$root/cmake/without_services.sh")
+  say "installing them now, without starting or enabling any service: ${install[*]}"
   # Refreshes the package lists only if they are absent (a new machine) or name versions that are gone.
   {
     { apt-get install --simulate "${missing[@]}" >/dev/null 2>&1 && "${as_root[@]}" "${install[@]}"; } ||
@@ -74,14 +74,17 @@ install_packages() {
   } >&2 || die "apt-get failed; to see why: ${install[*]}"
 }
 
+# configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {
-  local cache=$release/CMakeCache.txt
+  local cache=$release/CMakeCache.txt had=OFF tests
   cd "$root" || return
+  ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
+  [[ $1 == all ]] && tests=ON || tests=$had
   if [[ -e $cache ]] && ! grep -qxF "CMAKE_HOME_DIRECTORY:INTERNAL=$root" "$cache"; then
-    cmake --preset release --fresh # the tree has been moved or copied: cmake refuses the old cache
-  elif [[ ! $release/build.ninja -nt CMakePresets.json ]]; then
-    cmake --preset release
-  fi # otherwise ninja reconfigures by itself when needed
+    cmake --preset release -D "DYNAMOCS_TESTS=$tests" --fresh # cmake refuses the cache of a tree that was moved
+  elif [[ $tests != "$had" || ! $release/build.ninja -nt CMakePresets.json ]]; then
+    cmake --preset release -D "DYNAMOCS_TESTS=$tests"
+  fi # otherwise ninja configures again by itself when it has to
 }
 
 # True if the build directory is writable or, if it does not exist yet, can be created.
@@ -102,13 +105,13 @@ build_release() {
     }
     if [[ $1 != all ]] && programs_up_to_date; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
-    install_packages run 9>&-
+    if [[ $1 == all ]]; then install_packages run test; else install_packages run; fi 9>&-
     # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"
     say "building $* in $release$([[ -e $release/build.ninja ]] || echo ' (the first time this takes some minutes)')"
     # ccache needs a writable home directory, but the build should work without one.
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
-    { configure && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
+    { configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"
   ) 9>"$release/.lock"
 }

@@ -18,7 +18,7 @@ make_debian() {
     tail -n 20 "$folder.log"
     exit 1
   fi
-  # No package may start a server.
+  # For packages that a test installs directly: none may start a server.
   printf '#!/bin/sh\nexit 101\n' >"$folder/usr/sbin/policy-rc.d" && chmod +x "$folder/usr/sbin/policy-rc.d"
 }
 

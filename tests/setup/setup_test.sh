@@ -14,12 +14,12 @@ make_machine() {
   trap 'chmod -R u+w "$machine"; rm -rf "$machine"' EXIT
   chmod 755 "$machine"
   tree=$machine/tree calls=$machine/calls fakes=$machine/fakes
-  mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,cmake} "$fakes" "$machine/home"
+  mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,cmake} "$fakes" "$machine/home" "$machine/usr/sbin"
   cp -r "$source_root/bin" "$tree/"
-  cp "$source_root"/cmake/{setup.sh,debian-packages.txt} "$tree/cmake/"
+  cp "$source_root"/cmake/{setup.sh,without_services.sh,debian-packages.txt} "$tree/cmake/"
   touch "$tree"/{CMakeLists.txt,CMakePresets.json} "$tree/node/ring.cc" "$calls"
   touch "$machine/missing" # packages that are not installed, one per line
-  export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed
+  export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed DPKG_ROOT=$machine
 
   fake dpkg-query <<'FAKE'
 for package in "${@:3}"; do
@@ -99,7 +99,7 @@ expect_no_call() { ! grep -q "^$1" "$calls" || fail "called: $1"; }
 
 TheFirstCallConfiguresBuildsAndRunsTheProgram() {
   run "$tree/bin/harness" run --workload cart
-  expect_call "cmake --preset release"
+  expect_call "cmake --preset release -D DYNAMOCS_TESTS=OFF"
   expect_call "cmake --build $tree/build/release --target harness dynamo-node"
   expect_out "program run --workload cart"
 }
@@ -166,7 +166,7 @@ ChangedPresetsAreConfiguredAgain() {
   build_once
   edit CMakePresets.json
   run "$tree/bin/harness"
-  expect_call "cmake --preset release"
+  expect_call "cmake --preset release -D DYNAMOCS_TESTS=OFF"
 }
 
 AMovedTreeIsConfiguredAfresh() {
@@ -174,7 +174,7 @@ AMovedTreeIsConfiguredAfresh() {
   echo "CMAKE_HOME_DIRECTORY:INTERNAL=/where/it/was" >"$tree/build/release/CMakeCache.txt"
   edit node/ring.cc
   run "$tree/bin/harness"
-  expect_call "cmake --preset release --fresh"
+  expect_call "cmake --preset release -D DYNAMOCS_TESTS=OFF --fresh"
 }
 
 AFailedBuildRunsNothingAndIsTriedAgain() {
@@ -228,6 +228,37 @@ MissingPackagesAreNamedAndInstalledByRoot() {
   expect_no_call "apt-get update"
 }
 
+NoServiceIsStartedOrEnabledAndNothingIsLeftBehind() {
+  echo redis-server >"$machine/missing"
+  fake apt-get <<'FAKE'
+[[ $2 != --simulate ]] || exit 0
+"$machine/usr/sbin/policy-rc.d" redis-server start || echo "not started: $?" >>"$calls"
+env -u DYNAMOCS_NO_SERVICES "$machine/usr/sbin/policy-rc.d" cron start && echo "others may start" >>"$calls"
+cat "$machine"/run/systemd/system-preset/*.preset >>"$calls"
+FAKE
+  run "$tree/bin/harness"
+  expect_call "not started: 101"
+  expect_call "others may start"
+  expect_call "disable *"
+  [[ -z $(find "$machine/usr" "$machine/run" -type f) ]] || fail "a policy or a preset is left"
+}
+
+TheAdministratorsPolicyForServicesIsKept() {
+  echo redis-server >"$machine/missing"
+  echo mine >"$machine/usr/sbin/policy-rc.d"
+  run "$tree/bin/harness"
+  [[ $(<"$machine/usr/sbin/policy-rc.d") == mine ]] || fail "the policy was changed"
+}
+
+WhatOnlyTestsNeedIsInstalledAndConfiguredForThem() {
+  echo libgtest-dev >"$machine/missing"
+  run "$tree/bin/harness"
+  expect_no_call "apt-get"
+  run "$tree/bin/test"
+  expect_err "missing Debian packages: libgtest-dev"
+  expect_call "cmake --preset release -D DYNAMOCS_TESTS=ON"
+}
+
 PackageListsAreFetchedOnlyWhereTheyAreNeeded() {
   echo iptables >"$machine/missing"
   touch "$machine/package-lists-needed"
@@ -239,7 +270,7 @@ PackageListsAreFetchedOnlyWhereTheyAreNeeded() {
 AnOrdinaryUserInstallsWithSudo() {
   echo iptables >"$machine/missing"
   FAKE_UID=1000 run "$tree/bin/harness"
-  expect_call "sudo env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends -o DPkg::Lock::Timeout=300 iptables"
+  expect_call "sudo $tree/cmake/without_services.sh apt-get install --yes --no-install-recommends -o DPkg::Lock::Timeout=300 iptables"
   expect_out "program"
 }
 
