@@ -4,6 +4,7 @@
 #include <array>
 #include <fstream>
 #include <optional>
+#include <sstream>
 #include <string_view>
 
 namespace architecture {
@@ -11,52 +12,45 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The folders' roles in a trial, and whom each may know.
+// The top-level folders, and which of them each may include.
 struct Folder {
   std::string_view name;
   std::vector<std::string_view> may_include;
+  bool layered = false;  // layers.txt has a section for it
 };
 const std::vector<Folder>& folders() {
   static const std::vector<Folder> kFolders = {
-      {"node", {"node"}},
-      {"checkers", {"checkers"}},
+      {"node", {"node"}, true},
+      {"checkers", {"checkers"}, true},
       {"workloads", {"workloads", "checkers"}},
       {"nemesis", {"nemesis", "workloads", "checkers"}},
-      {"harness", {"harness", "nemesis", "workloads", "checkers", "node"}},
+      {"harness", {"harness", "nemesis", "workloads", "checkers", "node"}, true},
   };
   return kFolders;
 }
 
-// Inside node/: a part may include itself and every part of a lower rank, never its equals or what stands above it.
-// A name that ends in '/' is a folder, any other a file with its .h and .cc.
+// One entry of layers.txt.
 struct Part {
-  std::string_view name;
-  int rank;
+  std::string name;  // from the top of the tree
+  int layer = 0;
 };
-constexpr std::array kNodeParts = {
-    Part{"node/base/", 0},
-    Part{"node/bugs", 0},
-    Part{"node/mend/part", 0},  //
-    Part{"node/options", 1},
-    Part{"node/test_hooks", 2},
-    Part{"node/settings/", 2},  //
-    Part{"node/causality/", 2},
-    Part{"node/ring/", 3},
-    Part{"node/wire/", 4},
-    Part{"node/membership/", 5},  //
-    Part{"node/replica/", 6},
-    Part{"node/handoff/", 7},
-    Part{"node/change_log", 7},    //
-    Part{"node/antientropy/", 7},  //
-    Part{"node/reconfiguration/", 8},
-    Part{"node/coordinator/", 9},
-    Part{"node/commands/", 9},  //
-    Part{"node/client/", 10},
-    Part{"node/mend/mended_part", 10},
-    Part{"node/node", 11},
-    Part{"node/runtime/", 12},
-    Part{"node/main", 13},
-};
+
+std::vector<Part> read_parts() {
+  std::vector<Part> parts;
+  std::ifstream file(fs::path(SOURCE_ROOT) / "tests/architecture/layers.txt");
+  std::string section;
+  int layer = 0;
+  for (std::string line; std::getline(file, line); ++layer) {
+    if (line.empty() || line[0] == '#') continue;
+    if (line[0] == '[') {
+      section = line.substr(1, line.size() - 2) + "/";
+      continue;
+    }
+    std::istringstream names(line);
+    for (std::string name; names >> name;) parts.push_back({name == "/" ? section : section + name, layer});
+  }
+  return parts;
+}
 
 struct Include {
   std::string file;  // relative to the root
@@ -69,11 +63,13 @@ bool starts_with(std::string_view text, std::string_view start) { return text.su
 
 std::string_view folder_of(std::string_view path) { return path.substr(0, path.find('/')); }
 
+// The part that names the file, else the one that names its folder, else null.
 const Part* part_of(std::string_view path) {
-  for (const Part& part : kNodeParts) {
-    if (part.name.back() == '/' ? starts_with(path, part.name) : path.substr(0, path.rfind('.')) == part.name) {
-      return &part;
-    }
+  static const std::vector<Part> kParts = read_parts();
+  for (const std::string_view name : {path.substr(0, path.rfind('.')), path.substr(0, path.rfind('/') + 1)}) {
+    const auto part =
+        std::find_if(kParts.begin(), kParts.end(), [name](const Part& each) { return each.name == name; });
+    if (part != kParts.end()) return &*part;
   }
   return nullptr;
 }
@@ -86,16 +82,16 @@ bool contains(const std::array<std::string_view, size>& names, std::string_view 
   });
 }
 
-// Sockets, event loops, databases: for those who do I/O. The rest of the tree must be able to run in a simulator.
+// Sockets, event loops, databases: only code that does I/O may use them. The rest of the tree must be able to run in a
+// simulator.
 constexpr std::array<std::string_view, 6> kIoLibraries = {"event2/", "event.h",  "evhttp.h",
                                                           "evdns.h", "hiredis/", "lmdb.h"};
 bool may_do_io(std::string_view file) {
   return starts_with(file, "harness/") || starts_with(file, "node/runtime/") || starts_with(file, "node/main.");
 }
 
-// Headers that the node's core has no business with, though they belong to the language or the system: what they
-// offer differs from run to run. (<chrono> is allowed for its durations; the test of symbols sees whoever asks a
-// clock.)
+// Standard headers that the node's core must not use, because what they offer differs from run to run. <chrono> is
+// allowed for its durations; symbols_test.cc catches code that reads a clock.
 constexpr std::array<std::string_view, 20> kOutsideWorld = {
     "thread", "mutex",  "shared_mutex", "condition_variable", "future",  "random",  "iostream", "fstream", "filesystem",
     "ctime",  "time.h", "unistd.h",     "pthread.h",          "fcntl.h", "netdb.h", "poll.h",   "sys/",    "netinet/",
@@ -122,13 +118,13 @@ std::string objection(const fs::path& root, const Include& include) {
   if (std::find(allowed.begin(), allowed.end(), folder_of(header)) == allowed.end()) {
     return std::string(from->name) + " may not include " + std::string(folder_of(header));
   }
-  if (from->name != "node") return {};
+  if (!from->layered || from->name != folder_of(header)) return {};
 
   const Part* part = part_of(file);
   const Part* other = part_of(header);
-  if (part == nullptr) return include.file + " belongs to no part of the node that the architecture knows";
-  if (other == nullptr) return include.header + " belongs to no part of the node that the architecture knows";
-  if (part == other || other->rank < part->rank) return {};
+  if (part == nullptr) return include.file + " belongs to no part in tests/architecture/layers.txt";
+  if (other == nullptr) return include.header + " belongs to no part in tests/architecture/layers.txt";
+  if (part == other || other->layer < part->layer) return {};
   return strip_suffix(part->name) + " may not include " + strip_suffix(other->name);
 }
 

@@ -48,18 +48,19 @@ TEST_F(PlantedTree, MayIncludeWhatStandsBelow) {
   write("node/runtime/server.h", "#include <event2/event.h>\n#include \"node/node.h\"\n");
   write("checkers/history.h", "");
   write("workloads/cart.cc", "#include \"checkers/history.h\"\n");
-  write("harness/run.cc", "#include <hiredis/hiredis.h>\n#include \"node/node.h\"\n#include \"checkers/history.h\"\n");
+  write("harness/run/clients.cc",
+        "#include <hiredis/hiredis.h>\n#include \"node/node.h\"\n#include \"checkers/history.h\"\n");
   EXPECT_THAT(violations(), IsEmpty());
 }
 
-TEST_F(PlantedTree, TheJudgeMayNotKnowTheAccused) {
+TEST_F(PlantedTree, CheckersMayNotKnowTheNode) {
   write("node/causality/version_vector.h", "");
   write("checkers/cart.cc", "\n#include \"node/causality/version_vector.h\"\n");
   EXPECT_THAT(violations(), ElementsAre("checkers/cart.cc:2 includes node/causality/version_vector.h: "
                                         "checkers may not include node"));
 }
 
-TEST_F(PlantedTree, TheAccusedMayNotKnowTheJudge) {
+TEST_F(PlantedTree, TheNodeMayNotKnowTheCheckers) {
   write("checkers/value.h", "");
   write("node/wire/dump.cc", "#  include   \"checkers/value.h\"  // oddly spaced\n");
   EXPECT_THAT(violations(), ElementsAre(HasSubstr("node may not include checkers")));
@@ -89,10 +90,26 @@ TEST_F(PlantedTree, MembershipMayNotKnowTheReplicaThatUsesIt) {
   EXPECT_THAT(violations(), ElementsAre(HasSubstr("node/membership may not include node/replica")));
 }
 
+TEST_F(PlantedTree, TheRunnerMayNotKnowTheSimulatorOrAnInterfaceItsStores) {
+  write("harness/sim/world.h", "");
+  write("harness/systems/dynamo/dynamo.h", "");
+  write("harness/run/phases.cc", "#include \"harness/sim/world.h\"\n");
+  write("harness/systems/system.h", "#include \"harness/systems/dynamo/dynamo.h\"\n");
+  write("harness/systems/all.cc", "#include \"harness/systems/dynamo/dynamo.h\"\n");
+  EXPECT_THAT(violations(), ElementsAre(HasSubstr("harness/run may not include harness/sim"),
+                                        HasSubstr("harness/systems may not include harness/systems/dynamo")));
+}
+
+TEST_F(PlantedTree, AnInstalledHeaderMayNotIncludeAChecker) {
+  write("checkers/linear/model.h", "");
+  write("checkers/verdict.h", "#include \"checkers/linear/model.h\"\n");
+  EXPECT_THAT(violations(), ElementsAre(HasSubstr("checkers may not include checkers/linear")));
+}
+
 TEST_F(PlantedTree, AnUnknownPartOfTheNodeIsRefused) {
   write("node/misc/helpers.h", "");
   write("node/ring/ring.cc", "#include \"node/misc/helpers.h\"\n");
-  EXPECT_THAT(violations(), ElementsAre(HasSubstr("node/misc/helpers.h belongs to no part of the node")));
+  EXPECT_THAT(violations(), ElementsAre(HasSubstr("node/misc/helpers.h belongs to no part in")));
 }
 
 TEST_F(PlantedTree, TheCoreMayNotIncludeIoLibraries) {
