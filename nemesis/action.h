@@ -1,58 +1,65 @@
-// What one line of a schedule makes happen. An action is a primitive: faults (nemesis.h) are made of them.
+// An action is what one line of a schedule makes happen. The faults that a nemesis draws (nemesis.h) consist of
+// actions.
 //
-// A new one is a method of FaultTarget with its real and its simulated implementation, a name below, and a row in
-// action.cc; schedules, histories, progress and undoing follow from the row.
+// A new action is a name below, a row in action.cc, and a case in the hosts that can do it (harness/hosts/faults/,
+// harness/sim/sim_hosts.cc). Schedules, histories, progress and undoing follow from the row.
 #pragma once
 
 #include <chrono>
 #include <string>
 #include <string_view>
-#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/common/effects.h"
-#include "nemesis/fault_target.h"
 
 namespace nemesis {
 
 using Millis = std::chrono::milliseconds;
 
+// One direction between two nodes. The other direction is a cut of its own.
+struct Cut {
+  std::string from;
+  std::string to;
+  friend bool operator==(const Cut&, const Cut&) = default;
+  friend auto operator<=>(const Cut&, const Cut&) = default;
+};
+
 struct FaultEvent {
   enum class Action {
-    kPartition,
+    kPartition,  // from now on exactly these cuts are in force
     kHeal,
-    kDropAcks,
+    kDropAcks,  // some replies of exactly these nodes get lost on their way to clients
     kPassAcks,
     kBadNetwork,
     kGoodNetwork,
-    kSlowLinks,
+    kSlowLinks,  // from now on exactly these links are slow
     kFastLinks,
     kSkewClock,
     kDriftClock,
     kTrueClock,
     kSlowDisk,
     kHangDisk,
-    kFailDisk,
-    kTearDisk,
+    kFailDisk,  // writes fail
+    kTearDisk,  // the next crash leaves half a write
     kGoodDisk,
-    kPause,
+    kPause,  // SIGSTOP: the node keeps its connections and answers nothing
     kResume,
-    kKillStorage,
-    kLoseStorage,
+    kKillStorage,  // SIGKILL to the storage server under a node that lives on
+    kLoseStorage,  // the same, and its data is gone
     kRestartStorage,
-    kStallStorage,
-    kLruStorage,
-    kLazyStorage,
-    kTightStorage,
+    kStallStorage,  // Redis answers MISCONF, READONLY, NOREPLICAS or MASTERDOWN
+    kLruStorage,    // Redis restarts with maxmemory-policy allkeys-lru
+    kLazyStorage,   // Redis restarts with no-appendfsync-on-rewrite yes
+    kTightStorage,  // Redis restarts with too little memory for two images
     kGoodStorage,
-    kEvictStorage,
-    kUpgrade,
-    kKill,
-    kUnplug,
-    kLoseDisk,
-    kCopyDisk,
-    kOldDisk,
-    kRestart,
+    kEvictStorage,  // Redis drops its largest table, once
+    kUpgrade,       // the node runs the new program from its next start on
+    kKill,          // SIGKILL to all named nodes at once; they keep their disks
+    kUnplug,        // the node dies with its host, and Redis keeps the connection
+    kLoseDisk,      // kills nodes and storage servers, and wipes their disks
+    kCopyDisk,      // copies the disks, as a kill would leave them
+    kOldDisk,       // like kLoseDisk, then puts the last copies back
+    kRestart,       // starts the storage server, then the node, unless they run
     kKillAckers,
     kRestartAckers,
     kJoin,
@@ -62,12 +69,14 @@ struct FaultEvent {
 
   Millis at{0};
   Action action = Action::kHeal;
-  std::vector<std::string> nodes;  // all that name some
-  // kill-ackers: how many; bad-network: percent lost; slow-links: milliseconds; skew-clock: milliseconds; drift-clock:
-  // millionths.
-  int count = 0;
-  int doubled = 0;          // bad-network: percent
-  bool disordered = false;  // bad-network
+  std::vector<std::string> nodes;
+  int victims = 0;           // kill-ackers: how many nodes die
+  int lost_percent = 0;      // bad-network: of the messages between nodes
+  int doubled_percent = 0;   // bad-network
+  bool disordered = false;   // bad-network: messages overtake each other
+  Millis delay{0};           // slow-links: added to each message
+  Millis clock_skew{0};      // skew-clock: how far the wall clock is ahead
+  int drift_millionths = 0;  // drift-clock: how much too fast the clocks run
   // join, leave, remove: at the next acknowledged write. If no node is named, one that acknowledged it goes.
   bool at_ack = false;
   std::string shape;      // partition: its name, for people
@@ -79,26 +88,29 @@ struct FaultEvent {
 };
 
 struct Action {
-  // What stands behind the name: nothing; nodes; how many nodes; a partition; a number and nodes; percentages; a number
-  // and links; nodes that come or go.
-  enum class Operands { kNone, kNodes, kCount, kCuts, kNumberAndNodes, kNetwork, kLinks, kMembers };
-  // The error says what failed. A number: of what `counts` names, since the target was made.
-  using Applied = tl::expected<uint64_t, std::string>;
+  // What follows the name in a schedule.
+  enum class Operands {
+    kNone,
+    kNodes,
+    kVictims,  // a number of nodes
+    kCuts,     // a partition
+    kSkew,     // milliseconds, and nodes
+    kDrift,    // millionths, and nodes
+    kNetwork,  // percentages
+    kLinks,    // milliseconds, and links
+    kMembers,  // nodes that come or go
+  };
 
   FaultEvent::Action id;
   std::string_view name;  // in schedules
   Operands operands = Operands::kNone;
   checkers::Effect effect = checkers::Effect::kNone;  // for the checkers
-  // Null: the runner carries it out, since it needs to know what clients and members do.
-  Applied (*apply)(FaultTarget&, const FaultEvent&) = nullptr;
-  // What is so until `undo`, in words, `{}` for the nodes or the shape: "{} paused". Empty: it begins nothing.
+  // The state that lasts until `undo`, with `{}` for the nodes or the shape: "{} paused". Empty if nothing lasts.
   std::string_view in_force = {};
   FaultEvent::Action undo = id;
-  bool only_simulated = false;
-  std::string_view in_history = {};  // its name there, if that is another one
+  std::string_view in_history = {};  // its name in histories, if that differs
   std::string_view said = {};        // for people, if its line in a schedule does not read well
-  std::string_view number = {};      // what kNumberAndNodes counts
-  std::string_view counts = {};
+  bool by_runner = false;            // hosts never see it: it depends on what clients and members do
 };
 
 // In the order in which the faults that are in force at the end are undone: nodes come back to a whole network.
@@ -106,9 +118,10 @@ const std::vector<Action>& all_actions();
 const Action& info(FaultEvent::Action action);
 const Action* find_action(std::string_view name);  // null: there is none
 
+// An event without further operands.
+FaultEvent event_of(Millis at, FaultEvent::Action action, std::vector<std::string> nodes = {});
+
 std::string_view to_string(FaultEvent::Action action);
-// Only a simulated world can do it.
-bool only_simulated(FaultEvent::Action action);
 bool changes_members(FaultEvent::Action action);
 bool kills(FaultEvent::Action action);  // nodes, and leaves their disks alone
 bool wipes(FaultEvent::Action action);  // what nodes have stored may be gone after it

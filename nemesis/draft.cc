@@ -12,13 +12,13 @@ constexpr Millis kVoteComesBack{2'000};
 
 }  // namespace
 
-void Draft::add(const std::vector<Strike>& strikes, Id start, Id end, int count) {
+void Draft::add(const std::vector<Strike>& strikes, Id start, Id end, int victims) {
   for (const Strike& strike : strikes) {
     const auto nodes_for = [&strike](Id action) {
       return info(action).operands == Action::Operands::kNodes ? strike.nodes : Nodes{};
     };
     FaultEvent begins = event_of(strike.span.from, start, nodes_for(start));
-    begins.count = count;
+    begins.victims = victims;
     add(std::move(begins));
     add(event_of(strike.span.to, end, nodes_for(end)));
   }

@@ -15,9 +15,9 @@ class Draft {
 
   const Settings& settings;
 
-  // `start` on the nodes of each strike when it begins, `end` when it ends. `count`: how many nodes, where none is
-  // named.
-  void add(const std::vector<Strike>& strikes, FaultEvent::Action start, FaultEvent::Action end, int count = 0);
+  // `start` on the nodes of each strike when it begins, `end` when it ends. `victims`: how many nodes, where none
+  // is named.
+  void add(const std::vector<Strike>& strikes, FaultEvent::Action start, FaultEvent::Action end, int victims = 0);
   void add(FaultEvent fault) { faults_.push_back(std::move(fault)); }
   const std::vector<FaultEvent>& faults() const { return faults_; }
 

@@ -74,6 +74,13 @@ const Nemesis* find_nemesis(std::string_view name) {
   return found == all.end() ? nullptr : &*found;
 }
 
+std::string why_impossible(const Nemesis& nemesis, const std::function<std::string(FaultEvent::Action)>& why_not) {
+  for (const FaultEvent::Action action : nemesis.actions) {
+    if (std::string why = why_not(action); !why.empty()) return why;
+  }
+  return "";
+}
+
 bool any_of(const std::vector<std::string>& names, bool Nemesis::*kind) {
   return std::any_of(names.begin(), names.end(), [kind](const std::string& name) {
     const Nemesis* nemesis = find_nemesis(name);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -36,6 +37,8 @@ struct Nemesis {
   void (*draw)(Draft&) = nullptr;  // adds its strikes to the draft (draft.h)
   // Why it cannot be drawn under these settings, with both numbers; empty: it can. Null: it always can.
   std::string (*why_not)(const Settings&) = nullptr;
+  // The actions that it may draw, without those that only undo them. Hosts must be able to do all of them.
+  std::vector<FaultEvent::Action> actions = {};
 
   // What it may do, as far as promises and other faults depend on it.
   bool kills = false;  // processes: what they have in memory alone is lost
@@ -44,7 +47,6 @@ struct Nemesis {
   bool changes_members = false;
 
   // What it needs.
-  bool needs_simulation = false;      // runs on virtual time
   bool needs_disk = false;            // storage that keeps something on a disk
   bool needs_storage_server = false;  // a process of its own under each node
   bool needs_ackers = false;          // replies that name who acknowledged a write
@@ -52,6 +54,8 @@ struct Nemesis {
 };
 const std::vector<Nemesis>& all_nemeses();
 const Nemesis* find_nemesis(std::string_view name);  // null: there is none
+// Asks `why_not` about each action of the nemesis, and returns the first reason; empty if there is none.
+std::string why_impossible(const Nemesis& nemesis, const std::function<std::string(FaultEvent::Action)>& why_not);
 // Is one of these of that kind? `any_of(names, &Nemesis::kills)`
 bool any_of(const std::vector<std::string>& names, bool Nemesis::*kind);
 

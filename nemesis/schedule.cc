@@ -103,8 +103,8 @@ Parsed parse_network(FaultEvent event, Words operands) {
   const auto lost = operands.size() == 2 ? parse_int(operands[0], 0, 100) : std::nullopt;
   const auto doubled = operands.size() == 2 ? parse_int(operands[1], 0, 100) : std::nullopt;
   if (!lost || !doubled) return expected("bad-network", "LOST and DOUBLED in percent, and perhaps disordered");
-  event.count = *lost;
-  event.doubled = *doubled;
+  event.lost_percent = *lost;
+  event.doubled_percent = *doubled;
   return event;
 }
 
@@ -113,7 +113,7 @@ Parsed parse_links(FaultEvent event, const Words& operands) {
   constexpr int kLongest = 10'000;
   const auto by = operands.size() > 1 ? parse_int(operands[0], 1, kLongest) : std::nullopt;
   if (!by) return expected("slow-links", "MILLISECONDS, at most 10000, and from>to …");
-  event.count = *by;
+  event.delay = Millis(*by);
   for (auto link = operands.begin() + 1; link != operands.end(); ++link) {
     const Words ends = split(*link, '>');
     if (ends.size() != 2 || ends[0].empty() || ends[1].empty()) {
@@ -125,7 +125,7 @@ Parsed parse_links(FaultEvent event, const Words& operands) {
 }
 
 // skew-clock MILLISECONDS node …; drift-clock MILLIONTHS node …
-Parsed parse_number_and_nodes(FaultEvent event, const Words& words) {
+Parsed parse_clock(FaultEvent event, const Words& words) {
   const bool drift = event.action == Id::kDriftClock;
   const int most = drift ? 500'000 : 86'400'000;
   const auto number = words.size() > 3 ? parse_int(words[2], -most, most) : std::nullopt;
@@ -133,7 +133,11 @@ Parsed parse_number_and_nodes(FaultEvent event, const Words& words) {
     return expected(words[1],
                     fmt::format("{}, at most {}, and the names of nodes", drift ? "MILLIONTHS" : "MILLISECONDS", most));
   }
-  event.count = *number;
+  if (drift) {
+    event.drift_millionths = *number;
+  } else {
+    event.clock_skew = Millis(*number);
+  }
   event.nodes.assign(words.begin() + 3, words.end());
   return event;
 }
@@ -174,18 +178,19 @@ Parsed parse_event(const Words& words) {
       if (operands.empty()) return event;
       return tl::make_unexpected(
           fmt::format("{} ends what there is and names nothing: \"{}\" is too much", words[1], operands.front()));
-    case Operands::kCount:
+    case Operands::kVictims:
       if (operands.size() != 1 || !is_number(operands[0]) || operands[0].size() > 3) {
         return tl::make_unexpected(fmt::format("{}: expected how many nodes, at most 999", words[1]));
       }
-      event.count = std::stoi(operands[0]);
+      event.victims = std::stoi(operands[0]);
       return event;
     case Operands::kNetwork:
       return parse_network(std::move(event), operands);
     case Operands::kLinks:
       return parse_links(std::move(event), operands);
-    case Operands::kNumberAndNodes:
-      return parse_number_and_nodes(std::move(event), words);
+    case Operands::kSkew:
+    case Operands::kDrift:
+      return parse_clock(std::move(event), words);
     case Operands::kMembers:
       return parse_members(std::move(event), words[1], operands);
     case Operands::kNodes:
@@ -235,12 +240,19 @@ std::string to_line(const FaultEvent& event) {
       break;
     }
     case Operands::kNetwork:
-      line += fmt::format(" {} {}{}", event.count, event.doubled, event.disordered ? " disordered" : "");
+      line += fmt::format(" {} {}{}", event.lost_percent, event.doubled_percent, event.disordered ? " disordered" : "");
       break;
-    case Operands::kCount:
+    case Operands::kVictims:
+      line += fmt::format(" {}", event.victims);
+      break;
     case Operands::kLinks:
-    case Operands::kNumberAndNodes:
-      line += fmt::format(" {}", event.count);
+      line += fmt::format(" {}", event.delay.count());
+      break;
+    case Operands::kSkew:
+      line += fmt::format(" {}", event.clock_skew.count());
+      break;
+    case Operands::kDrift:
+      line += fmt::format(" {}", event.drift_millionths);
       break;
     case Operands::kNone:
     case Operands::kNodes:

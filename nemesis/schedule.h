@@ -23,8 +23,8 @@
 //   @15.000s leave n2                  a member hands its data over and goes
 //   @16.000s remove n3                 kills a member for good, and has the others remove it
 //   @16.500s leave at-ack              waits for the next acknowledged write: one of those that acknowledged it goes
-//   @17.000s bad-network 10 5 disordered   10 % of messages get lost, 5 % arrive twice, in any order (simulated: these
-//   @17.500s slow-links 120 n1>n2          and those below)                   so many milliseconds longer
+//   @17.000s bad-network 10 5 disordered   10 % of messages get lost, 5 % arrive twice, in any order
+//   @17.500s slow-links 120 n1>n2          these links take 120 ms longer
 //   @18.000s skew-clock -5000 n3           drift-clock 1000 n3; true-clock n3 ends both
 //   @19.000s fail-disk n2                  slow-disk, hang-disk, tear-disk; good-disk n2 ends them
 //

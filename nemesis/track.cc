@@ -43,14 +43,6 @@ int between(int least, int most, Random& random) {
   return least + static_cast<int>(random.below(static_cast<uint64_t>(count)));
 }
 
-FaultEvent event_of(Millis at, FaultEvent::Action action, Nodes nodes) {
-  FaultEvent event;
-  event.at = at;
-  event.action = action;
-  event.nodes = std::move(nodes);
-  return event;
-}
-
 Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span) {
   for (const Strike& strike : strikes) {
     if (!overlap(strike.span, span)) continue;

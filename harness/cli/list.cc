@@ -9,6 +9,7 @@
 #include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/hosts/kind.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
 #include "harness/systems/all.h"
@@ -32,6 +33,14 @@ std::vector<Entry> entries(const Infos& infos) {
   for (const auto& info : infos) all.push_back({std::string(info.name), std::string(info.what)});
   return all;
 }
+std::vector<Entry> nemeses() {
+  std::vector<Entry> all = entries(nemesis::all_nemeses());
+  for (Entry& entry : all) {
+    if (!nemesis::why_impossible(*nemesis::find_nemesis(entry.name), kRealHosts.why_not).empty())
+      entry.what += " (--sim)";
+  }
+  return all;
+}
 std::vector<Entry> bugs() {
   std::vector<Entry> all;
   for (const BugInfo& bug : all_bugs()) {
@@ -53,7 +62,7 @@ struct Listed {
 };
 constexpr Listed kLists[] = {
     {"workloads", [] { return entries(workloads::all_workloads()); }},
-    {"nemeses", [] { return entries(nemesis::all_nemeses()); }},
+    {"nemeses", nemeses},
     {"partitions", [] { return entries(nemesis::partition_shapes()); }},
     {"checkers", checkers_of_all},
     {"bugs", bugs},

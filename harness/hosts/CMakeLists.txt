@@ -1,11 +1,18 @@
 add_library(harness_hosts STATIC
-  local/channel.cc
+  agent/agent.cc
+  agent/agent_machine.cc
+  agent/channel.cc
+  agent/processes.cc
   command.cc
-  local/firewall.cc
-  local/hosts_client.cc
+  faults/all.cc
+  faults/cuts.cc
+  faults/lost_disks.cc
+  faults/processes.cc
+  firewall.cc
+  kind.cc
   local/local_hosts.cc
-  local/node_processes.cc
-  posix.cc
   local/star.cc
-  local/warden.cc)
-target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt)
+  local/warden.cc
+  posix.cc
+  real_hosts.cc)
+target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)

@@ -1,6 +1,7 @@
 #include "harness/hosts/command.h"
 
 #include <fmt/format.h>
+#include <poll.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -45,6 +46,17 @@ tl::expected<Command, std::string> Command::start(const Options& options) {
                                                   .network_namespace = options.network_namespace});
   if (!process) return tl::make_unexpected(process.error());
   return Command(std::move(name), std::move(*process), std::move(*output));
+}
+
+bool Command::ends_within(std::chrono::milliseconds limit) {
+  const auto deadline = std::chrono::steady_clock::now() + limit;
+  while (!process_.has_ended()) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+    if (left.count() <= 0) return false;
+    pollfd change{.fd = process_.fd(), .events = POLLIN, .revents = 0};
+    poll(&change, 1, static_cast<int>(left.count()));
+  }
+  return true;
 }
 
 tl::expected<std::string, std::string> Command::finish() {

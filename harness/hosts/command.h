@@ -2,6 +2,7 @@
 // several run at once. What it has started ends with it.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -22,6 +23,7 @@ class Command {
   static tl::expected<Command, std::string> start(const Options& options);
 
   bool has_ended() { return process_.has_ended(); }  // without waiting
+  bool ends_within(std::chrono::milliseconds limit);
   void kill() { process_.kill(); }
 
   // Waits for the end. What it wrote to standard output, or an error with its exit status and what it wrote.

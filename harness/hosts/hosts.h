@@ -1,5 +1,5 @@
-// The hosts of a run, one for each node: where a node lives, how its process is started and ended, and what the nemesis
-// may do to it. On this machine (local_hosts.h), or simulated (harness/sim/sim_hosts.h).
+// The hosts of a run, one for each node: where a node lives, how it is started and stopped, and the faults that can be
+// applied to it. They are real (real_hosts.h) or simulated (harness/sim/sim_hosts.h).
 #pragma once
 
 #include <chrono>
@@ -9,51 +9,50 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/hosts/machine.h"
 #include "nemesis/fault_target.h"
 
 namespace harness {
 
 struct Host {
-  std::string name;           // n1, n2, …
-  std::string ip;             // 10.0.0.1 … or 127.0.0.x; reachable from this process and from the other nodes
-  uint16_t port = 0;          // where its node should listen on `ip`
-  uint16_t outside_port = 0;  // 127.0.0.1:outside_port reaches the node from any terminal of this machine
-  int listen_fd = -1;         // the socket behind outside_port; the node inherits it under this number, we close it
-  std::filesystem::path directory;  // for the node's data; survives kill and restart
-  std::filesystem::path log;        // standard output and error of the node
-  std::filesystem::path changes;    // where the node may write down what becomes of its data; empty: nowhere
-  // Where a storage server under the node should listen: seen by this host alone where it has a network of its own.
+  std::string name;                 // n1, n2, …
+  std::string ip;                   // reachable from this process and from the other nodes
+  uint16_t port = 0;                // where its node should listen on `ip`
+  uint16_t outside_port = 0;        // 127.0.0.1:outside_port reaches the node from any terminal; 0 if `ip` does
+  int listen_fd = -1;               // the socket behind outside_port; the node inherits it under this number
+  std::filesystem::path directory;  // on the host, for the node's data; survives kill and restart
+  std::filesystem::path log;        // on the harness's machine: standard output and error of the node
+  std::filesystem::path changes;    // on the host, for the node's change log; empty if it shall keep none
+  // Where a storage server under the node should listen.
   std::string storage_ip;
   uint16_t storage_port = 0;
-  std::filesystem::path storage_log;
+  std::filesystem::path storage_log;  // on the harness's machine
 };
 
-// A host has room for two processes: its node, which goes by the host's name, and a storage server under it.
-std::string storage_of(const std::string& host);  // "n1-storage"
-
-struct ProcessEnd {
-  std::string host;  // or storage_of() it
-  int code = 0;
-  int signal = 0;
-  bool expected = false;  // killed by us, or ended by the SIGTERM of stop_all()
-  std::string why = {};   // if we ended it for a limit that it passed: a sentence for the history
-};
+// The process of a node has the name of its host. This is the name of the storage server under it: "n1-storage".
+inline std::string storage_of(const std::string& host) { return host + "-storage"; }
 
 class Hosts : public nemesis::FaultTarget {
  public:
-  // For people: "rootless: user namespace, 5 network namespaces, iptables-nft", and why not a better way.
+  // For people: "rootless: user namespace, 5 network namespaces, iptables-nft".
   virtual std::string describe() const = 0;
   virtual const std::vector<Host>& hosts() const = 0;
 
-  // Starts the process of a host, or its storage server, under storage_of() its name (argv[0] is a path), and remembers
-  // the command for restart(), which sees to both.
-  virtual Status start(const std::string& host, const std::vector<std::string>& argv) = 0;
-  // What upgrade() has the node of a host run.
+  // Gets ready to do an action later in the run. Call it before nodes start. The error says why it is impossible.
+  virtual Status prepare(nemesis::FaultEvent::Action action) {
+    const std::string why = why_not(action);
+    return why.empty() ? Status() : tl::unexpected(why);
+  }
+  // Starts a node or a storage server by its name (argv[0] is a path), and remembers the command for restarts.
+  virtual Status start(const std::string& process, const std::vector<std::string>& argv) = 0;
+  // Sets the command that a node runs after the action `upgrade`.
   virtual void prepare_upgrade(const std::string& /*host*/, const std::vector<std::string>& /*argv*/) {}
-  // Every process at one instant, storage servers included.
+  // The processes that have ended since the last call. Simulated hosts report ends by a callback instead.
+  virtual std::vector<ProcessEnd> reap() { return {}; }
+  // Kills all nodes and storage servers at once.
   virtual Status cut_power() = 0;
-  // Heals, resumes, then ends the nodes, and after them their storage servers: SIGTERM, and SIGKILL after `grace`. The
-  // destructor does it with none.
+  // Heals the network, then ends the nodes, and after them their storage servers: by SIGTERM, and by SIGKILL after
+  // `grace`. The destructor kills them at once.
   virtual void stop_all(std::chrono::milliseconds grace) = 0;
 };
 

@@ -3,13 +3,13 @@
 
 #include <string>
 #include <string_view>
+#include <tl/expected.hpp>
 
 #include "harness/base/system_calls.h"
-#include "nemesis/fault_target.h"
 
 namespace harness {
 
-using Status = nemesis::FaultTarget::Status;
+using Status = tl::expected<void, std::string>;  // the error says what failed, for people
 
 // Writes a file of /proc in one write(2).
 Status write_proc(const std::string& path, std::string_view text);

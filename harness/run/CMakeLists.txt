@@ -3,6 +3,8 @@ target_sources(harness_lib PRIVATE
   clients.cc
   phases.cc
   faults.cc
+  acker_kills.cc
+  member_changes.cc
   hosts_thread.cc
   members.cc
   node_log.cc

@@ -2,7 +2,7 @@
 
 namespace harness {
 
-HostsThread::HostsThread(LocalHosts& hosts, Loop& loop, std::function<void(const ProcessEnd&)> on_exit)
+HostsThread::HostsThread(Hosts& hosts, Loop& loop, std::function<void(const ProcessEnd&)> on_exit)
     : hosts_(hosts), loop_(loop), on_exit_(std::move(on_exit)), thread_([this] { thread_main(); }) {}
 
 HostsThread::~HostsThread() {
@@ -40,7 +40,7 @@ void HostsThread::thread_main() {
     }
     lock.unlock();
     if (task.work) task.work(hosts_);
-    reap();  // before `done`: who waits for a kill has then heard of the exit
+    reap();  // before `done`: so that a caller who waits for a kill has heard of the exit
     if (task.done) loop_.post(std::move(task.done));
     lock.lock();
   }

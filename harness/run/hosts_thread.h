@@ -8,7 +8,6 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/hosts/local/local_hosts.h"
 #include "harness/run/hosts_worker.h"
 
 namespace harness {
@@ -16,7 +15,7 @@ namespace harness {
 class HostsThread : public HostsWorker {
  public:
   // `on_exit` is called on the loop for every process that ended.
-  HostsThread(LocalHosts& hosts, Loop& loop, std::function<void(const ProcessEnd&)> on_exit);
+  HostsThread(Hosts& hosts, Loop& loop, std::function<void(const ProcessEnd&)> on_exit);
   ~HostsThread() override;  // finishes the work that was given
   HostsThread(const HostsThread&) = delete;
   HostsThread& operator=(const HostsThread&) = delete;
@@ -34,7 +33,7 @@ class HostsThread : public HostsWorker {
   void thread_main();
   void reap();
 
-  LocalHosts& hosts_;
+  Hosts& hosts_;
   Loop& loop_;
   std::function<void(const ProcessEnd&)> on_exit_;
   std::mutex mutex_;

@@ -11,7 +11,9 @@
 #include "checkers/durability/recovery.h"
 #include "harness/base/duration.h"
 #include "harness/hosts/command.h"
+#include "harness/run/acker_kills.h"
 #include "harness/run/convergence.h"
+#include "harness/run/member_changes.h"
 #include "harness/run/write_probe.h"
 
 namespace harness {
@@ -46,7 +48,7 @@ bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesi
   for (const nemesis::FaultEvent& fault : faults) {
     if (!nemesis::wipes(fault.action) && !(nemesis::kills(fault.action) && cluster.storage == "memory")) continue;
     wiped.insert(fault.nodes.begin(), fault.nodes.end());
-    if (fault.nodes.empty()) unnamed += static_cast<size_t>(std::max(1, fault.count));
+    if (fault.nodes.empty()) unnamed += static_cast<size_t>(std::max(1, fault.victims));
   }
   return 2 * (wiped.size() + unnamed) < static_cast<size_t>(cluster.replicas);
 }
@@ -98,15 +100,16 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                        if (retires_keys) workload_->leave_recent_keys_alone();
                                        if (watcher_.fault) watcher_.fault(text);
                                      });
-  Faults::Membership membership{members_.get(), &roster_, {}};
+  MemberChanges::Commands joiners;
   const std::vector<Host>& hosts = environment_.hosts.hosts();
   for (size_t i = static_cast<size_t>(settings_.nodes); i < hosts.size(); ++i) {
-    auto& commands = membership.commands[hosts[i].name];
+    auto& commands = joiners[hosts[i].name];
     const Launch launch = system_.launch(cluster, hosts, i);
     if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
     commands.emplace_back(hosts[i].name, launch.node);
   }
-  faults_->allow_changes(std::move(membership));
+  faults_->add(std::make_unique<MemberChanges>(*faults_, environment_.worker, *members_, roster_, std::move(joiners)));
+  faults_->add(std::make_unique<AckerKills>(*faults_));
   if (members_change)
     tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder);
   clients_ =
@@ -367,9 +370,10 @@ void Phases::power_cycle() {
   std::string problem;
   environment_.worker.run_and_wait([this, &problem](Hosts& hosts) {
     if (auto killed = hosts.cut_power(); !killed) problem = killed.error();
-    for (const std::string& node : hosts.nodes()) {
-      if (!roster_.has(node)) continue;
-      if (auto restarted = hosts.restart(node); !restarted) problem = restarted.error();
+    for (const Host& host : hosts.hosts()) {
+      if (!roster_.has(host.name)) continue;
+      const auto restarted = hosts.apply_to(nemesis::FaultEvent::Action::kRestart, {host.name});
+      if (!restarted) problem = restarted.error();
     }
   });
   if (!problem.empty()) note("power cycle: " + problem);

@@ -17,6 +17,7 @@
 #include "harness/run/clients.h"
 #include "harness/run/environment.h"
 #include "harness/run/faults.h"
+#include "harness/run/members.h"
 #include "harness/run/operations.h"
 #include "harness/run/probe.h"
 #include "harness/run/recorder.h"

@@ -7,21 +7,6 @@
 #include <set>
 
 namespace harness {
-namespace {
-
-// Empty, or why this machine cannot do it.
-std::string why_impossible(Hosts& hosts, nemesis::FaultEvent::Action action) {
-  using Action = nemesis::FaultEvent::Action;
-  if (action == Action::kPartition) return hosts.why_no_partitions();
-  if (action == Action::kDropAcks) {  // try it, and undo it
-    auto possible = hosts.lose_replies({hosts.hosts()[0].name});
-    if (possible) possible = hosts.lose_replies({});
-    if (!possible) return possible.error();
-  }
-  return "";
-}
-
-}  // namespace
 
 tl::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
   return settings.schedule ? *settings.schedule : nemesis::draw_schedule(nemesis_settings(settings));
@@ -33,8 +18,8 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
   for (const nemesis::FaultEvent& fault : schedule.faults) actions.insert(fault.action);
   std::vector<std::string> refusals;
   for (const auto action : actions) {
-    const std::string why = why_impossible(hosts, action);
-    if (why.empty()) continue;
+    const Hosts::Status prepared = hosts.prepare(action);
+    if (prepared) continue;
     const auto does = [action](const nemesis::FaultEvent& fault) { return fault.action == action; };
     std::vector<std::string> refused;
     for (const std::string& name : settings.nemeses) {
@@ -44,7 +29,8 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
       if (drawn && std::any_of(drawn->faults.begin(), drawn->faults.end(), does)) refused.push_back(name);
     }
     if (refused.empty()) refused.emplace_back(nemesis::to_string(action));  // a line of a schedule
-    const std::string error = fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), why);
+    const std::string error =
+        fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());
     if (!settings.all_nemeses || settings.schedule) return tl::unexpected(error);
     for (const std::string& name : refused) std::erase(settings.nemeses, name);
     refusals.push_back(error);

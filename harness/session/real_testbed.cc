@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "harness/hosts/local/local_hosts.h"
+
 namespace harness {
 
 tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(const RunSettings& settings,
@@ -14,7 +16,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(const R
   return std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
 }
 
-RealTestbed::RealTestbed(std::unique_ptr<LocalHosts> hosts, const RunSettings& settings, const System& system,
+RealTestbed::RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system,
                          OnExit on_exit)
     : hosts_(std::move(hosts)),
       connector_(system.connector(loop_.base(), settings.cluster.request_timeout)),

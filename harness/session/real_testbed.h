@@ -19,7 +19,7 @@ class RealTestbed : public Testbed {
   static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(const RunSettings& settings, const System& system,
                                                                      const std::filesystem::path& directory,
                                                                      OnExit on_exit);
-  RealTestbed(std::unique_ptr<LocalHosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
+  RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
 
   Environment environment() override { return {loop_, *connector_, *hosts_, worker_}; }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
@@ -27,7 +27,7 @@ class RealTestbed : public Testbed {
   EventLoop& loop() { return loop_; }
 
  private:
-  std::unique_ptr<LocalHosts> hosts_;
+  std::unique_ptr<Hosts> hosts_;
   EventLoop loop_;
   std::unique_ptr<Connector> connector_;
   HostsThread worker_;

@@ -76,7 +76,7 @@ Session::Status Session::set_up(Options options) {
                          .phases = *phases_,
                          .title = options.title.empty() ? title_of(settings_) : options.title,
                          .about = cluster_text(settings_, system_),
-                         .why_whole = environment.hosts.why_no_partitions(),
+                         .why_whole = environment.hosts.why_not(nemesis::FaultEvent::Action::kPartition),
                          .playground = options.playground},
       std::move(*listener));
   return {};

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/hosts/kind.h"
 #include "harness/settings/subjects.h"
 #include "nemesis/partitions.h"
 
@@ -14,7 +15,9 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
 }
 
 // The harness carries the messages of nodes on standard streams, in real time too.
-bool has_world(const RunSettings& s, const System& system) { return s.sim || system.can(Capability::kStandardStreams); }
+const HostsKind& hosts_kind(const RunSettings& s, const System& system) {
+  return s.sim || system.can(Capability::kStandardStreams) ? kSimulatedHosts : kRealHosts;
+}
 
 Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const System& system) {
   const std::string& storage = s.cluster.storage;
@@ -32,12 +35,13 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
     return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
                                       nemesis.name, storage));
   }
-  if (nemesis.needs_simulation && !has_world(s, system) && !s.schedule) {  // of a schedule the lines count
-    return tl::unexpected(fmt::format("nemesis {} is one of the simulated world: add --sim", nemesis.name));
-  }
   if (nemesis.needs_old_program && s.upgrade_from.empty()) {
     return tl::unexpected(
         fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));
+  }
+  const std::string why = nemesis::why_impossible(nemesis, hosts_kind(s, system).why_not);
+  if (!why.empty() && !s.schedule) {  // check_schedule() looks at the lines of a schedule instead
+    return tl::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
   }
   if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
     return tl::unexpected(fmt::format("nemesis {} needs replies that name who acknowledged, and those of {} do not",
@@ -121,9 +125,8 @@ Checked check_schedule(const RunSettings& s, const System& system) {
         fmt::format("schedule: \"{}\" names {}, and the nodes are {} to {}", line, node, nodes.front(), nodes.back()));
   };
   for (const nemesis::FaultEvent& fault : s.schedule->faults) {
-    if (!has_world(s, system) && nemesis::only_simulated(fault.action)) {
-      return tl::unexpected(
-          fmt::format("schedule: only a simulated world can do \"{}\": add --sim", nemesis::to_line(fault)));
+    if (const std::string why = hosts_kind(s, system).why_not(fault.action); !why.empty()) {
+      return tl::unexpected(fmt::format("schedule: \"{}\": {}", nemesis::to_line(fault), why));
     }
     if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty()) {
       return tl::unexpected(fmt::format("schedule: \"{}\" needs --upgrade-from PROGRAM", nemesis::to_line(fault)));

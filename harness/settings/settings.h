@@ -10,6 +10,7 @@
 
 #include "checkers/history.h"
 #include "harness/base/random.h"
+#include "harness/hosts/ssh/host_list.h"
 #include "harness/systems/system.h"
 #include "nemesis/nemesis.h"
 
@@ -72,6 +73,7 @@ struct RunSettings {
   std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
   bool sim = false;                            // in the simulated world, on virtual time
   WorldSettings world;                         // of a simulated run
+  SshSettings ssh;
   ProgramSettings programs;
   std::optional<nemesis::Schedule> schedule;  // replayed instead of drawing operations and faults
   std::filesystem::path schedule_file;        // where the schedule was read from

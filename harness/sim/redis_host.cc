@@ -83,31 +83,34 @@ void RedisHost::take_disk() {
 }
 
 bool RedisHost::inflict(Fault fault) {
-  const bool restarts = redis_.running() && (fault == Fault::kLru || fault == Fault::kLazy || fault == Fault::kTight);
+  const bool restarts = redis_.running() &&
+                        (fault == Fault::kLruStorage || fault == Fault::kLazyStorage || fault == Fault::kTightStorage);
   if (restarts) kill_redis(false);
   Redis::State state = redis_.state();
   switch (fault) {
-    case Fault::kGood:
+    case Fault::kGoodStorage:
       state = {};
       tight_ = false;
       break;
-    case Fault::kStalled:
+    case Fault::kStallStorage:
       state.refusal = kRefusals[world_.draw_now(kWhichRefusal, node_) % kRefusals.size()];
       break;
-    case Fault::kLru:
+    case Fault::kLruStorage:
       state.evicts = true;
       break;
-    case Fault::kLazy:
+    case Fault::kLazyStorage:
       state.lazy = true;
       break;
-    case Fault::kTight:
+    case Fault::kTightStorage:
       tight_ = true;
       break;
-    case Fault::kEvicted:
+    case Fault::kEvictStorage:
       to_evict_ = true;
       break;
-    case Fault::kUnplugged:
+    case Fault::kUnplug:
       unplugged_ = true;
+      break;
+    default:  // not a fault of Redis
       break;
   }
   redis_.set(std::move(state));

@@ -18,14 +18,14 @@
 
 #include "harness/sim/redis.h"
 #include "harness/sim/world.h"
-#include "nemesis/fault_target.h"
+#include "nemesis/action.h"
 #include "node/runtime/redis_keeper.h"
 
 namespace harness::sim {
 
 class RedisHost : private StorageServer, private node::RedisLink {
  public:
-  using Fault = nemesis::FaultTarget::Storage;
+  using Fault = nemesis::FaultEvent::Action;
 
   RedisHost(World& world, int node, node::RedisOptions options);
   ~RedisHost() override;

@@ -2,6 +2,8 @@
 
 #include <signal.h>
 
+#include <cassert>
+
 #include "checkers/cluster/fault_effects.h"
 #include "harness/mend/isolated_part.h"
 #include "harness/sim/redis_host.h"
@@ -11,7 +13,7 @@ namespace harness::sim {
 
 namespace {
 
-constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/local/firewall.h)
+constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/firewall.h)
 constexpr uint16_t kPort = 7000;
 constexpr uint16_t kRedisPort = 6379;
 
@@ -34,7 +36,7 @@ SimHosts::SimHosts(World& world, MakeProgram program, bool real_time, std::funct
 
 SimHosts::~SimHosts() = default;
 
-RedisHost* SimHosts::redis_of(const std::string& node) const {
+RedisHost* SimHosts::redis_of(int node) const {
   const auto found = redis_.find(node);
   return found == redis_.end() ? nullptr : found->second.get();
 }
@@ -70,158 +72,133 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
     if (!part) return tl::unexpected("--mend: " + part.error());
     line->options.mended = *part;
   }
-  if (line->storage == node::StorageKind::kRedis && redis_of(host) == nullptr) {
+  if (line->storage == node::StorageKind::kRedis && redis_of(node) == nullptr) {
     const node::RedisOptions options{.address = line->redis, .name = host, .bug = line->options.bug};
-    redis_[host] = std::make_unique<RedisHost>(world_, node, options);
+    redis_[node] = std::make_unique<RedisHost>(world_, node, options);
   }
   if (line->storage == node::StorageKind::kMemory) forgetful_.insert(node);
   world_.configure(node, std::move(line->options));
-  return restart(host);
+  restart(node);
+  return {};
 }
 
 SimHosts::Status SimHosts::cut_power() {
-  for (const Host& host : hosts_) {
-    (void)kill(host.name);
-    (void)kill_storage(host.name, false);
+  for (int node = 0; node < world_.size(); ++node) {
+    kill(node);
+    kill_storage(node, false);
   }
   return {};
 }
 
 void SimHosts::stop_all(std::chrono::milliseconds /*grace*/) { (void)cut_power(); }
 
-std::vector<std::string> SimHosts::nodes() const {
-  std::vector<std::string> names;
-  for (const Host& host : hosts_) names.push_back(host.name);
-  return names;
+nemesis::Applied SimHosts::apply(const nemesis::FaultEvent& event) {
+  if (std::string why = why_not(event.action); !why.empty()) return tl::unexpected(std::move(why));
+  measurements_.clear();
+  std::vector<int> nodes;
+  for (const std::string& name : event.nodes) {
+    if (const int node = number(name); node >= 0) nodes.push_back(node);
+  }
+  switch (event.action) {
+    case Action::kPartition:
+      set_cuts(event.cuts);
+      break;
+    case Action::kHeal:
+      set_cuts({});
+      measured(checkers::kDroppedPackets,
+               world_.cut_messages() - std::exchange(reported_cut_messages_, world_.cut_messages()));
+      break;
+    case Action::kDropAcks:
+      silenced_ = {nodes.begin(), nodes.end()};
+      break;
+    case Action::kPassAcks:
+      silenced_.clear();
+      measured(checkers::kLostReplies, std::exchange(lost_replies_, 0));
+      break;
+    case Action::kBadNetwork:
+    case Action::kGoodNetwork:
+      set_network(event);
+      break;
+    case Action::kSlowLinks:
+    case Action::kFastLinks:
+      slow_links(event.cuts, event.delay);
+      break;
+    case Action::kLoseDisk:
+    case Action::kOldDisk:
+      for (const int node : nodes) kill(node);
+      for (const int node : nodes) replace_disk(node, event.action == Action::kOldDisk);
+      break;
+    default:
+      for (const int node : nodes) apply_to_node(event, node);
+  }
+  return std::exchange(measurements_, {});
 }
 
-SimHosts::Status SimHosts::set_cuts(const std::vector<nemesis::Cut>& cuts) {
+void SimHosts::apply_to_node(const nemesis::FaultEvent& event, int node) {
+  switch (event.action) {
+    case Action::kPause:
+      measured(checkers::kStoppedProcesses, world_.running(node) && !world_.paused(node) ? 1 : 0);
+      if (world_.running(node)) world_.pause(node);
+      return;
+    case Action::kResume:
+      if (world_.paused(node)) world_.resume(node);
+      return;
+    case Action::kKill:
+      return kill(node);
+    case Action::kRestart:
+      return restart(node);
+    case Action::kCopyDisk:
+      return world_.copy_disk(node);
+    case Action::kKillStorage:
+    case Action::kLoseStorage:
+      return kill_storage(node, event.action == Action::kLoseStorage);
+    case Action::kRestartStorage:
+      without_redis_.erase(node);
+      if (RedisHost* redis = redis_of(node)) redis->start_redis();
+      return;
+    case Action::kSkewClock:
+    case Action::kDriftClock:
+    case Action::kTrueClock:
+      return set_clock(node, event.clock_skew, event.drift_millionths);
+    case Action::kSlowDisk:
+    case Action::kHangDisk:
+    case Action::kFailDisk:
+    case Action::kTearDisk:
+    case Action::kGoodDisk:
+      return set_disk(node, event.action);
+    case Action::kStallStorage:
+    case Action::kLruStorage:
+    case Action::kLazyStorage:
+    case Action::kTightStorage:
+    case Action::kGoodStorage:
+    case Action::kEvictStorage:
+    case Action::kUnplug:
+      return spoil_storage(node, event.action);
+    default:
+      assert(false && "kSimulatedHosts must refuse the actions that have no case here");
+  }
+}
+
+void SimHosts::set_cuts(const std::vector<nemesis::Cut>& cuts) {
   world_.heal();
   for (const nemesis::Cut& cut : cuts) {
     const int from = number(cut.from);
     const int to = number(cut.to);
     if (from >= 0 && to >= 0) world_.cut(from, to);
   }
-  return {};
 }
 
-SimHosts::Status SimHosts::pause(const std::string& node) {
-  const int i = number(node);
-  const bool running = i >= 0 && world_.running(i);
-  measured(checkers::kStoppedProcesses, running && !world_.paused(i) ? 1 : 0);
-  if (running) world_.pause(i);
-  return {};
-}
-
-SimHosts::Status SimHosts::resume(const std::string& node) {
-  const int i = number(node);
-  if (i >= 0 && world_.paused(i)) world_.resume(i);
-  return {};
-}
-
-SimHosts::Status SimHosts::kill(const std::string& node) {
-  const int i = number(node);
-  if (i < 0) return {};
-  measured(checkers::kKilledProcesses, world_.running(i) ? 1 : 0);
-  if (world_.running(i)) on_exit_({node, 0, SIGKILL, true});
-  RedisHost* redis = redis_of(node);
-  redis != nullptr ? redis->kill_node() : world_.crash(i);
-  if (forgetful_.count(i) > 0) world_.lose_disk(i);
-  return {};
-}
-
-SimHosts::Status SimHosts::restart(const std::string& node) {
-  const int i = number(node);
-  if (i < 0) return {};
-  RedisHost* redis = redis_of(node);
-  without_redis_.erase(node);
-  redis != nullptr ? redis->start_node() : world_.start(i);
-  return {};
-}
-
-SimHosts::Status SimHosts::kill_storage(const std::string& node, bool lose_data) {
-  RedisHost* redis = redis_of(node);
-  measured(checkers::kKilledProcesses, redis != nullptr && without_redis_.insert(node).second ? 1 : 0);
-  if (redis == nullptr) return {};
-  if (lose_data) measure_loss_of_disk(number(node));
-  redis->kill_redis(lose_data);
-  return {};
-}
-
-SimHosts::Status SimHosts::restart_storage(const std::string& node) {
-  without_redis_.erase(node);
-  if (RedisHost* redis = redis_of(node)) redis->start_redis();
-  return {};
-}
-
-SimHosts::Status SimHosts::set_storage(const std::string& node, Storage storage) {
-  RedisHost* redis = redis_of(node);
-  if (redis != nullptr && redis->inflict(storage)) measured(checkers::kKilledProcesses, 1);
-  if (storage == Storage::kGood) measured(checkers::kFailedTries, redis == nullptr ? 0 : redis->take_failed_tries());
-  evictions_asked_ = evictions_asked_ || storage == Storage::kEvicted;
-  return storage == Storage::kUnplugged ? kill(node) : Status();
-}
-
-SimHosts::Measurements SimHosts::take_late_measurements() {
-  if (!std::exchange(evictions_asked_, false)) return {};
-  uint64_t evictions = 0;
-  for (const auto& [node, redis] : redis_) evictions += redis->take_evictions();
-  return {{std::string(checkers::kEvictions), evictions}};
-}
-
-void SimHosts::measure_loss_of_disk(int node) {
-  uint64_t bytes = 0;
-  if (node >= 0) {
-    for (const StoredItem& item : world_.disk(node).image()) bytes += item.key.size() + item.value.size();
-  }
-  measured(checkers::kLostBytes, bytes);
-}
-
-SimHosts::Status SimHosts::lose_disks(const std::vector<std::string>& nodes) {
-  for (const std::string& node : nodes) (void)kill(node);
-  for (const std::string& node : nodes) {
-    measure_loss_of_disk(number(node));
-    if (const int i = number(node); i >= 0) world_.lose_disk(i);
-    if (RedisHost* redis = redis_of(node)) redis->take_disk();
-  }
-  return {};
-}
-
-SimHosts::Status SimHosts::copy_disks(const std::vector<std::string>& nodes) {
-  for (const std::string& node : nodes) {
-    if (const int i = number(node); i >= 0) world_.copy_disk(i);
-  }
-  return {};
-}
-
-SimHosts::Status SimHosts::put_back_disks(const std::vector<std::string>& nodes) {
-  for (const std::string& node : nodes) (void)kill(node);
-  for (const std::string& node : nodes) {
-    measure_loss_of_disk(number(node));
-    if (const int i = number(node); i >= 0) world_.put_back_disk(i);
-    if (RedisHost* redis = redis_of(node)) redis->take_disk();
-  }
-  return {};
-}
-
-SimHosts::Status SimHosts::lose_replies(const std::vector<std::string>& nodes) {
-  silenced_.clear();
-  for (const std::string& node : nodes) silenced_.insert(number(node));
-  return {};
-}
-
-SimHosts::Status SimHosts::set_network(int lost_percent, int doubled_percent, bool disordered) {
+void SimHosts::set_network(const nemesis::FaultEvent& event) {
   NetworkSetup setup = world_.network();
-  setup.lost_percent = lost_percent;
-  setup.doubled_percent = doubled_percent;
-  setup.in_order = !disordered;
+  setup.lost_percent = event.lost_percent;
+  setup.doubled_percent = event.doubled_percent;
+  setup.in_order = !event.disordered;
   world_.set_network(setup);
-  const bool good = lost_percent == 0 && doubled_percent == 0 && !disordered;
+  const bool good = event.lost_percent == 0 && event.doubled_percent == 0 && !event.disordered;
   if (good) measured(checkers::kDisturbedMessages, world_.take_disturbed_messages());
-  return {};
 }
 
-SimHosts::Status SimHosts::slow_links(const std::vector<nemesis::Cut>& links, int milliseconds) {
+void SimHosts::slow_links(const std::vector<nemesis::Cut>& links, Duration delay) {
   const auto set = [this](const std::vector<nemesis::Cut>& all, Duration by) {
     for (const nemesis::Cut& link : all) {
       const int from = number(link.from);
@@ -230,37 +207,81 @@ SimHosts::Status SimHosts::slow_links(const std::vector<nemesis::Cut>& links, in
     }
   };
   set(slow_, Duration(0));
-  set(links, std::chrono::milliseconds(milliseconds));
+  set(links, delay);
   slow_ = links;
   if (links.empty()) measured(checkers::kDelayedMessages, world_.take_delayed_messages());
-  return {};
 }
 
-SimHosts::Status SimHosts::set_clock(const std::string& node, int skew_milliseconds, int drift_millionths) {
-  const int i = number(node);
-  if (i < 0) return {};
-  const std::pair clock(skew_milliseconds, drift_millionths);
-  const bool changed = std::exchange(clocks_[i], clock) != clock;
-  if (clock != std::pair(0, 0)) measured(checkers::kChangedClocks, changed ? 1 : 0);  // a true clock is no fault
-  world_.set_wall_skew(i, std::chrono::milliseconds(skew_milliseconds));
-  world_.set_drift(i, drift_millionths);
-  return {};
+void SimHosts::kill(int node) {
+  measured(checkers::kKilledProcesses, world_.running(node) ? 1 : 0);
+  if (world_.running(node)) on_exit_({world_.name_of(node), 0, SIGKILL, true});
+  RedisHost* redis = redis_of(node);
+  redis != nullptr ? redis->kill_node() : world_.crash(node);
+  if (forgetful_.count(node) > 0) world_.lose_disk(node);
 }
 
-SimHosts::Status SimHosts::set_disk(const std::string& node, Disk disk) {
+void SimHosts::restart(int node) {
+  RedisHost* redis = redis_of(node);
+  without_redis_.erase(node);
+  redis != nullptr ? redis->start_node() : world_.start(node);
+}
+
+void SimHosts::kill_storage(int node, bool lose_data) {
+  RedisHost* redis = redis_of(node);
+  measured(checkers::kKilledProcesses, redis != nullptr && without_redis_.insert(node).second ? 1 : 0);
+  if (redis == nullptr) return;
+  if (lose_data) measure_loss_of_disk(node);
+  redis->kill_redis(lose_data);
+}
+
+void SimHosts::spoil_storage(int node, Action action) {
+  RedisHost* redis = redis_of(node);
+  if (redis != nullptr && redis->inflict(action)) measured(checkers::kKilledProcesses, 1);
+  if (action == Action::kGoodStorage)
+    measured(checkers::kFailedTries, redis == nullptr ? 0 : redis->take_failed_tries());
+  evictions_asked_ = evictions_asked_ || action == Action::kEvictStorage;
+  if (action == Action::kUnplug) kill(node);
+}
+
+nemesis::Measurements SimHosts::take_late_measurements() {
+  if (!std::exchange(evictions_asked_, false)) return {};
+  uint64_t evictions = 0;
+  for (const auto& [node, redis] : redis_) evictions += redis->take_evictions();
+  return {{std::string(checkers::kEvictions), evictions}};
+}
+
+void SimHosts::measure_loss_of_disk(int node) {
+  uint64_t bytes = 0;
+  for (const StoredItem& item : world_.disk(node).image()) bytes += item.key.size() + item.value.size();
+  measured(checkers::kLostBytes, bytes);
+}
+
+void SimHosts::replace_disk(int node, bool by_copy) {
+  measure_loss_of_disk(node);
+  by_copy ? world_.put_back_disk(node) : world_.lose_disk(node);
+  if (RedisHost* redis = redis_of(node)) redis->take_disk();
+}
+
+void SimHosts::set_clock(int node, nemesis::Millis skew, int drift_millionths) {
+  const std::pair clock(skew, drift_millionths);
+  const bool changed = std::exchange(clocks_[node], clock) != clock;
+  const bool wrong = skew.count() != 0 || drift_millionths != 0;
+  if (wrong) measured(checkers::kChangedClocks, changed ? 1 : 0);
+  world_.set_wall_skew(node, skew);
+  world_.set_drift(node, drift_millionths);
+}
+
+void SimHosts::set_disk(int node, Action action) {
   constexpr int kSlowness = 100;  // times as long as usual: some ten to a hundred milliseconds
-  const int i = number(node);
-  if (i < 0) return {};
-  world_.slow_down_disk(i, disk == Disk::kSlow ? kSlowness : 1);
-  world_.break_disk(i, disk == Disk::kFailing ? "No space left on device" : "");
-  world_.tear_disk(i, disk == Disk::kTorn);
-  if (disk == Disk::kHung) {
-    world_.hold_disk(i);
+  world_.slow_down_disk(node, action == Action::kSlowDisk ? kSlowness : 1);
+  world_.break_disk(node, action == Action::kFailDisk ? "No space left on device" : "");
+  world_.tear_disk(node, action == Action::kTearDisk);
+  if (action == Action::kHangDisk) {
+    world_.hold_disk(node);
   } else {
-    world_.release_disk(i);
+    world_.release_disk(node);
   }
-  if (disk == Disk::kGood) measured(checkers::kDisturbedWrites, world_.take_disturbed_writes(i));
-  return {};
+  if (action == Action::kGoodDisk) measured(checkers::kDisturbedWrites, world_.take_disturbed_writes(node));
 }
 
 bool SimHosts::loses_reply(int node, uint64_t identity) {

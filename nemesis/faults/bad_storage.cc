@@ -31,14 +31,13 @@ void draw_bad_storage(Draft& draft) {
 }  // namespace
 
 Nemesis bad_storage() {
-  return {
-      .name = "bad-storage",
-      .what =
-          "the Redis under a node refuses, evicts, restarts badly set, or outlives its host (--sim --storage redis)",
-      .draw = draw_bad_storage,
-      .kills = true,
-      .needs_simulation = true,
-      .needs_storage_server = true};
+  return {.name = "bad-storage",
+          .what = "the Redis under a node refuses, evicts, restarts badly set, or outlives its host (--storage redis)",
+          .draw = draw_bad_storage,
+          .actions = {Id::kStallStorage, Id::kLruStorage, Id::kLazyStorage, Id::kTightStorage, Id::kEvictStorage,
+                      Id::kUnplug},
+          .kills = true,
+          .needs_storage_server = true};
 }
 
 }  // namespace nemesis::faults

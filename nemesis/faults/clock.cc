@@ -15,8 +15,12 @@ void draw_clocks(Draft& draft) {
     const Nodes nodes = choose(settings.nodes, count, random);
     const bool jumps = random.chance(60);
     FaultEvent wrong = event_of(span->from, jumps ? Id::kSkewClock : Id::kDriftClock, nodes);
-    // Milliseconds up to a minute off; or up to 20 % too fast or too slow, far beyond what a crystal does.
-    wrong.count = jumps ? between(-60'000, 60'000, random) : between(-200'000, 200'000, random);
+    // Up to a minute off; or up to 20 % too fast or too slow, far beyond what a crystal does.
+    if (jumps) {
+      wrong.clock_skew = Millis(between(-60'000, 60'000, random));
+    } else {
+      wrong.drift_millionths = between(-200'000, 200'000, random);
+    }
     draft.add(std::move(wrong));
     draft.add(event_of(span->to, Id::kTrueClock, nodes));
   }
@@ -26,9 +30,9 @@ void draw_clocks(Draft& draft) {
 
 Nemesis clock() {
   return {.name = "clock",
-          .what = "wall clocks jump, clocks run fast or slow, each node's by itself (--sim)",
+          .what = "wall clocks jump, clocks run fast or slow, each node's by itself",
           .draw = draw_clocks,
-          .needs_simulation = true};
+          .actions = {Id::kSkewClock, Id::kDriftClock}};
 }
 
 }  // namespace nemesis::faults

@@ -34,9 +34,9 @@ void draw_disks(Draft& draft) {
 
 Nemesis disk() {
   return {.name = "disk",
-          .what = "disks get slow, hang, fail (the node ends with code 75), tear a batch at a crash (--sim)",
+          .what = "disks get slow, hang, fail (the node ends with code 75), tear a batch at a crash",
           .draw = draw_disks,
-          .needs_simulation = true,
+          .actions = {Id::kSlowDisk, Id::kHangDisk, Id::kFailDisk, Id::kTearDisk, Id::kKill},
           .needs_disk = true};
 }
 

@@ -24,7 +24,8 @@ void draw_lost_replies(Draft& draft) {
 Nemesis drop_acks() {
   return {.name = "drop-acks",
           .what = "loses one in twenty replies of some nodes on the way to their clients, which try again elsewhere",
-          .draw = draw_lost_replies};
+          .draw = draw_lost_replies,
+          .actions = {Id::kDropAcks}};
 }
 
 }  // namespace nemesis::faults

@@ -54,6 +54,7 @@ Nemesis kill() {
           .what = "kills one node, a minority or all at once (SIGKILL), and restarts them",
           .draw = draw_kills,
           .why_not = why_no_kill,
+          .actions = {Id::kKill},
           .kills = true};
 }
 

@@ -30,6 +30,7 @@ Nemesis kill_ackers() {
   return {.name = "kill-ackers",
           .what = "kills W-1 of the nodes that acknowledged a write the moment before, and restarts them",
           .draw = draw_kills_of_ackers,
+          .actions = {Id::kKillAckers},
           .kills = true,
           .needs_ackers = true};
 }

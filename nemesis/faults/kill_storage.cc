@@ -42,6 +42,7 @@ Nemesis kill_storage() {
   return {.name = "kill-storage",
           .what = "kills the Redis under a node, with or without its data, and restarts it (--storage redis)",
           .draw = draw_kills_of_storage,
+          .actions = {Id::kKillStorage, Id::kLoseStorage},
           .needs_storage_server = true};
 }
 

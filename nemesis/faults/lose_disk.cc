@@ -83,6 +83,7 @@ Nemesis lose_disk() {
           .what = "kills up to W-1 nodes, wipes their disks, restarts them empty, and leaves time for the repair",
           .draw = draw_few_losses,
           .why_not = why_no_losses<kLoseDisk>,
+          .actions = {Id::kLoseDisk},
           .loses_disks = true};
 }
 
@@ -91,6 +92,7 @@ Nemesis old_disk() {
           .what = "kills up to W-1 nodes, puts older copies of their disks back, and leaves time for the repair",
           .draw = draw_old_disks,
           .why_not = why_no_old_disks,
+          .actions = {Id::kCopyDisk, Id::kOldDisk},
           .loses_disks = true,
           .needs_disk = true};
 }
@@ -99,6 +101,7 @@ Nemesis lose_many_disks() {
   return {.name = kLoseMany,
           .what = "as lose-disk, of W nodes or more: beyond the promise, and judged by what is left of it",
           .draw = draw_many_losses,
+          .actions = {Id::kLoseDisk},
           .loses_disks = true,
           .loses_too_many = true};
 }

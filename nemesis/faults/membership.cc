@@ -67,6 +67,7 @@ Nemesis membership() {
           .what = "has nodes join, one or two at once, leave, and be removed after they have died for good",
           .draw = [](Draft& draft) { draw_changes(draft, false); },
           .why_not = why_no_changes,
+          .actions = {Id::kJoin, Id::kLeave, Id::kRemove},
           .changes_members = true};
 }
 
@@ -77,6 +78,7 @@ Nemesis change_at_ack() {
               "acknowledged it",
           .draw = [](Draft& draft) { draw_changes(draft, true); },
           .why_not = why_no_changes,
+          .actions = {Id::kJoin, Id::kLeave, Id::kRemove},
           .changes_members = true,
           .needs_ackers = true};
 }

@@ -12,9 +12,9 @@ void draw_bad_network(Draft& draft) {
   Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
   while (const std::optional<Span> span = track.next()) {
     FaultEvent bad = event_of(span->from, Id::kBadNetwork);
-    bad.count = random.chance(70) ? between(1, 30, random) : 0;
-    bad.doubled = random.chance(50) ? between(1, 50, random) : 0;
-    bad.disordered = random.chance(60) || bad.count + bad.doubled == 0;
+    bad.lost_percent = random.chance(70) ? between(1, 30, random) : 0;
+    bad.doubled_percent = random.chance(50) ? between(1, 50, random) : 0;
+    bad.disordered = random.chance(60) || bad.lost_percent + bad.doubled_percent == 0;
     draft.add(bad);
     draft.add(event_of(span->to, Id::kGoodNetwork));
   }
@@ -27,7 +27,8 @@ void draw_slow_links(Draft& draft) {
   if (settings.nodes.size() < 2) return;
   while (const std::optional<Span> span = track.next()) {
     FaultEvent slow = event_of(span->from, Id::kSlowLinks);
-    slow.count = between(1, 8, random) * 40;  // past the patience with silent homes, not past that with silent nodes
+    // Long enough that a coordinator turns to other nodes, too short for a node to be taken for dead.
+    slow.delay = Millis(between(1, 8, random) * 40);
     const Nodes order = shuffled(settings.nodes, random);
     const size_t slowed = 1 + random.below(order.size() - 1);
     const bool both_ways = random.chance(50);
@@ -46,16 +47,16 @@ void draw_slow_links(Draft& draft) {
 
 Nemesis bad_network() {
   return {.name = "bad-network",
-          .what = "messages get lost, doubled and reordered (--sim)",
+          .what = "messages get lost, doubled and reordered",
           .draw = draw_bad_network,
-          .needs_simulation = true};
+          .actions = {Id::kBadNetwork}};
 }
 
 Nemesis slow_links() {
   return {.name = "slow-links",
-          .what = "some directions between nodes take tens to hundreds of milliseconds longer (--sim)",
+          .what = "some directions between nodes take tens to hundreds of milliseconds longer",
           .draw = draw_slow_links,
-          .needs_simulation = true};
+          .actions = {Id::kSlowLinks}};
 }
 
 }  // namespace nemesis::faults

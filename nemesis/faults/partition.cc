@@ -59,7 +59,8 @@ Nemesis partition() {
   return {.name = "partition",
           .what = "cuts the network between nodes, in shapes drawn from the seed or fixed with --partition",
           .draw = draw_partitions,
-          .why_not = why_no_partition};
+          .why_not = why_no_partition,
+          .actions = {Id::kPartition}};
 }
 
 }  // namespace nemesis::faults

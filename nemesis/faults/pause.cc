@@ -25,7 +25,10 @@ void draw_pauses(Draft& draft) {
 }  // namespace
 
 Nemesis pause() {
-  return {.name = "pause", .what = "stops one node or a minority (SIGSTOP), and lets them go on", .draw = draw_pauses};
+  return {.name = "pause",
+          .what = "stops one node or a minority (SIGSTOP), and lets them go on",
+          .draw = draw_pauses,
+          .actions = {Id::kPause}};
 }
 
 }  // namespace nemesis::faults

@@ -31,6 +31,7 @@ Nemesis upgrade() {
   return {.name = "upgrade",
           .what = "gives one node after the other a new program, under load (--upgrade-from)",
           .draw = draw_upgrades,
+          .actions = {Id::kUpgrade, Id::kKill},
           .kills = true,
           .needs_disk = true,
           .needs_old_program = true};

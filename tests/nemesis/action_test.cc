@@ -22,7 +22,6 @@ TEST(Actions, WhatBeginsSomethingIsEndedByAnActionThatBeginsNothing) {
     if (action.in_force.empty()) continue;
     EXPECT_NE(action.undo, action.id) << action.name;
     EXPECT_TRUE(info(action.undo).in_force.empty()) << action.name;
-    EXPECT_TRUE(action.only_simulated || !info(action.undo).only_simulated) << action.name;
   }
 }
 
@@ -32,6 +31,25 @@ TEST(Nemeses, HaveNamesOfTheirOwnAndAllButNoneDrawSomething) {
     EXPECT_TRUE(names.insert(nemesis.name).second) << nemesis.name;
     EXPECT_EQ(nemesis.draw == nullptr, nemesis.name == "none") << nemesis.name;
     EXPECT_EQ(find_nemesis(nemesis.name), &nemesis);
+  }
+}
+
+// Hosts are asked about Nemesis::actions before anything is drawn.
+TEST(Nemeses, DrawExactlyTheActionsThatTheyName) {
+  for (const Nemesis& nemesis : all_nemeses()) {
+    std::set<Id> named(nemesis.actions.begin(), nemesis.actions.end());
+    for (const Id action : nemesis.actions)
+      named.insert(action == Id::kKillAckers ? Id::kRestartAckers : info(action).undo);
+    std::set<Id> drawn;
+    for (uint64_t seed = 0; seed < 30; ++seed) {
+      const auto schedule = draw_schedule({.nemeses = {std::string(nemesis.name)},
+                                           .nodes = {"n1", "n2", "n3", "n4", "n5"},
+                                           .seed = seed,
+                                           .spares = {"n6", "n7"}});
+      ASSERT_TRUE(schedule) << schedule.error();
+      for (const FaultEvent& fault : schedule->faults) drawn.insert(fault.action);
+    }
+    EXPECT_EQ(drawn, named) << nemesis.name;
   }
 }
 

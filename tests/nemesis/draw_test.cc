@@ -356,7 +356,7 @@ TEST(Draw, SoManyAckersAreKilledAsAWriteCanSpare) {
     Settings settings = settings_for({"kill-ackers"}, 1);
     settings.write_quorum = write_quorum;
     for (const FaultEvent& event : only(drawn(settings), {Action::kKillAckers})) {
-      EXPECT_EQ(event.count, std::max(1, write_quorum - 1));
+      EXPECT_EQ(event.victims, std::max(1, write_quorum - 1));
     }
   }
 }

@@ -33,7 +33,7 @@ FaultEvent any_event() {
     event.sides = *rc::gen::container<std::vector<Nodes>>(some_nodes());
     for (const std::string& from : *some_nodes()) event.cuts.push_back({from, *node_name()});
   } else if (event.action == Action::kKillAckers) {
-    event.count = *generators::in_range(0, 1000);
+    event.victims = *generators::in_range(0, 1000);
   } else if (event.action != Action::kHeal && event.action != Action::kPassAcks &&
              event.action != Action::kRestartAckers) {
     event.nodes = *some_nodes();

@@ -105,8 +105,6 @@ TEST(Schedule, FaultsOfTheSimulatedWorldAreWrittenAsTheyWereRead) {
   const auto schedule = parse_schedule(text);
   ASSERT_TRUE(schedule) << schedule.error();
   EXPECT_EQ(to_text(*schedule), text);
-  for (const FaultEvent& fault : schedule->faults) EXPECT_TRUE(only_simulated(fault.action)) << to_line(fault);
-  EXPECT_FALSE(only_simulated(Action::kRestartStorage));
   EXPECT_EQ(error_of("@1s bad-network 10"),
             "line 1: bad-network: expected LOST and DOUBLED in percent, and perhaps disordered");
   EXPECT_EQ(error_of("@1s bad-network 101 0"),

@@ -59,10 +59,13 @@ void check_sides() {
       cuts.push_back({b, a});
     }
   }
-  auto dropped_before = cluster.dropped_packets();
+  const harness::Firewall& firewall = *cluster.sites().front().firewall;
+  nemesis::FaultEvent partition = nemesis::event_of({}, nemesis::FaultEvent::Action::kPartition);
+  partition.cuts = cuts;
+  auto dropped_before = firewall.dropped_packets();
   ASSERT_TRUE(dropped_before.has_value());
-  ASSERT_TRUE(cluster.set_cuts(cuts).has_value());
-  ASSERT_TRUE(await([&] { return cluster.dropped_packets().value_or(0) > *dropped_before; }, 5s))
+  ASSERT_TRUE(cluster.apply(partition).has_value());
+  ASSERT_TRUE(await([&] { return firewall.dropped_packets().value_or(0) > *dropped_before; }, 5s))
       << "the kernel counts dropped packets";
 
   // Writes time out until each side has noticed which nodes are unreachable.
@@ -89,7 +92,7 @@ void check_sides() {
   EXPECT_GT(strict_taken, 0);
   EXPECT_GT(strict_refused, 0);
 
-  ASSERT_TRUE(cluster.set_cuts({}).has_value());
+  ASSERT_TRUE(cluster.apply_to(nemesis::FaultEvent::Action::kHeal).has_value());
   for (int i = 0; i < 30; ++i) {
     std::string key = "k" + std::to_string(i) + "l";
     EXPECT_TRUE(await(

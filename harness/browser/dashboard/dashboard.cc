@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/comma_list.h"
+#include "harness/hosts/kind.h"
 #include "harness/web/page.h"
 #include "nemesis/action.h"
 
@@ -188,8 +189,8 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
   }
   const bool changes = nemesis::changes_members(action->id);
   const bool takes_nodes = action->operands == Operands::kNodes || changes || cuts;
-  const bool whole = action->operands == Operands::kNone && action->apply != nullptr;
-  if (action->only_simulated || !(takes_nodes || whole))
+  const bool whole = action->operands == Operands::kNone && !action->by_runner;
+  if (!kRealHosts.why_not(action->id).empty() || !(takes_nodes || whole))
     return tl::unexpected(fmt::format("{} cannot be done by hand", name));
   if (takes_nodes == fault.nodes.empty())
     return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
@@ -243,11 +244,12 @@ void Dashboard::add_node(const http::Server::Reply& reply) {
   join.nodes = {free->name};
   reply({.body = to_text(join) + "\n"});
   cleared_.insert(free->name);
-  cluster_.worker.run([node = free->name](Hosts& hosts) { (void)hosts.lose_disks({node}); },
-                      [this, join] {
-                        cleared_.erase(join.nodes.front());
-                        cluster_.phases.faults().begin(join);
-                      });
+  cluster_.worker.run(
+      [node = free->name](Hosts& hosts) { (void)hosts.apply_to(FaultEvent::Action::kLoseDisk, {node}); },
+      [this, join] {
+        cleared_.erase(join.nodes.front());
+        cluster_.phases.faults().begin(join);
+      });
 }
 
 void Dashboard::try_value(const http::Request& request, const http::Server::Reply& reply) {

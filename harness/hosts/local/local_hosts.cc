@@ -8,7 +8,8 @@
 
 #include <iterator>
 
-#include "harness/hosts/local/hosts_client.h"
+#include "harness/base/subprocess.h"
+#include "harness/hosts/agent/agent_machine.h"
 #include "harness/hosts/local/warden.h"
 
 namespace harness {
@@ -106,20 +107,52 @@ Status give_addresses(Way way, std::vector<Host>& hosts) {
   return {};
 }
 
-tl::expected<Warden, std::string> make_this_way(Way way, std::vector<Host>& hosts, uint64_t memory_mb) {
+std::string description_of(Way way, size_t count, const Firewall* firewall) {
+  if (firewall == nullptr) return fmt::format("loopback: {} addresses on 127.0.0.0/8, no partitions", count);
+  return fmt::format("{} {} network namespaces, {}", way == Way::kRoot ? "root:" : "rootless: user namespace,", count,
+                     firewall->name());
+}
+
+// `refused`: why the better ways have failed; empty if none was tried.
+tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
+                                                                     uint64_t memory_mb, const std::string& refused) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
-  auto warden = spawn_warden(way, hosts, memory_mb);
-  if (!warden) return warden;
-  if (const Status entered = enter_hub(way, *warden); !entered) {
-    end_warden(*warden);
-    return tl::make_unexpected(entered.error());
+  const std::string folder = hosts.front().directory.parent_path();
+  auto warden = Warden::spawn({way, hosts, folder, memory_mb});
+  if (!warden) return tl::make_unexpected(warden.error());
+  const auto link = std::make_shared<AgentLink>((*warden)->channel(), std::nullopt, [](Channel::Failure) {
+    return "the process that owns the hosts is gone, and all nodes with it";
+  });
+  std::shared_ptr<Firewall> firewall;
+  if (way != Way::kLoopback) {
+    // Packets between nodes cross the hub. Replies end there, since the harness lives in it.
+    auto made = Firewall::create(
+        std::make_shared<AgentMachine>(link, kHub, folder),
+        {.programs = {"iptables-nft", "iptables", "iptables-legacy"}, .cut_hook = "FORWARD", .reply_hook = "INPUT"});
+    if (!made) return tl::make_unexpected(made.error());
+    firewall = std::make_shared<Firewall>(std::move(*made));
   }
-  return warden;
+  if (const Status entered = (*warden)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
+
+  const std::string why_no_firewall =
+      fmt::format("all nodes share this machine's loopback interface, where nothing can be cut ({})",
+                  refused.empty() ? "loopback was asked for" : refused);
+  std::vector<RealHosts::Site> sites;
+  for (const Host& host : hosts) {
+    sites.push_back(
+        {host, std::make_shared<AgentMachine>(link, host.name, folder), firewall, firewall ? "" : why_no_firewall});
+  }
+  std::string description = description_of(way, hosts.size(), firewall.get());
+  if (!refused.empty()) description += fmt::format(" ({})", refused);
+  return std::make_unique<LocalHosts>(std::move(sites), std::move(description), way, std::move(*warden));
 }
 
 }  // namespace
 
-std::string storage_of(const std::string& host) { return host + "-storage"; }
+LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<Warden> warden)
+    : RealHosts(std::move(sites), std::move(description)), way_(way), warden_(std::move(warden)) {}
+
+LocalHosts::~LocalHosts() = default;
 
 tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const Options& options) {
   if (options.count < 1 || options.count > kMaxHosts) {
@@ -135,9 +168,9 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const 
   const uint64_t memory_mb = node_memory_mb(options.memory_mb);
   std::string refused;
   for (const Way way : ways_to_try(options)) {
-    auto warden = make_this_way(way, *hosts, memory_mb);
-    if (warden) return std::make_unique<HostsClient>(way, std::move(*hosts), std::move(*warden), memory_mb, refused);
-    refused += fmt::format("{}{} is impossible: {}", refused.empty() ? "" : "; ", name_of(way), warden.error());
+    auto made = make_this_way(way, *hosts, memory_mb, refused);
+    if (made) return made;
+    refused += fmt::format("{}{} is impossible: {}", refused.empty() ? "" : "; ", name_of(way), made.error());
   }
   return tl::make_unexpected(refused);
 }

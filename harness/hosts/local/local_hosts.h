@@ -12,20 +12,18 @@
 //
 // Nothing is left behind on any way out: nodes are subprocesses of a warden process (warden.h) that dies with this one,
 // and they die with it, paused ones too; the namespaces go with their last process, the rules with the hub's.
-//
-// All methods may be called from any thread.
 #pragma once
-
-#include <sys/types.h>
 
 #include <memory>
 #include <optional>
 
-#include "harness/hosts/hosts.h"
+#include "harness/hosts/real_hosts.h"
 
 namespace harness {
 
-class LocalHosts : public Hosts {
+class Warden;
+
+class LocalHosts : public RealHosts {
  public:
   enum class Way { kRootless, kRoot, kLoopback };
   struct Options {
@@ -41,13 +39,14 @@ class LocalHosts : public Hosts {
   // The error says what was tried and why each way failed.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
-  virtual Way way() const = 0;
-  // A process that start() makes has this one's working directory, a process group of its own, /dev/null as input, and
-  // no other descriptors; start() returns after exec. Faults reach all its descendants, and those end when it does.
-  //
-  // Processes that ended since the last call, except by the destructor. Never blocks.
-  virtual std::vector<ProcessEnd> reap() = 0;
-  virtual pid_t pid(const std::string& host) const = 0;  // 0: no process
+  LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<Warden> warden);
+  ~LocalHosts() override;
+
+  Way way() const { return way_; }
+
+ private:
+  const Way way_;
+  const std::unique_ptr<Warden> warden_;
 };
 
 }  // namespace harness

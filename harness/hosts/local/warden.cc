@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mount.h>
@@ -16,11 +15,8 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <optional>
 
-#include "harness/hosts/local/channel.h"
-#include "harness/hosts/local/firewall.h"
-#include "harness/hosts/local/node_processes.h"
+#include "harness/hosts/agent/agent.h"
 #include "harness/hosts/local/star.h"
 
 namespace harness {
@@ -88,29 +84,16 @@ pid_t pid_in(const Fd& proc, pid_t pid) {
   return line == nullptr ? 0 : std::max(0, std::atoi(line + std::strlen("\nPid:")));
 }
 
-struct WardenSetup {
-  Way way;
-  const std::vector<Host>& hosts;
-  uint64_t memory_mb;
-  bool process_namespace;
-};
-
 class WardenProcess {
  public:
-  WardenProcess(const WardenSetup& setup, int control, int news)
-      : way_(setup.way),
-        hosts_(setup.hosts),
-        memory_mb_(setup.memory_mb),
-        process_namespace_(setup.process_namespace),
-        control_(control),
-        news_(news) {}
+  WardenProcess(const Warden::Setup& setup, bool process_namespace, int socket)
+      : setup_(setup), process_namespace_(process_namespace), socket_(socket) {}
 
   [[noreturn]] void run(uid_t user, gid_t group) {
+    const Channel channel(socket_, socket_);
     const Status ready = settle_down(user, group);
-    const bool told = send_message(
-        control_, ready ? Message{"ok", firewall_ ? firewall_->name() : ""} : Message{"error", ready.error()});
-    if (ready && told) serve();
-    if (processes_) (void)processes_->stop_all(std::chrono::milliseconds(0));
+    const auto told = channel.send(ready ? Message{"ok", ""} : Message{"error", ready.error()});
+    if (ready && told) serve_harness(channel, agent_setup());
     _exit(0);
   }
 
@@ -118,26 +101,24 @@ class WardenProcess {
   Status settle_down(uid_t user, gid_t group) {
     leave_the_terminal();
     close_inherited();
-    if (way_ == Way::kRootless) {
+    if (setup_.way == Way::kRootless) {
       if (Status s = become_root_inside(user, group); !s) return s;
     }
     if (process_namespace_) {
       outside_proc_ = open_to_read("/proc");
       if (!mount_own_proc()) return tl::make_unexpected(kNoProc);
     }
-    std::vector<NodeProcesses::Place> places;
-    for (const Host& host : hosts_) {
-      places.push_back({.name = host.name, .listen_fd = host.listen_fd, .log = host.log.string()});
+    return setup_.way == Way::kLoopback ? Status() : build_network();
+  }
+
+  AgentSetup agent_setup() const {
+    AgentSetup agent{.machines = {{kHub, {}}}, .folder = setup_.folder, .memory_mb = setup_.memory_mb};
+    for (size_t i = 0; i < setup_.hosts.size(); ++i) {
+      agent.machines[setup_.hosts[i].name] = {.network_namespace = namespaces_.empty() ? -1 : namespaces_[i].get(),
+                                              .listen_fd = setup_.hosts[i].listen_fd};
     }
-    for (const Host& host : hosts_) {
-      places.push_back({.name = storage_of(host.name), .outlives_nodes = true, .log = host.storage_log.string()});
-    }
-    if (way_ != Way::kLoopback) {
-      if (Status s = build_network(places); !s) return s;
-    }
-    const auto outside_pid = [this](pid_t pid) { return process_namespace_ ? pid_in(outside_proc_, pid) : pid; };
-    processes_.emplace(std::move(places), NodeProcesses::Options{memory_mb_, news_, outside_pid});
-    return {};
+    if (process_namespace_) agent.outside_pid = [this](pid_t pid) { return pid_in(outside_proc_, pid); };
+    return agent;
   }
 
   // Ctrl-C reaches the whole process group of a terminal; the harness alone decides when nodes end.
@@ -150,8 +131,8 @@ class WardenProcess {
   }
 
   void close_inherited() {
-    std::vector<int> keep = {STDERR_FILENO, control_, news_};
-    for (const Host& host : hosts_) keep.push_back(host.listen_fd);
+    std::vector<int> keep = {STDERR_FILENO, socket_};
+    for (const Host& host : setup_.hosts) keep.push_back(host.listen_fd);
     std::sort(keep.begin(), keep.end());
     int next = 0;
     for (const int fd : keep) {
@@ -163,137 +144,62 @@ class WardenProcess {
     (void)open("/dev/null", O_WRONLY);
   }
 
-  Status build_network(std::vector<NodeProcesses::Place>& places) {
+  Status build_network() {
+    // iptables-legacy locks a file in /run, which an ordinary user may not create. Nobody shares our rules, so any file
+    // will do.
+    setenv("XTABLES_LOCKFILE", "/dev/null", 1);
     std::vector<std::string> addresses;
-    for (const Host& host : hosts_) addresses.push_back(host.ip);
+    for (const Host& host : setup_.hosts) addresses.push_back(host.ip);
     auto namespaces = build_star(addresses);
     if (!namespaces) return tl::make_unexpected(namespaces.error());
     namespaces_ = std::move(*namespaces);
-    for (size_t i = 0; i < places.size(); ++i) places[i].network_namespace = namespaces_[i % namespaces_.size()].get();
-    auto firewall = Firewall::create();
-    if (!firewall) return tl::make_unexpected(firewall.error());
-    firewall_.emplace(std::move(*firewall));
     return {};
   }
 
-  void serve() {
-    while (true) {
-      std::vector<pollfd> events = processes_->changes();
-      events.push_back({.fd = control_, .events = POLLIN, .revents = 0});
-      if (poll(events.data(), events.size(), -1) < 0 && errno != EINTR) return;
-      processes_->collect();
-      if (events.back().revents == 0) continue;
-      const std::optional<Message> request = receive_message(control_);
-      if (!request) return;  // the harness is gone, or done
-      const auto answer = execute(*request);
-      if (!send_message(control_, answer ? Message{"ok", *answer} : Message{"error", answer.error()})) return;
-    }
-  }
-
-  tl::expected<std::string, std::string> execute(const Message& request) {
-    const std::string& verb = request.at(0);
-    const auto host = [&request](size_t argument) { return static_cast<size_t>(std::stoul(request.at(argument))); };
-    const auto to_text = [](const auto& number) { return std::to_string(number); };
-    const auto nothing = [] { return std::string(); };
-    if (verb == "start") return processes_->start(host(1), {request.begin() + 2, request.end()}).map(nothing);
-    if (verb == "restart") return restart(host(1)).map(nothing);
-    if (verb == "replace") {
-      processes_->replace(host(1), {request.begin() + 2, request.end()});
-      return nothing();
-    }
-    if (verb == "pause") return processes_->pause(host(1)).map(to_text);
-    if (verb == "resume") {
-      processes_->resume(host(1));
-      return nothing();
-    }
-    if (verb == "stop") return processes_->stop_all(std::chrono::milliseconds(std::stoll(request.at(1)))).map(nothing);
-    if (verb == "kill") {
-      std::vector<size_t> hosts;
-      for (size_t i = 1; i < request.size(); ++i) hosts.push_back(host(i));
-      return processes_->kill(hosts).map(to_text);
-    }
-    if (verb == "cut") {
-      std::vector<AddressPair> pairs;
-      for (size_t i = 1; i + 1 < request.size(); i += 2) pairs.emplace_back(request[i], request[i + 1]);
-      return firewall_->cut(pairs).map(nothing);
-    }
-    if (verb == "dropped") return firewall_->dropped_packets().map(to_text);
-    if (verb == "lose-replies") return firewall_->lose_replies({request.begin() + 1, request.end()}).map(nothing);
-    if (verb == "lost-replies") return firewall_->lost_replies().map(to_text);
-    return tl::make_unexpected("unknown request: " + verb);
-  }
-
-  // What stores for a node comes before it.
-  Status restart(size_t host) {
-    const size_t storage = host + hosts_.size();
-    if (host < hosts_.size() && processes_->was_started(storage)) {
-      if (Status restarted = processes_->restart(storage); !restarted) return restarted;
-    }
-    return processes_->restart(host);
-  }
-
-  const Way way_;
-  const std::vector<Host>& hosts_;
-  const uint64_t memory_mb_;
+  const Warden::Setup& setup_;
   const bool process_namespace_;
-  const int control_;
-  const int news_;
+  const int socket_;
   Fd outside_proc_;
   std::vector<Fd> namespaces_;
-  std::optional<Firewall> firewall_;
-  std::optional<NodeProcesses> processes_;
 };
 
-tl::expected<Warden, std::string> fork_warden(const WardenSetup& setup) {
+tl::expected<std::unique_ptr<Warden>, std::string> fork_warden(const Warden::Setup& setup, bool process_namespace) {
   int sockets[2];
-  int pipe_ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
-  Warden warden;
-  warden.control = Fd(sockets[0]);
-  Fd control(sockets[1]);
-  if (pipe2(pipe_ends, O_CLOEXEC | O_NONBLOCK) != 0) return errno_error("pipe");
-  warden.news = Fd(pipe_ends[0]);
-  Fd news(pipe_ends[1]);
-
+  Fd ours(sockets[0]);
+  Fd theirs(sockets[1]);
   const uid_t user = geteuid();
   const gid_t group = getegid();
-  warden.pid = fork_into(namespaces_of(setup.way) | (setup.process_namespace ? CLONE_NEWPID : 0));
-  if (warden.pid < 0) return tl::make_unexpected(why_refused());
-  if (warden.pid == 0) WardenProcess(setup, control.get(), news.get()).run(user, group);
-  control.close();
-  news.close();
+  const pid_t pid = fork_into(namespaces_of(setup.way) | (process_namespace ? CLONE_NEWPID : 0));
+  if (pid < 0) return tl::make_unexpected(why_refused());
+  if (pid == 0) WardenProcess(setup, process_namespace, theirs.get()).run(user, group);
+  theirs.close();
 
-  const std::optional<Message> ready = receive_message(warden.control.get());
-  if (ready && ready->at(0) == "ok") {
-    warden.firewall = ready->at(1);
-    return warden;
-  }
-  end_warden(warden);
+  auto warden = std::make_unique<Warden>(pid, std::move(ours));
+  const auto ready = warden->channel().receive();
+  if (ready && ready->at(0) == "ok") return warden;
   return tl::make_unexpected(ready ? ready->at(1) : "the process that makes the hosts ended before it was ready");
 }
 
 }  // namespace
 
-tl::expected<Warden, std::string> spawn_warden(Way way, const std::vector<Host>& hosts, uint64_t memory_mb) {
-  auto warden = fork_warden({way, hosts, memory_mb, way != Way::kLoopback});
+tl::expected<std::unique_ptr<Warden>, std::string> Warden::spawn(const Setup& setup) {
+  auto warden = fork_warden(setup, setup.way != Way::kLoopback);
   if (warden || warden.error() != kNoProc) return warden;
-  return fork_warden({way, hosts, memory_mb, false});
+  return fork_warden(setup, false);
 }
 
-void end_warden(Warden& warden) {
-  if (warden.pid < 0) return;
-  // Not only close(): a process forked from this one may hold a copy of the socket.
-  shutdown(warden.control.get(), SHUT_RDWR);
-  // Its end is reported after that of everything in its process namespace.
-  while (waitpid(warden.pid, nullptr, 0) < 0 && errno == EINTR) {
+Warden::~Warden() {
+  // close() would not do: a process forked from this one may hold a copy of the socket.
+  shutdown(socket_.get(), SHUT_RDWR);
+  // The kernel reports the warden's end after that of everything in its process namespace.
+  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
-  warden.pid = -1;
-  warden.control.close();
 }
 
-Status enter_hub(Way way, const Warden& warden) {
-  const auto enter = [&warden](const char* kind, int type) -> Status {
-    const std::string path = fmt::format("/proc/{}/ns/{}", warden.pid, kind);
+Status Warden::enter_hub(Way way) const {
+  const auto enter = [this](const char* kind, int type) -> Status {
+    const std::string path = fmt::format("/proc/{}/ns/{}", pid_, kind);
     const Fd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!fd || setns(fd.get(), type) != 0) return errno_error("entering " + path);
     return {};

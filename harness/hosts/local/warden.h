@@ -9,43 +9,50 @@
 // - It has one thread, so it may fork at any time and enter namespaces, whichever thread of the harness asks for it.
 // - A way of making hosts that this machine refuses fails here, and leaves the harness itself untouched.
 //
-// It is a fork of the harness without exec. Requests and replies are messages (channel.h): a verb and its arguments;
-// {"ok", value} or {"error", reason}. HOST is the index of a process: those of n hosts, then their n storage servers.
-// FROM and TO are addresses.
-//
-//   start HOST ARG…     ok      pause HOST    ok COUNT      cut FROM TO FROM TO …   ok
-//   restart HOST        ok      resume HOST   ok            dropped                 ok COUNT
-//   stop MILLISECONDS   ok      kill HOST…    ok COUNT      lose-replies FROM …     ok
-//   replace HOST ARG…   ok                                  lost-replies            ok COUNT
+// It is a fork of the harness without exec, and serves as the agent (agent/agent.h) of all hosts and of the hub.
 #pragma once
 
 #include <sys/types.h>
 
+#include <memory>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/hosts/agent/channel.h"
 #include "harness/hosts/local/local_hosts.h"
 #include "harness/hosts/posix.h"
 
 namespace harness {
 
+// The name of the machine in the middle of the network (star.h).
+inline constexpr char kHub[] = "hub";
+
 // The harness's handle.
-struct Warden {
-  pid_t pid = -1;
-  Fd control;            // requests and replies; when it is shut down the warden ends
-  Fd news;               // NodeNews records (node_processes.h); never blocks
-  std::string firewall;  // what drops packets: "iptables-nft"; empty in the loopback way
+class Warden {
+ public:
+  struct Setup {
+    LocalHosts::Way way;
+    const std::vector<Host>& hosts;
+    std::string folder;  // for logs
+    uint64_t memory_mb;  // the limit of each node
+  };
+  // Returns when the network of the hosts stands. The calling process must have one thread, and that thread must live
+  // longest: the warden dies with it.
+  static tl::expected<std::unique_ptr<Warden>, std::string> spawn(const Setup& setup);
+
+  Warden(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}
+  ~Warden();  // returns when nothing of the warden and its processes is left
+  Warden(const Warden&) = delete;
+  Warden& operator=(const Warden&) = delete;
+
+  Channel channel() const { return {socket_.get(), socket_.get()}; }
+  // Moves the calling process, which must have one thread, into the hub's network namespace.
+  Status enter_hub(LocalHosts::Way way) const;
+
+ private:
+  const pid_t pid_;
+  const Fd socket_;
 };
-
-// Returns when the network of `hosts` stands. The calling process must have one thread, and the one that lives longest:
-// the warden dies with that thread. `memory_mb` is the limit of each node.
-tl::expected<Warden, std::string> spawn_warden(LocalHosts::Way way, const std::vector<Host>& hosts, uint64_t memory_mb);
-
-// Ends it and everything that it owns; returns when nothing of it is left.
-void end_warden(Warden& warden);
-
-// The calling process, of one thread, moves into the hub of the warden's network.
-Status enter_hub(LocalHosts::Way way, const Warden& warden);
 
 }  // namespace harness

@@ -148,11 +148,12 @@ workloads::Operation FakeWorkload::final_read(const std::string& key) const {
   return operation;
 }
 
-FakeHosts::Status FakeHosts::note(std::string what) {
-  for (const auto& [name, count] : measures[what]) measured_[name] += count;
-  log.push_back(std::move(what));
+nemesis::Applied FakeHosts::apply(const nemesis::FaultEvent& event) {
+  std::string line(nemesis::to_string(event.action));
+  for (const std::string& node : event.nodes) line += " " + node;
+  log.push_back(line);
   if (!failure.empty()) return tl::unexpected(failure);
-  return {};
+  return measures[line];
 }
 
 std::vector<Host> hosts_of(const std::vector<const Node*>& nodes) {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/base/event_loop.h"
-#include "harness/hosts/local/local_hosts.h"
+#include "harness/hosts/hosts.h"
 #include "harness/run/recorder.h"
 #include "harness/systems/system.h"
 #include "workloads/workload.h"
@@ -76,45 +76,21 @@ class FakeWorkload : public workloads::Workload {
   workloads::Operation final_read(const std::string& key) const override;
 };
 
-class FakeHosts : public LocalHosts {
+class FakeHosts : public Hosts {
  public:
-  std::vector<std::string> log;  // "kill n2", "cuts 4", …
+  std::vector<std::string> log;  // the events as in a schedule, without their times: "kill n2 n3"
   std::string failure;           // not empty: every fault fails with it
-  uint64_t dropped = 0;
-  std::map<std::string, Measurements> measures;  // what a call measures, by its line in `log`
+  std::map<std::string, nemesis::Measurements> measures;  // what an event measures, by its line in `log`
 
-  std::vector<std::string> nodes() const override { return {"n1", "n2", "n3"}; }
-  std::string why_no_partitions() const override { return ""; }
-  Status set_cuts(const std::vector<nemesis::Cut>& cuts) override {
-    return note("cuts " + std::to_string(cuts.size()));
-  }
-  tl::expected<uint64_t, std::string> dropped_packets() override { return dropped; }
-  Measurements take_measurements() override { return std::exchange(measured_, {}); }
-  Status pause(const std::string& node) override { return note("pause " + node); }
-  Status resume(const std::string& node) override { return note("resume " + node); }
-  Status kill(const std::string& node) override { return note("kill " + node); }
-  Status restart(const std::string& node) override { return note("restart " + node); }
-  Status lose_disks(const std::vector<std::string>& nodes) override { return note("lose disk " + nodes.front()); }
-  Status kill_storage(const std::string& node, bool lose_data) override {
-    return note((lose_data ? "lose storage " : "kill storage ") + node);
-  }
-  Status restart_storage(const std::string& node) override { return note("restart storage " + node); }
-  Status lose_replies(const std::vector<std::string>& nodes) override {
-    return note("lose replies " + std::to_string(nodes.size()));
-  }
-  tl::expected<uint64_t, std::string> lost_replies() override { return dropped; }
-  Status cut_power() override { return note("cut power"); }
-  Way way() const override { return Way::kLoopback; }
+  std::string why_not(nemesis::FaultEvent::Action) const override { return ""; }
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override;
+  Status cut_power() override { return {}; }
   std::string describe() const override { return "fake"; }
   const std::vector<Host>& hosts() const override { return hosts_; }
-  Status start(const std::string& host, const std::vector<std::string>&) override { return note("start " + host); }
-  std::vector<ProcessEnd> reap() override { return {}; }
-  pid_t pid(const std::string&) const override { return 0; }
+  Status start(const std::string&, const std::vector<std::string>&) override { return {}; }
   void stop_all(std::chrono::milliseconds) override {}
 
  private:
-  Status note(std::string what);
-  Measurements measured_;
   std::vector<Host> hosts_;
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "checkers/verdict.h"
+#include "harness/run/acker_kills.h"
 #include "harness/sim/prompt_worker.h"
 #include "harness/sim/sim_loop.h"
 #include "tests/harness/run/fakes.h"
@@ -40,6 +41,7 @@ class FaultsTest : public testing::Test {
     sim::PromptWorker worker(hosts_, loop_);
     Faults faults(loop_, worker, *recorder_, nemesis::Schedule{"", std::move(schedule), {}},
                   [this](const std::string& text) { notes_.push_back(text); });
+    faults.add(std::make_unique<AckerKills>(faults));
     faults.start();
     int64_t writes = 0;
     Timer writer(loop_, [&] {
@@ -75,10 +77,10 @@ class FaultsTest : public testing::Test {
 };
 
 TEST_F(FaultsTest, EachFaultIsRecordedWhenItIsCommandedAndWhenItIsInForce) {
-  hosts_.dropped = 17;
+  hosts_.measures = {{"heal", {{"dropped_packets", 17}}}};
   run({partition(10ms), fault(30ms, Action::kHeal)}, false);
 
-  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"cuts 2", "cuts 0"}));
+  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"partition", "heal"}));
   ASSERT_EQ(events().size(), 4u);
   EXPECT_EQ(events()[0].f, "start-partition");
   EXPECT_EQ(events()[0].process, checkers::kNemesisProcess);
@@ -93,10 +95,7 @@ TEST_F(FaultsTest, EachFaultIsRecordedWhenItIsCommandedAndWhenItIsInForce) {
 }
 
 TEST_F(FaultsTest, TheSecondRecordOfAFaultHasWhatWasMeasured) {
-  hosts_.measures = {{"kill n1", {{"killed_processes", 9}}},
-                     {"pause n2", {{"stopped_processes", 3}}},
-                     {"pause n3", {{"stopped_processes", 4}}}};
-  ASSERT_TRUE(hosts_.kill("n1"));  // not by a fault
+  hosts_.measures = {{"pause n2 n3", {{"stopped_processes", 7}}}};
   run({fault(5ms, Action::kPause, {"n2", "n3"})}, true);
   EXPECT_EQ(to_json(events()[0].value), R"({"nodes":["n2","n3"]})");
   EXPECT_EQ(to_json(events()[1].value), R"({"nodes":["n2","n3"],"stopped_processes":7})");
@@ -107,7 +106,8 @@ TEST_F(FaultsTest, TheSecondRecordOfAFaultHasWhatWasMeasured) {
 }
 
 TEST_F(FaultsTest, FaultsThatDidNothingAreNamed) {
-  hosts_.measures = {{"lose disk n1", {{"killed_processes", 1}, {"lost_bytes", 0}}}};
+  hosts_.measures = {{"heal", {{"dropped_packets", 0}}},
+                     {"lose-disk n1", {{"killed_processes", 1}, {"lost_bytes", 0}}}};
   run({fault(1ms, Action::kHeal), partition(5ms), partition(10ms), fault(15ms, Action::kLoseDisk, {"n1"})}, true);
   const checkers::Value effects = reported();
   ASSERT_EQ(effects["idle"].list().size(), 2U);
@@ -117,6 +117,7 @@ TEST_F(FaultsTest, FaultsThatDidNothingAreNamed) {
 }
 
 TEST_F(FaultsTest, AFaultWithoutAMeasurementIsNotSaidToHaveDoneNothing) {
+  hosts_.measures = {{"heal", {{"dropped_packets", 0}}}};
   run({partition(5ms), fault(10ms, Action::kKill, {"n1"})}, true);
   const checkers::Value effects = reported();
   EXPECT_EQ(effects["idle"].list().size(), 1U);
@@ -130,7 +131,7 @@ TEST_F(FaultsTest, HealingUndoesEverythingThatIsInForce) {
       true);
 
   EXPECT_EQ(before_heal_, "partition isolate-one, n1 paused, n2 down");
-  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"cuts 2", "pause n1", "kill n2", "kill n3", "restart n3", "cuts 0",
+  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"partition", "pause n1", "kill n2 n3", "restart n3", "heal",
                                                   "resume n1", "restart n2"}));
   EXPECT_EQ(executed_.size(), 4u) << "healing follows from the end of the main phase: no line of a schedule";
 }
@@ -140,8 +141,8 @@ TEST_F(FaultsTest, HealingBringsBackDisksStorageAndReplies) {
        fault(15ms, Action::kDropAcks, {"n2", "n3"})},
       true);
   EXPECT_EQ(before_heal_, "replies of n2 n3 get lost, n2 without storage, n1 down");
-  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"lose disk n1", "lose storage n2", "lose replies 2", "lose replies 0",
-                                                  "restart storage n2", "restart n1"}));
+  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"lose-disk n1", "lose-storage n2", "drop-acks n2 n3", "pass-acks",
+                                                  "restart-storage n2", "restart n1"}));
 }
 
 TEST_F(FaultsTest, OneCanBeBegunBesideTheSchedule) {
@@ -161,11 +162,11 @@ TEST_F(FaultsTest, OneCanBeBegunBesideTheSchedule) {
   ASSERT_TRUE(loop_.run_until([&] { return faults.idle(); }, loop_.now() + 5s));
   EXPECT_TRUE(faults.sides().empty());
   EXPECT_EQ(faults.undone_by("n1"), (std::vector<std::string>{"resume"}));
-  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"cuts 2", "pause n1", "kill n1", "kill n2", "cuts 0", "restart n1"}));
+  EXPECT_EQ(hosts_.log, (std::vector<std::string>{"partition", "pause n1", "kill n1 n2", "heal", "restart n1"}));
 }
 
 TEST_F(FaultsTest, LostRepliesAreCounted) {
-  hosts_.dropped = 3;
+  hosts_.measures = {{"pass-acks", {{"lost_replies", 3}}}};
   run({fault(5ms, Action::kDropAcks, {"n1"}), fault(10ms, Action::kPassAcks)}, false);
   EXPECT_EQ(events().back().f, "stop-drop-acks");
   EXPECT_EQ(events().back().value["lost_replies"].integer(), 3);
@@ -173,7 +174,7 @@ TEST_F(FaultsTest, LostRepliesAreCounted) {
 
 TEST_F(FaultsTest, AckersAreKilledUponTheNextAcknowledgementAndComeBack) {
   FaultEvent ackers = fault(20ms, Action::kKillAckers);
-  ackers.count = 1;
+  ackers.victims = 1;
   run({fault(1ms, Action::kPause, {"n2"}), ackers, fault(40ms, Action::kRestartAckers)}, false, {"n2", "n3"});
   EXPECT_EQ(hosts_.log, (std::vector<std::string>{"pause n2", "kill n3", "restart n3"})) << "n2 is paused already";
   const auto kill = std::find_if(events().begin(), events().end(), [](const auto& event) { return event.f == "kill"; });
@@ -184,7 +185,7 @@ TEST_F(FaultsTest, AckersAreKilledUponTheNextAcknowledgementAndComeBack) {
 
 TEST_F(FaultsTest, WithoutAcknowledgementsNobodyIsKilledForThem) {
   FaultEvent ackers = fault(1ms, Action::kKillAckers);
-  ackers.count = 1;
+  ackers.victims = 1;
   run({ackers, fault(20ms, Action::kRestartAckers)}, true);
   EXPECT_TRUE(hosts_.log.empty());
 }

@@ -278,10 +278,10 @@ TEST_F(SettingsTest, ASimulatedRunRefusesWhatItCannotSimulate) {
 
 TEST_F(SettingsTest, FaultsThatOnlyASimulatedWorldCanHaveNeedOne) {
   settings_.nemeses = {"clock"};
-  EXPECT_EQ(error(), "nemesis clock is one of the simulated world: add --sim");
+  EXPECT_EQ(error(), "nemesis clock: only simulated hosts can do skew-clock: add --sim");
   settings_.nemeses = {"none"};
   settings_.schedule = *nemesis::parse_schedule("@1s fail-disk n1");
-  EXPECT_EQ(error(), "schedule: only a simulated world can do \"@1.000s fail-disk n1\": add --sim");
+  EXPECT_EQ(error(), "schedule: \"@1.000s fail-disk n1\": only simulated hosts can do fail-disk: add --sim");
 }
 
 TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {

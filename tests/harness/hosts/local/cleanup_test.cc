@@ -66,7 +66,7 @@ class Cleanup : public testing::TestWithParam<Way> {
         traces.networks[i] = network_of(std::to_string(traces.nodes[i]));
       }
       traces.networks[kHosts] = network_of("self");
-      if (!t.hosts().pause("n2")) _exit(1);
+      if (!t.apply(Action::kPause, {"n2"})) _exit(1);
       if (write(report[1], &traces, sizeof traces) != sizeof traces) _exit(1);
       end(t);
       _exit(0);
@@ -99,7 +99,7 @@ TEST_P(Cleanup, AKilledHarnessLeavesNothing) {
 
 TEST_P(Cleanup, AHarnessKilledDuringAPartitionLeavesNothing) {
   nothing_is_left_after([](Parrots& t) {
-    if (t.hosts().why_no_partitions().empty()) (void)t.hosts().set_cuts({{"n1", "n2"}, {"n2", "n1"}});
+    if (t.hosts().why_not(Action::kPartition).empty()) (void)t.cut({{"n1", "n2"}, {"n2", "n1"}});
     raise(SIGKILL);
   });
 }
@@ -118,7 +118,7 @@ TEST_P(Cleanup, CtrlCDoesNotReachTheNodesBehindTheHarness) {
     EXPECT_TRUE(t.answers("n1"));
     EXPECT_TRUE(t.answers("n2"));
     EXPECT_TRUE(t.hosts().reap().empty());
-    EXPECT_TRUE(t.hosts().kill("n1"));  // and the warden still serves
+    EXPECT_TRUE(t.apply(Action::kKill, {"n1"}));  // and the warden still serves
   });
 }
 
@@ -128,14 +128,14 @@ TEST_P(Cleanup, ADeadWardenTakesTheNodesAlongAndTheHarnessHearsOfIt) {
     const ScratchDirectory directory;
     Parrots t(GetParam(), 2, directory.path());
     const pid_t nodes[] = {t.hosts().pid("n1"), t.hosts().pid("n2")};
-    ASSERT_TRUE(t.hosts().pause("n2"));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n2"}));
     ASSERT_EQ(::kill(parent_of(parent_of(nodes[0])), SIGKILL), 0);  // a keeper stands between them
     std::vector<ProcessEnd> ends;
     ASSERT_TRUE(eventually([&] { return !(ends = t.hosts().reap()).empty(); }));
     ASSERT_EQ(ends.size(), 2U);
-    EXPECT_FALSE(ends[0].expected);
+    EXPECT_TRUE(ends[0].lost);
     EXPECT_TRUE(eventually([&] { return process_state(nodes[0]) == '-' && process_state(nodes[1]) == '-'; }));
-    const auto refused = t.hosts().restart("n1");
+    const auto refused = t.apply(Action::kRestart, {"n1"});
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error(), "the process that owns the hosts is gone, and all nodes with it");
     EXPECT_TRUE(t.hosts().reap().empty());
@@ -151,7 +151,7 @@ TEST_P(Cleanup, TheDestructorLeavesNothingAndReturnsOnlyThen) {
       Parrots t(GetParam(), 2, directory.path());
       nodes[0] = t.hosts().pid("n1");
       nodes[1] = t.hosts().pid("n2");
-      ASSERT_TRUE(t.hosts().pause("n2"));
+      ASSERT_TRUE(t.apply(Action::kPause, {"n2"}));
     }
     EXPECT_EQ(process_state(nodes[0]), '-');
     EXPECT_EQ(process_state(nodes[1]), '-');

@@ -39,11 +39,11 @@ std::string content_of(const std::filesystem::path& file) {
 TEST_P(Faults, APausedNodeAnswersOnlyAfterItResumes) {
   scenario(2, [](Parrots& t) {
     const pid_t pid = t.hosts().pid("n1");
-    ASSERT_TRUE(t.hosts().pause("n1"));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n1"}));
     EXPECT_EQ(process_state(pid), 'T');
     EXPECT_TRUE(t.answers("n2"));
     EXPECT_EQ(t.ask("n1", "kept", milliseconds(0)), "");
-    ASSERT_TRUE(t.hosts().resume("n1"));
+    ASSERT_TRUE(t.apply(Action::kResume, {"n1"}));
     EXPECT_TRUE(t.answers("n1"));
     EXPECT_EQ(t.ask("n1", "heard"), "kept");  // it waited in the socket
     EXPECT_EQ(t.hosts().pid("n1"), pid);
@@ -51,11 +51,11 @@ TEST_P(Faults, APausedNodeAnswersOnlyAfterItResumes) {
   });
 }
 
-using Measurements = nemesis::FaultTarget::Measurements;
+using nemesis::Measurements;
 
 // The node is a script, and its parrot an orphan in a session of its own.
 void start_behind_a_script(Parrots& t, const std::string& name) {
-  ASSERT_TRUE(t.hosts().kill(name));
+  ASSERT_TRUE(t.apply(Action::kKill, {name}));
   std::vector<std::string> command = {"/bin/sh", "-c", "(setsid \"$@\" &); exec sleep 100", "sh"};
   for (const std::string& word : t.command_of(t.host(name))) command.push_back(word);
   ASSERT_TRUE(t.hosts().start(name, command));
@@ -63,22 +63,21 @@ void start_behind_a_script(Parrots& t, const std::string& name) {
     const bool script_rests = content_of("/proc/" + std::to_string(t.hosts().pid(name)) + "/comm") == "sleep\n";
     return script_rests && t.ask(name, "hello", milliseconds(20)) != "";
   }));
-  t.hosts().take_measurements();
 }
 
 TEST_P(Faults, PauseAndKillReachAllDescendantsAndCountThem) {
   scenario(1, [](Parrots& t) {
     start_behind_a_script(t, "n1");
-    ASSERT_TRUE(t.hosts().pause("n1"));
-    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"stopped_processes", 2}}));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n1"}));
+    EXPECT_EQ(t.measured(), (Measurements{{"stopped_processes", 2}}));
     EXPECT_EQ(t.ask("n1", "hello", milliseconds(100)), "");
-    ASSERT_TRUE(t.hosts().resume("n1"));
+    ASSERT_TRUE(t.apply(Action::kResume, {"n1"}));
     EXPECT_TRUE(t.answers("n1"));
-    ASSERT_TRUE(t.hosts().kill("n1"));
-    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"killed_processes", 2}}));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1"}));
+    EXPECT_EQ(t.measured(), (Measurements{{"killed_processes", 2}}));
     EXPECT_EQ(t.ask("n1", "hello", milliseconds(100)), "");
-    ASSERT_TRUE(t.hosts().pause("n1"));
-    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"stopped_processes", 0}}));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n1"}));
+    EXPECT_EQ(t.measured(), (Measurements{{"stopped_processes", 0}}));
   });
 }
 
@@ -95,14 +94,14 @@ TEST_P(Faults, ANodeThatEndsByItselfTakesItsDescendantsAlong) {
 TEST_P(Faults, ALostDiskIsMeasuredInBytes) {
   scenario(1, [](Parrots& t) {
     std::ofstream(t.host("n1").directory / "data") << "12345";
-    ASSERT_TRUE(t.hosts().lose_disks({"n1"}));
-    EXPECT_EQ(t.hosts().take_measurements(), (Measurements{{"killed_processes", 1}, {"lost_bytes", 5}}));
+    ASSERT_TRUE(t.apply(Action::kLoseDisk, {"n1"}));
+    EXPECT_EQ(t.measured(), (Measurements{{"killed_processes", 1}, {"lost_bytes", 5}}));
   });
 }
 
 TEST_P(Faults, ANodeFindsItselfInProc) {
   scenario(1, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().kill("n1"));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1"}));
     t.hosts().reap();
     ASSERT_TRUE(t.hosts().start("n1", {"/bin/sh", "-c", "grep -q this-very-script /proc/$$/cmdline && exit 7"}));
     std::vector<ProcessEnd> ends;
@@ -130,7 +129,7 @@ TEST_P(Faults, ANodeThatPassesItsLimitOfMemoryIsEndedAndToldSo) {
 TEST_P(Faults, AKilledNodeIsGoneWhenTheCallReturnsAndItsEndWasExpected) {
   scenario(2, [](Parrots& t) {
     const pid_t pid = t.hosts().pid("n2");
-    ASSERT_TRUE(t.hosts().kill("n2"));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n2"}));
     EXPECT_EQ(process_state(pid), '-');
     EXPECT_EQ(t.hosts().pid("n2"), 0);
     const auto ends = t.hosts().reap();
@@ -147,8 +146,8 @@ TEST_P(Faults, ARestartedNodeHasForgottenAndAnswersAtItsOldAddress) {
     const pid_t before = t.hosts().pid("n1");
     EXPECT_EQ(t.ask("n1", "memory", milliseconds(0)), "");
     ASSERT_TRUE(eventually([&] { return t.ask("n1", "heard") == "memory"; }));
-    ASSERT_TRUE(t.hosts().kill("n1"));
-    ASSERT_TRUE(t.hosts().restart("n1"));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1"}));
+    ASSERT_TRUE(t.apply(Action::kRestart, {"n1"}));
     EXPECT_NE(t.hosts().pid("n1"), before);
     ASSERT_TRUE(eventually([&] { return t.ask("n1", "hello", milliseconds(20)) == "hello from n1"; }));
     t.tell("n1", "n1", "new");
@@ -160,17 +159,17 @@ TEST_P(Faults, ARestartedNodeHasForgottenAndAnswersAtItsOldAddress) {
 TEST_P(Faults, APausedNodeCanBeKilled) {
   scenario(1, [](Parrots& t) {
     const pid_t pid = t.hosts().pid("n1");
-    ASSERT_TRUE(t.hosts().pause("n1"));
-    ASSERT_TRUE(t.hosts().kill("n1"));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n1"}));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1"}));
     EXPECT_EQ(process_state(pid), '-');
-    ASSERT_TRUE(t.hosts().resume("n1"));
+    ASSERT_TRUE(t.apply(Action::kResume, {"n1"}));
     EXPECT_EQ(t.hosts().pid("n1"), 0);
   });
 }
 
 TEST_P(Faults, SeveralNodesAreKilledAtOnce) {
   scenario(3, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().kill_at_once({"n1", "n3"}));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1", "n3"}));
     EXPECT_EQ(t.hosts().reap().size(), 2U);
     EXPECT_EQ(t.hosts().pid("n1"), 0);
     EXPECT_NE(t.hosts().pid("n2"), 0);
@@ -181,18 +180,18 @@ TEST_P(Faults, SeveralNodesAreKilledAtOnce) {
 TEST_P(Faults, FaultsThatFindNothingToDoDoNothing) {
   scenario(1, [](Parrots& t) {
     const pid_t pid = t.hosts().pid("n1");
-    EXPECT_TRUE(t.hosts().resume("n1"));
-    EXPECT_TRUE(t.hosts().restart("n1"));
+    EXPECT_TRUE(t.apply(Action::kResume, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kRestart, {"n1"}));
     EXPECT_EQ(t.hosts().pid("n1"), pid);
-    EXPECT_TRUE(t.hosts().pause("n1"));
-    EXPECT_TRUE(t.hosts().pause("n1"));
-    EXPECT_TRUE(t.hosts().resume("n1"));
-    EXPECT_TRUE(t.hosts().kill("n1"));
-    EXPECT_TRUE(t.hosts().kill("n1"));
-    EXPECT_TRUE(t.hosts().pause("n1"));
-    EXPECT_TRUE(t.hosts().restart("n1"));
+    EXPECT_TRUE(t.apply(Action::kPause, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kPause, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kResume, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kKill, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kKill, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kPause, {"n1"}));
+    EXPECT_TRUE(t.apply(Action::kRestart, {"n1"}));
     EXPECT_EQ(t.hosts().reap().size(), 1U);
-    EXPECT_FALSE(t.hosts().pause("n7"));
+    EXPECT_FALSE(t.apply(Action::kPause, {"n7"}));
   });
 }
 
@@ -205,13 +204,13 @@ TEST_P(Faults, ANodeThatEndsByItselfIsReportedAsUnexpected) {
     EXPECT_EQ(ends[0].code, 3);
     EXPECT_FALSE(ends[0].expected);
     EXPECT_EQ(t.hosts().pid("n2"), 0);
-    EXPECT_TRUE(t.hosts().restart("n2"));
+    EXPECT_TRUE(t.apply(Action::kRestart, {"n2"}));
   });
 }
 
 TEST_P(Faults, AProgramThatCannotBeExecutedIsAnError) {
   scenario(2, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().kill("n1"));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n1"}));
     const auto started = t.hosts().start("n1", {"/nonexistent/program"});
     ASSERT_FALSE(started);
     EXPECT_EQ(started.error(), "n1: executing /nonexistent/program: No such file or directory");
@@ -224,7 +223,7 @@ TEST_P(Faults, AProgramThatCannotBeExecutedIsAnError) {
 
 TEST_P(Faults, StoppingEndsPausedNodesTooAndAllAsExpected) {
   scenario(3, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().pause("n2"));
+    ASSERT_TRUE(t.apply(Action::kPause, {"n2"}));
     t.hosts().stop_all(kPatience);
     const auto ends = t.hosts().reap();
     ASSERT_EQ(ends.size(), 3U);
@@ -255,19 +254,19 @@ TEST_P(Faults, AStorageServerLivesApartFromItsNodeAndComesBackBeforeIt) {
     start_storage(t, "n2");
     const pid_t node = t.hosts().pid("n2"), storage = t.hosts().pid("n2-storage");
     ASSERT_NE(storage, 0);
-    ASSERT_TRUE(t.hosts().kill("n2"));
+    ASSERT_TRUE(t.apply(Action::kKill, {"n2"}));
     EXPECT_EQ(t.hosts().pid("n2-storage"), storage);
-    ASSERT_TRUE(t.hosts().restart("n2"));
+    ASSERT_TRUE(t.apply(Action::kRestart, {"n2"}));
     EXPECT_EQ(t.hosts().pid("n2-storage"), storage);
-    ASSERT_TRUE(t.hosts().kill_storage("n2", false));
+    ASSERT_TRUE(t.apply(Action::kKillStorage, {"n2"}));
     EXPECT_EQ(process_state(storage), '-');
     EXPECT_NE(t.hosts().pid("n2"), 0);
     EXPECT_NE(t.hosts().pid("n2"), node);
-    ASSERT_TRUE(t.hosts().restart_storage("n2"));
+    ASSERT_TRUE(t.apply(Action::kRestartStorage, {"n2"}));
     EXPECT_NE(t.hosts().pid("n2-storage"), 0);
     ASSERT_TRUE(t.hosts().cut_power());
     EXPECT_EQ(t.hosts().pid("n1") + t.hosts().pid("n2") + t.hosts().pid("n2-storage"), 0);
-    ASSERT_TRUE(t.hosts().restart("n2"));
+    ASSERT_TRUE(t.apply(Action::kRestart, {"n2"}));
     EXPECT_NE(t.hosts().pid("n2-storage"), 0);
     EXPECT_NE(t.hosts().pid("n2"), 0);
   });
@@ -294,16 +293,58 @@ TEST_P(Faults, ALostDiskIsEmptyAndSoIsALostStorage) {
     const auto is_empty = [&t](const std::string& name) { return std::filesystem::is_empty(t.host(name).directory); };
     start_storage(t, "n1");
     for (const char* name : {"n1", "n2"}) write(name);
-    ASSERT_TRUE(t.hosts().kill_storage("n1", false));
+    ASSERT_TRUE(t.apply(Action::kKillStorage, {"n1"}));
     EXPECT_FALSE(is_empty("n1"));
-    ASSERT_TRUE(t.hosts().kill_storage("n1", true));
+    ASSERT_TRUE(t.apply(Action::kLoseStorage, {"n1"}));
     EXPECT_TRUE(is_empty("n1"));
     EXPECT_TRUE(t.answers("n1"));
-    ASSERT_TRUE(t.hosts().lose_disks({"n2"}));
+    ASSERT_TRUE(t.apply(Action::kLoseDisk, {"n2"}));
     EXPECT_TRUE(is_empty("n2"));
     EXPECT_EQ(t.hosts().pid("n2"), 0);
-    ASSERT_TRUE(t.hosts().restart("n2"));
+    ASSERT_TRUE(t.apply(Action::kRestart, {"n2"}));
     EXPECT_TRUE(eventually([&] { return t.ask("n2", "hello", milliseconds(20)) == "hello from n2"; }));
+  });
+}
+
+TEST_P(Faults, AnOldDiskHasWhatWasThereAtTheCopy) {
+  scenario(1, [](Parrots& t) {
+    const std::filesystem::path disk = t.host("n1").directory;
+    std::ofstream(disk / "data") << "old";
+    ASSERT_TRUE(t.apply(Action::kCopyDisk, {"n1"}));
+    EXPECT_TRUE(t.answers("n1"));
+    std::ofstream(disk / "data") << "new";
+    std::ofstream(disk / "more") << "new";
+    ASSERT_TRUE(t.apply(Action::kOldDisk, {"n1"}));
+    EXPECT_EQ(content_of(disk / "data"), "old");
+    EXPECT_FALSE(std::filesystem::exists(disk / "more"));
+  });
+}
+
+TEST_P(Faults, AHelperOutlivesFaultsOfItsNodeAndItsOwnEndIsNotBlamedOnTheStore) {
+  scenario(1, [](Parrots& t) {
+    Machine& machine = *t.hosts().site_of("n1").machine;
+    ASSERT_TRUE(t.hosts().start_helper(machine, "n1-helper", {"sleep", "100"}));
+    ASSERT_TRUE(t.hosts().cut_power());
+    EXPECT_EQ(t.hosts().reap().size(), 1U);
+    const pid_t helper = machine.pid("n1-helper").value();
+    ASSERT_NE(helper, 0);
+    ASSERT_EQ(::kill(helper, SIGTERM), 0);
+    std::vector<ProcessEnd> ends;
+    ASSERT_TRUE(eventually([&] { return !(ends = t.hosts().reap()).empty(); }));
+    EXPECT_TRUE(ends[0].lost);
+  });
+}
+
+TEST_P(Faults, FilesGoToAMachineAndComeBackInPieces) {
+  scenario(1, [](Parrots& t) {
+    Machine& machine = *t.hosts().site_of("n1").machine;
+    const std::string path = machine.folder() + "/new/file";
+    ASSERT_TRUE(machine.put(path, std::string(Machine::kLargestPiece, '\0') + "end"));
+    EXPECT_EQ(machine.fetch(path, 0).value().size(), Machine::kLargestPiece);
+    EXPECT_EQ(machine.fetch(path, Machine::kLargestPiece).value(), "end");
+    EXPECT_EQ(machine.fetch(path + "-missing", 0).value(), "");
+    EXPECT_EQ(machine.run({"tr", "a", "b"}, "aha").value(), "bhb");
+    EXPECT_EQ(machine.run({"no-such-program"}).error(), "no-such-program is not installed");
   });
 }
 

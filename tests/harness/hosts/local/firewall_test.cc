@@ -1,20 +1,17 @@
-#include "harness/hosts/local/firewall.h"
+#include "harness/hosts/firewall.h"
 
 #include "tests/harness/hosts/local/hosts_fixture.h"
 
 namespace harness::hosts_test {
 namespace {
 
-// A firewall of the test's own in the hub where the hosts are joined: making hosts moved this process there.
 class FirewallInTheHub : public testing::TestWithParam<LocalHosts::Way> {
  protected:
   void scenario(const std::function<void(Parrots&, Firewall&)>& body) {
     in_child_process([&] {
       const ScratchDirectory directory;
       Parrots parrots(GetParam(), 2, directory.path());
-      auto firewall = Firewall::create();
-      ASSERT_TRUE(firewall) << firewall.error();
-      body(parrots, *firewall);
+      body(parrots, parrots.firewall());
     });
   }
 };

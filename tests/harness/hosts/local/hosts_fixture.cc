@@ -100,6 +100,16 @@ Parrots::Parrots(LocalHosts::Way way, int count, const std::filesystem::path& di
   }
 }
 
+Status Parrots::apply(Action action, std::vector<std::string> nodes) {
+  return hosts_->apply_to(action, std::move(nodes)).map([this](const auto& measured) { measured_ = measured; });
+}
+
+Status Parrots::cut(std::vector<nemesis::Cut> cuts) {
+  nemesis::FaultEvent event = nemesis::event_of({}, cuts.empty() ? Action::kHeal : Action::kPartition);
+  event.cuts = std::move(cuts);
+  return hosts_->apply(event).map([](const auto&) {});
+}
+
 const Host& Parrots::host(const std::string& name) const {
   for (const Host& host : hosts_->hosts()) {
     if (host.name == name) return host;

@@ -14,12 +14,15 @@
 #include <vector>
 
 #include "harness/hosts/local/local_hosts.h"
+#include "harness/hosts/posix.h"
 
 namespace harness {
 void PrintTo(LocalHosts::Way way, std::ostream* out);  // for the names of tests
 }
 
 namespace harness::hosts_test {
+
+using Action = nemesis::FaultEvent::Action;
 
 constexpr std::chrono::seconds kPatience{10};
 
@@ -50,6 +53,11 @@ class Parrots {
   Parrots(LocalHosts::Way way, int count, const std::filesystem::path& directory);
 
   LocalHosts& hosts() { return *hosts_; }
+  // Applies an action, and keeps what it has measured for measured().
+  Status apply(Action action, std::vector<std::string> nodes);
+  const nemesis::Measurements& measured() const { return measured_; }
+  Status cut(std::vector<nemesis::Cut> cuts);  // none: heals
+  Firewall& firewall() { return *hosts_->sites().front().firewall; }
   const Host& host(const std::string& name) const;
   std::vector<std::string> command_of(const Host& host) const;
 
@@ -63,6 +71,7 @@ class Parrots {
 
  private:
   std::unique_ptr<LocalHosts> hosts_;
+  nemesis::Measurements measured_;
 };
 
 // Scenarios run in both kinds of namespaces, where this user may make them.

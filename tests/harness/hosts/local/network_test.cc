@@ -59,48 +59,48 @@ TEST_P(Network, EveryHostReachesEveryOther) {
 
 TEST_P(Network, ACutDropsAndCountsPacketsInOneDirectionOnly) {
   scenario(3, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n1", "n2"}}));
+    ASSERT_TRUE(t.cut({Cut{"n1", "n2"}}));
     t.tell("n1", "n2", "lost");
-    ASSERT_TRUE(eventually([&] { return t.hosts().dropped_packets().value() == 1; }));
+    ASSERT_TRUE(eventually([&] { return t.firewall().dropped_packets().value() == 1; }));
     t.tell("n2", "n1", "back");
     t.tell("n1", "n3", "aside");
     t.tell("n3", "n2", "around");
     EXPECT_TRUE(t.eventually_heard("n1", "back"));
     EXPECT_TRUE(t.eventually_heard("n3", "aside"));
     EXPECT_TRUE(t.eventually_heard("n2", "around"));
-    EXPECT_EQ(t.hosts().dropped_packets().value(), 1U);
+    EXPECT_EQ(t.firewall().dropped_packets().value(), 1U);
   });
 }
 
 TEST_P(Network, EachSetOfCutsReplacesTheOneBefore) {
   scenario(2, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n1", "n2"}, Cut{"n2", "n1"}}));
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n2", "n1"}}));
+    ASSERT_TRUE(t.cut({Cut{"n1", "n2"}, Cut{"n2", "n1"}}));
+    ASSERT_TRUE(t.cut({Cut{"n2", "n1"}}));
     t.tell("n1", "n2", "through");
     EXPECT_TRUE(t.eventually_heard("n2", "through"));
-    EXPECT_EQ(t.hosts().dropped_packets().value(), 0U);
+    EXPECT_EQ(t.firewall().dropped_packets().value(), 0U);
   });
 }
 
 TEST_P(Network, HealingLetsPacketsThroughAndKeepsTheCount) {
   scenario(2, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n1", "n2"}}));
+    ASSERT_TRUE(t.cut({Cut{"n1", "n2"}}));
     t.tell("n1", "n2", "lost");
-    ASSERT_TRUE(eventually([&] { return t.hosts().dropped_packets().value() == 1; }));
-    ASSERT_TRUE(t.hosts().set_cuts({}));
+    ASSERT_TRUE(eventually([&] { return t.firewall().dropped_packets().value() == 1; }));
+    ASSERT_TRUE(t.cut({}));
     t.tell("n1", "n2", "found");
     EXPECT_TRUE(t.eventually_heard("n2", "found"));
-    EXPECT_EQ(t.hosts().dropped_packets().value(), 1U);
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n1", "n2"}}));
+    EXPECT_EQ(t.firewall().dropped_packets().value(), 1U);
+    ASSERT_TRUE(t.cut({Cut{"n1", "n2"}}));
     t.tell("n1", "n2", "again");
-    EXPECT_TRUE(eventually([&] { return t.hosts().dropped_packets().value() == 2; }));
+    EXPECT_TRUE(eventually([&] { return t.firewall().dropped_packets().value() == 2; }));
     EXPECT_EQ(t.ask("n2", "heard"), "found");
   });
 }
 
 TEST_P(Network, TheHarnessReachesBothSidesOfACut) {
   scenario(2, [](Parrots& t) {
-    ASSERT_TRUE(t.hosts().set_cuts({Cut{"n1", "n2"}, Cut{"n2", "n1"}}));
+    ASSERT_TRUE(t.cut({Cut{"n1", "n2"}, Cut{"n2", "n1"}}));
     EXPECT_TRUE(t.answers("n1"));
     EXPECT_TRUE(t.answers("n2"));
   });
@@ -108,7 +108,7 @@ TEST_P(Network, TheHarnessReachesBothSidesOfACut) {
 
 TEST_P(Network, ACutNamesAnUnknownHost) {
   scenario(2, [](Parrots& t) {
-    const auto refused = t.hosts().set_cuts({Cut{"n1", "n9"}});
+    const auto refused = t.cut({Cut{"n1", "n9"}});
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error(), "no host is named n9: there are n1 to n2");
   });
@@ -153,12 +153,12 @@ TEST_P(Network, FiftyHostsCanBeSplitInHalves) {
         halves.push_back({"n" + std::to_string(b), "n" + std::to_string(a)});
       }
     }
-    const auto cut = t.hosts().set_cuts(halves);
+    const auto cut = t.cut(halves);
     ASSERT_TRUE(cut) << cut.error();
     t.tell("n1", "n25", "near");
     t.tell("n50", "n1", "far");
     EXPECT_TRUE(t.eventually_heard("n25", "near"));
-    EXPECT_TRUE(eventually([&] { return t.hosts().dropped_packets().value() == 1; }));
+    EXPECT_TRUE(eventually([&] { return t.firewall().dropped_packets().value() == 1; }));
     EXPECT_EQ(t.ask("n1", "heard"), "");
   });
 }
@@ -167,11 +167,11 @@ TEST(Loopback, RefusesCutsAndSaysWhy) {
   in_child_process([] {
     const ScratchDirectory directory;
     Parrots t(Way::kLoopback, 2, directory.path());
-    EXPECT_NE(t.hosts().why_no_partitions(), "");
-    const auto refused = t.hosts().set_cuts({Cut{"n1", "n2"}});
+    EXPECT_NE(t.hosts().why_not(Action::kPartition), "");
+    const auto refused = t.cut({Cut{"n1", "n2"}});
     ASSERT_FALSE(refused);
-    EXPECT_NE(refused.error().find("cannot cut the network"), std::string::npos) << refused.error();
-    EXPECT_TRUE(t.hosts().set_cuts({}));
+    EXPECT_NE(refused.error().find("nothing can be cut"), std::string::npos) << refused.error();
+    EXPECT_TRUE(t.cut({}));
     t.tell("n1", "n2", "word");
     EXPECT_TRUE(t.eventually_heard("n2", "word"));
     EXPECT_EQ(read_from_outside(t.host("n2").outside_port), "n2");

@@ -44,8 +44,9 @@ TEST(Refusal, OfAUserNamespacesMapsNamesTheSettingAndLeavesLoopback) {
     const auto hosts = LocalHosts::create({.count = 2, .directory = directory.path()});
     ASSERT_TRUE(hosts) << hosts.error();
     EXPECT_EQ((*hosts)->hosts()[1].ip, "127.0.0.2");
-    EXPECT_NE((*hosts)->why_no_partitions().find("kernel.apparmor_restrict_unprivileged_userns"), std::string::npos)
-        << (*hosts)->why_no_partitions();
+    EXPECT_NE((*hosts)->why_not(Action::kPartition).find("kernel.apparmor_restrict_unprivileged_userns"),
+              std::string::npos)
+        << (*hosts)->why_not(Action::kPartition);
   });
 }
 

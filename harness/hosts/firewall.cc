@@ -1,11 +1,8 @@
-#include "harness/hosts/local/firewall.h"
+#include "harness/hosts/firewall.h"
 
 #include <fmt/format.h>
-#include <stdlib.h>
 
 #include <charconv>
-
-#include "harness/hosts/command.h"
 
 namespace harness {
 namespace {
@@ -21,29 +18,31 @@ std::string_view word_after(std::string_view text, std::string_view key) {
   return text.substr(0, text.find(' '));
 }
 
+// Empties or makes a chain, and lets the packets that match `spared` leave it at once.
+std::string fresh_chain(const std::string& chain, const std::vector<std::string>& spared) {
+  std::string rules = fmt::format(":{} - [0:0]\n", chain);
+  for (const std::string& matches : spared) rules += fmt::format("-A {} {} -j RETURN\n", chain, matches);
+  return rules;
+}
+
 }  // namespace
 
-tl::expected<Firewall, std::string> Firewall::create() {
-  // Only iptables-legacy takes this lock, and in /run, where an ordinary user may not create it. Nobody shares our
-  // rules: any file will do.
-  setenv("XTABLES_LOCKFILE", "/dev/null", 1);
+tl::expected<Firewall, std::string> Firewall::create(std::shared_ptr<Machine> machine, Options options) {
+  Firewall firewall(std::move(machine), std::move(options));
   std::string refused = "iptables is not installed";
-  for (const std::string name : {"iptables-nft", "iptables", "iptables-legacy"}) {
-    Firewall firewall;
+  for (const std::string& name : firewall.options_.programs) {
     firewall.name_ = name;
-    firewall.restore_program_ = find_program(name + "-restore");
-    firewall.list_program_ = find_program(name);
-    if (firewall.restore_program_.empty() || firewall.list_program_.empty()) continue;
     const Status hooked = firewall.restore(
-        ":DYNAMOCS - [0:0]\n:DYNAMOCS-A - [0:0]\n:DYNAMOCS-B - [0:0]\n:DYNAMOCS-DROP - [0:0]\n"
-        "-A FORWARD -j DYNAMOCS\n-A DYNAMOCS -j DYNAMOCS-A\n-A DYNAMOCS-DROP -j DROP\n");
+        fmt::format(":DYNAMOCS - [0:0]\n:DYNAMOCS-A - [0:0]\n:DYNAMOCS-B - [0:0]\n:DYNAMOCS-DROP - [0:0]\n"
+                    "-I {} -j DYNAMOCS\n-A DYNAMOCS -j DYNAMOCS-A\n-A DYNAMOCS-DROP -j DROP\n",
+                    firewall.options_.cut_hook));
     if (hooked) return firewall;
-    refused = hooked.error();
+    if (!hooked.error().ends_with("is not installed")) refused = hooked.error();
   }
   return tl::make_unexpected(refused);
 }
 
-Status Firewall::cut(const std::vector<AddressPair>& pairs) {
+Firewall::Status Firewall::cut(const std::vector<AddressPair>& pairs) {
   std::string rules = fmt::format(":{} - [0:0]\n", prepared_);  // naming a chain empties it
   for (size_t i = 0; i < pairs.size(); ++i) {
     rules += fmt::format("-A {} -s {} -d {} -j DYNAMOCS-DROP\n", prepared_, pairs[i].first, pairs[i].second);
@@ -51,16 +50,18 @@ Status Firewall::cut(const std::vector<AddressPair>& pairs) {
     if (Status filled = restore(rules); !filled) return filled;
     rules.clear();
   }
-  rules += fmt::format(":DYNAMOCS - [0:0]\n-A DYNAMOCS -j {}\n:{} - [0:0]\n", prepared_, in_force_);
+  rules += fresh_chain("DYNAMOCS", options_.never_cut) +
+           fmt::format("-A DYNAMOCS -j {}\n:{} - [0:0]\n", prepared_, in_force_);
   if (Status switched = restore(rules); !switched) return switched;
   std::swap(prepared_, in_force_);
   return {};
 }
 
-Status Firewall::lose_replies(const std::vector<std::string>& addresses) {
-  std::string rules = ":DYNAMOCS-REPLIES - [0:0]\n";
-  if (!has_replies_) {
-    rules += ":DYNAMOCS-LOST - [0:0]\n-A INPUT -j DYNAMOCS-REPLIES\n";
+Firewall::Status Firewall::lose_replies(const std::vector<std::string>& addresses) {
+  if (addresses.empty() && !has_reply_chains_) return {};
+  std::string rules = fresh_chain("DYNAMOCS-REPLIES", options_.no_replies);
+  if (!has_reply_chains_) {
+    rules += fmt::format(":DYNAMOCS-LOST - [0:0]\n-I {} -j DYNAMOCS-REPLIES\n", options_.reply_hook);
     rules += "-A DYNAMOCS-LOST -p tcp -j REJECT --reject-with tcp-reset\n";
   }
   for (const std::string& address : addresses) {
@@ -70,19 +71,19 @@ Status Firewall::lose_replies(const std::vector<std::string>& addresses) {
         address, kEveryReply);
   }
   Status restored = restore(rules);
-  has_replies_ = has_replies_ || restored;
+  has_reply_chains_ = has_reply_chains_ || restored;
   return restored;
 }
 
 tl::expected<uint64_t, std::string> Firewall::lost_replies() const {
-  if (!has_replies_) return 0;
+  if (!has_reply_chains_) return 0;
   return packets_of("DYNAMOCS-LOST");
 }
 
 tl::expected<uint64_t, std::string> Firewall::dropped_packets() const { return packets_of("DYNAMOCS-DROP"); }
 
 tl::expected<uint64_t, std::string> Firewall::packets_of(const std::string& chain) const {
-  const auto listed = run_command({.argv = {list_program_, "-v", "-S", chain}});
+  const auto listed = machine_->run({name_, "-v", "-S", chain});
   if (!listed) return tl::make_unexpected(listed.error());
   // -A CHAIN [-p tcp] -c PACKETS BYTES -j DROP
   const std::string_view packets = word_after(*listed, " -c ");
@@ -94,9 +95,8 @@ tl::expected<uint64_t, std::string> Firewall::packets_of(const std::string& chai
   return count;
 }
 
-Status Firewall::restore(const std::string& rules) const {
-  const auto restored =
-      run_command({.argv = {restore_program_, "--noflush"}, .input = "*filter\n" + rules + "COMMIT\n"});
+Firewall::Status Firewall::restore(const std::string& rules, const std::string& table) const {
+  const auto restored = machine_->run({name_ + "-restore", "--noflush"}, fmt::format("*{}\n{}COMMIT\n", table, rules));
   if (!restored) return tl::make_unexpected(restored.error());
   return {};
 }

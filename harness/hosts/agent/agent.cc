@@ -1,0 +1,161 @@
+#include "harness/hosts/agent/agent.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <stdexcept>
+
+#include "harness/hosts/agent/processes.h"
+#include "harness/hosts/command.h"
+
+namespace harness {
+namespace {
+
+using AgentAnswer = tl::expected<std::string, std::string>;
+
+// The words of a request from `first` on, with a path for the name of their program.
+tl::expected<Message, std::string> command_in(const Message& request, size_t first) {
+  const std::string& name = request.at(first);
+  Message argv(request.begin() + static_cast<std::ptrdiff_t>(first), request.end());
+  if (name.find('/') == std::string::npos) argv[0] = find_program(name);
+  if (argv[0].empty()) return tl::unexpected(name + " is not installed");
+  return argv;
+}
+
+AgentAnswer write_piece(const std::string& path, off_t offset, mode_t mode, const std::string& bytes) {
+  std::error_code ignored;  // open() will say what is wrong
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+  const Fd file(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | (offset == 0 ? O_TRUNC : O_APPEND), mode));
+  if (!file) return errno_error(path);
+  for (std::string_view left = bytes; !left.empty();) {
+    const ssize_t written = write(file.get(), left.data(), left.size());
+    if (written < 0) return errno_error("writing " + path);
+    left.remove_prefix(static_cast<size_t>(written));
+  }
+  return "";
+}
+
+AgentAnswer read_piece(const std::string& path, off_t offset) {
+  const Fd file = open_to_read(path.c_str());
+  if (!file && errno == ENOENT) return "";
+  if (!file) return errno_error(path);
+  const off_t left = lseek(file.get(), 0, SEEK_END) - offset;
+  std::string bytes(static_cast<size_t>(std::clamp<off_t>(left, 0, Machine::kLargestPiece)), '\0');
+  const ssize_t size = pread(file.get(), bytes.data(), bytes.size(), offset);
+  if (size < 0) return errno_error("reading " + path);
+  bytes.resize(static_cast<size_t>(size));
+  return bytes;
+}
+
+class Agent {
+ public:
+  Agent(const Channel& channel, const AgentSetup& setup)
+      : channel_(channel), setup_(setup), processes_([this](const ProcessEnd& end) { report(end); }) {}
+
+  void serve() {
+    while (await_request()) {
+      const auto request = channel_.receive(setup_.lease);
+      if (!request) return;
+      const AgentAnswer answer = answer_to(*request);
+      if (!channel_.send(answer ? Message{"ok", *answer} : Message{"error", answer.error()}, setup_.lease)) return;
+    }
+  }
+
+ private:
+  // Reports ends meanwhile. False if the lease has run out, or the agent shall stop.
+  bool await_request() {
+    using std::chrono::steady_clock;
+    const steady_clock::time_point began = steady_clock::now();
+    while (true) {
+      std::vector<pollfd> events = processes_.changes();
+      events.push_back({.fd = setup_.stop_fd, .events = POLLIN, .revents = 0});
+      events.push_back({.fd = channel_.input(), .events = POLLIN, .revents = 0});
+      int left = -1;
+      if (setup_.lease) {
+        const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
+        left = static_cast<int>(std::max<int64_t>(0, (*setup_.lease - waited).count()));
+      }
+      const int ready = poll(events.data(), events.size(), left);
+      if (ready == 0 || (ready < 0 && errno != EINTR) || events[events.size() - 2].revents != 0) return false;
+      processes_.collect();
+      if (events.back().revents != 0) return true;
+    }
+  }
+
+  void report(const ProcessEnd& end) const {
+    (void)channel_.send(
+        {"ended", end.host, std::to_string(end.code), std::to_string(end.signal), end.expected ? "1" : "0", end.why},
+        setup_.lease);
+  }
+
+  AgentAnswer answer_to(const Message& request) {
+    try {
+      return execute(request);
+    } catch (const std::logic_error&) {  // from at() and stoi()
+      return tl::unexpected(fmt::format("the request \"{}\" is malformed", request.front()));
+    }
+  }
+
+  AgentAnswer execute(const Message& request) {
+    const std::string& verb = request.at(0);
+    const AgentSetup::Place& place = setup_.machines.at(request.at(1));
+    const auto number = [&request](size_t at) { return std::stoll(request.at(at)); };
+    const auto nothing = [] { return std::string(); };
+    if (verb == "start") return start(request, place).map(nothing);
+    if (verb == "signal") {
+      return processes_.signal(request.at(2), static_cast<Machine::Signal>(number(3))).map([](uint64_t count) {
+        return std::to_string(count);
+      });
+    }
+    if (verb == "finish") return processes_.finish(request.at(2), std::chrono::milliseconds(number(3))).map(nothing);
+    if (verb == "pid") return std::to_string(pid_of(request.at(2)));
+    if (verb == "run") return run(request, place);
+    if (verb == "put") return write_piece(request.at(2), number(3), static_cast<mode_t>(number(4)), request.at(5));
+    if (verb == "fetch") return read_piece(request.at(2), number(3));
+    return tl::unexpected("unknown request: " + verb);
+  }
+
+  pid_t pid_of(const std::string& process) const {
+    const pid_t pid = processes_.pid(process);
+    return pid == 0 ? 0 : setup_.outside_pid(pid);
+  }
+
+  Status start(const Message& request, const AgentSetup::Place& place) {
+    const std::string& name = request.at(2);
+    if (processes_.pid(name) != 0) return tl::unexpected(fmt::format("{} already runs process {}", name, pid_of(name)));
+    const auto argv = command_in(request, 3);
+    if (!argv) return tl::unexpected(name + ": " + argv.error());
+    Subprocess::Options options{.network_namespace = place.network_namespace, .memory_mb = setup_.memory_mb};
+    if (place.listen_fd >= 0 && name == request[1]) options.inherited_fds = {place.listen_fd};
+    return processes_.start(name, *argv, fmt::format("{}/{}.log", setup_.folder, name), std::move(options));
+  }
+
+  static AgentAnswer run(const Message& request, const AgentSetup::Place& place) {
+    const auto argv = command_in(request, 3);
+    if (!argv) return tl::unexpected(argv.error());
+    auto command = Command::start({.argv = *argv, .input = request[2], .network_namespace = place.network_namespace});
+    if (!command) return tl::unexpected(command.error());
+    if (!command->ends_within(Machine::kRunLimit)) {
+      return tl::unexpected(fmt::format("{} did not end within {} s", request[3], Machine::kRunLimit.count()));
+    }
+    AgentAnswer output = command->finish();
+    constexpr size_t kMost = Channel::kLargestMessage / 2;
+    if ((output ? *output : output.error()).size() <= kMost) return output;
+    return tl::unexpected(fmt::format("{} printed more than {} bytes", request[3], kMost));
+  }
+
+  const Channel& channel_;
+  const AgentSetup& setup_;
+  NamedProcesses processes_;
+};
+
+}  // namespace
+
+void serve_harness(const Channel& channel, const AgentSetup& setup) { Agent(channel, setup).serve(); }
+
+}  // namespace harness

@@ -1,0 +1,41 @@
+// The agent carries out the primitives of a Machine (machine.h) for the harness, which is at the other end of a
+// channel. Local hosts share one agent, the warden; a host that is reached by ssh has its own.
+//
+// A request is a verb, the name of a machine, and arguments. The answer is {"ok", VALUE} or {"error", REASON}.
+//
+//   start  MACHINE PROCESS ARG…                      run    MACHINE INPUT ARG…              ok OUTPUT
+//   signal MACHINE PROCESS SIGNAL         ok COUNT   put    MACHINE PATH OFFSET MODE BYTES
+//   finish MACHINE PROCESS MILLISECONDS              fetch  MACHINE PATH OFFSET             ok BYTES
+//   pid    MACHINE PROCESS                ok PID
+//
+// Before or between answers the agent reports ends: {"ended", PROCESS, CODE, SIGNAL, EXPECTED, WHY}.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+
+#include "harness/hosts/agent/channel.h"
+
+namespace harness {
+
+struct AgentSetup {
+  struct Place {
+    int network_namespace = -1;  // -1: the agent's
+    int listen_fd = -1;          // inherited by the process that has the machine's name
+  };
+  std::map<std::string, Place> machines;  // by name
+  std::string folder;                     // for the logs of processes
+  uint64_t memory_mb = 0;                 // for each process with its descendants; 0: no limit
+  Channel::Patience lease = {};           // the harness counts as gone when it is silent so long
+  int stop_fd = -1;                       // the agent stops when this descriptor is readable
+  std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };  // the id as the harness sees it
+};
+
+// Answers requests until the harness is gone. Returns when all processes that it started are gone too.
+void serve_harness(const Channel& channel, const AgentSetup& setup);
+
+}  // namespace harness

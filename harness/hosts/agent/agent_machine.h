@@ -1,0 +1,69 @@
+// The harness's end of the channel to an agent (agent.h), and the Machine behind it.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/hosts/agent/channel.h"
+#include "harness/hosts/machine.h"
+
+namespace harness {
+
+// Makes one request at a time, from any thread. After the first failure of the channel the agent counts as lost.
+class AgentLink {
+ public:
+  using Explain = std::function<std::string(Channel::Failure)>;  // the sentence that says that the agent is lost
+
+  // `patience`: how long an answer may take, beyond what the request itself may.
+  AgentLink(Channel channel, Channel::Patience patience, Explain explain)
+      : channel_(channel), patience_(patience), explain_(std::move(explain)) {}
+
+  Machine::Result<std::string> request(const Message& message, std::chrono::milliseconds takes = {});
+  // The ends on one machine since the last call. Does not wait for a request of another thread.
+  std::vector<ProcessEnd> take_ends(const std::string& machine);
+  std::string why_lost() const;  // empty if it is not
+
+ private:
+  bool took_end(const Message& message);
+  tl::unexpected<std::string> lose(Channel::Failure failure);
+
+  const Channel channel_;
+  const Channel::Patience patience_;
+  const Explain explain_;
+  std::mutex speaking_;                                  // over the channel and machine_of_
+  std::map<std::string, std::string> machine_of_;        // by process
+  mutable std::mutex state_;                             // over what follows
+  std::map<std::string, std::vector<ProcessEnd>> ends_;  // by machine
+  std::string why_lost_;
+};
+
+class AgentMachine : public Machine {
+ public:
+  AgentMachine(std::shared_ptr<AgentLink> link, std::string name, std::string folder)
+      : link_(std::move(link)), name_(std::move(name)), folder_(std::move(folder)) {}
+
+  std::string folder() const override { return folder_; }
+  Result<void> start(const std::string& process, const Words& argv) override;
+  Result<uint64_t> signal(const std::string& process, Signal signal) override;
+  Result<void> finish(const std::string& process, std::chrono::milliseconds grace) override;
+  Result<pid_t> pid(const std::string& process) override;
+  // When the agent is lost, that is reported once, as an end under the machine's name.
+  std::vector<ProcessEnd> reap() override;
+  Result<std::string> run(const Words& argv, const std::string& input = "") override;
+  Result<void> put(const std::string& path, const std::string& content, bool executable = false) override;
+  Result<std::string> fetch(const std::string& path, uint64_t offset) override;
+
+ private:
+  const std::shared_ptr<AgentLink> link_;
+  const std::string name_;
+  const std::string folder_;
+  std::once_flag loss_reported_;
+};
+
+}  // namespace harness

@@ -1,0 +1,43 @@
+// Messages between the harness and an agent, over any pair of byte streams: a socket, pipes, or those of ssh.
+//
+// A message is a list of byte strings. On the wire: their number, then the length and the bytes of each. Numbers have
+// four bytes, the most significant first.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace harness {
+
+using Message = std::vector<std::string>;
+
+class Channel {
+ public:
+  enum class Failure { kClosed, kSilent, kGarbled };
+  // How long the other end may be silent, or refuse bytes; none: for ever.
+  using Patience = std::optional<std::chrono::milliseconds>;
+
+  static constexpr size_t kLargestMessage = 64 << 20;  // bytes
+
+  // The descriptors stay the caller's. If `output` is no socket, the caller must ignore SIGPIPE.
+  Channel(int input, int output) : input_(input), output_(output) {}
+
+  tl::expected<void, Failure> send(const Message& message, Patience patience = {}) const;
+  tl::expected<Message, Failure> receive(Patience patience = {}) const;
+  bool readable() const;  // a message has begun to arrive, or the other end is gone
+  int input() const { return input_; }
+
+  // Without a frame, for what precedes the first message.
+  tl::expected<void, Failure> send_bytes(std::string_view bytes, Patience patience) const;
+  tl::expected<std::string, Failure> receive_bytes(size_t count, Patience patience) const;
+
+ private:
+  int input_;
+  int output_;
+};
+
+}  // namespace harness

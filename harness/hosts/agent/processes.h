@@ -1,0 +1,57 @@
+// The long-lived processes of an agent, by name: nodes, storage servers, and the helper programs of faults.
+#pragma once
+
+#include <poll.h>
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/base/subprocess.h"
+#include "harness/hosts/machine.h"
+#include "harness/hosts/posix.h"
+
+namespace harness {
+
+// The methods do what those of Machine promise.
+class NamedProcesses {
+ public:
+  // `on_end` is called once for every process that ends, except in the destructor, which kills all.
+  explicit NamedProcesses(std::function<void(const ProcessEnd&)> on_end) : on_end_(std::move(on_end)) {}
+  ~NamedProcesses();
+  NamedProcesses(const NamedProcesses&) = delete;
+  NamedProcesses& operator=(const NamedProcesses&) = delete;
+
+  // The standard streams of `options` are set here.
+  Status start(const std::string& name, const std::vector<std::string>& argv, const std::string& log,
+               Subprocess::Options options);
+  tl::expected<uint64_t, std::string> signal(const std::string& name, Machine::Signal signal);
+  Status finish(const std::string& name, std::chrono::milliseconds grace);
+  pid_t pid(const std::string& name) const;
+
+  // For poll(2): call collect() when one of them is readable.
+  std::vector<pollfd> changes() const;
+  // Reports the programs that have ended, and kills what they have left behind.
+  void collect();
+
+ private:
+  struct Process {
+    Subprocess subprocess;
+    pid_t pid;
+    std::string log;
+    uint64_t memory_mb;
+    bool told_to_die = false;
+    bool told_to_stop = false;
+  };
+  Status remove(const std::string& name);
+
+  const std::function<void(const ProcessEnd&)> on_end_;
+  std::map<std::string, Process> running_;
+};
+
+}  // namespace harness

@@ -1,0 +1,101 @@
+// Partitions and lost replies, as rules in the firewalls of the hosts.
+#include <algorithm>
+#include <atomic>
+#include <functional>
+#include <utility>
+
+#include "checkers/cluster/fault_effects.h"
+#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_hosts.h"
+
+namespace harness {
+namespace {
+
+class FirewallFaults : public RealFault {
+ public:
+  explicit FirewallFaults(RealHosts& hosts) : hosts_(hosts) {
+    for (const RealHosts::Site& site : hosts.sites()) {
+      if (!site.firewall) {
+        if (why_no_firewall_.empty()) why_no_firewall_ = site.why_no_firewall;
+      } else if (std::find(firewalls_.begin(), firewalls_.end(), site.firewall.get()) == firewalls_.end()) {
+        firewalls_.push_back(site.firewall.get());
+      }
+    }
+  }
+
+  std::string why_not(Action action) const override {
+    return action == Action::kPartition || action == Action::kDropAcks ? why_no_firewall_ : "";
+  }
+
+  // Only a trial shows whether the kernel has the modules for lost replies.
+  Status prepare(Action action) override {
+    if (action != Action::kDropAcks) return {};
+    std::vector<std::string> all;
+    for (const Host& host : hosts_.hosts()) all.push_back(host.name);
+    return lose_replies(all).and_then([this] { return lose_replies({}); });
+  }
+
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override {
+    const bool cuts = event.action == Action::kPartition || event.action == Action::kHeal;
+    const Status set = cuts ? cut(event.cuts) : lose_replies(event.nodes);
+    if (!set) return tl::unexpected(set.error());
+    if (event.action == Action::kHeal) return measure(checkers::kDroppedPackets, &Firewall::dropped_packets);
+    if (event.action == Action::kPassAcks) return measure(checkers::kLostReplies, &Firewall::lost_replies);
+    return nemesis::Measurements();
+  }
+
+  void before_stop() override { (void)cut({}); }
+
+ private:
+  Status on_each(const std::function<Status(Firewall&)>& work) {
+    return in_parallel(firewalls_.size(), [&](size_t i) { return work(*firewalls_[i]); });
+  }
+
+  Status cut(const std::vector<nemesis::Cut>& cuts) {
+    return on_each([&](Firewall& firewall) {
+      std::vector<AddressPair> pairs;
+      for (const nemesis::Cut& cut : cuts) {
+        const RealHosts::Site& to = hosts_.site_of(cut.to);
+        if (to.firewall.get() == &firewall) pairs.emplace_back(hosts_.site_of(cut.from).host.ip, to.host.ip);
+      }
+      return firewall.cut(pairs);
+    });
+  }
+
+  Status lose_replies(const std::vector<std::string>& nodes) {
+    return on_each([&](Firewall& firewall) {
+      std::vector<std::string> addresses;
+      for (const std::string& node : nodes) {
+        const RealHosts::Site& site = hosts_.site_of(node);
+        if (site.firewall.get() == &firewall) addresses.push_back(site.host.ip);
+      }
+      return firewall.lose_replies(addresses);
+    });
+  }
+
+  // By how much a counter of all firewalls has grown since it was last measured.
+  nemesis::Applied measure(std::string_view name, Machine::Result<uint64_t> (Firewall::*counter)() const) {
+    std::atomic<uint64_t> total = 0;
+    const Status read =
+        on_each([&](Firewall& firewall) { return (firewall.*counter)().map([&](uint64_t count) { total += count; }); });
+    if (!read) return tl::unexpected(read.error());
+    const uint64_t before = std::exchange(counted_[std::string(name)], total.load());
+    return nemesis::Measurements{{std::string(name), total - before}};
+  }
+
+  RealHosts& hosts_;
+  std::vector<Firewall*> firewalls_;
+  std::string why_no_firewall_;
+  nemesis::Measurements counted_;
+};
+
+}  // namespace
+
+RealFaultInfo firewall_faults() {
+  using Action = RealFault::Action;
+  return {{Action::kPartition, Action::kHeal, Action::kDropAcks, Action::kPassAcks},
+          make_real_fault<FirewallFaults>,
+          /*needs_root=*/true};
+}
+
+}  // namespace harness

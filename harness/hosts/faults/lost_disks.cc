@@ -1,0 +1,89 @@
+// Disks that are wiped, or replaced by an older copy. A host's disk is its Host::directory.
+#include <algorithm>
+#include <sstream>
+
+#include "checkers/cluster/fault_effects.h"
+#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_hosts.h"
+
+namespace harness {
+namespace {
+
+// Sums lines of "SIZE BLOCKS", without the holes of sparse files.
+uint64_t bytes_listed(const std::string& listing) {
+  constexpr uint64_t kBlock = 512;
+  std::istringstream lines(listing);
+  uint64_t bytes = 0;
+  // Some file systems give a small or new file no block of its own.
+  for (uint64_t size = 0, blocks = 0; lines >> size >> blocks;)
+    bytes += std::min(size, std::max<uint64_t>(blocks, 1) * kBlock);
+  return bytes;
+}
+
+class LostDiskFaults : public RealFault {
+ public:
+  explicit LostDiskFaults(RealHosts& hosts) : hosts_(hosts) {}
+
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override {
+    if (event.action != Action::kCopyDisk) return lose(event);
+    for (const std::string& node : event.nodes) {
+      if (const Status copied = copy(node); !copied) return tl::unexpected(copied.error());
+    }
+    return nemesis::Measurements();
+  }
+
+ private:
+  nemesis::Applied lose(const nemesis::FaultEvent& event) {
+    std::vector<std::string> writers;
+    if (event.action != Action::kLoseStorage) writers = event.nodes;
+    for (const std::string& node : event.nodes) writers.push_back(storage_of(node));
+    const auto killed = hosts_.kill(writers);
+    if (!killed) return tl::unexpected(killed.error());
+    uint64_t bytes = 0;
+    for (const std::string& node : event.nodes) {
+      const auto wiped =
+          run_on_disk(node, R"(find "$1/" -mindepth 1 \( -type f -printf '%s %b\n' -o -true \) -delete)");
+      if (!wiped) return tl::unexpected("wiping the disk of " + node + ": " + wiped.error());
+      bytes += bytes_listed(*wiped);
+      if (event.action != Action::kOldDisk) continue;
+      const auto back = run_on_disk(node, R"(if [ -d "$1.copy" ]; then cp -a "$1.copy/." "$1/"; fi)");
+      if (!back) return tl::unexpected("putting back the disk of " + node + ": " + back.error());
+    }
+    return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
+                                 {std::string(checkers::kLostBytes), bytes}};
+  }
+
+  // The writers are paused meanwhile, so the copy is what a kill would leave.
+  Status copy(const std::string& node) {
+    std::vector<std::string> writers = {node, storage_of(node)};
+    std::erase_if(writers, [this](const std::string& writer) { return hosts_.is_paused(writer); });
+    for (const std::string& writer : writers) {
+      if (const auto paused = hosts_.pause(writer); !paused) return tl::unexpected(paused.error());
+    }
+    const auto copied = run_on_disk(node, R"(rm -rf "$1.copy" && cp -a "$1/." "$1.copy")");
+    for (const std::string& writer : writers) {
+      if (Status resumed = hosts_.resume(writer); !resumed) return resumed;
+    }
+    if (!copied) return tl::unexpected("copying the disk of " + node + ": " + copied.error());
+    return {};
+  }
+
+  // Runs a shell script with the node's directory as $1.
+  Machine::Result<std::string> run_on_disk(const std::string& node, const std::string& script) const {
+    const RealHosts::Site& site = hosts_.site_of(node);
+    return site.machine->run(
+        {"/bin/sh", "-c", "PATH=$PATH:/usr/bin:/bin; " + script, "sh", site.host.directory.string()});
+  }
+
+  RealHosts& hosts_;
+};
+
+}  // namespace
+
+RealFaultInfo lost_disk_faults() {
+  using Action = RealFault::Action;
+  return {{Action::kLoseDisk, Action::kLoseStorage, Action::kCopyDisk, Action::kOldDisk},
+          make_real_fault<LostDiskFaults>};
+}
+
+}  // namespace harness

@@ -1,0 +1,49 @@
+// A family of actions on real hosts, written once in terms of Machine, for every kind of host.
+//
+// A new family is a file in this folder and a row in all.cc. Validation, `--nemesis all` and `harness list nemeses`
+// follow from the row.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/hosts/posix.h"
+#include "nemesis/fault_target.h"
+
+namespace harness {
+
+class RealHosts;
+
+// It lives as long as the hosts. Its constructor and destructor must not touch a machine.
+class RealFault {
+ public:
+  using Action = nemesis::FaultEvent::Action;
+
+  virtual ~RealFault() = default;
+
+  // Why these hosts cannot do the action; empty if they can. Called from any thread.
+  virtual std::string why_not(Action /*action*/) const { return ""; }
+  // Called before nodes start, for each action that the run will use. The error says why the action is impossible.
+  virtual Status prepare(Action /*action*/) { return {}; }
+  // Called before each start of a node or storage server, and may change the command.
+  virtual Status before_start(const std::string& /*process*/, std::vector<std::string>& /*argv*/) { return {}; }
+  virtual nemesis::Applied apply(const nemesis::FaultEvent& event) = 0;
+  // Ends what would keep nodes from stopping in good order.
+  virtual void before_stop() {}
+};
+
+struct RealFaultInfo {
+  std::vector<nemesis::FaultEvent::Action> actions;
+  std::unique_ptr<RealFault> (*make)(RealHosts& hosts);
+  bool needs_root = false;  // on hosts that are reached by ssh, the agent is then started by sudo
+};
+template <typename Fault>
+std::unique_ptr<RealFault> make_real_fault(RealHosts& hosts) {
+  return std::make_unique<Fault>(hosts);
+}
+
+const std::vector<RealFaultInfo>& all_real_faults();
+const RealFaultInfo* find_real_fault(nemesis::FaultEvent::Action action);  // null if real hosts cannot do it
+
+}  // namespace harness

@@ -1,0 +1,24 @@
+#include "harness/hosts/kind.h"
+
+#include <fmt/format.h>
+
+#include "harness/hosts/faults/real_fault.h"
+
+namespace harness {
+namespace {
+
+std::string why_not_simulated(nemesis::FaultEvent::Action action) {
+  return action == nemesis::FaultEvent::Action::kUpgrade ? "simulated nodes run no program of their own" : "";
+}
+
+std::string why_not_real(nemesis::FaultEvent::Action action) {
+  if (nemesis::info(action).by_runner || find_real_fault(action) != nullptr) return "";
+  return fmt::format("only simulated hosts can do {}: add --sim", nemesis::to_string(action));
+}
+
+}  // namespace
+
+const HostsKind kSimulatedHosts = {"simulated", why_not_simulated};
+const HostsKind kRealHosts = {"real", why_not_real};
+
+}  // namespace harness

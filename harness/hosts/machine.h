@@ -1,0 +1,66 @@
+// The few things that the harness does on a machine. Every real fault is written in terms of them (faults/), so a new
+// kind of host only has to provide a Machine for each node.
+//
+// All methods may be called from any thread. Paths are the machine's.
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace harness {
+
+struct ProcessEnd {
+  std::string host;  // the name of the process: that of its host, or storage_of() it
+  int code = 0;
+  int signal = 0;
+  bool expected = false;  // it ended by a signal that the harness sent
+  std::string why = {};   // a sentence for the history, if it passed a limit or is `lost`
+  // The harness has lost the machine, or a program of its own there. This says nothing about the store.
+  bool lost = false;
+};
+
+class Machine {
+ public:
+  template <typename T>
+  using Result = tl::expected<T, std::string>;
+  using Words = std::vector<std::string>;
+  enum class Signal { kPause, kResume, kTerminate, kKill };
+
+  static constexpr std::chrono::seconds kRunLimit{120};
+  static constexpr size_t kLargestPiece = 1 << 20;  // bytes that one fetch() returns
+
+  virtual ~Machine() = default;
+
+  // Where the run keeps its files.
+  virtual std::string folder() const = 0;
+
+  // ---- Long-lived processes, by a name that is unique in the run. Each includes all its descendants.
+
+  // Returns after exec. The process reads /dev/null, and its output is appended to NAME.log in folder(). An argv[0]
+  // without a slash is searched on the machine's PATH.
+  virtual Result<void> start(const std::string& process, const Words& argv) = 0;
+  // Returns how many processes were reached: 0 if none runs. kPause returns when they have stopped. kTerminate and
+  // kKill do not wait, so that several machines can be struck at one instant.
+  virtual Result<uint64_t> signal(const std::string& process, Signal signal) = 0;
+  // Waits up to `grace` for the process to end, kills what is left, and returns when nothing is.
+  virtual Result<void> finish(const std::string& process, std::chrono::milliseconds grace) = 0;
+  virtual Result<pid_t> pid(const std::string& process) = 0;  // 0 if it does not run
+  // The processes that have ended since the last call.
+  virtual std::vector<ProcessEnd> reap() = 0;
+
+  // ---- Commands and files
+
+  // Runs a command to its end, for at most kRunLimit, and returns its output. An exit code other than 0 is an error.
+  virtual Result<std::string> run(const Words& argv, const std::string& input = "") = 0;
+  // Replaces or creates a file, and the folders above it.
+  virtual Result<void> put(const std::string& path, const std::string& content, bool executable = false) = 0;
+  // The next piece of a file; empty at its end, or if there is no such file.
+  virtual Result<std::string> fetch(const std::string& path, uint64_t offset) = 0;
+};
+
+}  // namespace harness

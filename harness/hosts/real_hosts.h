@@ -1,0 +1,93 @@
+// Hosts with real processes, each on a Machine: on this machine (local/) or on others (ssh/). This class starts and
+// stops nodes, and hands each action to the fault that implements it (faults/real_fault.h).
+//
+// One thread at a time may use it; why_not(), describe() and hosts() may be called from any thread.
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/hosts/firewall.h"
+#include "harness/hosts/hosts.h"
+#include "harness/hosts/machine.h"
+
+namespace harness {
+
+class RealFault;
+struct RealFaultInfo;
+
+class RealHosts : public Hosts {
+ public:
+  // What a kind of hosts provides for each node.
+  struct Site {
+    Host host;
+    std::shared_ptr<Machine> machine;
+    // Sees the packets that other nodes send to this one. Hosts may share one. Null if there is none.
+    std::shared_ptr<Firewall> firewall = nullptr;
+    std::string why_no_firewall = {};
+  };
+
+  RealHosts(std::vector<Site> sites, std::string description);
+  ~RealHosts() override;
+
+  std::string describe() const override { return description_; }
+  const std::vector<Host>& hosts() const override { return hosts_; }
+  std::string why_not(nemesis::FaultEvent::Action action) const override;
+  Status prepare(nemesis::FaultEvent::Action action) override;
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override;
+  Status start(const std::string& process, const std::vector<std::string>& argv) override;
+  void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override;
+  std::vector<ProcessEnd> reap() override;
+  Status cut_power() override;
+  void stop_all(std::chrono::milliseconds grace) override;
+
+  // ---- For the faults. A `process` is the name of a node or of a storage server.
+
+  const std::vector<Site>& sites() const { return sites_; }
+  const Site& site_of(const std::string& process) const;  // which must exist: apply() has checked the event's names
+  pid_t pid(const std::string& process) const;            // 0 if it does not run
+
+  // Signals all before it waits for any. Returns how many processes died, descendants included.
+  Machine::Result<uint64_t> kill(const std::vector<std::string>& processes);
+  Machine::Result<uint64_t> pause(const std::string& process);
+  Status resume(const std::string& process);
+  bool is_paused(const std::string& process) const { return paused_.contains(process); }
+  // Starts the process as it was started last, unless it runs. A node's storage server is restarted before it.
+  Status restart(const std::string& process);
+  Status upgrade(const std::string& node);
+
+  // Starts a long-lived program that a fault needs, on the machine of a site or of a firewall. `name` is unique in the
+  // run: "n1-delay". Faults of nodes do not reach it, and stop_all() ends it last. If it ends without a signal from the
+  // harness, reap() reports it as lost.
+  Status start_helper(Machine& machine, const std::string& name, const std::vector<std::string>& argv);
+
+ private:
+  using Located = std::vector<std::pair<Machine*, std::string>>;  // processes with their machines
+
+  Status check_name(const std::string& process) const;
+  Located locate(const std::vector<std::string>& processes) const;
+  static void stop(const Located& processes, std::chrono::milliseconds grace);
+
+  const std::vector<Site> sites_;
+  const std::string description_;
+  std::vector<Host> hosts_;
+  std::map<std::string, size_t> site_by_process_;
+  std::map<std::string, std::vector<std::string>> commands_;  // by process
+  std::map<std::string, std::vector<std::string>> upgrades_;  // by node
+  std::set<std::string> paused_;
+  std::map<std::string, Machine*> helpers_;
+  std::map<const RealFaultInfo*, std::unique_ptr<RealFault>> faults_;
+};
+
+// Calls `work` with 0 to count - 1, all at the same time, since each may wait for another machine. Returns the first
+// error.
+Hosts::Status in_parallel(size_t count, const std::function<Hosts::Status(size_t)>& work);
+
+}  // namespace harness

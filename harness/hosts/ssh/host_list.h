@@ -1,0 +1,36 @@
+// The hosts that a user names, in a file (--hosts) or in a list (--nodes a,b,c).
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+#include <vector>
+
+namespace harness {
+
+struct SshHost {
+  std::string destination;   // as ssh takes it: "db1", "admin@10.0.0.7", "ssh://db1:2222"
+  std::string address = {};  // the IPv4 address for the node; empty: the one at which ssh reaches the host
+  friend bool operator==(const SshHost&, const SshHost&) = default;
+};
+
+// The settings of a run on other machines.
+struct SshSettings {
+  std::vector<SshHost> hosts;   // empty: the run is on this machine
+  std::string hosts_file = {};  // where they were read from, if not from --nodes
+  std::string config = {};      // instead of ssh's own configuration
+  // A host that is silent so long is lost, and an agent that hears nothing so long cleans up and ends.
+  std::chrono::milliseconds lease = std::chrono::seconds(15);
+};
+
+using HostList = tl::expected<std::vector<SshHost>, std::string>;
+
+// One host on each line: DESTINATION [ADDRESS]. A # begins a comment. The error names the line.
+HostList parse_hosts(std::string_view text);
+HostList read_hosts_file(const std::filesystem::path& file);
+// Destinations with commas between them.
+HostList parse_host_names(std::string_view list);
+
+}  // namespace harness

@@ -1,0 +1,139 @@
+#include "harness/run/member_changes.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "checkers/cluster/fault_effects.h"
+
+namespace harness {
+
+using nemesis::FaultEvent;
+
+bool MemberChanges::take(const FaultEvent& fault) {
+  if (fault.action == FaultEvent::Action::kRestart) {
+    restart(fault);
+  } else if (!nemesis::changes_members(fault.action)) {
+    return false;
+  } else if (fault.at_ack) {
+    at_next_ack_.push_back(fault);
+  } else {
+    change(fault);
+  }
+  return true;
+}
+
+void MemberChanges::restart(FaultEvent fault) {
+  std::erase_if(fault.nodes, [this](const std::string& node) {
+    const bool joins = changing_.contains(node) && !removed_.contains(node);
+    return !roster_.has(node) && !joins;
+  });
+  if (fault.nodes.empty()) return;
+  for (const std::string& node : fault.nodes) {
+    if (!commands_[node].empty()) members_.newcomer_restarts(node);
+  }
+  faults_.apply(fault);
+}
+
+// One change for each write: the next change waits for the next write.
+void MemberChanges::acknowledged(const checkers::List& nodes, int64_t event) {
+  if (at_next_ack_.empty()) return;
+  FaultEvent next = at_next_ack_.front();
+  if (next.nodes.empty()) {
+    std::vector<std::string> ackers;
+    for (const checkers::Value& acker : nodes) {
+      const std::string& node = acker.string();
+      if (roster_.has(node) && !changing_.contains(node)) ackers.push_back(node);
+    }
+    if (ackers.empty()) return;  // the next write will do
+    next.nodes = {ackers[static_cast<size_t>(event) % ackers.size()]};
+  }
+  at_next_ack_.erase(at_next_ack_.begin());
+  change(std::move(next), checkers::Value(checkers::Map{{"acknowledged", event}}));
+}
+
+void MemberChanges::stop() {
+  waiting_.clear();
+  at_next_ack_.clear();
+  members_.set_limit();
+}
+
+std::string MemberChanges::current() const {
+  return changing_.empty() ? "" : fmt::format("{} coming or going", fmt::join(changing_, " "));
+}
+
+void MemberChanges::change(FaultEvent fault, const checkers::Value& more) {
+  fault.at_ack = false;
+  faults_.announce(fault);
+  for (const std::string& node : fault.nodes) {
+    FaultEvent one = fault;
+    one.nodes = {node};
+    if (must_wait(one)) {
+      waiting_.push_back(std::move(one));
+    } else {
+      begin(one, more);
+    }
+  }
+}
+
+// Until the joining nodes are members, there may be too few others. So a removal waits for all other changes, and a
+// leave waits for removals and for the node's own join.
+bool MemberChanges::must_wait(const FaultEvent& one) const {
+  if (one.action == FaultEvent::Action::kJoin) return false;
+  if (one.action == FaultEvent::Action::kRemove) return !changing_.empty();
+  const auto dead = [this](const std::string& node) { return removed_.contains(node); };
+  return changing_.contains(one.nodes.front()) || std::any_of(changing_.begin(), changing_.end(), dead);
+}
+
+void MemberChanges::begin(const FaultEvent& one, const checkers::Value& more) {
+  const std::string node = one.nodes.front();
+  const bool joins = one.action == FaultEvent::Action::kJoin;
+  const bool dies = one.action == FaultEvent::Action::kRemove;
+  faults_.record_begin(one, more);
+  ++under_way_;
+  changing_.insert(node);
+  const bool was_member = roster_.has(node);
+  if (dies) {
+    roster_.leave(node);
+    removed_.insert(node);
+    faults_.remember(nemesis::event_of({}, FaultEvent::Action::kRestart, {node}));  // so that the heal leaves it dead
+  }
+  if (joins) removed_.erase(node);
+  const auto applied = std::make_shared<nemesis::Applied>();
+  hosts_.run(
+      [commands = commands_[node], node, joins, dies, applied](Hosts& hosts) {
+        if (dies) *applied = hosts.apply_to(FaultEvent::Action::kKill, {node});
+        for (const auto& [process, argv] : commands) {
+          if (!joins || !*applied) break;
+          if (const auto started = hosts.start(process, argv); !started) *applied = tl::unexpected(started.error());
+        }
+      },
+      [this, one, node, joins, dies, was_member, applied] {
+        if (!*applied) return end(one, was_member, {}, applied->error());
+        checkers::Value measured;
+        add_measurements(measured, **applied);
+        const auto wanted = joins  ? Members::Wanted::kMember
+                            : dies ? Members::Wanted::kRemoved
+                                   : Members::Wanted::kLeft;
+        members_.see_to(wanted, node, [this, one, was_member, measured](const std::string& error) {
+          end(one, was_member, measured, error);
+        });
+      });
+}
+
+void MemberChanges::end(const FaultEvent& one, bool was_member, checkers::Value measured, const std::string& error) {
+  const std::string& node = one.nodes.front();
+  const bool joins = one.action == FaultEvent::Action::kJoin;
+  --under_way_;
+  changing_.erase(node);
+  if (joins && error.empty()) roster_.enter(node);
+  if (one.action == FaultEvent::Action::kLeave && error.empty()) roster_.leave(node);
+  const bool changed = error.empty() && was_member != joins;
+  measured.set(std::string(checkers::kChangedMembers), int64_t{changed ? 1 : 0});
+  faults_.record_end(one, measured, error);
+  for (const FaultEvent& next : std::exchange(waiting_, {})) change(next);  // which may have to wait again
+}
+
+}  // namespace harness

@@ -1,0 +1,52 @@
+// The actions join, leave and remove. Each node's change has its own two records in the history, and is done when the
+// members say so. A change that would leave too few members waits for the others.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/run/faults.h"
+#include "harness/run/members.h"
+#include "harness/run/roster.h"
+
+namespace harness {
+
+class MemberChanges : public FaultHandler {
+ public:
+  // For each node that may join: the processes to start, each with its command.
+  using Commands = std::map<std::string, std::vector<std::pair<std::string, std::vector<std::string>>>>;
+
+  MemberChanges(Faults& faults, HostsWorker& hosts, Members& members, Roster& roster, Commands commands)
+      : faults_(faults), hosts_(hosts), members_(members), roster_(roster), commands_(std::move(commands)) {}
+
+  // Takes restarts too: a node that was removed must stay away.
+  bool take(const nemesis::FaultEvent& fault) override;
+  void acknowledged(const checkers::List& nodes, int64_t event) override;
+  void stop() override;
+  bool idle() const override { return under_way_ == 0 && waiting_.empty(); }
+  bool changing(const std::string& node) const override { return changing_.contains(node); }
+  std::string current() const override;
+
+ private:
+  void restart(nemesis::FaultEvent fault);
+  void change(nemesis::FaultEvent fault, const checkers::Value& more = {});
+  bool must_wait(const nemesis::FaultEvent& one) const;
+  void begin(const nemesis::FaultEvent& one, const checkers::Value& more);
+  void end(const nemesis::FaultEvent& one, bool was_member, checkers::Value measured, const std::string& error);
+
+  Faults& faults_;
+  HostsWorker& hosts_;
+  Members& members_;
+  Roster& roster_;
+  Commands commands_;
+  int under_way_ = 0;
+  std::set<std::string> changing_;  // nodes that are joining, leaving or being removed
+  std::set<std::string> removed_;
+  std::vector<nemesis::FaultEvent> waiting_;      // for other changes
+  std::vector<nemesis::FaultEvent> at_next_ack_;  // for an acknowledged write
+};
+
+}  // namespace harness
