@@ -23,13 +23,15 @@ first=$(awk '/^```sh[ \t]*$/ {inside = 1; next} inside && !/^#/ {print; exit}' "
 printf '$ %s\n' "$first"
 in_debian "$builder" "cd /dynamocs; $first --time-limit 5s"
 
-printf '$ cpack -G DEB\n'
-in_debian "$builder" "cd /dynamocs; self=/dynamocs/bin/test; . /dynamocs/cmake/setup.sh; install_packages deb
-  cd build/release; cpack -G DEB"
-
-mkdir "$user/packages"
-cp "$builder"/dynamocs/build/release/*.deb "$user/packages/"
+printf '$ cmake/release.sh
+'
+in_debian "$builder" "/dynamocs/cmake/release.sh /packages"
+mv "$builder/packages" "$user/"
 rm -rf --one-file-system "$builder"
+
+# The tarball comes first, while none of its libraries is installed.
+in_debian "$user" "apt-get install --yes --no-install-recommends iproute2 iptables libevent-2.1-7
+  cd /tmp; tar xf /packages/dynamocs-*.tar.gz; dynamocs-*/bin/harness run --workload cart --nemesis partition --time-limit 5s"
 in_debian "$user" "apt-get install --yes --no-install-recommends /packages/dynamocs_*.deb
   cd /tmp; harness run --workload cart --nemesis partition --time-limit 5s"
 

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# release.sh FOLDER: builds the programs, and leaves the Debian packages and the tarball in FOLDER (docs/install.md).
+set -euo pipefail
+self=$(readlink -f "${BASH_SOURCE[0]}")
+# shellcheck source=cmake/setup.sh
+. "${self%/*}/setup.sh"
+[[ $# == 1 && $1 != -* ]] || { say "usage: $program FOLDER" && exit 254; }
+mkdir -p "$1"
+folder=$(readlink -f "$1")
+
+build_release harness dynamo-node
+install_packages deb
+(cd "$release" && cpack -G DEB -D "CPACK_OUTPUT_FILE_PREFIX=$folder") >&2
+"$root/cmake/tarball.sh" "$release" "$folder"

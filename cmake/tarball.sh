@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# tarball.sh BUILD FOLDER: packs the programs of BUILD with their libraries, for Ubuntu 22.04, Debian 12 and later.
+set -euo pipefail
+build=$1 folder=$2
+# The newest versions of glibc and libstdc++ that Ubuntu 22.04 has.
+newest=(GLIBC_2.35 GLIBCXX_3.4.30)
+# These come from the user's system. Debian's libevent is among them because it needs a newer glibc.
+from_system='^(libc|libm|libpthread|libdl|librt|libgcc_s|libstdc\+\+|libevent[-_a-z0-9.]*)\.so'
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+name=dynamocs-$(sed -n 's/^CMAKE_PROJECT_VERSION:STATIC=//p' "$build/CMakeCache.txt")-linux-$(uname -m)
+top=$work/$name libraries=$work/$name/lib/dynamocs
+cmake --install "$build" --prefix "$top" --component programs --strip >/dev/null
+mkdir -p "$libraries" "$top/share/doc/dynamocs/licences"
+
+while read -r -d '' program; do
+  ldd "$program" >"$work/needed" 2>/dev/null || continue # it is linked statically, or a script
+  while read -r library _ path _; do
+    [[ $path == /* && ! $library =~ $from_system ]] || continue
+    cp --dereference "$path" "$libraries/$library"
+    package=$(dpkg-query --search "*/$library" | head -1 | cut -d: -f1)
+    cp "/usr/share/doc/$package/copyright" "$top/share/doc/dynamocs/licences/$package"
+  done <"$work/needed"
+  patchelf --force-rpath --set-rpath "\$ORIGIN/$(realpath --relative-to="${program%/*}" "$libraries")" "$program"
+done < <(find "$top" -type f -executable -not -path '*/share/*' -print0)
+
+for limit in "${newest[@]}"; do
+  needed=$(find "$top/bin" "$top/lib" -type f -exec objdump -p {} + 2>/dev/null | grep -oE "${limit%_*}_[0-9.]+" | sort -V | tail -1)
+  [[ $(printf '%s\n' "$needed" "$limit" | sort -V | tail -1) == "$limit" ]] && continue
+  echo "${0##*/}: the programs need $needed, and Ubuntu 22.04 has $limit: build them on Debian 12" >&2
+  exit 1
+done
+tar -C "$work" --owner=0 --group=0 -czf "$folder/$name.tar.gz" "$name"
+echo "$folder/$name.tar.gz"
