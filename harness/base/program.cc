@@ -3,11 +3,12 @@
 #include <iostream>
 
 #include "harness/base/confinement.h"
+#include "harness/base/printable.h"
 
 namespace harness {
 
 int complain(int exit_code, const std::string& reason) {
-  std::cerr << "harness: " << reason << "\n";
+  std::cerr << "harness: " << defused(reason) << "\n";
   return exit_code;
 }
 

@@ -16,6 +16,7 @@ target_sources(harness_cli PRIVATE
   run.cc
   serve.cc
   shrink.cc
+  slips.cc
   story.cc
   target.cc
   text.cc

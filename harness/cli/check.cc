@@ -32,10 +32,10 @@ constexpr const char* kCheckExamples = R"(Examples
   harness check store/latest
       The verdict of a run again, from its history alone.
   harness check history.edn --checker linearizable --model cas-register --initial 0
-      A history of Jepsen's. Without --checker those are taken that fit the operations seen.
+      A history of Jepsen's. Without --checker, the checkers that fit its operations run.
   zcat big.jsonl.gz | harness check - --threads 4 --time-budget 5m
   harness check history.edn --explain
-      Beside each violation the very lines that contradict each other.
+      Each violation with the lines of the history that contradict each other.
   harness check history.edn --report history.html
       The same as a page for a browser, with a timeline of all that happened.
 
@@ -79,7 +79,7 @@ JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::
   return {std::move(*judgement), extract(packed, std::move(shown))};
 }
 
-// Proofs quote the lines of the file. An invocation that a reader supplied is none, and has its completion's index.
+// Proofs quote lines of the file. An invocation that the reader made up for a lone completion is not in the file.
 void hide_supplied_invocations(checkers::History& history, checkers::Judgement& judgement) {
   std::erase_if(history.events, checkers::is_supplied);
   for (checkers::Result& result : judgement.results) {
@@ -88,7 +88,7 @@ void hide_supplied_invocations(checkers::History& history, checkers::Judgement& 
   }
 }
 
-// What is judged, as what, and who says so.
+// Prints the history, what kind of data it was taken for, and the checkers that ran.
 void print_subject(Terminal& terminal, const std::string& extent, const checkers::History& history,
                    const checkers::Judgement& judgement, const CheckFlags& flags, std::chrono::nanoseconds reading,
                    std::chrono::nanoseconds judging) {
@@ -98,7 +98,7 @@ void print_subject(Terminal& terminal, const std::string& extent, const checkers
   for (const checkers::Result& result : judgement.results) ran.push_back(result.checker);
   if (history.test.workload.empty()) {
     const checkers::Subject& subject = judgement.subject;
-    facts.push_back({"judged as", subject.name.empty() ? fmt::format("nothing that is known here: {}", subject.why)
+    facts.push_back({"judged as", subject.name.empty() ? fmt::format("no known kind of data: {}", subject.why)
                                                        : fmt::format("{}: {}", subject.name, subject.why)});
     if (flags.checkers.empty())
       facts.push_back({"checkers", fmt::format("{} ({}; others with --checker)", fmt::join(ran, ", "),
@@ -107,7 +107,7 @@ void print_subject(Terminal& terminal, const std::string& extent, const checkers
   print_facts(terminal, facts);
 }
 
-// Known before a long judgement: why no report can be written there; empty if it can.
+// An error if the report cannot be written, else empty. It is asked before the check, which may take long.
 std::string why_no_report(const std::string& file, const std::string& history) {
   std::error_code ignored;
   if (std::filesystem::equivalent(file, history, ignored))
@@ -163,7 +163,7 @@ int check_command(const CheckFlags& flags) {
   }
   Terminal terminal(flags.json ? stderr : stdout);
   print_subject(terminal, extent, history, judgement, flags, read - began, judged - read);
-  if (!history.test.promises.empty()) print_promises(terminal, history.test.promises);
+  if (!history.test.promises.empty()) print_promises(terminal, history.test.promises, history.test);
   if (flags.report) {
     const auto zero = clock_zero(recorded_results(flags.history));
     const auto stories = tell_witnesses(history, judgement, flags.history, zero);
@@ -176,9 +176,9 @@ int check_command(const CheckFlags& flags) {
   if (flags.explain) {
     hide_supplied_invocations(history, judgement);
     print_proofs(terminal, judgement, history);
-    for (checkers::Result& result : judgement.results) result.witnesses.clear();  // they are told
+    for (checkers::Result& result : judgement.results) result.witnesses.clear();  // the proofs have shown them
   }
-  print_judgement(terminal, judgement, notes);
+  print_judgement(terminal, judgement, notes, history.test);
   return exit_code;
 }
 
@@ -187,7 +187,7 @@ constexpr const char* kHistory = "a file in any of the formats, the directory of
 std::string format_help() {
   std::vector<std::string_view> names;
   for (const auto& format : checkers::history_formats()) names.push_back(format.name);
-  return fmt::format("{} (default: told by the content)", fmt::join(names, ", "));
+  return fmt::format("{} (default: detected from the content)", fmt::join(names, ", "));
 }
 
 }  // namespace
@@ -217,8 +217,7 @@ CarryOut add_check(CLI::App& app) {
   app.add_option("--initial", f.initial,
                  "value of a key before its first write, as JSON or EDN; of a bank, its total or accounts")
       ->type_name("VALUE");
-  app.add_option("--quorums", f.quorums,
-                 "N, R and W, where the history does not tell them (for the checker quorum-reads)")
+  app.add_option("--quorums", f.quorums, "N, R and W, if the history does not have them (for the checker quorum-reads)")
       ->type_name("N,R,W");
   app.add_flag("--negative-balances", f.negative_balances, "accounts may be overdrawn (for the checker bank)");
   app.add_option("--threads", f.threads, "threads (default: one for each core)")
@@ -236,6 +235,12 @@ CarryOut add_check(CLI::App& app) {
       ->type_name("FILE");
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
   return [flags] { return check_command(*flags); };
+}
+
+CarryOut add_analyze(CLI::App& app) {
+  CarryOut check = add_check(app);
+  app.get_option("HISTORY")->required(false)->default_val("store/latest");
+  return check;
 }
 
 }  // namespace harness

@@ -32,6 +32,7 @@ CarryOut add_matrix(CLI::App& app);
 CarryOut add_explore(CLI::App& app);
 CarryOut add_shrink(CLI::App& app);
 CarryOut add_check(CLI::App& app);
+CarryOut add_analyze(CLI::App& app);
 CarryOut add_story(CLI::App& app);
 CarryOut add_convert(CLI::App& app);
 CarryOut add_list(CLI::App& app);

@@ -1,18 +1,21 @@
-// The command line: which commands there are, and what all have in common.
+// The table of commands, and the parsing that they share.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <iostream>
+#include <sstream>
 
 #include "harness/cli/command.h"
 #include "harness/cli/grammar.h"
+#include "harness/cli/slips.h"
+#include "harness/report/terminal.h"
 #include "harness/session/run.h"
 
 namespace harness {
 
 namespace {
+
+constexpr size_t kHelpColumn = 36;  // where descriptions begin
 
 constexpr const char* kAbout =
     "DynamoCS tests a distributed key-value store while its network and its nodes fail, and says whether it kept its "
@@ -60,24 +63,39 @@ std::vector<Command> all_commands(SteadyClock::time_point began) {
       {"lab", "the course: exercises, and their grades", add_lab},
       {"list", "list workloads, nemeses, partitions, checkers, bugs or systems", add_list},
       {"version", "print the version", add_version},
+      {"analyze", "Jepsen's name for check; without a history it checks store/latest", add_analyze, true},
       {"text", "a manual page, or completion for a shell", add_text, true},
       {"bench", "the measurements of bin/bench", add_bench, true},
   };
 }
 
-std::string unknown_command(const CLI::App& harness, const std::string& word) {
-  std::vector<std::string> names;
-  for (const CLI::App* command : shown_commands(harness)) names.push_back(command->get_name());
-  const std::string last = names.back();
-  names.pop_back();
-  return fmt::format("unknown command \"{}\": there are {} and {} (harness --help)", word, fmt::join(names, ", "),
-                     last);
+// The innermost command that was typed: `reconcile` in "harness fuzz reconcile".
+const CLI::App& typed_command(const CLI::App& app) {
+  const auto below = app.get_subcommands();
+  return below.empty() ? app : typed_command(*below[0]);
 }
 
-// "harness fuzz reconcile"
-std::string typed_command(const CLI::App& app) {
-  const auto below = app.get_subcommands();
-  return below.empty() ? full_name(app) : typed_command(*below[0]);
+// The error message for the first argument that no command took; empty if there is none.
+std::string leftover_argument(const CLI::App& app) {
+  std::vector<std::string> unknown = app.remaining(true);
+  std::erase(unknown, "--");  // it ends the flags
+  return unknown.empty() ? "" : unknown_argument(typed_command(app), unknown.front());
+}
+
+// On a terminal, descriptions are wrapped in their column. Examples stay whole, so that they can be copied.
+void print_help(const CLI::App& app, std::FILE* stream) {
+  Terminal terminal(stream);
+  std::istringstream lines(app.help());
+  for (std::string line; std::getline(lines, line);) {
+    const bool is_command = line.starts_with("  harness ");
+    const size_t gap = line.find("  ", 2);
+    const size_t column = gap == std::string::npos ? gap : line.find_first_not_of(' ', gap);
+    if (terminal.interactive() && !is_command && width_of(line) > terminal.columns()) {
+      const std::string left = line.substr(0, column <= kHelpColumn ? column : 0);
+      line = left + wrap(line.substr(left.size()), width_of(left), terminal.columns());
+    }
+    terminal.print_line(line);
+  }
 }
 
 }  // namespace
@@ -86,40 +104,41 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   CLI::App app(kAbout, "harness");
   app.footer(kExamples);
   app.require_subcommand(1);
-  app.get_formatter()->column_width(36);
+  app.get_formatter()->column_width(kHelpColumn);
   std::vector<std::pair<const CLI::App*, CarryOut>> commands;
   for (const Command& each : all_commands(began)) {
     CLI::App* command = app.add_subcommand(each.name, each.what);
-    command->allow_extras();  // they are refused below, by name
+    command->allow_extras();  // we refuse them below, with a better message
     commands.emplace_back(command, each.add(*command));
-    if (each.hidden) command->group("");  // now: its own subcommands would inherit that
+    if (each.hidden) command->group("");  // only now, or its subcommands would be hidden too
   }
 
   if (argc < 2) {
-    std::cerr << app.help();
+    print_help(app, stderr);
     return kBadArguments;
   }
-  std::vector<std::string> arguments(argv + 1, argv + argc);  // --schedule is a flag of `run` alone
+  std::vector<std::string> arguments = in_our_words({argv + 1, argv + argc});
+  const std::string first = arguments.front();
   if (auto expanded = with_schedule_header(arguments)) {
     arguments = std::move(*expanded);
   } else {
     return complain(kBadArguments, expanded.error());
   }
   try {
-    std::reverse(arguments.begin(), arguments.end());  // as CLI11 takes them
+    std::reverse(arguments.begin(), arguments.end());  // CLI11 wants them last to first
     app.parse(arguments);
-  } catch (const CLI::Success& help) {
-    return app.exit(help);
+  } catch (const CLI::Success&) {
+    if (app.get_subcommands().empty() && !first.starts_with('-'))
+      return complain(kBadArguments, unknown_command(app, first));
+    print_help(app, stdout);
+    return 0;
   } catch (const CLI::ParseError& error) {
-    if (app.get_subcommands().empty()) return complain(kBadArguments, unknown_command(app, argv[1]));
-    return complain(kBadArguments, fmt::format("{} ({} --help shows the flags)", error.what(), typed_command(app)));
+    if (app.get_subcommands().empty()) return complain(kBadArguments, unknown_command(app, first));
+    if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
+    return complain(kBadArguments,
+                    fmt::format("{} ({} --help shows the flags)", error.what(), full_name(typed_command(app))));
   }
-  std::vector<std::string> unknown = app.remaining(true);
-  std::erase(unknown, "--");  // it ends the flags
-  if (!unknown.empty()) {
-    return complain(kBadArguments, fmt::format("unknown argument \"{}\" ({} --help shows the flags)", unknown.front(),
-                                               typed_command(app)));
-  }
+  if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
   const auto parsed =
       std::find_if(commands.begin(), commands.end(), [](const auto& each) { return each.first->parsed(); });
   return parsed->second();

@@ -34,7 +34,7 @@ std::vector<std::string> names_of(const Table& table) {
   return names;
 }
 
-// Of values that stand in a table of the harness.
+// The values of an option that takes its names from one of the harness's tables.
 std::vector<std::string> words_of_table(const std::string& option) {
   if (option == "--workload") return names_of(workloads::all_workloads());
   if (option == "--nemesis") return names_of(nemesis::all_nemeses());
@@ -47,7 +47,7 @@ std::vector<std::string> words_of_table(const std::string& option) {
   return {};
 }
 
-// "memory|lmdb|redis://…" names two words, and something else.
+// The fixed words in a placeholder: "memory|lmdb|redis://…" gives memory and lmdb.
 std::vector<std::string> words_of_name(const std::string& name) {
   std::vector<std::string> words;
   if (name.find('|') == std::string::npos) return words;
@@ -156,7 +156,7 @@ constexpr const char* kBashEnd = R"(  esac
 
 // ---- zsh
 
-// Inside the brackets and between the colons of a specification of _arguments.
+// Escapes text for use inside a specification of zsh's _arguments.
 std::string zsh_text(std::string_view text) {
   std::string out;
   for (const char c : text) {

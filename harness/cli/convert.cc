@@ -44,12 +44,12 @@ void write_json_lines(std::ostream& out, const History& history) {
   if (!history.test.workload.empty()) out << checkers::to_line(history.test);
   checkers::Nanos latest = checkers::Nanos::min();
   for (Event event : history.events) {
-    event.time = latest = std::max(latest, event.time);  // there one clock stamps all, and it never runs backwards
+    event.time = latest = std::max(latest, event.time);  // in JSON lines, time never runs backwards
     out << checkers::to_line(event);
   }
 }
 
-// What the other format has no word for.
+// Notes on what the target format cannot express.
 std::vector<std::string> left_behind(const History& history, const std::string& to) {
   std::vector<std::string> notes = history.notes;
   int64_t null_reads = 0;
@@ -62,7 +62,7 @@ std::vector<std::string> left_behind(const History& history, const std::string& 
   if (to == "edn" && dumps > 0)
     notes.push_back(fmt::format("{} dumps and polls are left out: the run's test.edn has them", with_commas(dumps)));
   if (to != "edn" && records > 0)
-    notes.push_back(fmt::format("{} phases, dumps, polls and ends of nodes are left out: only operations are written",
+    notes.push_back(fmt::format("{} phases, dumps, polls and node exits are left out: only operations are written",
                                 with_commas(records)));
   if (to == "edn" && null_reads > 0)
     notes.push_back(
@@ -98,7 +98,7 @@ int convert_command(const ConvertFlags& flags) {
   const checkers::History history = unpack(std::move(source->packed));
   flags.to == "edn" ? write_edn(out, history) : write_json_lines(out, history);
   out.flush();
-  for (const std::string& note : left_behind(history, flags.to)) fmt::print(stderr, "note: {}\n", note);
+  for (const std::string& note : left_behind(history, flags.to)) terminal.print_line("note: " + note);
   return out ? 0 : complain(kHarnessFailed, fmt::format("could not write all of {}", flags.output.value_or("it")));
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 using checkers::Verdict;
 
-// An export is judged by what it has: the checkers of what it lacks are left out, and a note says so.
+// Leaves out the checkers whose input is missing from the export, and adds a note for each.
 void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
   const auto leave_out = [&judged](std::string_view checker, std::string_view material) {
     const auto is_of_it = [checker](const auto& row) { return row.checker == checker; };
@@ -24,11 +24,11 @@ void leave_out_checkers(checkers::Lacks lacks, JudgedHistory& judged) {
         fmt::format("{} is not judged: this export has no {}; the run's history.jsonl has them", checker, material));
   };
   if (judged.history.test.has("dump")) leave_out("convergence", "dumps of replicas");
-  if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "ends of nodes");
+  if (lacks == checkers::Lacks::kRecords) leave_out("crashes", "records of node exits");
   judged.judgement.verdict = checkers::overall(judged.judgement.results);
 }
 
-// Would a run with these operations and faults have promised what was judged, whatever its other settings were?
+// Is the judged property promised by every run with these operations and faults, whatever its other settings?
 bool is_surely_promised(const checkers::History& history, const std::string& subject) {
   using checkers::Effect;
   bool linearizable = true, faults = false, data_at_risk = false;
@@ -47,7 +47,7 @@ bool is_surely_promised(const checkers::History& history, const std::string& sub
   return linearizable && !data_at_risk;
 }
 
-// Without the settings of a run, a contradiction may be one that the run allowed.
+// Turns invalid into unknown if the run's unknown settings may have allowed what was found.
 void doubt_violations(JudgedHistory& judged) {
   checkers::Judgement& judgement = judged.judgement;
   if (judgement.verdict != Verdict::kInvalid || is_surely_promised(judged.history, judgement.subject.name)) return;

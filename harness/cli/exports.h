@@ -8,13 +8,14 @@ namespace harness {
 
 struct JudgedHistory {
   checkers::Judgement judgement;
-  checkers::History history;  // at least what the flags want to be shown
+  checkers::History history;  // at least the events that the flags ask to show
 };
 
-// Whoever names a model of keys, or only checkers that no run has, asks what Knossos or Jepsen would say of an export.
+// An export is judged as its run was, unless the user names a model, or only checkers for foreign histories. Then it is
+// judged like any history of Jepsen's.
 Export export_asked_for(const checkers::Judging& how);
 
-// Takes back what cannot be said without what the export lacks, and adds a note on it.
+// Withdraws the results that depend on records that the export lacks, and adds a note.
 void allow_for_export(checkers::Lacks lacks, const checkers::Judging& how, JudgedHistory& judged);
 
 }  // namespace harness

@@ -1,5 +1,4 @@
-// What manual pages and completion are made from: the grammar of a command line as CLI11 holds it, without what --help
-// hides.
+// Reads the commands and options that --help shows out of CLI11, for manual pages, completion and suggestions.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -16,9 +15,9 @@ std::string full_name(const CLI::App& command);
 
 bool takes_value(const CLI::Option& option);
 
-// What stands for its value in the help: "FILE", "on|off". Of an argument without a dash, its name.
+// The placeholder for its value in the help: "FILE", "on|off". For a positional argument, its name.
 std::string value_name(const CLI::Option& option);
-// The numbers that it takes, "1 - 100"; empty where nothing is said of them.
+// The range of numbers that it takes, "1 - 100"; empty if it has none.
 std::string range_of(const CLI::Option& option);
 
 }  // namespace harness

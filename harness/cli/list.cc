@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "checkers/verdict.h"
+#include "harness/base/nearest.h"
 #include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
@@ -77,7 +78,7 @@ void print_entries(Terminal& terminal, const std::vector<Entry>& all) {
     for (const auto& [name, value] : entry.more) {
       const bool command = name == "command";
       const std::string text = command ? value.string() : fmt::format("caught by {}:", value.string());
-      terminal.print_line(indent + terminal.paint(command ? Colour::kDim : Colour::kNone, wrap(text, 4 + kNames)));
+      terminal.print_line(indent + (command ? terminal.paint(Colour::kDim, text) : text));  // whole, to be copied
     }
   }
 }
@@ -96,9 +97,10 @@ int list_command(const std::string& what, bool json) {
   const auto* list =
       std::find_if(std::begin(kLists), std::end(kLists), [&](const Listed& each) { return each.name == what; });
   if (list == std::end(kLists)) {
-    std::vector<std::string_view> names;
-    for (const Listed& each : kLists) names.push_back(each.name);
-    return complain(kBadArguments, fmt::format("cannot list \"{}\": there are {}", what, fmt::join(names, ", ")));
+    std::vector<std::string> names;
+    for (const Listed& each : kLists) names.emplace_back(each.name);
+    return complain(kBadArguments, fmt::format("cannot list \"{}\": there are {}{}", what, fmt::join(names, ", "),
+                                               did_you_mean(what, names)));
   }
   if (json) {
     print_json(to_value(list->entries()));

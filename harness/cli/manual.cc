@@ -12,7 +12,7 @@ namespace harness {
 
 namespace {
 
-// Text as roff reads it: no character of it is a request or an escape.
+// Escapes text, so that roff takes none of it for a request or an escape.
 std::string roff(std::string_view text) {
   std::string out;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -22,7 +22,7 @@ std::string roff(std::string_view text) {
     if (c == '\\') {
       out += "\\e";
     } else if (c == '-') {
-      out += "\\-";  // a hyphen would not be found by who searches for a flag, nor work where it is pasted
+      out += "\\-";  // a real minus, so that flags can be searched for and pasted
     } else if (text.substr(i).starts_with("…")) {
       out += "...";
       i += std::string_view("…").size() - 1;
@@ -35,7 +35,7 @@ std::string roff(std::string_view text) {
 
 bool begins_with_space(const std::string& line) { return !line.empty() && line[0] == ' '; }
 
-// Text of the help: lines that begin with a space are an example, which keeps its lines; others are one paragraph.
+// Converts a help text. Indented lines are an example and keep their breaks; other lines form paragraphs.
 std::string paragraphs(const std::string& text) {
   std::string out;
   std::istringstream lines(text);
@@ -53,7 +53,7 @@ std::string paragraphs(const std::string& text) {
   return out + (example ? ".fi\n" : "");
 }
 
-// "strict: homes only", "--mode: …": where a line of an explanation begins like this, it begins one in the manual too.
+// A line of help that begins like "strict: homes only" or "--mode: …" also starts a new line in the manual.
 bool begins_an_item(std::string_view line) {
   const size_t end = line.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-");
   return end != 0 && end != std::string_view::npos && line.substr(end, 2) == ": ";
@@ -113,7 +113,7 @@ std::string synopsis(const CLI::App& command) {
   return "\\fB" + roff(full_name(command)) + "\\fR" + flags + arguments + "\n";
 }
 
-// The commands of `app` and theirs, each followed by its own.
+// The commands of `app`, each followed by its subcommands.
 void append_commands(std::string& synopses, std::string& sections, const CLI::App& app) {
   for (const CLI::App* command : shown_commands(app)) {
     synopses += (synopses.empty() ? "" : ".br\n") + synopsis(*command);
@@ -135,7 +135,7 @@ std::string manual_page(const CLI::App& program, const std::string& version) {
   append_commands(synopses, sections, program);
 
   std::string page = fmt::format(".TH {} 1 \"\" \"DynamoCS {}\"\n", roff(title), version);
-  page += ".nh\n.ad l\n";  // words of commands stay whole, and lines without gaps
+  page += ".nh\n.ad l\n";  // no hyphenation and no justification
   page += ".SH NAME\n" + roff(program.get_name()) + " \\- " + roff(about.substr(0, about.find('\n'))) + "\n";
   page += ".SH SYNOPSIS\n" + synopses;
   page += ".SH DESCRIPTION\n" + paragraphs(about);

@@ -1,5 +1,4 @@
-// What commands print for programs (--json): then the terminal's words go to standard error. docs/files.md has the
-// fields.
+// The output of --json, described in docs/files.md. With that flag, text for people goes to standard error.
 #pragma once
 
 #include <iostream>

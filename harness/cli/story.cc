@@ -24,8 +24,8 @@ constexpr const char* kStoryExamples = R"(Examples
   harness story --op 1204                            the operation of event 1204 of the history
   harness story --html story.html                    as a picture: a page for the browser
 
-Nodes of the built-in store write down each change of their data, so that a story tells who kept what for whom. Of other
-histories it tells what clients saw.
+For the built-in store a story shows each change at each node, for Maelstrom's nodes their messages, and for other
+histories what the clients saw.
 )";
 
 struct StoryFlags {
@@ -62,7 +62,7 @@ tl::expected<Subject, std::string> subject_of(const StoryFlags& flags, const che
     const bool known =
         std::any_of(keys.begin(), keys.end(), [&](const auto& of_key) { return of_key.key == flags.key; });
     if (known) return Subject{flags.key, flags.item};
-    return tl::unexpected(flags.key.empty() ? fmt::format("--item {}: say of which key, with --key", flags.item)
+    return tl::unexpected(flags.key.empty() ? fmt::format("--item {}: name its key too, with --key", flags.item)
                                             : fmt::format("--key {}: no operation is about it; there are {}", flags.key,
                                                           some_keys(operations)));
   }
@@ -83,16 +83,17 @@ struct Sign {
   Colour colour;
 };
 Sign sign_of(Moment::Kind kind) {
-  static constexpr Sign kSigns[] = {{"→", Colour::kCyan},   {"✓", Colour::kGreen}, {"✗", Colour::kRed},
-                                    {"?", Colour::kYellow}, {"●", Colour::kNone},  {"◐", Colour::kYellow},
-                                    {"○", Colour::kDim},    {"○", Colour::kRed},   {"⚡", Colour::kYellow},
-                                    {"✗", Colour::kRed},    {"↳", Colour::kRed}};
+  static constexpr Sign kSigns[] = {{"→", Colour::kCyan},   {"✓", Colour::kGreen},  {"✗", Colour::kRed},
+                                    {"?", Colour::kYellow}, {"●", Colour::kNone},   {"◐", Colour::kYellow},
+                                    {"○", Colour::kDim},    {"○", Colour::kRed},    {"⚡", Colour::kYellow},
+                                    {"✗", Colour::kRed},    {"↳", Colour::kRed},    {"·", Colour::kNone},
+                                    {"‼", Colour::kYellow}, {"×", Colour::kYellow}, {"…", Colour::kDim}};
   return kSigns[static_cast<size_t>(kind)];
 }
 
 void print_story(Terminal& terminal, const Story& story) {
   constexpr int kIndent = 14;
-  terminal.print_line(terminal.paint(Colour::kBold, "The story of " + story.title));
+  terminal.print_line(terminal.paint(Colour::kBold, "The story of " + on_one_line(story.title)));
   for (const Homes& homes : story.homes) {
     terminal.print_line(fmt::format("{:>9}  its homes are {}",
                                     homes.from.count() <= 0 ? "" : checkers::seconds(homes.from),
@@ -118,7 +119,7 @@ int story_command(const StoryFlags& flags) {
   const checkers::History history = unpack(std::move(source->packed));
   checkers::Value results = recorded_results(flags.run);
   if (results.is_null()) results = checkers::to_value(checkers::judge(history));
-  const Background background(history);
+  const Background background(history, flags.run);
   const auto subject = subject_of(flags, results, background.operations);
   if (!subject) return complain(kBadArguments, subject.error());
   const auto lives = read_lives(flags.run, stored_keys(background, subject->key), clock_zero(results));
@@ -132,9 +133,8 @@ int story_command(const StoryFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   if (flags.json) print_json(value);
   if (!flags.json) print_story(terminal, story);
-  if (lives->empty() && !history.test.workload.empty())
-    terminal.print_line(
-        "\n  This is what clients saw. Only nodes of the built-in store can tell what they did with it.");
+  if (lives->empty() && background.messages.empty() && !history.test.workload.empty())
+    terminal.print_line("\n  This is what the clients saw. The store does not log what its nodes did.");
   return 0;
 }
 

@@ -1,4 +1,4 @@
-// harness version, and harness text: manual pages and completion, for whoever packages the programs.
+// harness version, and harness text: manual pages and completion, for packagers.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -3,12 +3,15 @@ target_sources(harness_lib PRIVATE
   page/columns.cc
   fault_bands.cc
   page/html_report.cc
+  junit.cc
   operations_table.cc
   progress.cc
   proofs.cc
   terminal.cc
   text.cc
+  wording.cc
   story/counts.cc
+  story/messages.cc
   story/origin.cc
   story/replica_life.cc
   story/output.cc

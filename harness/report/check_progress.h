@@ -1,5 +1,5 @@
-// How far a long check has come, and that it is alive: on a terminal one line that is printed over and over, in a pipe
-// a plain line every few seconds. A check that takes no longer than a moment says nothing.
+// Shows how far a long check has come. A terminal gets one line that is redrawn; a pipe gets a plain line every few
+// seconds. A short check prints nothing.
 #pragma once
 
 #include <chrono>
@@ -13,7 +13,7 @@
 
 namespace harness {
 
-// Prints from a thread of its own, so that the time goes on while what is counted stands still.
+// Prints from a thread of its own, so that the elapsed time advances even when the count does not.
 class CheckProgress {
  public:
   // The times are parameters for tests only.
@@ -24,9 +24,9 @@ class CheckProgress {
   CheckProgress(const CheckProgress&) = delete;
   CheckProgress& operator=(const CheckProgress&) = delete;
 
-  // See checkers::Headway. From any thread, as often as it likes.
+  // `of` is 0 if the total is unknown. May be called from any thread, and often.
   void update(std::string_view what, size_t done, size_t of);
-  // Takes the overprinted line away, and prints no more.
+  // Erases the redrawn line, and stops printing.
   void clear();
 
  private:
@@ -40,7 +40,7 @@ class CheckProgress {
   const Clock::time_point began_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::string what_;  // empty: nothing was said yet
+  std::string what_;  // empty until the first update
   size_t done_ = 0, of_ = 0;
   bool shown_ = false, ended_ = false;
   std::thread printer_;

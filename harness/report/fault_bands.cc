@@ -22,8 +22,8 @@ using checkers::Value;
 
 struct Meaning {
   Effect effect;
-  Effect begins;  // the kind of band that it begins, or …
-  bool ends;      // … ends
+  Effect begins;  // the kind of band that it affects
+  bool ends;      // true: it ends that band; false: it begins it
   std::string_view text;
 };
 constexpr Meaning kMeanings[] = {
@@ -47,7 +47,7 @@ constexpr Meaning kMeanings[] = {
     {Effect::kDiskGood, Effect::kDiskBad, true, ""},
 };
 
-// Nodes as faults name them: {"nodes":["n1"]}; in histories of others also ["n1"], "n1" or {"n1": whatever}.
+// The nodes that a fault names: {"nodes":["n1"]}, and in foreign histories also ["n1"], "n1" or {"n1": anything}.
 std::vector<std::string> targets_of(const History& history, const Value& value) {
   const Value& named = value["nodes"].is_list() ? value["nodes"] : value;
   std::vector<std::string> targets;
@@ -55,7 +55,7 @@ std::vector<std::string> targets_of(const History& history, const Value& value) 
   for (const Value& node : named.list()) {
     if (node.is_string()) targets.push_back(node.string());
   }
-  const bool other = !value["nodes"].is_list() && history.test.nodes.empty();  // ours may tell more than nodes there
+  const bool other = !value["nodes"].is_list() && history.test.nodes.empty();  // our own maps have other keys
   for (const auto& [node, what] : named.map()) {
     if (other) targets.push_back(node);
   }
@@ -64,7 +64,7 @@ std::vector<std::string> targets_of(const History& history, const Value& value) 
 
 using Cuts = std::set<std::pair<std::string, std::string>>;  // from, to
 
-// {"cuts":[["n1","n2"]]}; Jepsen writes for each node whom it does not hear: {"n2" #{"n1"}}, perhaps behind a word.
+// We write {"cuts":[["n1","n2"]]}. Jepsen maps each node to those it cannot hear: [:isolated {"n2" #{"n1"}}].
 Cuts cuts_of(const Value& value) {
   Cuts cuts;
   for (const Value& cut : value["cuts"].list()) {
@@ -76,6 +76,27 @@ Cuts cuts_of(const Value& value) {
     for (const Value& from : unheard.list()) cuts.emplace(from.string(), node);
   }
   return cuts;
+}
+
+// The side of each node, counted from the largest side. A side is a group of nodes that all hear each other, and that
+// have no contact both ways with any other node. Empty if the nodes do not fall into such groups, as with a bridge.
+std::map<std::string, int> sides_of(const std::vector<std::string>& nodes, const Cuts& cuts) {
+  std::vector<std::vector<std::string>> groups;
+  for (const std::string& node : nodes) {
+    std::vector<std::string> group = nodes;
+    std::erase_if(group, [&](const auto& other) {
+      return cuts.contains({node, other}) || cuts.contains({other, node});
+    });
+    if (std::find(groups.begin(), groups.end(), group) == groups.end()) groups.push_back(std::move(group));
+  }
+  std::stable_sort(groups.begin(), groups.end(), [](const auto& a, const auto& b) { return a.size() > b.size(); });
+  std::map<std::string, int> sides;
+  for (size_t side = 0; side < groups.size(); ++side) {
+    for (const std::string& node : groups[side]) {
+      if (!sides.emplace(node, static_cast<int>(side)).second) return {};
+    }
+  }
+  return sides;
 }
 
 class Bands {
@@ -95,7 +116,7 @@ class Bands {
     if (targets.empty()) targets = meaning->ends ? with_nobody(nodes_) : std::vector<std::string>{""};
     if (meaning->ends) return end(kind, targets, event, done);
     for (const std::string& node : targets) begin(kind, node, event, std::string(meaning->text));
-    // They last as long as they are under way.
+    // Joining and leaving end when their command has finished.
     if (done && (effect == Effect::kJoins || effect == Effect::kLeaves)) {
       end(kind, targets, event, done);
       if (effect == Effect::kLeaves) {
@@ -115,6 +136,7 @@ class Bands {
   // Exactly these cuts are in force from now on.
   void cut(const Event& event) {
     const Cuts cuts = cuts_of(event.value);
+    const std::map<std::string, int> sides = sides_of(nodes_, cuts);
     for (const std::string& node : nodes_) {
       std::vector<std::string> heard, hearing;
       for (const std::string& other : nodes_) {
@@ -131,11 +153,12 @@ class Bands {
       };
       begin("cut", node, event,
             heard == hearing ? fmt::format("in touch with {}", names(heard))
-                             : fmt::format("hears {}, is heard by {}", names(heard), names(hearing)));
+                             : fmt::format("hears {}, is heard by {}", names(heard), names(hearing)),
+            sides.contains(node) ? std::optional(sides.at(node)) : std::nullopt);
     }
   }
 
-  // Of faults that nobody knows, there is only their name to tell. Jepsen's come in pairs of start and stop.
+  // An unknown fault is shown by its name. Jepsen's faults come in pairs of start and stop.
   void unknown(const Event& event, bool done) {
     if (checkers::is_look(event.f)) return;
     constexpr std::string_view kStart = "start", kStop = "stop";
@@ -145,15 +168,16 @@ class Bands {
     if (!event.f.starts_with(kStart)) end("fault" + name, {""}, event, done);
   }
 
-  void begin(const std::string& kind, const std::string& node, const Event& at, const std::string& text) {
+  void begin(const std::string& kind, const std::string& node, const Event& at, const std::string& text,
+             std::optional<int> side = {}) {
     const auto [place, is_new] = latest_.try_emplace({kind, node}, bands_.size());
     if (!is_new) {
       FaultBand& open = bands_[place->second];
-      if (open.to == nullptr && open.text == text) return;  // now it is done
+      if (open.to == nullptr && open.text == text && open.side == side) return;  // the second record of the same action
       if (open.to == nullptr) open.to = &at;
       place->second = bands_.size();
     }
-    bands_.push_back({node, kind.starts_with("fault") ? "fault" : kind, &at, nullptr, text});
+    bands_.push_back({node, kind.starts_with("fault") ? "fault" : kind, &at, nullptr, text, side});
   }
 
   void end(const std::string& kind, const std::vector<std::string>& nodes, const Event& at, bool done) {
@@ -168,7 +192,7 @@ class Bands {
   const History& history_;
   std::vector<std::string> nodes_;
   std::vector<FaultBand> bands_;
-  std::map<std::pair<std::string, std::string>, size_t> latest_;  // by kind and node: those whose end is not done
+  std::map<std::pair<std::string, std::string>, size_t> latest_;  // the open bands, by kind and node
 };
 
 }  // namespace
@@ -197,7 +221,7 @@ std::vector<std::string> nodes_of(const checkers::History& history) {
 
 std::vector<FaultBand> fault_bands(const checkers::History& history) {
   Bands bands(history);
-  // Each action has two records. Ours say which is which; of others the second of the same name is the end.
+  // Each action has two records. Ours mark the second as done; in foreign histories it is the next with the same name.
   std::set<std::string> begun;
   for (const Event& event : history.events) {
     if (event.process != checkers::kNemesisProcess) continue;

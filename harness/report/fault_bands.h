@@ -1,6 +1,7 @@
-// The faults of a history as pictures show them: from when to when something was wrong with which node.
+// The faults of a history as pictures show them: a band for each node and period in which a fault affected it.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,18 +10,20 @@
 namespace harness {
 
 struct FaultBand {
-  std::string node;  // empty: none in particular, or all
-  std::string kind;  // the effect as checkers know it ("cut", "down", "paused" …); "fault" where nobody knows it
+  std::string node;  // empty: no particular node
+  std::string kind;  // the name of the effect ("cut", "down", "paused" …), or "fault" if it is unknown
   const checkers::Event* from = nullptr;
   const checkers::Event* to = nullptr;  // null: until the end
-  std::string text;                     // for people: "hears n2 only"
+  std::string text;                     // for people: "in touch with n2"
+  // The node's side of a partition, the largest side first. Empty if the cuts do not divide the nodes into sides.
+  std::optional<int> side = {};
 };
 
-// Those of the test record, and others that faults name.
+// The nodes of the test record, then any others that faults name.
 std::vector<std::string> nodes_of(const checkers::History& history);
 
-// In order of their beginning. A fault counts from the command on, and until its end is done: in between, either may be
-// so.
+// In order of their beginning. A band lasts from the command that begins the fault until the command that ends it has
+// finished.
 std::vector<FaultBand> fault_bands(const checkers::History& history);
 
 }  // namespace harness

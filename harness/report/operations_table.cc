@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 #include "harness/base/duration.h"
 
@@ -12,7 +13,7 @@ using checkers::Value;
 
 namespace {
 
-// Of the last result of `checker`; null if it did not run.
+// Null if the checker did not run.
 const Value& details_of(const checkers::Judgement& judgement, std::string_view checker) {
   static const Value kNone;
   for (const checkers::Result& result : judgement.results) {
@@ -32,9 +33,14 @@ class Table {
     for (const auto& row : rows_) {
       for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width_of(row[i]));
     }
+    // In a narrow window the first column gives way, and its text is wrapped.
+    const int others = std::accumulate(widths.begin() + 1, widths.end(), 2 * static_cast<int>(widths.size()));
+    widths[0] = std::min(widths[0], std::max(terminal.width() - others, kLeastWidth));
     terminal.print_line("");
     for (size_t r = 0; r < rows_.size(); ++r) {
-      std::string line = "  " + pad(rows_[r][0], widths[0]);
+      std::string line = "  " + wrap(on_one_line(rows_[r][0]), 2, 2 + widths[0]);
+      const size_t last_line = line.rfind('\n') + 1;  // 0 if there is only one
+      line = line.substr(0, last_line) + pad(line.substr(last_line), 2 + widths[0]);
       for (size_t i = 1; i < rows_[r].size(); ++i) line += "  " + pad_left(rows_[r][i], widths[i]);
       line.erase(line.find_last_not_of(' ') + 1);
       terminal.print_line(terminal.paint(r == 0 ? Colour::kDim : Colour::kNone, line));
@@ -42,6 +48,7 @@ class Table {
   }
 
  private:
+  static constexpr int kLeastWidth = 9;
   std::vector<std::vector<std::string>> rows_;
 };
 
@@ -52,7 +59,7 @@ std::string latency(const Value& quantiles, std::string_view name) {
 
 std::string percent(int64_t part, int64_t all) {
   if (all == 0) return "–";
-  // Rounded down: 100 % is said only of all.
+  // Never rounded up to 100 %.
   double share = static_cast<double>(part) * 100 / static_cast<double>(all);
   return fmt::format("{:.1f} %", part == all ? 100.0 : std::min(share, 99.9));
 }
@@ -84,23 +91,23 @@ void print_places(Terminal& terminal, const Value& places) {
   table.print(terminal);
 }
 
-// A block for each second, or each few of them, as high as the share that was answered.
+// A bar chart in one line: the height of a block is the share of operations answered in its second or seconds.
 void print_seconds(Terminal& terminal, const Value& seconds) {
-  constexpr size_t kBlocks = 60;
+  const auto most_blocks = static_cast<size_t>(std::min(terminal.width() - 12, 60));
   const std::vector<std::string_view> blocks = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   const checkers::List &operations = seconds["operations"].list(), &answered = seconds["answered"].list();
   if (operations.size() < 2) return;
-  const size_t width = (operations.size() + kBlocks - 1) / kBlocks;
+  const size_t width = (operations.size() + most_blocks - 1) / most_blocks;
   std::string line;
   double lowest = 2;
-  std::string told;
+  std::string least;
   for (size_t begin = 0; begin < operations.size(); begin += width) {
     int64_t all = 0, done = 0;
     for (size_t second = begin; second < std::min(begin + width, operations.size()); ++second) {
       all += operations[second].integer();
       done += answered[second].integer();
     }
-    const size_t highest = blocks.size() - 1;  // of all, and of nothing less
+    const size_t highest = blocks.size() - 1;  // only for 100 %
     const size_t height =
         all == done ? highest
                     : std::min(static_cast<size_t>(done) * blocks.size() / static_cast<size_t>(all), highest - 1);
@@ -108,12 +115,14 @@ void print_seconds(Terminal& terminal, const Value& seconds) {
     const double share = all == 0 ? 1 : static_cast<double>(done) / static_cast<double>(all);
     if (share >= lowest) continue;
     lowest = share;
-    told = fmt::format("{} at {} s", percent(done, all), begin);
+    least = fmt::format("{} at {} s", percent(done, all), begin);
   }
   terminal.print_line("");
-  terminal.print_line("  " + terminal.paint(Colour::kDim, "answered") + "  " + line + "  " +
-                      (width == 1 ? "by the second" : fmt::format("by {} seconds", width)) +
-                      (lowest < 1 ? ", least " + told : ""));
+  const std::string legend =
+      (width == 1 ? "by the second" : fmt::format("by {} seconds", width)) + (lowest < 1 ? ", least " + least : "");
+  const bool fits = 14 + width_of(line) + width_of(legend) <= terminal.width();
+  terminal.print_line("  " + terminal.paint(Colour::kDim, "answered") + "  " + line + (fits ? "  " : pad("\n", 13)) +
+                      legend);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The figures of a run as a table: operations by kind with outcomes and latencies, and what was answered on which side
-// of a partition.
+// The tables of a run: outcomes and latencies for each kind of operation, and the share of operations that were
+// answered on each side of a partition.
 #pragma once
 
 #include "checkers/verdict.h"
@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// Out of the details of the checkers stats and availability; nothing is printed where they did not run.
+// The figures come from the checkers stats and availability. If those did not run, nothing is printed.
 void print_operations_table(Terminal& terminal, const checkers::Judgement& judgement);
 
 }  // namespace harness

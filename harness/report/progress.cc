@@ -11,7 +11,7 @@ namespace harness {
 namespace {
 
 constexpr std::chrono::milliseconds kRateWindow{1'000};
-constexpr int kPhaseColumn = 20;  // "converging"
+constexpr int kPhaseColumn = 20;  // "stopping the nodes"
 
 }  // namespace
 
@@ -25,8 +25,9 @@ void Progress::update(const State& state) {
     next_ = now + kRedraw;
     terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(text(state), terminal_.columns() - 1)));
     shown_ = true;
-  } else {
+  } else if (detail_ == Detail::kFull || now - last_plain_line_ >= kBriefInterval) {
     next_ = now + kPlainInterval;
+    last_plain_line_ = now;
     terminal_.print_line(text(state));
   }
 }

@@ -1,5 +1,4 @@
-// What a run is doing, while it does it: on a terminal one line that is printed over and over, in a pipe a plain line
-// every few seconds.
+// Shows what a run is doing. A terminal gets one line that is redrawn; a pipe gets a plain line every few seconds.
 #pragma once
 
 #include <chrono>
@@ -20,24 +19,26 @@ class Progress {
     int64_t ok = 0;
     int64_t fail = 0;
     int64_t info = 0;
-    std::string fault;   // in force; empty: none
+    std::string fault;   // the faults in force, if any
     std::string detail;  // "3 keys differ", …
   };
 
-  explicit Progress(Terminal& terminal) : terminal_(terminal) {}
+  // With Detail::kBrief a pipe gets a line only every kBriefInterval, and none when the phase changes.
+  explicit Progress(Terminal& terminal, Detail detail = Detail::kFull) : terminal_(terminal), detail_(detail) {}
   ~Progress() { clear(); }
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  // Call often: it prints when it is time, and at once when the phase changes.
+  // Call it often: it decides by itself when to print.
   void update(const State& state);
-  // A line of its own, that stays.
+  // Prints a line that stays.
   void note(const std::string& text);
-  // Takes the overprinted line away.
+  // Erases the redrawn line.
   void clear();
 
   static constexpr std::chrono::milliseconds kRedraw{100};
   static constexpr std::chrono::milliseconds kPlainInterval{5'000};
+  static constexpr std::chrono::milliseconds kBriefInterval{15'000};
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -45,12 +46,14 @@ class Progress {
   void measure_rate(const State& state, Clock::time_point now);
 
   Terminal& terminal_;
+  const Detail detail_;
+  Clock::time_point last_plain_line_ = Clock::now();
   std::string phase_;
   bool shown_ = false;
   Clock::time_point next_{};
   Clock::time_point measured_{};
   int64_t operations_then_ = 0;
-  double rate_ = 0;  // operations a second of late
+  double rate_ = 0;  // recent operations per second
 };
 
 }  // namespace harness

@@ -25,7 +25,7 @@ void print_event(Terminal& terminal, const Event& event) {
   if (!event.key.empty()) line += " of " + event.key;
   if (!event.value.is_null()) line += "  " + to_json(event.value);
   if (!event.fields.is_null()) line += "  " + to_json(event.fields);
-  terminal.print_line("     " + terminal.paint(Colour::kDim, wrap(line, 35)));
+  terminal.print_line("     " + terminal.paint(Colour::kDim, wrap(on_one_line(line), 35, terminal.width())));
 }
 
 }  // namespace
@@ -39,8 +39,8 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
           Colour::kBold,
           fmt::format("Proof {} of {} by {}: {}", ++number, with_commas(static_cast<int64_t>(result.witnesses.size())),
                       result.checker, witness.anomaly)));
-      if (!witness.key.empty()) terminal.print_line("     key " + witness.key);
-      terminal.print_line("     " + wrap(witness.explanation, 5));
+      if (!witness.key.empty()) terminal.print_line("     key " + wrap(on_one_line(witness.key), 9, terminal.width()));
+      terminal.print_line("     " + wrap(witness.explanation, 5, terminal.width()));
       std::vector<int64_t> indices = witness.events;
       std::sort(indices.begin(), indices.end());
       for (const int64_t index : indices) {

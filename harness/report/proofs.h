@@ -1,5 +1,4 @@
-// The violations of a judgement at full length: beside each explanation the very lines of the history that it speaks
-// of, so that it can be checked without looking anything up.
+// `harness check --explain`: each violation with the lines of the history that its explanation refers to.
 #pragma once
 
 #include "checkers/verdict.h"
@@ -7,7 +6,7 @@
 
 namespace harness {
 
-// Every witness of every result, also of those that were reported or undecided; nothing where there is none.
+// Prints every witness, including those of reported and unknown results.
 void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, const checkers::History& history);
 
 }  // namespace harness

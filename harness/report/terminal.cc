@@ -4,6 +4,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <random>
 #include <string>
 
 namespace harness {
@@ -22,26 +24,44 @@ std::string_view code_of(Colour colour) {
     case Colour::kNone:
       return "";
     case Colour::kBold:
-      return "\x1b[1m";
+      return "[1m";
     case Colour::kDim:
-      return "\x1b[2m";
+      return "[2m";
     case Colour::kGreen:
-      return "\x1b[32m";
+      return "[32m";
     case Colour::kRed:
-      return "\x1b[1;31m";
+      return "[1;31m";
     case Colour::kYellow:
-      return "\x1b[33m";
+      return "[33m";
     case Colour::kCyan:
-      return "\x1b[36m";
+      return "[36m";
   }
   return "";
 }
 
 bool starts_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; }
 
-// Bytes of the escape sequence at the beginning of `text`, 0 if there is none.
+// paint() writes this in place of ESC, and printing turns it back. It is random, so that no text of a node can hold it.
+const std::string& own_escape() {
+  static const std::string escape = [] {
+    std::random_device random;
+    return "\x1b" + std::to_string(random()) + std::to_string(random());
+  }();
+  return escape;
+}
+
+std::string bytes_to_print(std::string_view text) {
+  std::string bytes;
+  for (size_t at = text.find(own_escape()); at != std::string_view::npos; at = text.find(own_escape())) {
+    bytes += defused(text.substr(0, at)) + '\x1b';
+    text.remove_prefix(at + own_escape().size());
+  }
+  return bytes + defused(text);
+}
+
+// The length in bytes of the colour code at the start of `text`, or 0 if there is none.
 size_t escape_length(std::string_view text) {
-  if (text.size() < 2 || text[0] != '\x1b' || text[1] != '[') return 0;
+  if (!text.starts_with(own_escape())) return 0;
   size_t end = text.find('m');
   return end == std::string_view::npos ? 0 : end + 1;
 }
@@ -50,7 +70,7 @@ size_t escape_length(std::string_view text) {
 constexpr int kLongestWord = 500;
 
 void wrap_line(std::string& out, std::string_view line, int indent, int width, int& column) {
-  // A list item's or paragraph's own indentation is kept for its further lines.
+  // If the line is indented, its continuation lines are too.
   size_t own = line.find_first_not_of(' ');
   if (own == std::string_view::npos) own = line.size();
   out.append(own, ' ');
@@ -89,34 +109,24 @@ int Terminal::columns() const {
   return kTextColumns;
 }
 
+int Terminal::width() const { return std::clamp(columns(), kLeastColumns, kTextColumns); }
+
 void Terminal::print(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stream_);
-  std::fflush(stream_);
+  constexpr std::string_view kEraseLine = "\r\x1b[K";
+  const size_t cursor = text.starts_with(kEraseLine) ? kEraseLine.size() : text.starts_with('\r') ? 1 : 0;
+  write(std::string(text.substr(0, cursor)) + bytes_to_print(text.substr(cursor)));
 }
 
-void Terminal::print_line(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stream_);
-  std::fputc('\n', stream_);
+void Terminal::print_line(std::string_view text) { write(bytes_to_print(text) + '\n'); }
+
+void Terminal::write(const std::string& bytes) {
+  std::fwrite(bytes.data(), 1, bytes.size(), stream_);
   std::fflush(stream_);
 }
 
 std::string Terminal::paint(Colour colour, std::string_view text) const {
   if (!colours_ || colour == Colour::kNone) return std::string(text);
-  return std::string(code_of(colour)) + std::string(text) + "\x1b[0m";
-}
-
-std::string defused(std::string_view text) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const auto next = static_cast<unsigned char>(i + 1 < text.size() ? text[i + 1] : '\0');
-    if (byte == '\r' && next == '\n') continue;
-    const bool two = byte == 0xC2 && next >= 0x80 && next < 0xA0;  // U+0080 to U+009F
-    const bool control = two || byte == 0x7F || (byte < 0x20 && byte != '\n' && byte != '\t');
-    out += control ? std::string_view("�") : text.substr(i, 1);
-    i += two;
-  }
-  return out;
+  return own_escape() + std::string(code_of(colour)) + std::string(text) + own_escape() + "[0m";
 }
 
 int width_of(std::string_view text) {

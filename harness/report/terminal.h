@@ -1,14 +1,20 @@
-// Where people read: a stream, and what it can show. Colours only on a terminal, and not where NO_COLOR is set
-// (no-color.org) or TERM is dumb.
+// Output for people. Colours are used only on a terminal, and not where NO_COLOR is set (no-color.org) or TERM is dumb.
+//
+// Everything that is printed here is defused (harness/base/printable.h), so callers may pass on any text from a history
+// or a node. Only the colours of paint() get through.
 #pragma once
 
 #include <cstdio>
 #include <string>
 #include <string_view>
 
+#include "harness/base/printable.h"
+
 namespace harness {
 
 enum class Colour { kNone, kBold, kDim, kGreen, kRed, kYellow, kCyan };
+
+enum class Detail { kBrief, kFull };  // of a run's output: the default, or with -v
 
 class Terminal {
  public:
@@ -18,32 +24,36 @@ class Terminal {
       : stream_(stream), interactive_(interactive), colours_(colours) {}
 
   bool interactive() const { return interactive_; }
-  int columns() const;  // of the window now; kTextColumns if it is none
+  int columns() const;  // of the window; kTextColumns for a file or a pipe
+  int width() const;    // at which text is wrapped: columns(), within kLeastColumns and kTextColumns
+
+  // A status line may begin with "\r" or "\r\x1b[K", to replace the line that the cursor is on.
   void print(std::string_view text);
   void print_line(std::string_view text);
 
-  // `text` in a colour, or as it is.
+  // Marks `text` to be printed in a colour. The result is for print() and print_line() only.
   std::string paint(Colour colour, std::string_view text) const;
 
   static constexpr int kTextColumns = 100;
+  static constexpr int kLeastColumns = 40;
 
  private:
+  void write(const std::string& bytes);
+
   std::FILE* stream_;
   bool interactive_;
   bool colours_;
 };
 
-// Text that others wrote, without what a terminal would obey: control characters but line ends and tabs become "�".
-std::string defused(std::string_view text);
-// Columns that a text takes: UTF-8 characters, colours not counted.
+// The columns that a text takes: its UTF-8 characters, without colours.
 int width_of(std::string_view text);
-// Filled with spaces on the right (left) to `width` columns.
+// Fills with spaces on the right (left) up to `width` columns.
 std::string pad(std::string_view text, int width);
 std::string pad_left(std::string_view text, int width);
-// Cut to `width` columns, with "…" at the end if something is missing. Plain text only.
+// Cuts plain text to `width` columns, and ends it with "…" if something was cut.
 std::string clip(std::string_view text, int width);
-// Words in lines of at most `width` columns; every line but the first begins with `indent` spaces. Line breaks in the
-// text stay; a word of more than 500 characters is clipped.
-std::string wrap(std::string_view text, int indent, int width = Terminal::kTextColumns);
+// Breaks text that starts at column `indent` into lines of at most `width` columns, and indents the further lines. Line
+// breaks in the text stay. A word is never broken, but clipped after 500 characters.
+std::string wrap(std::string_view text, int indent, int width = Terminal(stdout).width());
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 
 #include "harness/base/duration.h"
 #include "harness/report/operations_table.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -17,12 +18,15 @@ namespace {
 
 constexpr int kNameColumn = 13;     // names of checkers and facts
 constexpr int kVerdictColumn = 12;  // "✗ INVALID"
+constexpr int kTextColumn = 2 + kVerdictColumn + kNameColumn;
 
 struct Look {
   std::string_view mark;
   std::string_view word;
   Colour colour;
 };
+
+constexpr Look kAllowedLoss = {"!", "allowed", Colour::kYellow};
 
 Look look_of(Verdict verdict) {
   switch (verdict) {
@@ -61,48 +65,81 @@ std::string evidence_text(const std::vector<checkers::Evidence>& evidence) {
   return fmt::format("{}", fmt::join(parts, " · "));
 }
 
-void print_result(Terminal& terminal, const checkers::Result& result) {
-  const int indent = 2 + kVerdictColumn + kNameColumn;
-  Look look = look_of(result.verdict);
-  std::string label = pad(fmt::format("{} {}", look.mark, look.word), kVerdictColumn);
-  std::string name = pad(result.checker, kNameColumn);
-  if (name.back() != ' ') name += ' ';  // a long one
-  const int beyond = width_of(name) - kNameColumn;
-  terminal.print_line("  " + terminal.paint(look.colour, label) + name +
-                      wrap(result.summary, indent, Terminal::kTextColumns - beyond));
-  std::string evidence = evidence_text(result.evidence);
-  if (!evidence.empty()) {
-    terminal.print_line(std::string(static_cast<size_t>(indent), ' ') +
-                        terminal.paint(Colour::kDim, wrap(evidence, indent)));
+// The longest beginning of a summary that ends with a clause and fits in `width`; at least the first clause.
+std::string first_clauses(const std::string& summary, int width) {
+  if (width_of(summary) <= width) return summary;
+  std::string kept = summary;
+  int open_brackets = 0;
+  for (size_t i = 0; i + 1 < summary.size(); ++i) {
+    const std::string_view next(summary.data() + i, 2);
+    if (open_brackets == 0 && (next == "; " || next == ": " || next == ", " || next == " (")) {
+      if (kept != summary && width_of(std::string_view(summary.data(), i)) > width) break;
+      kept = summary.substr(0, i);
+    }
+    open_brackets += summary[i] == '(' ? 1 : summary[i] == ')' ? -1 : 0;
   }
+  return kept;
+}
+
+// "  ✓ valid     cart         TEXT", with TEXT wrapped in its column.
+void print_row(Terminal& terminal, const Look& look, const std::string& checker, const std::string& text) {
+  const std::string label =
+      pad(look.mark.empty() ? look.word : fmt::format("{} {}", look.mark, look.word), kVerdictColumn);
+  const std::string name = pad(checker + " ", kNameColumn);
+  terminal.print_line("  " + terminal.paint(look.colour, label) + name +
+                      wrap(text, kTextColumn, terminal.width() - (width_of(name) - kNameColumn)));
+}
+
+void print_result(Terminal& terminal, const checkers::Result& result, const std::string& name, Detail detail) {
+  const bool lossy = has_allowed_loss(result);
+  const bool passed = !lossy && (result.verdict == Verdict::kValid || result.verdict == Verdict::kReported);
+  const bool shortened = detail == Detail::kBrief && passed && result.checker != "messages";  // its figures are a score
+  const std::string summary = on_one_line(result.summary);
+  print_row(terminal, lossy ? kAllowedLoss : look_of(result.verdict), name,
+            shortened ? first_clauses(summary, terminal.width() - kTextColumn) : summary);
+  if (detail == Detail::kBrief || result.evidence.empty()) return;
+  terminal.print_line(pad("", kTextColumn) + terminal.paint(Colour::kDim, wrap(evidence_text(result.evidence),
+                                                                               kTextColumn, terminal.width())));
 }
 
 std::string where(const checkers::Witness& witness) {
   std::vector<std::string> parts;
-  if (!witness.key.empty()) parts.push_back("key " + witness.key);
+  if (!witness.key.empty()) parts.push_back("key " + on_one_line(witness.key));
   if (!witness.replicas.empty()) parts.push_back(fmt::format("replicas {}", fmt::join(witness.replicas, " ")));
   if (!witness.events.empty()) parts.push_back(fmt::format("events {}", fmt::join(witness.events, ", ")));
   return fmt::format("{}", fmt::join(parts, " · "));
 }
 
-void print_witnesses(Terminal& terminal, const checkers::Result& result) {
+void print_witnesses(Terminal& terminal, const checkers::Result& result, const std::string& name) {
   const bool invalid = result.verdict == Verdict::kInvalid;
+  const int width = terminal.width();
   if (result.witnesses.empty()) return;
-  heading(terminal, fmt::format("{} {}", result.checker, invalid ? "is violated" : "saw, without judging it"));
+  heading(terminal, fmt::format("{} {}", name, invalid ? "is violated" : "saw this, but could not judge it"));
   if (!result.promise.empty())
-    terminal.print_line("  " + terminal.paint(Colour::kDim, wrap("promise: " + result.promise, 2)));
+    terminal.print_line("  " + terminal.paint(Colour::kDim, wrap("promise: " + result.promise, 2, width)));
   constexpr int kShown = 2;  // the report and results.json have more
   int number = 0;
   for (const checkers::Witness& witness : result.witnesses) {
     if (number == kShown) break;
-    terminal.print_line("");
-    terminal.print_line(fmt::format("  {}. ", ++number) +
-                        terminal.paint(invalid ? Colour::kRed : Colour::kYellow, witness.anomaly) + "  " +
-                        wrap(where(witness), 5, Terminal::kTextColumns - 5 - width_of(witness.anomaly)));
-    terminal.print_line("     " + wrap(witness.explanation, 5));
+    const std::string anomaly = terminal.paint(invalid ? Colour::kRed : Colour::kYellow, witness.anomaly);
+    terminal.print_line(fmt::format("\n  {}. {}", ++number, wrap(anomaly + "  " + where(witness), 5, width)));
+    terminal.print_line("     " + wrap(witness.explanation, 5, width));
   }
   const int64_t more = std::max(result.violations, static_cast<int64_t>(result.witnesses.size())) - number;
   if (more > 0) terminal.print_line(fmt::format("\n  and {} more of the kind", with_commas(more)));
+}
+
+// A valid run that lost data gets no green tick: the loss is its headline.
+void print_headline(Terminal& terminal, Verdict verdict, const std::string& losses) {
+  const Look look = look_of(verdict);
+  const std::string_view meaning = verdict == Verdict::kValid     ? "no violation of what was promised was found"
+                                   : verdict == Verdict::kInvalid ? "a promise was broken; the proof is above"
+                                                                  : "there was too little evidence for a verdict";
+  const std::string label = terminal.paint(look.colour, fmt::format("{} {}", look.mark, look.word));
+  const std::string headline = verdict == Verdict::kValid && !losses.empty()
+                                   ? terminal.paint(Colour::kYellow, "! valid, with losses  " + losses)
+                                   : fmt::format("{}  {}", label, meaning);
+  terminal.print_line("\n  " + wrap(headline, 2, terminal.width()));
 }
 
 }  // namespace
@@ -110,42 +147,36 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result) {
 void print_facts(Terminal& terminal, const std::vector<Fact>& facts) {
   for (const Fact& fact : facts) {
     if (fact.value.empty()) continue;
+    const bool to_copy = fact.name == "again" || fact.name == "story" || fact.name == "store" || fact.name == "report";
     terminal.print_line("  " + terminal.paint(Colour::kDim, pad(fact.name, kNameColumn)) +
-                        wrap(fact.value, 2 + kNameColumn));
+                        (to_copy ? fact.value : wrap(fact.value, 2 + kNameColumn, terminal.width())));
   }
 }
 
-void print_promises(Terminal& terminal, const std::vector<Promise>& promises) {
+void print_promises(Terminal& terminal, const std::vector<Promise>& promises, const checkers::TestInfo& test) {
   heading(terminal, "What this run promises");
-  for (const Promise& promise : promises) {
-    Look look = look_of(promise.status);
-    terminal.print_line("  " + terminal.paint(look.colour, pad(look.word, kVerdictColumn)) +
-                        pad(promise.checker, kNameColumn) + wrap(promise.text, 2 + kVerdictColumn + kNameColumn));
-  }
+  for (const Promise& promise : promises)
+    print_row(terminal, look_of(promise.status), shown_name(promise.checker, test), promise.text);
 }
 
-void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes) {
+void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes,
+                     const checkers::TestInfo& test, Detail detail) {
   heading(terminal, "Verdict");
   for (const checkers::Result& result : judgement.results) {
-    const bool in_table = (result.checker == "stats" || result.checker == "availability") &&
-                          result.verdict == Verdict::kReported && !result.details.map().empty();
-    if (!in_table) print_result(terminal, result);
+    const bool is_table = result.checker == "stats" || (result.checker == "availability" && detail == Detail::kFull);
+    if (is_table && result.verdict == Verdict::kReported && !result.details.map().empty()) continue;
+    print_result(terminal, result, shown_name(result.checker, test), detail);
   }
-  print_operations_table(terminal, judgement);
-  // What was merely reported needs its story only if nothing worse has to be told.
+  if (detail == Detail::kFull) print_operations_table(terminal, judgement);
+  // The witnesses of an unknown result are shown only if there is no violation to show.
   const bool any_invalid = judgement.verdict == Verdict::kInvalid;
   for (const checkers::Result& result : judgement.results) {
     if (result.verdict == Verdict::kInvalid || (!any_invalid && result.verdict == Verdict::kUnknown))
-      print_witnesses(terminal, result);
+      print_witnesses(terminal, result, shown_name(result.checker, test));
   }
-  Look look = look_of(judgement.verdict);
-  std::string_view meaning = judgement.verdict == Verdict::kValid     ? "no violation of what was promised was found"
-                             : judgement.verdict == Verdict::kInvalid ? "a promise was broken; the proof is above"
-                                                                      : "not enough was seen for a verdict";
-  terminal.print_line("");
-  terminal.print_line("  " + terminal.paint(look.colour, fmt::format("{} {}", look.mark, look.word)) + "  " +
-                      std::string(meaning));
-  for (const std::string& note : notes) terminal.print_line("  " + terminal.paint(Colour::kYellow, wrap(note, 2)));
+  print_headline(terminal, judgement.verdict, allowed_losses(judgement, test));
+  for (const std::string& note : notes)
+    terminal.print_line("  " + terminal.paint(Colour::kYellow, wrap(note, 2, terminal.width())));
 }
 
 }  // namespace harness

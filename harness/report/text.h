@@ -1,4 +1,4 @@
-// What a run says to people: what is about to happen, and what came of it.
+// What a run prints: its settings, its promises and its verdict.
 #pragma once
 
 #include <string>
@@ -9,18 +9,22 @@
 
 namespace harness {
 
-// A small table of facts: "cluster   5 nodes, …". Empty values are left out.
+// A row of a small table: "cluster   5 nodes, …".
 struct Fact {
   std::string name;
   std::string value;
 };
+// Facts without a value are left out. Commands and paths (the facts again, story, store and report) are never wrapped,
+// so that they can be copied.
 void print_facts(Terminal& terminal, const std::vector<Fact>& facts);
 
 // What the run promises, what it expects to see, and what it does not judge.
-void print_promises(Terminal& terminal, const std::vector<checkers::Promise>& promises);
+void print_promises(Terminal& terminal, const std::vector<checkers::Promise>& promises,
+                    const checkers::TestInfo& test = {});
 
-// A verdict per checker with its evidence, the witnesses of violations, the table of operations, and the verdict of the
-// whole. `notes` are said beside it ("interrupted by SIGINT").
-void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes);
+// A row for each checker, the first witnesses of each violation, and the verdict of the whole with `notes` below it.
+// Detail::kFull adds the evidence and the tables of operations, and shortens no summary.
+void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, const std::vector<std::string>& notes,
+                     const checkers::TestInfo& test = {}, Detail detail = Detail::kFull);
 
 }  // namespace harness

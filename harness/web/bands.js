@@ -1,8 +1,11 @@
-// Faults as rows of a picture: a row for each node, with more lines where several things are wrong with it at once.
+// Faults as rows of a picture: a row for each node, with more lines where its faults overlap.
 
 import { timeText } from "history";
+import { labelOf } from "sides";
 
-/** @typedef {{node: string, kind: string, from: number, to: number | null, text: string}} Band `node`: "" if it is none in particular */
+/** @typedef {{node: string, kind: string, from: number, to: number | null, text: string, side: number | null}} Band
+ * `node` is "" if the fault has no particular node.
+ */
 /** @typedef {{name: string, line: number, lines: number, bands: {band: Band, line: number}[]}} Row lines are counted from the top */
 
 /**
@@ -36,9 +39,10 @@ export function rowsOf(bands, nodes) {
  * @param {import("./history.js").History} history
  * @param {Band} band
  */
-export function bandText(history, { node, text, from, to }) {
+export function bandText(history, band) {
+  const { node, from, to } = band;
   const end = to === null ? "the end" : timeText(history, to);
-  return `${node === "" ? "" : `${node}: `}${text}, ${timeText(history, from)} to ${end}`;
+  return `${node === "" ? "" : `${node}: `}${labelOf(band)}, ${timeText(history, from)} to ${end}`;
 }
 
 /** @param {Row[]} rows */

@@ -1,23 +1,32 @@
-// How the run went, second by second: latencies, throughput, the share that was answered. These charts show the stretch of time
-// that the timeline shows; dragging over one of them shows that part. Another shows how replicas caught up after the faults.
+// The charts of a run: latencies, throughput and the share of answered operations, over the shaded periods of faults. They show
+// the same period as the timeline, and dragging over one zooms all. One more shows how replicas caught up after the faults.
 
 import { h } from "dom";
 import "dygraph.min";
+import { outcomes } from "history";
+import { latencyCharts } from "latencies";
 
 /** @typedef {import("./history.js").History} History */
 /** @typedef {import("./view.js").View} View */
 /** @typedef {import("./bands.js").Band} Band */
 /** @typedef {{checker: string, details: any}} Result */
-/** @typedef {{title: string, labels: string[], rows: (number | null)[][], options?: DygraphOptions, window?: [number, number]}} Chart
- * `window`: what it always shows
+/** @typedef {(number | null)[][]} Rows */
+/**
+ * @typedef {object} Chart
+ * @property {string} title
+ * @property {string[]} labels
+ * @property {string[]} [colours] of the lines; the default is NEUTRAL
+ * @property {Rows | ((from: number, to: number) => Rows)} rows a function is asked again whenever the period changes
+ * @property {DygraphOptions} [options]
+ * @property {[number, number]} [window] a fixed period, for a chart that does not follow the timeline
  */
 
-/** @param {number} operations each stretch of time should have some */
+/** @param {number} operations each bucket should get about 20 */
 const bucketsFor = (operations) => Math.min(Math.max(Math.round(operations / 20), 20), 240);
 
 /**
- * The middle of each stretch of time with the operations that began in it: latencies of answered ones, sorted, and how many had
- * which outcome.
+ * Divides the run into buckets of time. Each has its middle, the count of each outcome among the operations that began in it, and
+ * the sorted latencies of those that were answered.
  * @param {History} history
  * @param {View} view
  */
@@ -43,7 +52,7 @@ export function byTime(history, view) {
 }
 
 /**
- * In milliseconds; a microsecond at least, for the scale is logarithmic.
+ * In milliseconds, and never below a microsecond, because the scale is logarithmic.
  * @param {Float64Array} sorted
  * @param {number} share
  */
@@ -72,10 +81,11 @@ function chartsOf(history, view) {
     },
     {
       title: "Operations a second",
-      labels: ["all", "failed", "unknown"],
+      labels: ["ok", "failed", "unknown"],
+      colours: outcomes.map(({ colour }) => colour),
       rows: stretches.map(({ time, seconds, counts }) => [
         time,
-        counts.reduce((all, count) => all + count) / seconds,
+        counts[0] / seconds,
         counts[1] / seconds,
         counts[2] / seconds,
       ]),
@@ -93,7 +103,7 @@ function chartsOf(history, view) {
 }
 
 /**
- * Of the reads of each second, how many missed what was acknowledged before.
+ * For each second, the share of reads that missed an acknowledged write.
  * @param {{reads: number[], stale: number[]} | undefined} seconds
  * @returns {Chart[]}
  */
@@ -104,7 +114,7 @@ function staleness(seconds) {
 }
 
 /**
- * How many keys differed, and how many of them each node did not hold as most of their holders do in the end.
+ * How many keys differed between replicas, and for each node how many of them were not yet in their final state.
  * @param {{time: number, differing: number}[]} polls
  * @param {import("./replicas.js").Dump[]} dumps
  * @returns {Chart[]}
@@ -123,9 +133,10 @@ function catchingUp(polls, dumps) {
   ];
 }
 
-// Lines are told apart without their colours.
+// Dash patterns, so that lines differ in more than their colour.
 const strokes = [null, [6, 3], [2, 2], [8, 3, 2, 3], [10, 2]];
-const colours = ["--accent", "--good", "--unsure", "--bad", "--hint", "--faint", "--ink"];
+// For lines that mean neither success nor failure: no green and no red.
+const NEUTRAL = ["--accent", "--hint", "--faint", "--ink"];
 
 /**
  * @param {History} history
@@ -134,12 +145,13 @@ const colours = ["--accent", "--good", "--unsure", "--bad", "--hint", "--faint",
  * @param {{time: number, differing: number}[]} polls
  * @param {import("./replicas.js").Dump[]} dumps
  * @param {Result[]} results
+ * @param {Set<number>} contradicting the operations that show a violation
  */
-export function charts(history, view, bands, polls, dumps, results) {
+export function charts(history, view, bands, polls, dumps, results, contradicting) {
   const element = h("div", { class: "charts" });
   const faults = united(bands, view.last);
   const seen = () => [view.from / 1e6, view.to / 1e6];
-  /** @type {Dygraph[]} */
+  /** @type {(() => void)[]} each moves one chart to the period of the view */
   let moving = [];
 
   /**
@@ -147,10 +159,11 @@ export function charts(history, view, bands, polls, dumps, results) {
    * @param {HTMLElement} place
    * @param {HTMLElement} legend
    */
-  function draw({ labels, rows, options, window: always }, place, legend) {
+  function draw({ labels, colours = NEUTRAL, rows, options, window: always }, place, legend) {
     const style = getComputedStyle(element);
     const colour = (/** @type {string} */ name) => style.getPropertyValue(name);
-    const drawn = new window.Dygraph(place, rows, {
+    const rowsNow = () => (Array.isArray(rows) ? rows : rows(view.from, view.to));
+    const drawn = new window.Dygraph(place, rowsNow(), {
       labels: ["s", ...labels],
       labelsDiv: legend,
       legend: "always",
@@ -177,35 +190,40 @@ export function charts(history, view, bands, polls, dumps, results) {
       zoomCallback: (/** @type {number} */ from, /** @type {number} */ to) => view.show(from * 1e6, to * 1e6),
       ...options,
     });
-    if (always === undefined) moving.push(drawn);
+    if (always === undefined) moving.push(() => drawn.updateOptions({ dateWindow: seen(), file: rowsNow() }));
   }
 
   function drawAll() {
     moving = [];
     element.replaceChildren();
     const reads = results.find(({ checker }) => checker === "quorum-reads")?.details;
-    const all = [...chartsOf(history, view), ...staleness(reads?.seconds), ...catchingUp(polls, dumps)].map((chart) => {
+    const all = [
+      ...latencyCharts(history, contradicting),
+      ...chartsOf(history, view),
+      ...staleness(reads?.seconds),
+      ...catchingUp(polls, dumps),
+    ].map((chart) => {
       const place = h("div", { class: "chart" });
-      const legend = h("div", { class: "legend" });
+      const legend = h("div", { class: Array.isArray(chart.rows) ? "legend" : "legend points" });
       element.append(h("figure", {}, h("figcaption", {}, chart.title), place, legend));
       return { chart, place, legend };
     });
-    // Not before all are there: they share the width.
+    // Draw only after all figures are placed, because they share the width.
     for (const { chart, place, legend } of all) draw(chart, place, legend);
   }
 
   let waiting = 0;
   view.follow(() => {
-    // The timeline is drawn for every frame, the charts when it rests.
+    // Charts are slow to draw, so they wait until the timeline stops moving.
     clearTimeout(waiting);
-    waiting = window.setTimeout(() => moving.forEach((graph) => graph.updateOptions({ dateWindow: seen() })), 120);
+    waiting = window.setTimeout(() => moving.forEach((move) => move()), 120);
   });
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", drawAll);
   return { element, draw: drawAll };
 }
 
 /**
- * The stretches of time in which anything was wrong.
+ * The periods in which any fault was in force.
  * @param {Band[]} bands in order of their beginning
  * @param {number} last
  */

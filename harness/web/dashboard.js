@@ -1,5 +1,5 @@
-// A cluster while it lives: the ring, its nodes, what they think of each other, what is wrong on purpose.
-import { act, listen, nodesThere, page, troubleOf } from "live_cluster";
+// The dashboard of a running cluster: the ring, the nodes, their failure detectors, and the faults in force.
+import { act, listen, nodesThere, page, sideOf, troubleOf } from "live_cluster";
 import { h, withCommas } from "dom";
 import { shownIn, write } from "live";
 import { nodesTable } from "nodes_table";
@@ -79,7 +79,7 @@ const values = page.values
 const siblings = h("div");
 const showSiblings = shownIn(siblings, (/** @type {{ of: Record<string, number>, all: number }} */ { of, all }) => [
   h("h2", {}, "Siblings"),
-  h("p", { class: all > 0 ? "unsure" : "faint" }, all > 0 ? `${all} keys have several values` : "No key has several values."),
+  h("p", { class: all > 0 ? "unsure" : "faint" }, `${all === 0 ? "No" : all} ${all > 1 ? "keys have" : "key has"} several values.`),
   h(
     "ul",
     {},
@@ -117,6 +117,7 @@ function show(now, owned) {
         name: node.name,
         share: now.shares?.[node.name] ?? 0,
         items: node.items,
+        side: sideOf(now, node.name),
         trouble: nodesThere(now).includes(node) ? troubleOf(now, node) : "",
       })),
     });
@@ -136,6 +137,8 @@ function section(title, ...parts) {
   return h("section", {}, h("h2", {}, title), ...parts);
 }
 
+const nodesSection = section("Nodes", nodes.place, ...(page.playground ? [buttons, said] : []));
+const notesSection = section("What happened", notes);
 const main = /** @type {HTMLElement} */ (document.querySelector("main"));
 main.append(
   h("h1", {}, page.title),
@@ -143,10 +146,14 @@ main.append(
   lost,
   status,
   faults,
-  h("div", { class: "columns first" }, ring, section("Nodes", nodes.place, ...(page.playground ? [buttons, said] : []))),
-  h("div", { class: "columns" }, section("Who takes whom for what", seen.place), values?.place ?? siblings),
-  h("div", { class: "columns" }, values && siblings, section("What happened", notes)),
+  ...(page.inspected
+    ? [
+        h("div", { class: "columns first" }, ring, nodesSection),
+        h("div", { class: "columns" }, section("Failure detector", seen.place), values?.place ?? siblings),
+        h("div", { class: "columns" }, values && siblings, notesSection),
+      ]
+    : [nodesSection, notesSection]),
 );
 listen(show, (connected) =>
-  write(lost, connected ? "" : "The harness has ended, or does not answer: this is what it said last."),
+  write(lost, connected ? "" : "The harness has ended or does not answer. This is the last known state."),
 );

@@ -1,4 +1,4 @@
-// What all pages build their elements with. Texts from histories go in as text, never as HTML.
+// Builds the elements of all pages. Text from a history is inserted as text, never as HTML.
 
 /** @typedef {Node | string | number | null | undefined | false} Child */
 
@@ -14,7 +14,7 @@ export function h(name, attributes = {}, ...children) {
 }
 
 /**
- * The same in a drawing.
+ * The same for SVG.
  * @param {string} name
  * @param {Record<string, any>} [attributes]
  * @param {...Child} children
@@ -47,7 +47,7 @@ function fill(element, attributes, children) {
 }
 
 /**
- * What the page was given.
+ * The JSON data that is embedded in the page.
  * @returns {any}
  */
 export function data() {
@@ -55,7 +55,7 @@ export function data() {
 }
 
 /**
- * Seconds with as many digits as tell something: 0.0123, 1.234, 123.4.
+ * Seconds with a useful number of digits: 0.0123, 1.234, 123.4.
  * @param {number} seconds
  */
 export function secondsText(seconds) {

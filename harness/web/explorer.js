@@ -1,22 +1,19 @@
-// The timeline with what people need to find their way in it: a search, buttons, and all that is known of the operation that they
-// chose.
+// The timeline with its controls: a search field, buttons, and the details of the chosen operation.
 
 import { h, withCommas } from "dom";
 import { factsOf } from "history";
 import { queryOfKey, search } from "search";
 import { timeline } from "timeline";
 
-/** @typedef {import("./history.js").History} History */
 /** @typedef {import("./view.js").View} View */
-/** @typedef {import("./timeline.js").Moment} Moment */
 
 /**
- * @param {{history: History, nodes: string[], bands: import("./bands.js").Band[], moments: Moment[]}} run
+ * @param {Parameters<typeof timeline>[0]} run
  * @param {View} view
  */
 export function explorer(run, view) {
   const { history } = run;
-  const chosen = h("div", { class: "card chosen", role: "status" }, "Choose an operation to read all of it.");
+  const chosen = h("div", { class: "card chosen", role: "status" }, "Click an operation to see its details.");
   const lanes = timeline(run, view, choose);
   const query = /** @type {HTMLInputElement} */ (
     h("input", {
@@ -68,7 +65,7 @@ export function explorer(run, view) {
   }
 
   /**
-   * Once nobody types any more.
+   * Returns a function that calls `act` after a pause in typing.
    * @param {() => void} act
    */
   function later(act) {
@@ -113,7 +110,7 @@ export function explorer(run, view) {
       h(
         "p",
         {},
-        `The last ${withCommas(history.left_out)} operations are not drawn, but for those that contradict others.`,
+        `The last ${withCommas(history.left_out)} operations are not drawn, except those that show a violation.`,
       ),
     lanes.element,
     h(
@@ -122,7 +119,8 @@ export function explorer(run, view) {
       h("span", { class: "good" }, "▬ ok"),
       h("span", { class: "bad" }, "█ failed"),
       h("span", { class: "unsure" }, "═ unknown: it may have happened"),
-      "Drag to move, Ctrl and wheel to zoom, double-click to zoom in. Keys: ← → + − Home, N and P for the next and the last operation.",
+      run.contradicting.size > 0 && h("span", { class: "bad" }, "✗ in a circle: shows a violation"),
+      "Drag to move, Ctrl and wheel to zoom, double-click to zoom in. Keys: ← → + − Home, N and P for the next and the previous operation.",
       history.values.some((value) => value.endsWith("…")) &&
         ` Values are cut after ${history.longest} characters; the history has them whole.`,
     ),

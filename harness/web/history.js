@@ -3,10 +3,10 @@
 /**
  * Of operation i: when it began and ended (microseconds; in a history without times the index of an event), its client's lane
  * and its process, its outcome (a position in `outcomes`), its positions in the tables, and the indices of its two events. An
- * operation that the history does not see the end of has `returned` = `invoked`.
+ * operation that never ended has `returned` = `invoked`.
  * @typedef {object} History
  * @property {number} count
- * @property {number} left_out the last ones of a very large history
+ * @property {number} left_out how many operations at the end of a very large history are missing
  * @property {boolean} timed
  * @property {number} longest values are cut after so many characters
  * @property {Float64Array} start
@@ -69,7 +69,7 @@ export function unpackHistory(packed) {
   const returned = big("returned");
   for (let i = 0; i < count; ++i) {
     end[i] += start[i];
-    // Clocks of others may go back; the order of the history counts.
+    // In a foreign history times may run backwards; then its order counts.
     if (i > 0 && start[i] < start[i - 1]) start[i] = start[i - 1];
     if (end[i] < start[i]) end[i] = start[i];
     returned[i] += invoked[i];
@@ -140,7 +140,7 @@ export function actionText(history, i) {
 }
 
 /**
- * All that is known of it, in a few short texts.
+ * The details of an operation, as short phrases.
  * @param {History} history
  * @param {number} i
  */

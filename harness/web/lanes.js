@@ -1,4 +1,4 @@
-// Which operations stand side by side: a lane for each client.
+// Sorts operations into the lanes of the timeline, one lane for each client.
 
 /** @typedef {import("./history.js").History} History */
 /** @typedef {{label: string, first: number, last: number}} Lane operations `first` to `last` of `order` */
@@ -19,7 +19,7 @@ export function inLanes(history) {
     names[client] = Math.min(names[client], history.process[i]);
     ++counts[client];
   }
-  // Where there are very many, neighbours share a lane.
+  // If there are very many clients, neighbours share a lane.
   const shared = Math.ceil(clients / mostLanes);
   const byName = [...names.keys()].sort((a, b) => names[a] - names[b]);
   const laneOf = new Int32Array(clients);

@@ -1,5 +1,4 @@
-// Elements that show something that changes. What did not change is left alone, so that nobody loses the button that he is
-// about to press.
+// Elements whose content changes. They are rebuilt only when it does, so that a button does not vanish under the pointer.
 
 /** @param {Element} element @param {string} text */
 export function write(element, text) {
@@ -7,7 +6,7 @@ export function write(element, text) {
 }
 
 /**
- * A function that fills `place` with what `make` returns, anew only when what it is given has changed.
+ * Returns a function that fills `place` with the result of `make`, but only when its argument has changed.
  * @template T
  * @param {Element} place
  * @param {(of: T) => (Node | string | false)[]} make

@@ -1,4 +1,4 @@
-// The cluster behind the dashboard: what the server says of it, and how to change it.
+// The dashboard's connection to the harness: the state of the cluster, and the requests that change it.
 import { data } from "dom";
 
 /**
@@ -8,7 +8,7 @@ import { data } from "dom";
  * @property {boolean} takes_part
  * @property {boolean} answers
  * @property {number | null} port of redis-cli
- * @property {string[]} undo actions that would undo what is in force on it
+ * @property {string[]} undo actions that would end the faults of this node
  * @property {number} [items]
  * @property {number} [hints]
  * @property {number} [requests]
@@ -37,20 +37,22 @@ import { data } from "dom";
  * @property {{ seconds: number, text: string }[]} notes
  */
 /**
- * Who owns what; null until a node has said it.
+ * Which node owns which slots; null until a node has reported it.
  * @typedef {{ slots: number, ranges: [number, number, string][] } | null} Ranges
  */
 
 /**
- * @type {{ token: string, title: string, about: string, whole: string, playground: boolean, members: boolean, values: boolean }}
- * `whole`: why the network cannot be cut here; empty: it can
+ * @type {{ token: string, title: string, about: string, whole: string, playground: boolean, members: boolean, values: boolean,
+ *          inspected: boolean }}
+ * `inspected`: the nodes report on themselves, as those of the built-in store do.
+ * `whole` is the reason why the network cannot be cut here, or empty.
  */
 export const page = data();
 
 /**
  * @param {string} path
  * @param {Record<string, string>} fields
- * @returns {Promise<string>} the answer; an error is the server's sentence
+ * @returns {Promise<string>} the answer; a refusal throws the server's message
  */
 export async function post(path, fields) {
   const answer = await fetch(path, {
@@ -73,7 +75,7 @@ export function act(action, nodes = []) {
 }
 
 /**
- * The nodes that are cut off: by hand those that were chosen, which still reach each other; in a run all but the largest side.
+ * The nodes that are cut off: in `harness up` those that the user chose, in a run all but the largest side.
  * @param {State} state
  * @returns {string[]}
  */
@@ -83,13 +85,24 @@ export function cutOff({ sides }) {
   return sides.filter((side) => side !== largest).flat();
 }
 
+/**
+ * The side of the partition that a node is on, or -1. In a run the largest side is the first, as in its report.
+ * @param {State} state
+ * @param {string} name
+ */
+export function sideOf({ sides }, name) {
+  const ordered = page.playground ? sides : [...sides].sort((a, b) => b.length - a.length);
+  const its = ordered.filter((side) => side.includes(name));
+  return sides.length > 1 && its.length === 1 ? ordered.indexOf(its[0]) : -1;
+}
+
 /** @type {Record<string, string>} */
 const TROUBLES = { restart: "killed", resume: "paused", "restart-storage": "without storage" };
 
 /**
  * @param {State} state
  * @param {NodeState} node
- * @returns {string} what is wrong with it; empty: nothing
+ * @returns {string} what is wrong with the node, or ""
  */
 export function troubleOf(state, node) {
   const trouble = node.undo.map((action) => TROUBLES[action]).find((word) => word !== undefined);
@@ -100,7 +113,7 @@ export function troubleOf(state, node) {
 }
 
 /**
- * Hosts may wait for a node.
+ * The nodes of the cluster, without spare hosts.
  * @param {State} state
  */
 export function nodesThere(state) {

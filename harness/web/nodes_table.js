@@ -1,13 +1,15 @@
-// A row for each node: how it is, what it holds, and buttons for what may be done to it.
-import { act, cutOff, nodesThere, page, troubleOf } from "live_cluster";
+// A row for each node: its state, its figures, and buttons that begin and end its faults.
+import { act, cutOff, nodesThere, page, sideOf, troubleOf } from "live_cluster";
 import { h, withCommas } from "dom";
 import { write } from "live";
 import { colourOf } from "pie";
+import { sideNumber, sideLook } from "sides";
 
 /** @typedef {import("live_cluster").State} State */
 /** @typedef {import("live_cluster").NodeState} NodeState */
 
-const FIGURES = ["share", "items", "hints", "requests/s", "table"];
+// Only the built-in store reports them.
+const FIGURES = page.inspected ? ["share", "items", "hints", "requests/s", "routing table"] : [];
 
 /**
  * @param {State} state
@@ -30,7 +32,7 @@ function figuresOf(state, node) {
 /** @typedef {[word: string, press: () => Promise<string>]} Choice */
 
 /**
- * What can be done to a node now: the same buttons in the same places, whatever they say.
+ * The buttons of a node. Each keeps its place when its label changes, as from Kill to Restart.
  * @param {State} state
  * @param {NodeState} node
  * @returns {Choice[]}
@@ -54,14 +56,14 @@ function choicesFor(state, node) {
 /**
  * @param {string} name
  * @param {number} place among all nodes
- * @param {(doing: Promise<string>) => void} say what came of a button
+ * @param {(doing: Promise<string>) => void} say shows the result of a button
  */
 function makeRow(name, place, say) {
-  const state = h("td");
+  const [state, side] = [h("span"), h("span")];
   const figures = FIGURES.map(() => h("td", { class: "number" }));
   const actions = h("td", { class: "actions" });
   const title = h("th", { scope: "row" }, h("span", { class: "swatch", style: `background: ${colourOf(place)}` }), name);
-  const row = h("tr", {}, title, state, page.playground && actions, ...figures);
+  const row = h("tr", {}, title, h("td", {}, state, side), page.playground && actions, ...figures);
   /** @type {Choice[]} */
   let choices = [];
   /** @param {State} now @param {NodeState} node */
@@ -70,7 +72,11 @@ function makeRow(name, place, say) {
     const cut = cutOff(now).includes(name);
     write(state, trouble ? `✗ ${trouble}${cut ? ", cut off" : ""}` : cut ? "≠ cut off" : "✓ up");
     state.className = trouble || cut ? "bad" : "good";
-    figuresOf(now, node).forEach((text, i) => write(figures[i], text));
+    const itsSide = sideOf(now, name);
+    write(side, itsSide < 0 ? "" : `side ${sideNumber(itsSide)}`);
+    side.className = `side ${sideLook(itsSide)}`;
+    const texts = figuresOf(now, node);
+    figures.forEach((cell, i) => write(cell, texts[i]));
     if (node.port !== null) title.title = `redis-cli -p ${node.port}`;
     if (!page.playground) return;
     choices = choicesFor(now, node);

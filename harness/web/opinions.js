@@ -1,4 +1,4 @@
-// Who takes whom for what: each node has its own opinion of who is up, and after a cut they differ.
+// The failure detector: each node has its own view of which nodes are up, and during a partition the views differ.
 import { nodesThere } from "live_cluster";
 import { h } from "dom";
 import { shownIn } from "live";
@@ -15,14 +15,14 @@ function cell(by, of) {
   const look = opinion === "up" ? "good" : opinion in SIGNS ? "bad" : "faint";
   return h(
     "td",
-    { class: look, title: `${by.name} takes ${of} for ${opinion}` },
+    { class: look, title: `${by.name} sees ${of} as ${opinion}` },
     h("span", { "aria-hidden": true }, SIGNS[opinion] ?? "·"),
     h("span", { class: "unseen" }, opinion),
   );
 }
 
 export function opinions() {
-  const place = h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Who takes whom for what" });
+  const place = h("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Failure detector" });
   const show = shownIn(place, (/** @type {import("live_cluster").NodeState[]} */ nodes) => [
     h(
       "table",
@@ -34,13 +34,13 @@ export function opinions() {
         ...nodes.map((by) => h("tr", {}, h("th", { scope: "row" }, by.name), ...nodes.map((of) => cell(by, of.name)))),
       ),
     ),
-    h("p", { class: "faint" }, "✓ up, ✗ down, ≠ out of its reach alone, … fills a lost disk, · says nothing"),
+    h("p", { class: "faint" }, "A row is one node's view: ✓ up, ✗ down, ≠ unreachable from this node only, … refills a lost disk, · no answer"),
   ]);
   return {
     place,
     /** @param {import("live_cluster").State} state */
     show(state) {
-      // Only what is shown: figures change all the time.
+      // Without the figures, which change all the time and would cause a redraw.
       const nodes = nodesThere(state).map(({ name, answers, sees }) => ({ name, answers, sees }));
       show(/** @type {import("live_cluster").NodeState[]} */ (nodes));
     },

@@ -9,7 +9,7 @@ namespace harness::web {
 
 namespace {
 
-// Nothing is loaded, whatever a text in the data says; a page that a server sent may talk to that server.
+// A page may load nothing from outside, whatever its data holds. It may only talk to the server that sent it.
 constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:; "
     "connect-src data: 'self'";
@@ -32,7 +32,7 @@ const Asset* find(std::string_view name) {
   return found == all.end() ? nullptr : &*found;
 }
 
-// `module`, and whatever it imports: every name that stands behind `from` or `import` at the beginning of a line.
+// Adds `module` and, recursively, its imports. An import is a line that begins with `import ` or `} from `.
 void collect(std::string_view module, std::vector<std::string_view>& modules) {
   const Asset* asset = find(std::string(module) + ".js");
   if (asset == nullptr || std::find(modules.begin(), modules.end(), module) != modules.end()) return;
@@ -81,7 +81,7 @@ std::string page(std::string_view title, std::string_view module, std::string_vi
   const char* separator = "";
   for (const std::string_view name : modules) {
     const Asset& asset = *find(std::string(name) + ".js");
-    const std::string named = fmt::format("{}\n//# sourceURL={}\n", asset.text, asset.name);  // for messages of errors
+    const std::string named = fmt::format("{}\n//# sourceURL={}\n", asset.text, asset.name);  // names it in errors
     html += fmt::format("{}\"{}\":\"data:text/javascript;base64,{}\"", separator, name, base64(named));
     separator = ",";
   }
@@ -89,7 +89,7 @@ std::string page(std::string_view title, std::string_view module, std::string_vi
   html.reserve(html.size() + json.size() + json.size() / 64 + 200);
   for (const char c : json) {
     if (c == '<') {
-      html += "\\u003c";  // only strings have it; </script> would end the element
+      html += "\\u003c";  // "</script>" in a string would end the element
     } else {
       html += c;
     }

@@ -1,9 +1,8 @@
-// Pages that need nothing but themselves: style, programs and data are in the one file. They open from a disk, an
-// attachment or a server alike, and load nothing.
+// Self-contained pages: style, scripts and data are all in one file, so it opens from a disk as well as from a server.
 //
-// All share style.css; what a module alone needs stands in a file of its name, as story.css.
+// All share style.css; a module's own style is in a file of its name, such as story.css.
 //
-// The programs are the ES modules of this folder. They import each other by bare names ("dom" is dom.js), and a page
+// The scripts are the ES modules of this folder. They import each other by bare names ("dom" is dom.js), and a page
 // carries those that its own module needs.
 #pragma once
 
@@ -22,7 +21,7 @@ const std::vector<Asset>& assets();
 // `module` ("report") finds `json` in the element #data: data() of dom.js reads it.
 std::string page(std::string_view title, std::string_view module, std::string_view json);
 
-// How a page carries what is no text.
+// For binary data in a page.
 std::string base64(std::string_view bytes);
 
 }  // namespace harness::web

@@ -1,16 +1,19 @@
-// The ring of keys and who owns what of it: outside every range in its owner's colour, inside all of a node's ranges together.
+// The ring of keys. Outside, each range has its owner's colour; inside, each node has a slice as large as all its ranges. During
+// a partition the slices of a side stand together, apart from the others and under the side's name.
 import { s, withCommas } from "dom";
+import { sideNumber, sideLook } from "sides";
 
 /**
  * @typedef {object} RingNode
  * @property {string} name
  * @property {number} share percent of the keys that have their first home there
  * @property {number} [items] records that it holds
- * @property {string} [trouble] "down", "paused": why it is drawn faint; empty: it is not
+ * @property {string} [trouble] "down", "paused": the reason to draw it faint
+ * @property {number} side of the partition; -1 if it is on none
  */
 /**
  * @typedef {object} Ring
- * @property {number} slots how many there are; the first is on top, the others follow clockwise
+ * @property {number} slots how many there are; slot 0 is at the top, the others follow clockwise
  * @property {[number, number, string][]} ranges first slot, last slot, owner
  * @property {RingNode[]} nodes in the order of their colours
  * @property {{ slot: number, name: string }} [mark] a key to point at
@@ -57,7 +60,41 @@ function counted(items) {
 /** @param {RingNode} node */
 function words(node) {
   const items = node.items === undefined ? "" : `, ${counted(node.items)}`;
-  return `${node.name}: ${node.share.toFixed(1)} %${items}${node.trouble ? `, ${node.trouble}` : ""}`;
+  const side = node.side < 0 ? "" : `, side ${sideNumber(node.side)}`;
+  return `${node.name}: ${node.share.toFixed(1)} %${items}${node.trouble ? `, ${node.trouble}` : ""}${side}`;
+}
+
+/**
+ * A node's slice and its label.
+ * @param {RingNode} node
+ * @param {number} from
+ * @param {number} to
+ * @param {number} radius
+ * @param {object} look
+ */
+function slice(node, from, to, radius, look) {
+  const path = s("path", { d: sector(from, to, 0, radius), class: "slice", ...look }, s("title", {}, words(node)));
+  if (node.share < 6) return [path];
+  const [x, y] = point((from + to) / 2, radius * 0.66).split(",");
+  const lines = [node.name, `${node.share.toFixed(0)} %`, node.trouble || (node.items === undefined ? "" : counted(node.items))];
+  const spans = lines.map((line, i) => s("tspan", { x, dy: i === 0 ? "-0.6em" : "1.1em" }, line));
+  return [path, s("text", { y, class: node.trouble ? "faded" : "" }, ...spans)];
+}
+
+/**
+ * The rim around the slices of one side, with its name.
+ * @param {number} side
+ * @param {number} from
+ * @param {number} to
+ */
+function rim(side, from, to) {
+  const middle = (from + to) / 2;
+  const [x, y] = point(middle, 68).split(",");
+  const upright = middle * 360 + (middle > 0.25 && middle < 0.75 ? 180 : 0);
+  return [
+    s("path", { d: sector(from, to, 62, 74), class: `rim ${sideLook(side)}` }),
+    s("text", { dy: "0.35em", class: "faded", transform: `translate(${x} ${y}) rotate(${upright})` }, `side ${sideNumber(side)}`),
+  ];
 }
 
 /**
@@ -71,33 +108,26 @@ export function ringView(ring) {
     role: "img",
     "aria-label": `The ring. ${ring.nodes.map(words).join("; ")}`,
   });
-  let turn = 0;
-  ring.nodes.forEach((node, place) => {
-    const look = { fill: colourOf(place), "fill-opacity": node.trouble ? 0.3 : 1 };
+  const lookOf = (/** @type {RingNode} */ node) => ({
+    fill: colourOf(ring.nodes.indexOf(node)),
+    "fill-opacity": node.trouble ? 0.3 : 1,
+  });
+  for (const node of ring.nodes) {
     const own = ring.ranges.filter(([, , owner]) => owner === node.name);
     const arcs = own.map(([first, last]) => sector(first / ring.slots, (last + 1) / ring.slots, 82, 104));
-    view.append(s("path", { d: arcs.join(""), ...look }, s("title", {}, `${node.name}: ${own.length} ranges`)));
-    const end = turn + node.share / 100;
-    if (node.share > 0) {
-      view.append(s("path", { d: sector(turn, end, 0, 76), class: "slice", ...look }, s("title", {}, words(node))));
-    }
-    if (node.share >= 6) {
-      const [x, y] = point((turn + end) / 2, 50).split(",");
-      const lines = [
-        node.name,
-        `${node.share.toFixed(0)} %`,
-        node.trouble || (node.items === undefined ? "" : counted(node.items)),
-      ];
-      view.append(
-        s(
-          "text",
-          { y, class: node.trouble ? "faded" : "" },
-          ...lines.map((line, i) => s("tspan", { x, dy: i === 0 ? "-0.6em" : "1.1em" }, line)),
-        ),
-      );
-    }
-    turn = end;
-  });
+    view.append(s("path", { d: arcs.join(""), ...lookOf(node) }, s("title", {}, `${node.name}: ${own.length} ranges`)));
+  }
+  const owners = ring.nodes.filter((node) => node.share > 0);
+  const sides = [...new Set(owners.map((node) => node.side))].sort();
+  let turn = 0;
+  for (const side of sides) {
+    const [group, from] = [s("g"), turn];
+    for (const node of owners.filter((each) => each.side === side))
+      group.append(...slice(node, turn, (turn += node.share / 100), sides.length > 1 ? 62 : 76, lookOf(node)));
+    if (sides.length > 1) group.setAttribute("transform", `translate(${point((from + turn) / 2, 5)})`);
+    if (sides.length > 1 && side >= 0) group.append(...rim(side, from, turn));
+    view.append(group);
+  }
   if (ring.mark) {
     const at = (ring.mark.slot + 0.5) / ring.slots;
     const name = `${ring.mark.name} is slot ${ring.mark.slot}`;

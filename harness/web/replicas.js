@@ -1,16 +1,16 @@
-// What the replicas held: how much each, for whom they kept hints, and what they did not agree on.
+// Tables of the replicas: how many keys and hints each held, and the keys on which they differed.
 
 import { h, withCommas } from "dom";
 
 /** @typedef {{time: number, node: string, stage: string, records: number, siblings: number | null, hints: Record<string, number>, behind: number[], error: string}} Dump
- * `behind`: for each poll, how many of the keys that differed it did not hold as most of their holders do in the end
+ * `behind`: for each poll, how many of the differing keys were not yet in their final state on this node
  */
 /** @typedef {{count: number, keys: {key: string, held: Record<string, string>}[]}} Differing */
 
 const stages = /** @type {Record<string, string>} */ ({
   "before-reads": "before the final reads",
   "after-reads": "after the final reads",
-  "after-power-cycle": "after a power cycle of all",
+  "after-power-cycle": "after the power cycle",
 });
 
 /**
@@ -22,7 +22,7 @@ export function dumpsTable(nodes, dumps) {
   if (shown.length === 0) return null;
   /** @param {Dump | undefined} dump */
   const cell = (dump) => {
-    if (dump === undefined) return "not looked at";
+    if (dump === undefined) return "no dump";
     if (dump.error !== "") return dump.error;
     const hints = Object.entries(dump.hints).map(([home, count]) => `${withCommas(count)} for ${home}`);
     return [

@@ -1,5 +1,4 @@
-// The report of a run, from top to bottom as a reader asks: did it pass? What went wrong? What happened then? How was it all the
-// time? How do I see it again?
+// The report of a run: the verdict, the violations, the timeline, charts, the replicas, and how to repeat the run.
 
 import { charts } from "charts";
 import { data, h, withCommas } from "dom";
@@ -9,7 +8,7 @@ import { differingTable, dumpsTable, scrolling } from "replicas";
 import { ringPicture } from "ring";
 import { stalenessTable } from "staleness";
 import { View } from "view";
-import { witnessCard } from "witness";
+import { contradictingOf, witnessCard } from "witness";
 
 /** @typedef {import("./witness.js").Witness} Witness */
 /** @typedef {{checker: string, verdict: string, promise: string, summary: string, evidence: Record<string, number>, violations: number, witnesses: Witness[], details: any}} Result */
@@ -19,7 +18,7 @@ const history = unpackHistory(report.history);
 /** @type {Result[]} */
 const results = report.judgement.results;
 
-/** What the nodes did, for some witnesses. @type {Map<Witness | undefined, import("./story.js").Story>} */
+/** The story of each witness that has one. @type {Map<Witness | undefined, import("./story.js").Story>} */
 const storyOf = new Map(
   report.stories.map((/** @type {any} */ each) => [
     results.find(({ checker }) => checker === each.checker)?.witnesses[each.witness],
@@ -27,9 +26,22 @@ const storyOf = new Map(
   ]),
 );
 
+/** The operations that show a violation. */
+const contradicting = new Set(
+  results
+    .filter(({ verdict }) => verdict === "invalid")
+    .flatMap(({ witnesses }) => witnesses.flatMap((witness) => contradictingOf(history, witness, storyOf.get(witness)))),
+);
+
+/** The losses that the settings allow, as a sentence, or "". @type {string} */
+const losses = report.losses;
+
+/** @param {string} checker */
+const nameOf = (checker) => report.names[checker] ?? checker;
+
 const verdicts = /** @type {Record<string, {sign: string, look: string, says: string}>} */ ({
-  invalid: { sign: "✗", look: "bad", says: "Something that was promised did not hold." },
-  unknown: { sign: "?", look: "unsure", says: "Nothing wrong was found, but there was too little to look at." },
+  invalid: { sign: "✗", look: "bad", says: "A promise was broken." },
+  unknown: { sign: "?", look: "unsure", says: "No violation was found, but there was too little evidence." },
   valid: { sign: "✓", look: "good", says: "No violation of what was promised was found." },
   reported: { sign: "·", look: "faint", says: "" },
 });
@@ -37,21 +49,23 @@ const verdicts = /** @type {Record<string, {sign: string, look: string, says: st
 function verdictSection() {
   const { verdict } = report.judgement;
   const { sign, look, says } = verdicts[verdict];
-  const guilty = results.filter((result) => result.verdict === "invalid");
+  const failed = results.filter((result) => result.verdict === "invalid");
+  const lossy = verdict === "valid" && losses !== "";
   const order = Object.keys(verdicts);
   const sorted = [...results].sort((a, b) => order.indexOf(a.verdict) - order.indexOf(b.verdict));
   return h(
     "section",
     { class: "verdict" },
-    h("h1", {}, h("span", { class: look }, `${sign} ${verdict}`), ` ${report.title}`),
-    guilty.length === 0 ? h("p", { class: "headline" }, says) : null,
-    ...guilty.map(({ checker, summary, witnesses }) =>
+    h("h1", {}, h("span", { class: lossy ? "unsure" : look }, lossy ? "! valid, with losses:" : `${sign} ${verdict}`), ` ${report.title}`),
+    losses !== "" && h("p", { class: "headline unsure" }, `${losses}.`),
+    failed.length === 0 && !lossy && h("p", { class: "headline" }, says),
+    ...failed.map(({ checker, summary, witnesses }) =>
       h(
         "p",
         { class: "headline" },
-        h("strong", {}, checker),
+        h("strong", {}, nameOf(checker)),
         `: ${summary}`,
-        ...(storyOf.get(witnesses[0])?.conclusions ?? []).slice(0, 1).flatMap((why) => [h("br"), `For one: ${why}`]),
+        ...(storyOf.get(witnesses[0])?.conclusions ?? []).slice(0, 1).flatMap((why) => [h("br"), `For example: ${why}`]),
       ),
     ),
     ...report.notes.map((/** @type {string} */ note) => h("p", { class: "faint" }, note)),
@@ -79,13 +93,14 @@ function verdictSection() {
 
 /** @param {Result} result */
 function resultRow(result) {
-  const { sign, look } = verdicts[result.verdict];
+  const allowed = report.lossy_checkers.includes(result.checker);
+  const { sign, look } = allowed ? { sign: "!", look: "unsure" } : verdicts[result.verdict];
   const evidence = Object.entries(result.evidence).map(([what, count]) => `${withCommas(count)} ${what}`);
   return h(
     "tr",
     {},
-    h("td", { class: `sign ${look}` }, `${sign} ${result.verdict}`),
-    h("th", { scope: "row" }, result.checker),
+    h("td", { class: `sign ${look}` }, `${sign} ${allowed ? "allowed" : result.verdict}`),
+    h("th", { scope: "row" }, nameOf(result.checker)),
     h(
       "td",
       {},
@@ -111,29 +126,29 @@ const last = Math.max(
 );
 const view = new View(first, last + (last - first) * 0.03); // room for the name of the last moment
 
-const explored = explorer({ history, nodes: report.nodes, bands, moments: report.moments }, view);
+const explored = explorer({ history, nodes: report.nodes, bands, moments: report.moments, contradicting }, view);
 
 function witnessSection() {
-  const guilty = results.filter((result) => result.witnesses.length > 0);
-  if (guilty.length === 0) return null;
+  const withWitnesses = results.filter((result) => result.witnesses.length > 0);
+  if (withWitnesses.length === 0) return null;
   const run = { history, nodes: report.nodes, bands };
   const card = (/** @type {Witness} */ witness) => witnessCard(run, witness, storyOf.get(witness), explored);
   return h(
     "section",
     {},
     h("h2", {}, results.some((result) => result.verdict === "invalid") ? "What went wrong" : "What was seen"),
-    ...guilty.map(({ checker, violations, witnesses: [first, ...others] }) =>
+    ...withWitnesses.map(({ checker, violations, witnesses: [first, ...others] }) =>
       h(
         "div",
         {},
         h(
           "p",
           { class: "faint" },
-          `${checker}, ${withCommas(violations)} ${violations === 1 ? "violation" : "violations"}`,
+          `${nameOf(checker)}, ${withCommas(violations)} ${violations === 1 ? "violation" : "violations"}`,
         ),
         card(first),
         others.length > 0 &&
-          h("details", {}, h("summary", {}, `${others.length} more of ${checker}`), ...others.map(card)),
+          h("details", {}, h("summary", {}, `${others.length} more of ${nameOf(checker)}`), ...others.map(card)),
       ),
     ),
   );
@@ -150,7 +165,7 @@ function replicasSection() {
 }
 
 function runSection() {
-  if (report.facts.length === 0) return null; // somebody else's history
+  if (report.facts.length === 0) return null; // a history from elsewhere
   return h(
     "section",
     {},
@@ -180,7 +195,7 @@ function runSection() {
               h(
                 "tr",
                 {},
-                h("th", { scope: "row" }, promise.checker),
+                h("th", { scope: "row" }, nameOf(promise.checker)),
                 h("td", {}, promise.status),
                 h("td", {}, promise.text),
               ),
@@ -191,12 +206,13 @@ function runSection() {
   );
 }
 
-const overTime = charts(history, view, bands, report.polls, report.dumps, results);
+const overTime = charts(history, view, bands, report.polls, report.dumps, results, contradicting);
+const shading = bands.length > 0 && h("p", { class: "faint" }, "Grey: a fault was in force. Drag over a chart to zoom in.");
 const sections = [
   verdictSection(),
   witnessSection(),
   history.count > 0 && explored.section,
-  history.count > 0 && history.timed && h("section", {}, h("h2", {}, "Over time"), overTime.element),
+  history.count > 0 && history.timed && h("section", {}, h("h2", {}, "Over time"), shading, overTime.element),
   replicasSection(),
   runSection(),
 ];

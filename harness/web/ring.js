@@ -1,4 +1,4 @@
-// Which nodes keep which keys: the circle on which keys are placed, cut open, a row for each node.
+// Which nodes store which keys: the ring drawn as a line, with a row for each node.
 
 import { h, s } from "dom";
 
@@ -55,7 +55,7 @@ export function ringPicture(arcs, places) {
     h(
       "p",
       {},
-      "Which node keeps which part of the ring, at the start: a full bar as the first home of its keys, a thin one as another.",
+      "The ring at the start of the run. A thick bar: the node is the first replica of these keys. A thin bar: it is another replica.",
     ),
     h("div", { class: "scroll", tabindex: 0, role: "group", "aria-label": "The ring" }, drawing),
   );

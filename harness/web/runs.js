@@ -8,6 +8,8 @@ import { data, h, withCommas } from "dom";
  * @property {string} nemesis
  * @property {string} seed
  * @property {string} system
+ * @property {string} mode what the store promises, or how it is set up
+ * @property {string} world "real" or "simulated"; empty until the run has ended
  * @property {string} bug
  * @property {number} nodes
  * @property {string | null} verdict null: there is none yet
@@ -68,6 +70,8 @@ function row(run) {
     h("td", {}, run.workload),
     h("td", {}, run.nemesis),
     h("td", {}, `${run.nodes} × ${run.system}${run.bug ? `, bug ${run.bug}` : ""}`),
+    h("td", {}, run.mode),
+    h("td", {}, run.world),
     h("td", { class: "number" }, run.operations && withCommas(Number(run.operations))),
     h("td", { class: "number" }, run.seed),
     h("td", {}, files(run)),
@@ -88,8 +92,8 @@ const filter = /** @type {HTMLInputElement} */ (
 const more = h("button", { type: "button", onclick: () => show((most += PAGE)) }, "Show more");
 
 /** @param {Run} run */
-function wordsOf({ run, verdict, workload, nemesis, system, bug, seed }) {
-  return ["", verdict ?? "unfinished", run, when(run), workload, nemesis, system, bug, seed].join(" ").toLowerCase();
+function wordsOf({ run, verdict, workload, nemesis, system, mode, world, bug, seed }) {
+  return ["", verdict ?? "unfinished", run, when(run), workload, nemesis, system, mode, world, bug, seed].join(" ").toLowerCase();
 }
 
 function search() {
@@ -98,7 +102,7 @@ function search() {
 }
 
 function show(upTo = most) {
-  // Each word begins one of the run's: "valid" is no part of "invalid".
+  // A typed word must match at the start of a word, so that "valid" does not find "invalid".
   const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
   const found = runs.filter(({ text }) => words.every((word) => text.includes(` ${word}`)));
   const shown = found.slice(0, upTo).map((each) => (each.element ??= row(each.run)));
@@ -116,14 +120,14 @@ function add(batch) {
   show();
 }
 
-const heads = ["verdict", "time (UTC)", "workload", "faults", "system", "operations", "seed", "files"];
+const heads = ["verdict", "time (UTC)", "workload", "faults", "store", "mode", "world", "operations", "seed", "files"];
 const numbers = ["operations", "seed"];
 document
   .querySelector("main")
   ?.append(
     h("h1", {}, "Runs"),
     h("p", { class: "faint" }, "in ", h("code", {}, page.store)),
-    h("p", {}, h("label", { for: "filter" }, "Only with the words ", filter)),
+    h("p", {}, h("label", { for: "filter" }, "Filter ", filter)),
     count,
     h(
       "div",

@@ -1,4 +1,4 @@
-// Which operations somebody looks for: words that all have to fit.
+// The search of the timeline. An operation must match all words of the query.
 //
 //   milk               somewhere: key, value, operation, error
 //   key:cart value:5   the key contains "cart", the value 5
@@ -47,7 +47,7 @@ export function queryOfKey(key) {
 }
 
 /**
- * Of a table, which texts fit.
+ * 1 for each text that matches the word.
  * @param {string[]} texts
  * @param {Word} word
  */
@@ -66,7 +66,7 @@ function fitting(texts, word) {
 export function search(history, query) {
   const found = new Uint8Array(history.count).fill(1);
   for (const word of parseQuery(query)) {
-    const fits = judge(history, word);
+    const fits = matcher(history, word);
     for (let i = 0; i < history.count; ++i) found[i] &= fits(i);
   }
   return found;
@@ -77,7 +77,7 @@ export function search(history, query) {
  * @param {Word} word
  * @returns {(operation: number) => number}
  */
-function judge(history, word) {
+function matcher(history, word) {
   const of = (/** @type {string[]} */ texts, /** @type {Int32Array} */ column) => {
     const fits = fitting(texts, word);
     return (/** @type {number} */ i) => fits[column[i]];

@@ -1,4 +1,4 @@
-// How old what stale reads returned was, where a checker measured it.
+// A table of how far stale reads were behind.
 
 import { h } from "dom";
 
@@ -40,7 +40,7 @@ export function stalenessTable(results) {
       h(
         "tr",
         {},
-        h("th", { scope: "col" }, "reads that were behind"),
+        h("th", { scope: "col" }, "stale reads"),
         ...["median", "95 %", "99 %", "most"].map((title) => h("th", { scope: "col", class: "number" }, title)),
       ),
     ),

@@ -1,14 +1,17 @@
-// The story of one key or item as a picture: a column for each node, time downwards, and beside each moment what
-// happened. A node's line is thick while it has the item, dashed while it keeps it for another one.
+// The story of one key or item as a picture: a column for each node, time downwards, and a sentence beside each moment. A node's
+// line is thick while it has the item, and dashed while it has it as a hint. Arrows are messages.
 
+import { cycleGraph } from "cycle";
 import { h, s } from "dom";
+import { labelOf, shadeOf, sideNumber } from "sides";
 
 /**
- * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, write?: number,
- *             hint?: boolean }} Moment
- * @typedef {{ node: string, kind: string, from: number, to: number | null, text: string }} Band
- * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[],
- *             moments: Moment[], conclusions: string[], among_clients?: boolean }} Story  As harness/report/story/output.cc writes it.
+ * @typedef {{ time: number, when: string, kind: string, text: string, node?: string, peer?: string, event?: number,
+ *             write?: number, hint?: boolean }} Moment
+ * @typedef {import("./bands.js").Band} Band
+ * @typedef {{ title: string, nodes: string[], homes: { from: number, nodes: string[] }[], bands: Band[], moments: Moment[],
+ *             cycle?: import("./cycle.js").Step[], conclusions: string[], among_clients?: boolean }} Story
+ *   As harness/report/story/output.cc writes it.
  */
 
 const kHeader = 34;
@@ -26,6 +29,10 @@ const kSigns = /** @type {Record<string, [string, string]>} */ ({
   fault: ["⚡", "unsure"],
   found: ["✗", "bad"],
   before: ["↳", "bad"],
+  delivered: ["•", "faint"],
+  repeated: ["‼", "unsure"],
+  undelivered: ["×", "unsure"],
+  remark: ["…", "faint"],
 });
 
 /**
@@ -57,10 +64,11 @@ export function storyView(story) {
     "div",
     { class: "story" },
     ...story.conclusions.map((text) => h("p", { class: "conclusion" }, text)),
+    story.cycle && cycleGraph(story.cycle),
     picture,
     legend(story),
   );
-  // Texts wrap as the window wants, so that only the page knows where a moment stands.
+  // The rows change their height when their text wraps, so the drawing follows the layout.
   const redraw = () => {
     picture.querySelector("svg")?.remove();
     if (list.offsetWidth > 0) picture.append(draw(story, rows));
@@ -69,33 +77,33 @@ export function storyView(story) {
   return view;
 }
 
-/** What the lines and shades mean that this picture has. @param {Story} story */
+/** Explains the lines and shades that this picture has. @param {Story} story */
 function legend(story) {
-  const shades = new Set(shadesOf(story).map(({ shade }) => shade));
-  const held = new Set(story.moments.map(({ kind }) => kHolds[kind]));
-  const entries = story.among_clients
+  const looks = new Set(story.moments.map((_, i) => lookAfter(story, i)));
+  const lines = story.among_clients
     ? [
         ["has", "from the call to the answer"],
-        ["failed", "the same, and it failed"],
-        ["keeps", "no certain answer: it may happen at any time"],
+        ["failed", "failed"],
+        ["wrong", "returned a wrong value"],
+        ["keeps", "no definite answer: it may take effect at any time"],
       ]
     : [
-        ...[
-          ["has", "has it"],
-          ["keeps", "keeps it for another node"],
-        ].filter(([state]) => held.has(state)),
-        ...[
-          ["down", "down"],
-          ["paused", "paused"],
-          ["cut0", "cut off: nodes of one shade hear each other"],
-          ["some", "hears only some of the others"],
-        ].filter(([shade]) => shades.has(shade)),
+        ["has", "has it"],
+        ["keeps", "has it as a hint for another node"],
       ];
+  const shades = new Map(shadedBands(story).map((band) => [shadeOf(band), meaningOf(band)]));
+  const entries = [...lines.filter(([look]) => looks.has(look)), ...[...shades].sort()];
   return h(
     "p",
     { class: "legend faint" },
     ...entries.map(([kind, text]) => h("span", {}, h("span", { class: `key ${kind}` }), ` ${text}`)),
   );
+}
+
+/** @param {Band} band */
+function meaningOf({ kind, side }) {
+  if (side !== null) return `side ${sideNumber(side)} of a partition`;
+  return kind === "cut" ? "hears only some of the others" : kind;
 }
 
 /**
@@ -110,13 +118,13 @@ function draw(story, rows) {
   const middles = rows.map((row) => row.offsetTop + row.offsetHeight / 2);
   /** @param {string | undefined} node */
   const x = (node) => story.nodes.indexOf(node ?? "") * column + column / 2;
-  /** Where a time stands: at the first moment that is not before it.
+  /** A time is drawn at the first moment that is not before it.
    * @param {number} time */
   const y = (time) => {
     const next = story.moments.findIndex((moment) => moment.time >= time);
     return next < 0 ? height : next === 0 && story.moments[0].time > time ? kHeader : middles[next];
   };
-  const svg = s("svg", { width, height, role: "img", "aria-label": `Which nodes had it when: ${story.title}` });
+  const svg = s("svg", { width, height, role: "img", "aria-label": `What happened at each node: ${story.title}` });
   svg.style.left = `${left}px`;
   svg.append(...bands(story, x, y, column, height), ...names(story, x));
   for (const node of story.nodes) svg.append(...line(story, node, x(node), middles, height));
@@ -124,7 +132,7 @@ function draw(story, rows) {
     if (!moment.node) return;
     const at = x(moment.node);
     const { peer } = moment;
-    if (peer && peer !== moment.node && story.nodes.includes(peer)) svg.append(arrow(x(peer), at, middles[i]));
+    if (peer && peer !== moment.node && story.nodes.includes(peer)) svg.append(arrow(x(peer), at, middles[i], moment.kind));
     const [sign, colour] = kSigns[moment.kind] ?? ["·", "faint"];
     svg.append(
       s("circle", { cx: at, cy: middles[i], r: 8, class: "paper" }),
@@ -152,31 +160,12 @@ function names(story, x) {
 }
 
 /**
- * The bands of a story that are drawn, what hides others last. The sides of a cut have a shade each; where some nodes hear
- * both sides there are none.
+ * The bands that are drawn, in the order in which they cover each other.
  * @param {Story} story
- * @returns {{ band: Band, shade: string }[]}
  */
-function shadesOf(story) {
-  const cuts = story.bands
-    .filter((band) => band.kind === "cut")
-    .map((band) => {
-      const named = band.text.split("is heard by").map((names) => names.split(/[\s,]+/)); // else both ways
-      const side = story.nodes.filter((node) => node === band.node || named.every((names) => names.includes(node)));
-      return { band, side };
-    });
-  const shaded = cuts.map(({ band, side }) => {
-    const others = cuts.filter(
-      ({ band: { from, to } }) => from < (band.to ?? Infinity) && band.from < (to ?? Infinity),
-    );
-    const whole = side.every((node) =>
-      others.some((other) => other.band.node === node && other.side.join() === side.join()),
-    );
-    const sides = [...new Set(others.map((other) => other.side.join()))].sort();
-    return { band, shade: whole ? `cut${sides.indexOf(side.join()) % 3}` : "some" };
-  });
-  const rest = ["paused", "down"].flatMap((kind) => story.bands.filter((band) => band.kind === kind));
-  return [...shaded, ...rest.map((band) => ({ band, shade: band.kind }))].filter(({ band }) => story.nodes.includes(band.node));
+function shadedBands(story) {
+  const ofNodes = story.bands.filter((band) => story.nodes.includes(band.node));
+  return ["cut", "paused", "down"].flatMap((kind) => ofNodes.filter((band) => band.kind === kind));
 }
 
 /**
@@ -187,25 +176,26 @@ function shadesOf(story) {
  * @param {number} height
  */
 function bands(story, x, y, column, height) {
-  return shadesOf(story).flatMap(({ band, shade }) => {
+  return shadedBands(story).flatMap((band) => {
     const top = y(band.from);
     const bottom = band.to === null ? height : y(band.to);
     if (bottom <= top) return [];
-    return [
-      s(
-        "rect",
-        { x: x(band.node) - column / 2 + 2, y: top, width: column - 4, height: bottom - top, class: `band ${shade}` },
-        s("title", {}, `${band.node}: ${band.text}`),
-      ),
-    ];
+    const left = x(band.node) - column / 2 + 2;
+    const shade = s(
+      "rect",
+      { x: left, y: top, width: column - 4, height: bottom - top, class: `band ${shadeOf(band)}` },
+      s("title", {}, `${band.node}: ${labelOf(band)}`),
+    );
+    if (band.side === null) return [shade];
+    return [shade, s("text", { x: left + 6, y: top + 11, class: "side" }, sideNumber(band.side))];
   });
 }
 
-/** What a node has of the first write after a moment of this kind. @type {Record<string, string>} */
+/** Whether a node has the story's first write after a moment of this kind. @type {Record<string, string>} */
 const kHolds = { taken: "has", kept: "keeps", dropped: "lacks", lost: "lacks" };
 
 /**
- * How a line looks after a moment of its node, or of its client; nothing if it stays as it is.
+ * How the line of a node or client looks after moment `i`; undefined if that moment does not change it.
  * @param {Story} story
  * @param {number} i
  * @returns {string | undefined}
@@ -216,11 +206,11 @@ function lookAfter({ moments, among_clients }, i) {
   if (kind !== "asked") return kind === "open" ? "keeps" : "lacks";
   const answer = moments.slice(i + 1).find((later) => later.node === node);
   if (!answer) return "keeps";
-  return answer.kind === "failed" ? "failed" : "has";
+  return { failed: "failed", open: "keeps", found: "wrong" }[answer.kind] ?? "has";
 }
 
 /**
- * A node's line, in pieces: what it had of the first write; or a client's: when it had asked for something.
+ * The pieces of a line. For a node they show when it had the first write, for a client when it waited for an answer.
  * @param {Story} story
  * @param {string} node
  * @param {number} x
@@ -250,9 +240,10 @@ function line(story, node, x, middles, height) {
  * @param {number} from
  * @param {number} to
  * @param {number} y
+ * @param {string} kind of its moment
  */
-function arrow(from, to, y) {
+function arrow(from, to, y, kind) {
   const way = Math.sign(to - from);
   const end = to - way * 9;
-  return s("path", { d: `M${from} ${y}H${end}m${-way * 5} -4l${way * 5} 4l${-way * 5} 4`, class: "arrow" });
+  return s("path", { d: `M${from} ${y}H${end}m${-way * 5} -4l${way * 5} 4l${-way * 5} 4`, class: `arrow ${kind}` });
 }

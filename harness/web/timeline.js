@@ -1,13 +1,14 @@
 // The whole history in one picture: a lane for each node with its faults, a lane for each client with its operations, time
 // from left to right.
 //
-// It is drawn anew for every frame. Operations that share a pixel are drawn as one, in the look of the worst of them, so that a
-// million of them take no more rectangles than the picture has pixels.
+// Every frame is drawn from scratch. Operations that share a pixel are drawn as one, with the worst outcome among them, so that
+// a million operations take no more rectangles than the picture has pixels.
 
 import { bandText, linesOf, rowsOf } from "bands";
 import { h } from "dom";
 import { actionText, factsOf, lowerBound, outcomes } from "history";
 import { inLanes } from "lanes";
+import { labelOf, shadeOf } from "sides";
 
 /** @typedef {import("./history.js").History} History */
 /** @typedef {import("./view.js").View} View */
@@ -19,28 +20,31 @@ import { inLanes } from "lanes";
 const gutter = 76;
 const axisHeight = 34;
 const lineHeight = 18;
-const mostNodes = 12; // of more, only those with faults have a lane
-const longBar = 4; // pixels: such an operation is drawn for itself
+const mostNodes = 12; // in a larger cluster only nodes with faults get a lane
+const longBar = 4; // pixels; a longer operation is never merged with its neighbours
 
-// Looks of operations, the worst last: what is hidden by a search, then the outcomes.
+// How operations are drawn. Where several share a pixel, the highest number wins.
 const looks = { hidden: 0, ok: 1, unknown: 2, failed: 3 };
 const lookOfOutcome = [looks.ok, looks.failed, looks.unknown];
 
-/** How a fault looks: its colour, and lines across it that tell it from others without colour. */
+/** The colour of a fault, and the slope of its hatching, which tells it apart without colour. */
 const bandLooks = /** @type {Record<string, {colour: string, lines: number}>} */ ({
   cut: { colour: "--cut", lines: 1 },
+  side0: { colour: "--side0", lines: 0 },
+  side1: { colour: "--side1", lines: 1 },
+  side2: { colour: "--side2", lines: -1 },
   down: { colour: "--down", lines: 0 },
   paused: { colour: "--paused", lines: -1 },
 });
 const otherBand = { colour: "--other", lines: 0 };
 
 /**
- * The picture, and ways to change what it shows. `picked` is told which operation somebody chose.
- * @param {{history: History, nodes: string[], bands: Band[], moments: Moment[]}} run
+ * Returns the picture and its controls. `picked` is called with the operation that the reader chooses.
+ * @param {{history: History, nodes: string[], bands: Band[], moments: Moment[], contradicting: Set<number>}} run
  * @param {View} view
  * @param {(operation: number) => void} picked
  */
-export function timeline({ history, nodes, bands, moments }, view, picked) {
+export function timeline({ history, nodes, bands, moments, contradicting }, view, picked) {
   const { lanes, atOnce, order, start, end } = inLanes(history);
   const faulty = nodes.filter((name) => bands.some((band) => band.node === name));
   const rows = rowsOf(bands, nodes.length > mostNodes ? faulty : nodes);
@@ -104,7 +108,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
 
   function readColours() {
     const style = getComputedStyle(element);
-    for (const name of "paper ink faint line accent good bad unsure cut down paused other"
+    for (const name of "paper ink faint line accent good bad unsure cut down paused other side0 side1 side2"
       .split(" ")
       .map((word) => `--${word}`))
       colours[name] = style.getPropertyValue(name);
@@ -125,6 +129,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
       for (const { band, line } of row.bands) drawBand(band, axisHeight + line * lineHeight);
     }
     lanes.forEach((lane, row) => drawOperations(lane, operationsTop + row * laneHeight));
+    for (const operation of contradicting) drawMark({ operation, letter: "✗" });
     for (const mark of marks) drawMark(mark);
     if (chosen >= 0) drawMark({ operation: chosen, letter: "" });
     context.restore();
@@ -158,7 +163,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
       context.fillStyle = colours["--faint"];
       context.fillText(`${(at / unit).toFixed(digits)}${history.timed ? " s" : ""}`, x + 3, 8);
     }
-    // Moments behind each other would cover each other's names: the later one goes.
+    // Where the names of two moments would overlap, the later name is left out.
     let free = 0;
     for (const moment of moments) {
       const x = Math.round(xOf(moment.time));
@@ -178,7 +183,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
     const left = Math.max(xOf(band.from), gutter - 2);
     const right = Math.min(xOf(band.to ?? view.last), width + 2);
     if (right < gutter || left > width) return;
-    const { colour, lines } = bandLooks[band.kind] ?? otherBand;
+    const { colour, lines } = bandLooks[shadeOf(band)] ?? otherBand;
     const wide = Math.max(right - left, 2);
     context.fillStyle = colours[colour];
     context.fillRect(left, top + 1, wide, lineHeight - 2);
@@ -192,7 +197,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
       context.rect(left, top + 1, wide, lineHeight - 2);
       context.clip();
       context.beginPath();
-      // They stay with the band while it moves.
+      // The hatching moves with the band.
       for (let x = left - ((left - xOf(band.from)) % 9) - 20; x < right; x += 9) {
         context.moveTo(x + (lines > 0 ? 0 : 20), top);
         context.lineTo(x + (lines > 0 ? 20 : 0), top + lineHeight);
@@ -200,7 +205,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
       context.stroke();
       context.restore();
     }
-    if (wide > 30) context.fillText(fitted(band.text, wide - 8), left + 5, top + lineHeight / 2);
+    if (wide > 30) context.fillText(fitted(labelOf(band), wide - 8), left + 5, top + lineHeight / 2);
   }
 
   // A run of pixels that look the same; `only` is its operation if it is a single one, and else -1.
@@ -297,7 +302,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
     const left = xOf(history.start[operation]);
     const right = Math.max(xOf(history.end[operation]), left + 3);
     const top = operationsTop + row * laneHeight;
-    context.strokeStyle = context.fillStyle = colours["--accent"];
+    context.strokeStyle = context.fillStyle = colours[contradicting.has(operation) ? "--bad" : "--accent"];
     context.lineWidth = 2;
     context.strokeRect(left - 1, top - 1, right - left + 2, laneHeight + 1);
     context.lineWidth = 1;
@@ -334,7 +339,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
   }
 
   /**
-   * What lies there: an operation, or the text of a fault.
+   * The operation or the faults at a point of the picture.
    * @param {number} x
    * @param {number} y
    */
@@ -432,7 +437,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
   }
 
   /**
-   * Chooses the next or the last operation that is not hidden.
+   * Chooses the next or the previous operation that is not hidden.
    * @param {number} by 1 or -1
    */
   function step(by) {
@@ -493,7 +498,7 @@ export function timeline({ history, nodes, bands, moments }, view, picked) {
 }
 
 /**
- * A round distance (1, 2 or 5 times a power of ten) of so many steps at most.
+ * A round step (1, 2 or 5 times a power of ten) that divides `range` into at most `steps` parts.
  * @param {number} range
  * @param {number} steps
  */

@@ -1,10 +1,10 @@
-// A value read or written by hand, through a node of one's choice: who carried it out, and which replicas answered.
+// A form to read or write a value through a chosen node. It shows the coordinator, and which replicas answered.
 import { nodesThere, post } from "live_cluster";
 import { h } from "dom";
 import { shownIn } from "live";
 
 /**
- * What came of it (Inspector::answer).
+ * The result of a request (Inspector::answer).
  * @typedef {object} Told
  * @property {string} [error]
  * @property {string[]} [values] of a read
@@ -21,8 +21,8 @@ function result(told, done) {
   const homes = (told.homes ?? []).slice(0, 3);
   const standIns = (told.acks ?? []).filter((node) => !homes.includes(node));
   const facts = [
-    ["went to", told.coordinator],
-    ["answered by", told.acks?.map((node) => (standIns.includes(node) ? `${node} (stands in)` : node)).join(", ")],
+    ["coordinator", told.coordinator],
+    ["answered by", told.acks?.map((node) => (standIns.includes(node) ? `${node} (holds a hint)` : node)).join(", ")],
     ["preference list", told.homes?.join(", ")],
     ["slot", told.slot],
     ["took", `${told.milliseconds.toFixed(1)} ms`],
@@ -30,7 +30,7 @@ function result(told, done) {
   const values = told.values ?? [];
   return [
     h("p", { class: told.error ? "bad" : "good" }, told.error ? `✗ ${told.error}` : `✓ ${done}`),
-    values.length > 1 && h("p", { class: "unsure" }, `${values.length} siblings: nobody who wrote one had seen the others`),
+    values.length > 1 && h("p", { class: "unsure" }, `${values.length} siblings: they were written concurrently`),
     values.length > 0 && h("ul", { class: "values" }, ...values.map((value) => h("li", {}, h("code", {}, value)))),
     h(
       "dl",
@@ -49,7 +49,7 @@ export function tryValue(mark) {
   const value = /** @type {HTMLInputElement} */ (h("input", { id: "try-value", value: "hello", autocomplete: "off" }));
   const replaces = /** @type {HTMLInputElement} */ (h("input", { id: "try-replaces", type: "checkbox", checked: true }));
   const told = h("div", { role: "status" });
-  /** @type {Record<string, string>} what the last Get of a key, or Put, knew of it */
+  /** @type {Record<string, string>} by key: the context from its last Get or Put */
   const contexts = {};
 
   /** @param {boolean} writes */

@@ -1,4 +1,4 @@
-// The stretch of time that timeline and charts show. Whoever changes it tells all others.
+// The period that the timeline and the charts show. A change is announced to all listeners.
 
 export class View {
   /**
@@ -20,7 +20,7 @@ export class View {
   }
 
   /**
-   * Never beyond the ends, and never narrower than a few microseconds.
+   * Shows a period, but never beyond the ends of the run, and never narrower than a few microseconds.
    * @param {number} from
    * @param {number} to
    */
@@ -32,7 +32,7 @@ export class View {
     for (const listener of this.listeners) listener();
   }
 
-  /** @param {number} share of what is seen; to the right if positive */
+  /** @param {number} share of the visible period; to the right if positive */
   pan(share) {
     const by = (this.to - this.from) * share;
     this.show(this.from + by, this.to + by);
@@ -40,7 +40,7 @@ export class View {
 
   /**
    * @param {number} factor above 1: closer
-   * @param {number} around stays where it is
+   * @param {number} around the time that keeps its place
    */
   zoom(factor, around = (this.from + this.to) / 2) {
     this.show(around - (around - this.from) / factor, around + (this.to - around) / factor);

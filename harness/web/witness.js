@@ -1,7 +1,8 @@
-// One contradiction: what the checker says, and the operations that it speaks of between the faults around them.
+// One violation: the checker's explanation, and a picture of its operations and the faults around them.
 
 import { bandText, linesOf, rowsOf } from "bands";
 import { h, s } from "dom";
+import { labelOf, shadeOf } from "sides";
 import { storyView } from "story";
 import { actionText, factsOf, operationOf, outcomes, timeText } from "history";
 
@@ -12,8 +13,8 @@ import { actionText, factsOf, operationOf, outcomes, timeText } from "history";
 /** @typedef {{anomaly: string, key: string, events: number[], replicas: string[], explanation: string}} Witness */
 
 /**
- * An explanation is "Let A = …, B = …. Then …": its letters with what they stand for, and what follows from them. Quoted texts
- * come from the history and may hold anything; "…" ends those that were cut.
+ * Splits an explanation "Let A = …, B = …. Then …" into the definitions of its letters and the conclusion. Quoted text comes from
+ * the history and may hold anything, so it is masked. A quote that was cut ends with "…".
  * @param {string} text
  */
 export function parseExplanation(text) {
@@ -27,7 +28,6 @@ export function parseExplanation(text) {
     letter: begin[1],
     text: text.slice(begin.index + begin[0].length, i + 1 < begins.length ? begins[i + 1].index : stop),
   }));
-  // What the letters stand for is told beside them.
   return { letters, conclusion: text.slice(stop + 2).replace(/^Then /, "") };
 }
 
@@ -49,6 +49,24 @@ export function operationsOf(history, witness) {
       const its = [history.invoked[operation], history.returned[operation]];
       return { operation, letter: letters.find(({ event }) => its.includes(event))?.letter ?? "" };
     });
+}
+
+/**
+ * The operations of a witness that returned something wrong: those that its story names, or else its last read. In a cycle no
+ * single operation is to blame.
+ * @param {History} history
+ * @param {Witness} witness
+ * @param {Story | undefined} story
+ * @returns {number[]}
+ */
+export function contradictingOf(history, witness, story) {
+  if (story?.cycle) return [];
+  const operations = operationsOf(history, witness).map(({ operation }) => operation);
+  const found = new Set(story?.moments.filter(({ kind }) => kind === "found").map(({ event }) => event));
+  const named = operations.filter((i) => found.has(history.returned[i]));
+  if (named.length > 0) return named;
+  const reads = operations.filter((i) => history.outcome[i] === 0 && /(read|get|poll)$/.test(history.names[history.f[i]]));
+  return reads.sort((a, b) => history.returned[a] - history.returned[b]).slice(-1);
 }
 
 /**
@@ -107,7 +125,7 @@ export function witnessCard(run, witness, story, { show, findKey }) {
       h(
         "div",
         { class: "scroll", tabindex: 0, role: "group", "aria-label": "Picture of the contradiction" },
-        picture(run, marks),
+        picture(run, marks, contradictingOf(run.history, witness, story)),
       ),
     );
   if (letters.length > 0) {
@@ -137,8 +155,8 @@ const rowHeight = 44;
 const bandHeight = 20;
 
 /**
- * Operations may be a millisecond long and a minute apart. What counts is their order, so long gaps are drawn short: a gap ten
- * times as long is one step wider.
+ * A scale for the time axis. Operations may be a millisecond long and a minute apart, and only their order matters. So a gap ten
+ * times as long is drawn just one step wider.
  * @param {number[]} moments
  */
 function squeezed(moments) {
@@ -157,13 +175,14 @@ function squeezed(moments) {
 /**
  * @param {{history: History, nodes: string[], bands: Band[]}} run
  * @param {Mark[]} marks
+ * @param {number[]} contradicting
  */
-function picture({ history, bands }, marks) {
+function picture({ history, bands }, marks, contradicting) {
   const operations = [...marks].sort((a, b) => history.start[a.operation] - history.start[b.operation]);
   const first = Math.min(...operations.map(({ operation }) => history.start[operation]));
   const last = Math.max(...operations.map(({ operation }) => history.end[operation]));
   const around = bands.filter((band) => band.from <= last && (band.to ?? Infinity) >= first);
-  // Very many faults are no picture any more; those of the nodes that were asked tell most.
+  // If there are too many faults to draw, only those of the nodes that were asked are kept.
   const asked = new Set(operations.map(({ operation }) => history.nodes[history.node[operation]]));
   const shown = around.length <= 40 ? around : around.filter((band) => asked.has(band.node)).slice(0, 40);
   const nodes = [...new Set(shown.map((band) => band.node))].filter((node) => node !== "").sort();
@@ -192,10 +211,10 @@ function picture({ history, bands }, marks) {
       drawing.append(
         s(
           "g",
-          { class: `band ${band.kind}` },
+          { class: `band ${shadeOf(band)}` },
           s("title", {}, bandText(history, band)),
           s("rect", { x: left, y: y + 1, width: Math.max(right - left, 2), height: bandHeight - 2 }),
-          s("text", { x: left + 4, y: y + 14 }, clipped(band.text, (right - left - 8) / 6.4)),
+          s("text", { x: left + 4, y: y + 14 }, clipped(labelOf(band), (right - left - 8) / 6.4)),
         ),
       );
     }
@@ -205,12 +224,13 @@ function picture({ history, bands }, marks) {
     const y = top + row * rowHeight;
     const [left, right] = [x(history.start[operation]), x(history.end[operation])];
     const outcome = outcomes[history.outcome[operation]];
-    const text = clipped(`${outcome.sign} ${actionText(history, operation)}`, 70);
+    const wrong = contradicting.includes(operation);
+    const text = `${wrong ? "✗ contradicts:" : outcome.sign} ${clipped(actionText(history, operation), 68)}`;
     const onTheRight = left > width * 0.55;
     drawing.append(
       s(
         "g",
-        { class: `operation ${outcome.word}`, "data-letter": letter },
+        { class: `operation ${wrong ? "wrong" : outcome.word}`, "data-letter": letter },
         s("title", {}, factsOf(history, operation).join(", ")),
         s("line", { class: "moment", x1: left, x2: left, y1: y, y2: height - 20 }),
         s("text", { class: "name", x: 0, y: y + 30 }, `p${history.process[operation]}`),

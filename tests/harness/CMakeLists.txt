@@ -44,6 +44,7 @@ add_executable(harness_test
   sim/redis_test.cc
   ../node/runtime/redis_server.cc
   sim/simulated_run_test.cc
+  report/story/messages_test.cc
   report/story/origin_test.cc
   systems/replies.cc
   browser/http/server_test.cc

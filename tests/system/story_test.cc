@@ -65,8 +65,8 @@ TEST_F(Story, SaysWhoKeptTheLastCopyAndWhatBecameOfIt) {
   EXPECT_TRUE(has(story, "is missing"));
   EXPECT_TRUE(has(story, "all nodes are killed"));
   EXPECT_TRUE(has(story, " never reached n"));
-  EXPECT_TRUE(has(story, "has it on disk, and no longer knows of it"));
-  EXPECT_TRUE(has(verdict, "no longer knows of it")) << "the verdict tells the same";
+  EXPECT_TRUE(has(story, "which is still on its disk"));
+  EXPECT_TRUE(has(verdict, "has forgotten its hint for n")) << "the verdict tells the same";
 }
 
 TEST_F(Story, SaysThatATombstoneWasForgotten) {
@@ -95,7 +95,7 @@ TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
 TEST_F(Story, KnowsWhichKeyHoldsAnItemOfASegregatedCart) {
   std::vector<std::string> run = kForgotten;
   run.insert(run.end(), {"--cart-layout", "segregated", "--seed", "3"});
-  EXPECT_TRUE(has(told(run, 1), "has it on disk, and no longer knows of it"));
+  EXPECT_TRUE(has(told(run, 1), "which is still on its disk"));
 }
 
 TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
@@ -112,7 +112,7 @@ TEST_F(Story, SaysWhoCountedAnIncrementTwice) {
 
 TEST_F(Story, SaysWhichWriteTookAnItemAwayThatLastWriteWinsLoses) {
   const std::string story = told({"--sim", "--seed", "4", "--merge", "last-write-wins", "--time-limit", "5s"}, 0);
-  EXPECT_TRUE(has(story, "is nowhere any more"));
+  EXPECT_TRUE(has(story, "is on no node any more"));
   EXPECT_TRUE(has(story, "gets process"));
   EXPECT_TRUE(has(story, "is no longer there"));
 }
@@ -137,13 +137,13 @@ TEST_F(Story, SaysThatARequestWasRepeated) {
                              "@2.100s heal\n"
                              "@2.200s p1 set.remove door milk unseen via n2\n";
   const std::string story = told({"--sim", "--schedule", schedule}, 2, {"--key", "door"});
-  EXPECT_TRUE(has(story, "takes milk, and hands it on: the client has repeated its request"));
-  EXPECT_FALSE(has(story, "no node ever wrote it down")) << "this removal names nothing, so nobody can tell";
+  EXPECT_TRUE(has(story, "stores milk and replicates it: the client has repeated its request"));
+  EXPECT_FALSE(has(story, "no node ever stored it")) << "this removal names nothing, so nobody can tell";
 }
 
 TEST_F(Story, TellsOfRealNodesToo) {
   const std::string story = told({"--time-limit", "1s", "--seed", "3"}, 0, {"--key", "cart:1"});
-  EXPECT_TRUE(has(story, "takes"));
+  EXPECT_TRUE(has(story, "stores"));
   EXPECT_TRUE(has(story, "gets"));
   EXPECT_TRUE(has(story, "its homes are n"));
 }
@@ -165,7 +165,7 @@ TEST_F(Story, WhatCannotBeToldIsRefusedByName) {
       has(workshop.run({"story"}).errors, "nothing went wrong with any key: name one, with --key; there are cart:"));
   EXPECT_TRUE(has(workshop.run({"story", "--key", "cart"}).errors, "--key cart: no operation is about it; there are"));
   EXPECT_TRUE(has(workshop.run({"story", "--op", "99999999"}).errors, "--op 99999999: no operation"));
-  EXPECT_TRUE(has(workshop.run({"story", "--item", "milk"}).errors, "say of which key"));
+  EXPECT_TRUE(has(workshop.run({"story", "--item", "milk"}).errors, "name its key too"));
   EXPECT_EQ(workshop.run({"story", "nowhere"}).exit_code, 254);
 }
 

@@ -32,7 +32,7 @@ function row(page, node) {
  * @param {Page} page @param {string} by @param {string} of @param {string} opinion
  */
 async function opinion(page, by, of, opinion) {
-  await page.getByTitle(`${by} takes ${of} for ${opinion}`, { exact: true }).waitFor();
+  await page.getByTitle(`${by} sees ${of} as ${opinion}`, { exact: true }).waitFor();
 }
 
 /** @param {Page} page @param {string} name */
@@ -47,6 +47,10 @@ test("a node that is cut off is down in the others' opinion, until it is back", 
     await page.getByText("✗ partition by hand").waitFor();
     await opinion(page, "n1", "n5", "down");
     await row(page, "n5").getByText("≠ cut off").waitFor();
+    await row(page, "n5").getByText("side 2").waitFor();
+    await row(page, "n1").getByText("side 1").waitFor();
+    assert.deepEqual(await page.locator(".pie g:has(.rim.side1) tspan:first-child").allTextContents(), ["n5"]);
+    assert.equal(await page.locator(".pie g:has(.rim.side0) .slice").count(), 4);
     await accessible(page);
     await press(page, "Reconnect n5");
     await opinion(page, "n1", "n5", "up");
@@ -91,7 +95,7 @@ test("both sides of a cut take writes, and their values are siblings", async () 
     await put("n1", "<b>left</b>");
     await put("n3", "right");
     await press(page, "Undo all faults");
-    await page.getByText("1 keys have several values").waitFor();
+    await page.getByText("1 key has several values").waitFor();
     await page.getByRole("button", { name: "note", exact: true }).click();
     await page.getByText("2 siblings").waitFor();
     assert.deepEqual((await page.locator(".values code").allTextContents()).sort(), ["<b>left</b>", "right"]);

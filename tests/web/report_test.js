@@ -52,7 +52,7 @@ before(() =>
 test("says first what went wrong, and shows it", () =>
   open(broken, async (page) => {
     assert.match(await page.locator("h1").innerText(), /^✗ invalid/);
-    assert.match(await page.locator(".headline").first().innerText(), /cart: .* lost[^]*kept it for n\d/);
+    assert.match(await page.locator(".headline").first().innerText(), /cart: .* lost[^]*its hint for n\d/);
     const witness = page.locator(".witness").first();
     const lines = await witness.locator(".contradiction .operation").count();
     assert.ok(lines >= 2, "the operations that contradict each other");
@@ -67,6 +67,34 @@ test("says first what went wrong, and shows it", () =>
     await witness.locator("p button.letter", { hasText: "A" }).first().click();
     assert.equal(await witness.locator(".contradiction .operation.lit text.letter").textContent(), "A");
   }));
+
+test("the read that contradicts stands out, and the sides of a partition differ", () =>
+  open(broken, async (page) => {
+    const picture = page.locator(".witness .contradiction").first();
+    assert.match((await picture.locator(".operation.wrong").textContent()) ?? "", /✗ contradicts: final read/);
+    const fill = (/** @type {string} */ part) => picture.locator(`${part} rect`).first().evaluate((rect) => getComputedStyle(rect).fill);
+    assert.notEqual(await fill(".operation.wrong"), await fill(".operation:not(.wrong)"));
+    assert.notEqual(await fill(".band.side0"), await fill(".band.side1"));
+  }));
+
+test("plots the latency of each operation by its outcome, and no failure is green", () =>
+  open(broken, async (page) => {
+    for (const kind of ["add", "read", "remove"]) await page.getByText(`Latency of each ${kind}, ms`).waitFor();
+    const colours = await page.locator(".charts .legend > span").evaluateAll((all) => all.map((each) => [each.textContent ?? "", getComputedStyle(each).color]));
+    const green = await page.locator(".good").first().evaluate((each) => getComputedStyle(each).color);
+    const greenLabels = colours.filter(([, colour]) => colour === green).map(([label]) => label.trim());
+    assert.deepEqual([...new Set(greenLabels)], ["● ok", "ok"]);
+    assert.ok(colours.some(([label]) => label.includes("contradicts")));
+  }));
+
+test("a loss that the settings allow is the headline", async () => {
+  harness("run", "--sim", "--merge", "last-write-wins", "--time-limit", "3s", "--seed", "4", "--store", "lossy");
+  await open(join(folder, "lossy", "latest", "report.html"), async (page) => {
+    assert.match(await page.locator("h1").innerText(), /^! valid, with losses/);
+    assert.match(await page.locator(".headline").innerText(), /^\d+ acknowledged additions? w\w+ lost.*last-write-wins allows/);
+    await accessible(page);
+  });
+});
 
 test("finds operations, and shows them closer", () =>
   open(broken, async (page) => {

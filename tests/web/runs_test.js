@@ -8,6 +8,7 @@ import { accessible, close, open } from "./browser.js";
 import { start } from "./program.js";
 
 const RUNS = 3000;
+const quorums = { mode: "strict", replicas: 3, read_quorum: 2, write_quorum: 2 };
 const store = mkdtempSync(join(tmpdir(), "web-test-"));
 /** @type {Awaited<ReturnType<typeof start>>} */
 let server;
@@ -23,11 +24,11 @@ before(async () => {
     const folder = join(store, i % 3 === 0 ? "set-none" : "cart-kill", time(i));
     mkdirSync(folder, { recursive: true });
     const [workload, nemesis] = i % 3 === 0 ? ["set", "none"] : ["cart", "kill"];
-    const test = { type: "test", workload, nemesis: [nemesis], system: "dynamo", seed: i, nodes: ["n1", "n2", "n3"], bug: null };
+    const test = { type: "test", workload, nemesis: [nemesis], system: "dynamo", seed: i, nodes: ["n1", "n2", "n3"], bug: null, ...quorums };
     writeFileSync(join(folder, "history.jsonl"), `${JSON.stringify(test)}\n`);
     writeFileSync(
       join(folder, "results.json"),
-      JSON.stringify({ verdict: i === 7 ? "invalid" : "valid", run: { operations: 1000 + i } }),
+      JSON.stringify({ verdict: i === 7 ? "invalid" : "valid", run: { operations: 1000 + i, hosts: "simulated, on virtual time" } }),
     );
   }
   server = await start(["serve", "--store", store, "--listen", "127.0.0.1:0"]);
@@ -44,7 +45,7 @@ test("thousands of runs open in a second, newest first", async () => {
     await first.waitFor();
     const took = await page.evaluate(() => performance.getEntriesByType("navigation")[0].toJSON().responseEnd);
     assert.ok(took < 1000, `the page came after ${took.toFixed(0)} ms`);
-    assert.match((await first.textContent()) ?? "", /✓ valid2026-01-03 01:59:00cartkill/);
+    assert.match((await first.textContent()) ?? "", /✓ valid2026-01-03 01:59:00cartkill3 × dynamostrict, N=3 R=2 W=2simulated/);
     await page.getByText("3,000 of 3,000 runs").waitFor();
   });
 });
@@ -52,7 +53,7 @@ test("thousands of runs open in a second, newest first", async () => {
 test("runs are found by their words, and their files are there", async () => {
   await open(server.url, async (page) => {
     await page.getByText("3,000 of 3,000 runs").waitFor();
-    await page.getByLabel("Only with the words").fill("invalid cart");
+    await page.getByLabel("Filter").fill("invalid cart");
     await page.getByText("1 of 3,000 runs").waitFor();
     await page.getByText("files", { exact: true }).locator("visible=true").last().click();
     const download = page.waitForEvent("download");
@@ -68,7 +69,7 @@ test("it is usable in light and dark, wide and narrow", async () => {
       await open(
         server.url,
         async (page) => {
-          await page.getByLabel("Only with the words").fill("invalid");
+          await page.getByLabel("Filter").fill("invalid");
           await page.getByText("1 of 3,000 runs", { exact: true }).waitFor();
           await accessible(page);
           assert.ok((await page.evaluate(() => document.documentElement.scrollWidth)) <= width);

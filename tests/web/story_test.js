@@ -36,10 +36,10 @@ test("shows who kept what, and the faults around it", async () => {
     await open(
       join(folder, "story.html"),
       async (page) => {
-        assert.match(await page.locator(".conclusion").first().innerText(), /never reached n\d: n\d kept it for n\d/);
+        assert.match(await page.locator(".conclusion").first().innerText(), /never reached n\d: n\d has forgotten its hint for n\d/);
         await page.locator("svg .life.keeps").first().waitFor({ state: "attached" });
         assert.ok((await page.locator("svg .band.down").count()) > 0);
-        assert.ok((await page.locator("svg .band.cut0").count()) > 0);
+        assert.ok((await page.locator("svg .band.side0").count()) > 0);
         assert.equal(await page.locator(".picture").evaluate((all) => all.scrollWidth - all.clientWidth), 0, "text is cut off");
         await accessible(page);
       },
@@ -63,7 +63,8 @@ test("draws what clients did where the history names no nodes", async () => {
   harness("story clients.jsonl --html clients.html");
   await open(join(folder, "clients.html"), async (page) => {
     await page.getByText("Process 2 finds 1 after process 1 had written 2, and nothing since then can have brought 1 back.").waitFor();
-    assert.equal(await page.locator("svg .life.has").count(), 3, "a bar for each operation");
+    assert.equal(await page.locator("svg .life.has").count(), 2, "a green bar for each write");
+    assert.equal(await page.locator("svg .life.wrong").count(), 1, "and a red one for the read");
     await accessible(page);
   });
 });
@@ -79,8 +80,38 @@ test("tells a counter by its increments and the cut, and explains no mark that i
   harness("story counted/latest --html counter.html");
   await open(join(folder, "counter.html"), async (page) => {
     await page.getByText("process 0 adds +3 through n1").waitFor();
-    assert.ok((await page.locator("svg .band.cut0").count()) > 0);
-    assert.equal(await page.locator(".legend > span").count(), 1, "of the cut alone");
+    assert.ok((await page.locator("svg .band.side0").count()) > 0);
+    assert.deepEqual(await page.locator(".legend > span").allInnerTexts(), [" side 1 of a partition", " side 2 of a partition"]);
+    assert.deepEqual(await page.locator("svg .side").allTextContents(), ["1", "2"]);
+    assert.match(await page.locator(".moment.undelivered").first().innerText(), /n1 sends .* to n2, and it never arrives/);
+  });
+});
+
+test("shows the duplicate message that is the bug of exercise 3", async () => {
+  const program = new URL("../../lab/03-count-once/start/python/node.py", import.meta.url).pathname;
+  writeFileSync(
+    join(folder, "twice.txt"),
+    `# workload=retried-counter target=maelstrom bin=${program} nodes=2 time-limit=1s seed=1\n` +
+      "@0.100s p0 counter.add counter 3 via n1\n",
+  );
+  harness("run --sim --schedule twice.txt --store twice");
+  await open(join(folder, "twice", "latest", "report.html"), async (page) => {
+    const story = page.locator(".story").first();
+    await story.getByText('n2 receives sold {"delta":3} from n1 again').waitFor();
+    await story.locator(".arrow.repeated").waitFor({ state: "attached" });
+    assert.equal(await story.locator(".arrow").count(), 2);
+    assert.doesNotMatch((await page.locator("main").textContent()) ?? "", /sloppy|siblings|\b[NRW] ?= ?\d/);
+  });
+});
+
+test("draws a cycle of transactions as a graph", async () => {
+  const history = new URL("../../tests/checkers/corpus/transactions/la-g1c-three.jsonl", import.meta.url).pathname;
+  harness(`story ${history} --html cycle.html`);
+  await open(join(folder, "cycle.html"), async (page) => {
+    assert.deepEqual(await page.locator(".cycle .transaction .name").allTextContents(), ["A", "B", "C"]);
+    const edges = ["wr B read what A wrote", "wr C read what B wrote", "wr A read what C wrote"];
+    assert.deepEqual(await page.locator(".cycle .edge text").allTextContents(), edges);
+    await accessible(page);
   });
 });
 

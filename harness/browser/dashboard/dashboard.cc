@@ -20,8 +20,8 @@ using nemesis::FaultEvent;
 namespace {
 
 constexpr std::chrono::milliseconds kPublishInterval{100};
-constexpr std::chrono::milliseconds kLastWords{300};      // for what must be seen before the loop stands still
-constexpr std::chrono::milliseconds kTryPatience{3'000};  // longer than a node's own
+constexpr std::chrono::milliseconds kLastWords{300};      // how long to wait for the last events to be sent
+constexpr std::chrono::milliseconds kTryPatience{3'000};  // longer than a node's timeout
 constexpr size_t kNotes = 50;
 constexpr size_t kShownSiblings = 20;
 
@@ -36,7 +36,7 @@ struct Dashboard::Try {
   std::vector<Reply> replies;
   http::Server::Reply done;
   SteadyClock::time_point began;
-  double milliseconds = 0;  // that the first of them took
+  double milliseconds = 0;  // the latency of the first request
 };
 
 Dashboard::Dashboard(Cluster cluster, http::Listener listener)
@@ -52,6 +52,7 @@ Dashboard::Dashboard(Cluster cluster, http::Listener listener)
                            {"whole", cluster_.why_whole},
                            {"playground", cluster_.playground},
                            {"members", cluster_.system.can(Capability::kMembership)},
+                           {"inspected", cluster_.system.traits().inspector != nullptr},
                            {"values", cluster_.playground && cluster_.system.traits().inspector != nullptr}};
     return http::html(web::page(cluster_.title, "dashboard", checkers::to_json(data)));
   });
@@ -101,7 +102,7 @@ void Dashboard::publish() {
 }
 
 std::string Dashboard::snapshot() const {
-  Value newest;  // of the reports: who goes by the newest table knows who is a member
+  Value newest;  // the report with the newest routing table, which knows the members
   List nodes;
   for (const Host& host : cluster_.hosts) {
     const Value& report = watch_.seen(host.name).report;
@@ -159,7 +160,7 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
   if (!fault) return reply(http::refusal(400, fault.error()));
   Faults& faults = cluster_.phases.faults();
   faults.begin(*fault);
-  if (fault->action == FaultEvent::Action::kKill) {  // who is dead is not paused any more
+  if (fault->action == FaultEvent::Action::kKill) {  // a killed node is no longer paused
     FaultEvent resume = *fault;
     resume.action = FaultEvent::Action::kResume;
     std::erase_if(resume.nodes, [&faults](const std::string& node) {
@@ -171,8 +172,8 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
   reply({.body = to_text(*fault) + "\n"});
 }
 
-// Any action that a schedule could name with nodes alone; and a cut, node by node. What the page knows may be older
-// than what was pressed last: so it says what is to change, and not what is to be.
+// Accepts any action of a schedule that takes only nodes, and cut-off and reconnect. Those two name the nodes to move
+// and not the new sides, because the page may not have seen the result of the previous click yet.
 tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
   using Operands = nemesis::Action::Operands;
   std::string name = request.field("action");
@@ -195,12 +196,12 @@ tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& r
   if (takes_nodes == fault.nodes.empty())
     return tl::unexpected(fmt::format("{} {}", name, takes_nodes ? "needs nodes" : "takes no nodes"));
   if (changes && !cluster_.system.can(Capability::kMembership))
-    return tl::unexpected(fmt::format("nodes of {} neither come nor go", cluster_.system.name()));
+    return tl::unexpected(fmt::format("nodes of {} cannot join or leave", cluster_.system.name()));
   if (cuts && !cluster_.why_whole.empty()) return tl::unexpected(cluster_.why_whole);
   return cuts ? cut(fault.nodes, !reconnects) : fault;
 }
 
-// Those that are cut off on one side, all others on the other one; `nodes` go to the first, or come back.
+// The partition after `nodes` have been cut off or reconnected. All nodes that are cut off form one side.
 FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const {
   const auto sides = cluster_.phases.faults().sides();
   std::vector<std::string> side = sides.size() == 2 ? sides.back() : std::vector<std::string>();
@@ -227,8 +228,7 @@ FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const
   return fault;
 }
 
-// On a host that has none, or none any more: then what that one left is cleared away first, for a new node has an empty
-// disk.
+// Starts a node on a free host. Its disk is wiped first, because a node that has left may have used that host.
 void Dashboard::add_node(const http::Server::Reply& reply) {
   const Faults& faults = cluster_.phases.faults();
   const auto first = cluster_.hosts.end() - static_cast<std::ptrdiff_t>(cluster_.phases.spares());
@@ -283,7 +283,7 @@ void Dashboard::next_step(const std::shared_ptr<Try>& attempt) {
                                           : cluster_.system.traits().inspector->answer(attempt->replies);
     told.set("milliseconds", attempt->milliseconds);
     attempt->done(http::json(checkers::to_json(told)));
-    cluster_.loop.post([attempt] {});  // it ends after the call of its connection that this is
+    cluster_.loop.post([attempt] {});  // keeps the connection alive until this callback has returned
     tries_.erase(attempt);
   });
 }

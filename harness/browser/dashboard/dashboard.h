@@ -1,9 +1,8 @@
-// A page that shows a cluster while it lives: the ring and who owns what, who is up in whose opinion, what nodes hold,
-// what is wrong on purpose. It is told of changes within half a second. Where nobody looks nothing is asked.
+// Serves the page that shows a running cluster: the ring, each node's view of the others, what nodes hold, and the
+// faults in force. The page learns of a change within half a second. While no page is open, the nodes are not polled.
 //
-// On a cluster to play with, its buttons begin faults, by the means of a run's nemesis (harness/run/faults.h), and
-// values are read and written through a node of one's choice. During a run there are none: faults belong to its
-// schedule, and reads repair.
+// In `harness up` the page has buttons that begin faults (harness/run/faults.h), and a form to read and write values.
+// During a run it has neither: the faults belong to the schedule, and a read would repair replicas.
 #pragma once
 
 #include <deque>
@@ -31,7 +30,7 @@ class Dashboard {
     Phases& phases;
     std::string title;      // "cart under partition"
     std::string about;      // "5 nodes of dynamo, N=3 …"
-    std::string why_whole;  // why the network cannot be cut here; empty: it can
+    std::string why_whole;  // the reason why the network cannot be cut here, or empty
     bool playground = false;
   };
   Dashboard(Cluster cluster, http::Listener listener);
@@ -41,13 +40,13 @@ class Dashboard {
 
   void show(const Progress::State& state) { state_ = state; }  // cheap
   void note(const std::string& text);
-  // Nothing will turn the loop for a while, or ever: everybody who looks sees this first.
+  // Sends the state to all open pages before it returns. Call it before the event loop stops for a while.
   void show_now(const Progress::State& state);
-  // The nodes are about to go: what was last seen of them stays.
+  // Stops polling, because the nodes are about to be stopped. The page keeps their last state.
   void rest();
 
  private:
-  struct Try;  // of a value, by hand
+  struct Try;  // a read or write from the page's form
   void publish();
   std::string snapshot() const;
   checkers::Map node(const Host& host) const;
@@ -69,7 +68,7 @@ class Dashboard {
   SteadyClock::time_point began_;
   std::string shown_ranges_;
   std::set<std::shared_ptr<Try>> tries_;
-  std::set<std::string> cleared_;  // hosts that are made ready for a new node
+  std::set<std::string> cleared_;  // hosts whose disk is being wiped for a new node
 };
 
 }  // namespace harness

@@ -69,7 +69,7 @@ void Watch::ask_for_ranges(Look& look, int64_t table) {
     if (ranges) {
       ranges_ = std::move(*ranges);
     } else {
-      table_ = -1;  // the next one is asked
+      table_ = -1;  // so that the next node is asked
     }
     pause(look);
   });

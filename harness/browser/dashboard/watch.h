@@ -1,5 +1,5 @@
-// Asks every host what its node says of itself and of the others, again and again while somebody wants to know. A node
-// that does not answer is asked on: that is what there is to see.
+// Polls every node for its own state and its view of the others, while a dashboard page is open. A node that does not
+// answer is still polled, so that the page shows when it is back.
 #pragma once
 
 #include <functional>
@@ -19,35 +19,35 @@ namespace harness {
 
 class Watch {
  public:
-  // `ping_timeout` holds for a store that has no inspector, and is only pinged.
+  // `ping_timeout` applies to a store that has no inspector, and is only pinged.
   Watch(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
         std::chrono::milliseconds ping_timeout);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  void begin();  // nothing is asked before
+  void begin();  // starts polling
   void end();
-  bool has_looked() const;  // at every node
+  bool has_looked() const;  // every node has been polled once
 
   struct Seen {
-    bool asked = false;  // and it answered, or had its time
+    bool asked = false;  // and it answered or timed out
     bool answers = false;
     checkers::Value report;  // the last one (Inspector::report); null: none yet
   };
   const Seen& seen(const std::string& node) const { return looks_.at(node)->seen; }
-  // Who owns what, by the newest table that any node goes by (Inspector::ranges).
+  // Which node owns which slots, by the newest routing table of any node (Inspector::ranges).
   const checkers::Value& ranges() const { return ranges_; }
-  // {key: values} for plain values that clients wrote without having seen each other's; of the last look at each node.
+  // {key: number of values} for the keys that have siblings in the latest dump of any node.
   checkers::Map siblings() const;
 
   static constexpr std::chrono::milliseconds kInterval{200};
   static constexpr std::chrono::milliseconds kPatience{400};
-  // Between two pages of a dump, which shows siblings: some hundred records each.
+  // Siblings are found by dumping the nodes, one page of some hundred records in this interval.
   static constexpr std::chrono::milliseconds kPageInterval{1'000};
 
  private:
-  struct Look {  // at one node
+  struct Look {  // the polling of one node
     Look(Loop& loop, Loop::Call next) : again(loop, std::move(next)) {}
     std::string node;
     std::unique_ptr<Connection> connection;
@@ -56,7 +56,7 @@ class Watch {
     std::vector<Reply> replies;
     std::string cursor = "0";
     SteadyClock::time_point next_page{};
-    std::map<std::string, int64_t> siblings, found;  // of the last whole dump; of this one so far
+    std::map<std::string, int64_t> siblings, found;  // in the last complete dump; in the current one so far
   };
   void ask(Look& look);
   void told(Look& look, const Connection::Outcome& outcome);
@@ -73,7 +73,7 @@ class Watch {
   bool begun_ = false;
   std::map<std::string, std::unique_ptr<Look>> looks_;
   checkers::Value ranges_;
-  int64_t table_ = -1;  // that they are of
+  int64_t table_ = -1;  // the epoch of ranges_
 };
 
 }  // namespace harness

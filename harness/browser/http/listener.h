@@ -1,5 +1,5 @@
-// The socket of a server, open before the server is there: who enters other network namespaces (harness/hosts/) keeps
-// it in the one where people are.
+// A listening socket. It is opened before the process enters the nodes' network namespace, so that the user's browser
+// can still reach it.
 #pragma once
 
 #include <string>
@@ -20,10 +20,10 @@ class Listener {
 
   const std::string& address() const { return address_; }  // with the port that it got
   std::string url() const;                                 // for a browser on this machine
-  // May a request name this host ("127.0.0.1:8420")? Names that belong to somebody else may not: a site could have its
-  // own name lead here, and would then be taken for the origin of these pages.
+  // Is this Host header ("127.0.0.1:8420") acceptable? Other names are refused to prevent DNS rebinding, by which a
+  // foreign site could become the origin of these pages.
   bool answers_to(const std::string& host) const;
-  int release();  // the socket is the caller's
+  int release();  // the caller now owns the socket
 
  private:
   Listener(int fd, std::string address) : fd_(fd), address_(std::move(address)) {}

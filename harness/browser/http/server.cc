@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kMostHeaders = 16 << 10;
 constexpr int kIdleSeconds = 60;
-constexpr size_t kMostUnread = 8 << 20;  // a stream whose reader is further behind is closed; the page asks again
+constexpr size_t kMostUnread = 8 << 20;  // a stream with more unread bytes is closed, and its page reconnects
 
 std::string drawn_token() {
   std::random_device random;
@@ -118,7 +118,7 @@ Server::Server(event_base* base, Listener listener)
   evhttp_set_allowed_methods(http_, EVHTTP_REQ_GET | EVHTTP_REQ_HEAD | EVHTTP_REQ_POST);
   evhttp_set_max_headers_size(http_, kMostHeaders);
   evhttp_set_max_body_size(http_, kMostBody);
-  evhttp_set_flags(http_, EVHTTP_SERVER_LINGERING_CLOSE);  // who sent too much still reads that it was too much
+  evhttp_set_flags(http_, EVHTTP_SERVER_LINGERING_CLOSE);  // so that a client that sent too much gets the error
   evhttp_set_timeout(http_, kIdleSeconds);
   evhttp_set_gencb(
       http_, [](evhttp_request* request, void* self) { static_cast<Server*>(self)->take(request); }, this);
@@ -126,7 +126,7 @@ Server::Server(event_base* base, Listener listener)
 
 Server::~Server() { evhttp_free(http_); }
 
-// What is wrong with a request before anybody looks at what it wants; status 200 if nothing is.
+// Checks a request's host, method and token. The status is 200 if they are acceptable.
 Answer Server::answer(const Request& request, bool post, const std::string& host, const std::string& token) const {
   if (!listener_.answers_to(host)) {
     return refusal(403, fmt::format("this server answers at {} alone, not as \"{}\"", url(), host));
@@ -159,7 +159,7 @@ void Server::take(evhttp_request* from) {
   send(from, handler->second(request));
 }
 
-// Its client may go before it is answered.
+// Remembers a request that is answered later, when its client may have gone.
 std::shared_ptr<Server::Exchange> Server::keep(evhttp_request* request) {
   evhttp_connection* connection = evhttp_request_get_connection(request);
   auto exchange = std::make_shared<Exchange>(Exchange{request});
@@ -175,7 +175,7 @@ void Server::gone(evhttp_connection* connection) {
   evhttp_request* request = std::exchange(found->second->request, nullptr);
   std::erase(streams_, found->second);
   exchanges_.erase(found);
-  // One that was not answered yet has left its connection, and is ours now.
+  // libevent detaches an unanswered request from its connection, so we have to free it.
   if (evhttp_request_get_connection(request) == nullptr) evhttp_request_free(request);
 }
 
@@ -195,7 +195,7 @@ void Server::begin_stream(evhttp_request* request) {
 
 void Server::publish(const std::string& kind, const std::string& json) {
   last_[kind] = json;
-  for (const auto& stream : std::vector(streams_)) {  // who is closed leaves the list
+  for (const auto& stream : std::vector(streams_)) {  // a copy, because closing a stream changes the list
     if (unread(stream->request) > kMostUnread) {
       evhttp_connection_free(evhttp_request_get_connection(stream->request));
     } else {
@@ -208,7 +208,7 @@ void Server::say_goodbye() {
   publish("end", "null");
   for (const auto& stream : streams_) {
     bufferevent* connection = evhttp_connection_get_bufferevent(evhttp_request_get_connection(stream->request));
-    bufferevent_write(connection, "0\r\n\r\n", 5);  // the last chunk: the answer is whole
+    bufferevent_write(connection, "0\r\n\r\n", 5);  // the last chunk of the answer
   }
 }
 

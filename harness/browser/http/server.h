@@ -1,12 +1,11 @@
-// A small HTTP server for pages of this program, on the loop of whoever has one (libevent's evhttp). It is for people
-// who sit at this machine, and lets nobody else in:
+// A small HTTP server for the pages of this program (libevent's evhttp), on the caller's event loop. It protects them
+// against other sites in the user's browser:
 //
 //   - every request must name the address that the server listens on (Listener::answers_to)
-//   - what changes something is a POST, and carries the token that the server's own pages were given: no other site can
-//     send that, whatever a browser lets it do
-//   - no page can be framed by another site, which would have people press buttons that they do not see
+//   - a request that changes something is a POST with a token that only the server's own pages know
+//   - no other site may show a page in a frame, where it could trick the user into pressing buttons
 //
-// Whoever is refused reads why in a sentence.
+// A refusal gives its reason in a sentence.
 #pragma once
 
 #include <functional>
@@ -49,7 +48,7 @@ Answer refusal(int status, std::string sentence);
 class Server {
  public:
   using Handler = std::function<Answer(const Request&)>;
-  // Called once, now or later; it does no harm if the client has gone meanwhile. Not after the server's end.
+  // Call it once, now or later, while the server exists. The client may have gone meanwhile.
   using Reply = std::function<void(const Answer&)>;
   using Action = std::function<void(const Request&, const Reply&)>;
 
@@ -59,20 +58,19 @@ class Server {
   Server& operator=(const Server&) = delete;
 
   std::string url() const { return listener_.url(); }
-  // For the pages: what they must send with a POST, as the header X-Token.
+  // Pages must send this with every POST, in the header X-Token.
   const std::string& token() const { return token_; }
 
-  // A path that ends in '/' stands for all below it that have no handler of their own; but "/" is the first page alone.
+  // A path that ends in '/' also handles the paths below it that have no handler. "/" itself does not.
   void get(const std::string& path, Handler handler) { gets_[path] = std::move(handler); }
   void post(const std::string& path, Action action) { posts_[path] = std::move(action); }
 
-  // Server-sent events, at GET `path`: everybody who listens gets what is published, and who comes later first the last
-  // of each kind. `json`: one line.
+  // Serves server-sent events at `path`. A new listener first gets the latest event of each kind. `json` must be one
+  // line.
   void stream(const std::string& path) { stream_ = path; }
   void publish(const std::string& kind, const std::string& json);
   size_t listeners() const { return streams_.size(); }
-  // The server is about to go: an event of the kind "end", so that nobody calls again. Nothing may be published after
-  // it.
+  // Sends the event "end", so that pages do not reconnect. Nothing may be published after it.
   void say_goodbye();
   bool sent() const;  // all that was published has left this process
 
@@ -94,8 +92,8 @@ class Server {
   std::map<std::string, Handler> gets_;
   std::map<std::string, Action> posts_;
   std::string stream_;
-  std::map<std::string, std::string> last_;                            // event by kind
-  std::map<evhttp_connection*, std::shared_ptr<Exchange>> exchanges_;  // that are not over
+  std::map<std::string, std::string> last_;                            // the latest event of each kind
+  std::map<evhttp_connection*, std::shared_ptr<Exchange>> exchanges_;  // the unfinished ones
   std::vector<std::shared_ptr<Exchange>> streams_;
   evhttp* http_ = nullptr;
 };

@@ -24,7 +24,7 @@ constexpr size_t kMostFiles = 500;
 
 std::string time_of(const std::string& run) { return run.substr(run.find('/') + 1); }
 
-// Folders, not links to them: `latest` is one of the others.
+// Skips links, because `latest` only points to one of the other folders.
 std::vector<fs::directory_entry> folders(const fs::path& in) {
   std::vector<fs::directory_entry> found;
   std::error_code error;
@@ -42,10 +42,10 @@ json read_json(const fs::path& file, bool first_line) {
   } else {
     text.assign(std::istreambuf_iterator<char>(in), {});
   }
-  return json::parse(text, nullptr, false);  // discarded where there is none
+  return json::parse(text, nullptr, false);  // a missing or broken file gives a "discarded" value
 }
 
-// A field as people read it: texts as they are, lists by their words.
+// A field as text for people. A list becomes its elements with commas between them.
 std::string text_of(const json& from, const char* name) {
   if (!from.is_object() || !from.contains(name) || from[name].is_null()) return "";
   const json& field = from[name];
@@ -55,6 +55,23 @@ std::string text_of(const json& from, const char* name) {
   for (const json& word : field)
     words += (words.empty() ? "" : ", ") + (word.is_string() ? word.get<std::string>() : word.dump());
   return words;
+}
+
+// For the built-in store its quorums; for another store what it promises. Maelstrom's nodes have no mode.
+std::string mode_of(const json& test) {
+  const std::string mode = text_of(test, "mode"), isolation = text_of(test, "isolation");
+  const std::string system = text_of(test, "system"), merge = text_of(test, "merge");
+  if (!isolation.empty()) return isolation;
+  if (mode == "lin") return "linearizable";
+  if (mode.empty() || system == "maelstrom") return "";
+  if (system != "dynamo") return "eventual";
+  return fmt::format("{}, N={} R={} W={}{}", mode, text_of(test, "replicas"), text_of(test, "read_quorum"),
+                     text_of(test, "write_quorum"), merge.empty() || merge == "observed-remove" ? "" : ", " + merge);
+}
+
+std::string world_of(const json& run) {
+  const std::string hosts = text_of(run, "hosts");
+  return hosts.empty() ? "" : hosts.find("virtual time") != std::string::npos ? "simulated" : "real";
 }
 
 }  // namespace
@@ -84,6 +101,8 @@ const Value& Runs::about(const std::string& run) {
                            {"nemesis", text_of(test, "nemesis")},
                            {"seed", text_of(test, "seed")},
                            {"system", text_of(test, "system")},
+                           {"mode", mode_of(test)},
+                           {"world", world_of(of_run)},
                            {"bug", text_of(test, "bug")},
                            {"nodes", static_cast<int64_t>(nodes.size())},
                            {"verdict", verdict.empty() ? Value() : Value(verdict)},
@@ -109,7 +128,7 @@ List Runs::files(const std::string& run) const {
   return files;
 }
 
-// Once all links are followed.
+// Is the path inside the store, after following all links?
 bool Runs::holds(const fs::path& path) const {
   std::error_code error;
   const fs::path root = fs::canonical(store_, error);

@@ -1,5 +1,4 @@
-// The runs of a store, for who browses it: which there are by a look at folders alone, and what came of each when
-// somebody wants to know, read once.
+// The runs in a store folder. Listing them reads only directories; a run's files are read when it is first asked for.
 #pragma once
 
 #include <filesystem>
@@ -18,17 +17,17 @@ class Runs {
 
   // Their folders in the store, "cart-partition/20261122T151033.042Z", the newest first.
   std::vector<std::string> list() const;
-  // {run, workload, nemesis, seed, system, nodes, bug, verdict, operations, report}; verdict: null while there is none;
-  // report: is there a report.html.
+  // {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, operations, report}. `verdict` is null
+  // until the run has ended; `report` says whether there is a report.html.
   const checkers::Value& about(const std::string& run);
-  // [{name, bytes}] of all that it left but the nodes' data, by name.
+  // [{name, bytes}] of the run's files without the nodes' data, sorted by name.
   checkers::List files(const std::string& run) const;
 
   struct File {
     int fd = -1;  // the caller closes it
     int64_t size = 0;
   };
-  // Of a regular file inside the store, wherever links lead. The error is a sentence.
+  // Opens a regular file inside the store. A link that leads out of the store is refused.
   tl::expected<File, std::string> open(const std::string& name) const;
 
  private:

@@ -14,13 +14,14 @@ using checkers::Map;
 namespace {
 
 constexpr std::string_view kFiles = "/store/";
-// So many runs are read before a page is shown, and with each request after that: some hundredths of a second.
+// The number of runs that one request reads. That takes some hundredths of a second.
 constexpr size_t kBatch = 500;
 
-// What a browser shows by itself; anything else it keeps.
+// A browser displays these types, and downloads any other.
 std::string type_of(std::string_view name) {
   const std::string_view ending = name.substr(std::min(name.rfind('.'), name.size()));
   if (ending == ".html") return "text/html; charset=utf-8";
+  if (ending == ".svg") return "image/svg+xml";
   if (ending == ".json") return "application/json";
   for (const std::string_view text : {".txt", ".log", ".edn", ".jsonl"}) {
     if (ending == text) return "text/plain; charset=utf-8";
@@ -28,14 +29,14 @@ std::string type_of(std::string_view name) {
   return "application/octet-stream";
 }
 
-// Those that come after `last` in the list, newest first; from the first one if it is empty.
+// The runs after `last` in the list, or from its start if `last` is empty.
 Map batch(Runs& runs, const std::string& last) {
   const std::vector<std::string> all = runs.list();
   const auto found = std::find(all.begin(), all.end(), last);
   auto next = last.empty() || found == all.end() ? all.begin() : found + 1;
-  List told;
-  for (; next != all.end() && told.size() < kBatch; ++next) told.push_back(runs.about(*next));
-  return Map{{"runs", std::move(told)}, {"all", static_cast<int64_t>(all.size())}, {"more", next != all.end()}};
+  List found_runs;
+  for (; next != all.end() && found_runs.size() < kBatch; ++next) found_runs.push_back(runs.about(*next));
+  return Map{{"runs", std::move(found_runs)}, {"all", static_cast<int64_t>(all.size())}, {"more", next != all.end()}};
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// The pages and files of these runs; they must outlive the server.
+// Serves the list of these runs, and their files. `runs` must outlive the server.
 void add_runs(http::Server& server, Runs& runs, const std::string& store);
 
 }  // namespace harness

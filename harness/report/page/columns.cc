@@ -19,8 +19,7 @@ using checkers::Event;
 using checkers::Operation;
 using checkers::Value;
 
-// Numbers that change little from one to the next: the differences, in as few bytes as they need (LEB128, with the sign
-// in the lowest bit).
+// Stores the differences between successive numbers as LEB128, with the sign in the lowest bit.
 class Column {
  public:
   void add(int64_t number) {
@@ -57,7 +56,7 @@ class TextTable {
   std::string json_;
 };
 
-// A process ends with an operation of unknown outcome, and its client goes on as another. They share a lane.
+// After an operation of unknown outcome, a client continues under a new process number. Both numbers share a lane.
 class Lanes {
  public:
   int64_t of(const Operation& operation) {
@@ -77,7 +76,7 @@ class Lanes {
     int64_t at;  // index of the event
   };
 
-  // Clients are numbered from 0, and each goes on as its number and that of all clients.
+  // A client's next process number is its old one plus the number of clients.
   int64_t take(int64_t process, int64_t now) {
     auto successor_of = left_.end();
     for (auto left = left_.begin(); left != left_.end() && process >= count_; ++left) {
@@ -96,7 +95,7 @@ class Lanes {
   int64_t count_ = 0;
 };
 
-// A budget for all of them, so that a page of a million operations can still be opened.
+// Values are cut to share a budget, so that a page of a million operations can still be opened.
 size_t longest_value(size_t operations) {
   constexpr size_t kBudget = 30'000'000, kLeast = 40, kMost = 200;
   return std::clamp(kBudget / std::max<size_t>(operations, 1), kLeast, kMost);

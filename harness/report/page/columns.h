@@ -1,5 +1,5 @@
-// The operations of a history as a page for a browser carries them: a column for each of their properties, strings once
-// in tables, so that a million operations take some tens of megabytes.
+// Packs the operations of a history for a page: a column for each property, and each string only once in a table, so
+// that a million operations take some tens of megabytes.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ class Axis {
   bool timed_;
 };
 
-// So many operations of a larger history are drawn, the first ones: browsers have their limits, too.
+// A browser cannot draw more operations than this. The later ones are left out.
 inline constexpr size_t kMostDrawn = 3'000'000;
 
 // A JSON object. harness/web/history.js reads it, and says what is in it. Operations that began with one of `events`
@@ -30,7 +30,7 @@ inline constexpr size_t kMostDrawn = 3'000'000;
 std::string columns_json(const checkers::History& history, const Axis& axis, const std::set<int64_t>& events = {},
                          size_t most = kMostDrawn);
 
-// JSON of the value, cut where it gets longer than so many bytes; never inside a character.
+// The value as JSON, cut after `longest` bytes, but never inside a character.
 std::string brief_json(const checkers::Value& value, size_t longest);
 
 }  // namespace harness

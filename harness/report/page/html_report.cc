@@ -9,6 +9,7 @@
 
 #include "harness/report/fault_bands.h"
 #include "harness/report/page/columns.h"
+#include "harness/report/wording.h"
 #include "harness/web/page.h"
 
 namespace harness {
@@ -31,17 +32,18 @@ Value bands_of(const History& history, const Axis& axis) {
                            {"kind", band.kind},
                            {"from", axis.at(*band.from)},
                            {"to", band.to != nullptr ? Value(axis.at(*band.to)) : Value()},
-                           {"text", band.text}});
+                           {"text", band.text},
+                           {"side", band.side ? Value(*band.side) : Value()}});
   }
   return bands;
 }
 
-// What the timeline marks: phases, and nodes that ended by themselves.
+// What the timeline marks: phases, and crashes of nodes.
 Value moments_of(const History& history, const Axis& axis) {
   std::multimap<int64_t, std::string> moments;
   for (const checkers::Phase& phase : history.phases) moments.emplace(axis.at(phase.time), phase.name);
   for (const checkers::NodeExit& exit : history.exits) {
-    if (!exit.expected) moments.emplace(axis.at(exit.time), exit.node + " ended by itself");
+    if (!exit.expected) moments.emplace(axis.at(exit.time), exit.node + " crashed");
   }
   List list;
   for (const auto& [time, name] : moments) list.emplace_back(Map{{"time", time}, {"name", name}});
@@ -55,13 +57,14 @@ Value polls_of(const History& history, const Axis& axis) {
   return polls;
 }
 
-// How much each replica held whenever all were looked at, of the keys that clients used.
+// For each dump of a replica: how many of the clients' keys and hints it held.
 Value dumps_of(const History& history, const Axis& axis) {
   std::unordered_set<std::string_view> keys;
   for (const checkers::Event& event : history.events) {
     if (event.process != checkers::kNemesisProcess) keys.insert(event.key);
   }
   const auto of_clients = [&keys](const Record& record) { return keys.count(record.key) > 0; };
+  const bool has_siblings = history.test.workload == "register" && history.test.has("contexts");
   List dumps;
   for (const Dump& dump : history.dumps) {
     std::map<std::string, int64_t> hints;
@@ -78,7 +81,7 @@ Value dumps_of(const History& history, const Axis& axis) {
                            {"node", dump.node},
                            {"stage", dump.stage},
                            {"records", int64_t{records}},
-                           {"siblings", history.test.workload == "register" ? Value(int64_t{siblings}) : Value()},
+                           {"siblings", has_siblings ? Value(int64_t{siblings}) : Value()},
                            {"hints", std::move(homes)},
                            {"behind", List(dump.behind.begin(), dump.behind.end())},
                            {"error", dump.error}});
@@ -86,7 +89,7 @@ Value dumps_of(const History& history, const Axis& axis) {
   return dumps;
 }
 
-// What each replica holds of the keys that still differed before anything was read, and would have repaired them.
+// The keys on which replicas differed before the final reads, which repair them, and each replica's value.
 Value differing_of(const History& history) {
   constexpr size_t kMostKeys = 20, kLongest = 100;
   std::vector<Dump> dumps;
@@ -134,6 +137,14 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   Value report;
   report.set("title", facts.title);
   report.set("judgement", checkers::to_value(judgement));
+  const std::string losses = allowed_losses(judgement, history.test);
+  List lossy_checkers;
+  for (const checkers::Result& result : judgement.results) {
+    if (has_allowed_loss(result)) lossy_checkers.emplace_back(result.checker);
+  }
+  report.set("losses", losses);
+  report.set("lossy_checkers", std::move(lossy_checkers));
+  report.set("names", Map{{"siblings", shown_name("siblings", history.test)}});
   report.set("notes", strings_of(facts.notes));
   report.set("facts", std::move(lines));
   report.set("schedule", facts.schedule);
@@ -152,13 +163,14 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   report.set("polls", polls_of(history, axis));
   report.set("dumps", dumps_of(history, axis));
   report.set("differing", differing_of(history));
-  std::set<int64_t> told;
+  std::set<int64_t> witness_events;
   for (const checkers::Result& result : judgement.results) {
-    for (const checkers::Witness& witness : result.witnesses) told.insert(witness.events.begin(), witness.events.end());
+    for (const checkers::Witness& witness : result.witnesses)
+      witness_events.insert(witness.events.begin(), witness.events.end());
   }
   std::string json = checkers::to_json(report);
   json.pop_back();
-  return json + ",\"history\":" + columns_json(history, axis, told) + "}";
+  return json + ",\"history\":" + columns_json(history, axis, witness_events) + "}";
 }
 
 std::string html_report(const History& history, const checkers::Judgement& judgement, const ReportFacts& facts) {

@@ -1,5 +1,5 @@
-// The report of a run as one page for a browser: the verdict, what contradicts what, the whole history as pictures.
-// harness/web/report.js draws it, docs/report.md is for its readers.
+// The report of a run as one page for a browser: the verdict, the violations, and the whole history as pictures.
+// harness/web/report.js draws it, and docs/report.md explains it.
 #pragma once
 
 #include <string>
@@ -11,19 +11,18 @@
 
 namespace harness {
 
-// What neither the history nor the judgement tells. All of it may be missing.
+// What the page shows besides the history and the judgement. Every part is optional.
 struct ReportFacts {
   std::string title = {};               // "cart under partition", or the name of a file
   std::vector<Fact> facts = {};         // "again": the command
-  std::vector<std::string> notes = {};  // said beside the verdict
+  std::vector<std::string> notes = {};  // shown below the verdict
   std::string schedule = {};            // of the faults, as text
   std::vector<WitnessStory> stories = {};
-  // Which nodes keep which part of the keys: {"from","to","homes"}, and where keys of witnesses lie: {"key": 0.25}.
-  checkers::Value ring = {};
-  checkers::Value places = {};
+  checkers::Value ring = {};    // a list of arcs: {"from", "to", "homes"}
+  checkers::Value places = {};  // where the keys of witnesses lie on the ring: {"key": 0.25}
 };
 
-// `judgement` is of `history`.
+// `judgement` must have been made from `history`.
 std::string html_report(const checkers::History& history, const checkers::Judgement& judgement,
                         const ReportFacts& facts);
 

@@ -8,7 +8,7 @@ namespace {
 
 using checkers::Operation;
 
-// What made a total larger than it had been anywhere. All other changes are copies.
+// The changes that raised a coordinator's total for the first time on any node. All other changes only copy totals.
 std::vector<Count> growths_of(const KeyLife& life) {
   std::vector<Count> counts;
   std::map<node::Actor, node::Tally> latest;
@@ -32,7 +32,7 @@ const std::string& entry_of(const Count& count) {
   return count.change->cause.peer.empty() ? count.change->node : count.change->cause.peer;
 }
 
-// Attempts of which nobody knows the outcome. They may count long after their operation, in a node that was paused.
+// The number of attempts at `node` with an unknown outcome. A paused node may count one long after its operation ended.
 int64_t open_attempts(const Operation& write, const std::string& node) {
   const checkers::List& attempts = write.field("attempts").list();
   if (attempts.empty()) return !write.ok() && !write.failed() && write.node() == node;
@@ -60,7 +60,7 @@ std::vector<Count> counts_of(const KeyLife& life, const std::vector<const Operat
   for (const Operation* write : writes) {
     if (write->ok()) claim_acknowledged(*write, counts);
   }
-  // Each of the rest is of the latest open attempt that fits; else of a request that was doubled on its way.
+  // Each remaining step belongs to the latest open attempt that matches, or else to a request that was duplicated.
   std::map<std::pair<const Operation*, std::string>, int64_t> claimed;
   for (Count& count : counts) {
     if (count.write != nullptr) continue;

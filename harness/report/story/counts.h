@@ -1,5 +1,5 @@
-// Where and when the increments of a counter were counted. Without an identity an increment leaves no mark but in its
-// coordinator's own total, and one that is sent again counts again: so it is known by its amount, its way and its time.
+// Finds where and when the increments of a counter were counted. An increment without an identity shows only as a step
+// in its coordinator's total. So steps are matched to increments by their amount, their nodes and their time.
 #pragma once
 
 #include <vector>
@@ -12,11 +12,11 @@ namespace harness {
 struct Count {
   const Change* change = nullptr;
   int64_t amount = 0;
-  int64_t sum = 0;                             // of that node's copy, afterwards
-  const checkers::Operation* write = nullptr;  // null: none fits
+  int64_t sum = 0;                             // the counter's value at that node afterwards
+  const checkers::Operation* write = nullptr;  // null: no increment matches
 };
 
-// In order of time. `writes`: all of the key, in order of invocation.
+// The steps in order of time. `writes` are all writes to the key, in order of invocation.
 std::vector<Count> counts_of(const KeyLife& life, const std::vector<const checkers::Operation*>& writes);
 
 }  // namespace harness

@@ -15,7 +15,7 @@ using checkers::Value;
 
 namespace {
 
-// Of a cas: [old, new].
+// [old, new] for a cas, else null.
 const checkers::List* exchange_of(const Operation& operation) {
   return is_cas(operation) ? &operation.argument().list() : nullptr;
 }
@@ -27,7 +27,7 @@ std::optional<Value> value_found(const Operation& operation) {
   return operation.result();
 }
 
-// What the register held at a moment between its call and its answer.
+// A value that the register held at some moment between the operation's call and its answer.
 std::optional<Value> value_shown(const Operation& operation) {
   if (!operation.ok()) return {};
   const std::optional<Value> put = value_written(operation);
@@ -38,7 +38,7 @@ bool contains(const std::vector<Value>& values, const Value& value) {
   return std::find(values.begin(), values.end(), value) != values.end();
 }
 
-// All that the register may hold from `shown` on, if it changes by these writes alone.
+// All values that the register may hold after `shown`, if only these writes change it.
 std::vector<Value> possible_since(const Operation& shown, const std::vector<const Operation*>& writes) {
   std::vector<Value> values{*value_shown(shown)};
   for (size_t before = 0; before != values.size();) {  // one cas may need another
@@ -53,8 +53,8 @@ std::vector<Value> possible_since(const Operation& shown, const std::vector<cons
   return values;
 }
 
-// The latest moment before `found` after which nobody could bring `value` back; null if there is none among the last
-// ones.
+// The latest operation before `found` after which no write could have restored `value`. Null if there is none among
+// the last ten.
 const Operation* last_without(const Value& value, const Operation& found, const KeyOperations& all) {
   constexpr size_t kTried = 10;
   std::vector<const Operation*> shown;
@@ -75,8 +75,8 @@ const Operation* last_without(const Value& value, const Operation& found, const 
 
 bool is_increment(const Operation& operation) { return operation.f() == "add" && operation.argument().is_int(); }
 
-// What the increments until then allow a read of a counter to find: each once, and of those that nobody answered, or
-// whose answer came later, any.
+// Compares a read of a counter with the possible sums. Increments acknowledged before the read count once; unanswered
+// and concurrent ones may count or not.
 Origin sum_behind(const Operation& found, const KeyOperations& all) {
   constexpr size_t kShown = 20;
   Origin origin;
@@ -92,8 +92,8 @@ Origin sum_behind(const Operation& found, const KeyOperations& all) {
   if (origin.operations.size() > kShown) origin.operations.clear();
   const int64_t value = found.result().integer();
   if (value >= least && value <= most) return origin;
-  const std::string sum = least == most ? std::to_string(least) : fmt::format("something from {} to {}", least, most);
-  origin.conclusion = fmt::format("Process {} finds {}, and the increments until then, each counted once, come to {}.",
+  const std::string sum = least == most ? std::to_string(least) : fmt::format("between {} and {}", least, most);
+  origin.conclusion = fmt::format("Process {} finds {}, but the increments so far add up to {}.",
                                   found.invocation->process, value, sum);
   return origin;
 }
@@ -112,8 +112,8 @@ std::optional<Origin> origin_of(const Operation& found, const KeyOperations& all
   const bool counter = std::any_of(all.operations.begin(), all.operations.end(),
                                    [](const Operation* each) { return is_increment(*each); });
   if (counter && value->is_int()) return sum_behind(found, all);
-  const Operation* writer = nullptr;   // of the value, the last one
-  const Operation* refused = nullptr;  // the same, but said to have failed
+  const Operation* writer = nullptr;   // the last write of the value
+  const Operation* refused = nullptr;  // the last failed write of the value
   for (const Operation* each : all.operations) {
     if (each == &found || each->invoked > found.returned || value_written(*each) != value) continue;
     if (!each->failed()) writer = each;

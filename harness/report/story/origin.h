@@ -1,4 +1,4 @@
-// Where a value came from that a register or a counter showed, as far as its clients can tell.
+// Explains the value that a read of a register or counter returned, from the clients' operations alone.
 #pragma once
 
 #include <optional>
@@ -10,15 +10,16 @@
 namespace harness {
 
 struct Origin {
-  // Who had written it, and who saw or made it go; of a counter all increments until then, if they are not too many.
+  // Registers: the write of the value, and an operation that shows it was replaced. Counters: the earlier increments,
+  // unless there are too many.
   std::vector<const checkers::Operation*> operations;
-  std::string conclusion;  // why it should not be found any more; empty: not so plain
+  std::string conclusion;  // why the value is wrong; empty if there is no simple reason
 };
 
-// What `operation` puts in a register; nothing if it is neither a write nor a cas.
+// The value that a write or a cas puts in a register; empty for other operations.
 std::optional<checkers::Value> value_written(const checkers::Operation& operation);
 
-// `all`: the operations of the key. Nothing if `found` does not show one value.
+// `all` are the operations of the key. Empty unless `found` saw exactly one value.
 std::optional<Origin> origin_of(const checkers::Operation& found, const checkers::KeyOperations& all);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// A story as pages and `--json` get it.
+// A story as JSON, for pages and for `--json`.
 #include <fmt/format.h>
 
 #include "checkers/explain.h"
@@ -10,13 +10,14 @@ using checkers::Nanos;
 using checkers::Value;
 
 std::string_view to_string(Moment::Kind kind) {
-  static constexpr std::string_view kNames[] = {"asked",   "answered", "failed", "open",  "taken", "kept",
-                                                "dropped", "lost",     "fault",  "found", "before"};
+  static constexpr std::string_view kNames[] = {"asked",  "answered",  "failed",   "open",        "taken",
+                                                "kept",   "dropped",   "lost",     "fault",       "found",
+                                                "before", "delivered", "repeated", "undelivered", "remark"};
   return kNames[static_cast<size_t>(kind)];
 }
 
 std::string when(const Story& story, const Moment& moment) {
-  if (moment.kind == Moment::Kind::kBefore) return "";
+  if (moment.kind == Moment::Kind::kBefore || moment.kind == Moment::Kind::kRemark) return "";
   if (story.timed) return checkers::seconds(moment.time);
   return moment.event < 0 ? "" : fmt::format("event {}", moment.event);
 }
@@ -26,7 +27,7 @@ Value to_value(const Story& story) {
   const auto list = [](const std::vector<std::string>& strings) {
     return checkers::List(strings.begin(), strings.end());
   };
-  checkers::List homes, bands, moments;
+  checkers::List homes, bands, moments, cycle;
   for (const Homes& each : story.homes) {
     homes.push_back(checkers::Map{{"from", seconds(each.from)}, {"nodes", list(each.nodes)}});
   }
@@ -35,7 +36,8 @@ Value to_value(const Story& story) {
                                   {"kind", band.kind},
                                   {"from", seconds(band.from->time)},
                                   {"to", band.to == nullptr ? Value() : Value(seconds(band.to->time))},
-                                  {"text", band.text}});
+                                  {"text", band.text},
+                                  {"side", band.side ? Value(*band.side) : Value()}});
   }
   for (const Moment& moment : story.moments) {
     checkers::Map fields{{"time", seconds(moment.time)},
@@ -49,6 +51,10 @@ Value to_value(const Story& story) {
     if (moment.of_hint) fields.emplace_back("hint", true);
     moments.emplace_back(std::move(fields));
   }
+  for (const CycleStep& step : story.cycle) {
+    cycle.push_back(
+        checkers::Map{{"name", step.name}, {"text", step.text}, {"edge", step.edge}, {"reason", step.reason}});
+  }
   Value value;
   value.set("title", story.title);
   value.set("nodes", list(story.nodes));
@@ -56,6 +62,7 @@ Value to_value(const Story& story) {
   value.set("homes", std::move(homes));
   value.set("bands", std::move(bands));
   value.set("moments", std::move(moments));
+  if (!cycle.empty()) value.set("cycle", std::move(cycle));
   value.set("conclusions", list(story.conclusions));
   return value;
 }

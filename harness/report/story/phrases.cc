@@ -24,7 +24,7 @@ std::vector<std::string> strings_of(const Value& list) {
   return strings;
 }
 
-// "n4 | n1 n2"; where only one side does not hear the other: "n1 n2 do not hear n4".
+// "n4 | n1 n2", or for a one-way partition "n1 n2 do not hear n4".
 std::string text_of_cut(const Value& cut) {
   std::vector<std::string> sides;
   for (const Value& side : cut["sides"].list()) sides.push_back(checkers::join(strings_of(side), " "));
@@ -45,7 +45,7 @@ std::string text_of_cut(const Value& cut) {
 
 std::string holders_of(const Operation& write) {
   std::vector<std::string> having = write.acks(), keeping;
-  if (having.empty()) return "it is done";
+  if (having.empty()) return "it succeeded";
   if (write.field("hints").integer() > 0) {
     const std::vector<std::string> homes = strings_of(write.field("homes"));
     const auto others = std::stable_partition(having.begin(), having.end(), [&](const std::string& node) {
@@ -55,12 +55,11 @@ std::string holders_of(const Operation& write) {
     having.erase(others, having.end());
   }
   const std::string has = fmt::format("{} {} it", all_of(having), having.size() == 1 ? "has" : "have");
-  const std::string keeps =
-      fmt::format("{} {} it for another node", all_of(keeping), keeping.size() == 1 ? "keeps" : "keep");
+  const std::string keeps = fmt::format("{} {} it as a hint", all_of(keeping), keeping.size() == 1 ? "has" : "have");
   return having.empty() ? keeps : keeping.empty() ? has : has + ", and " + keeps;
 }
 
-// "[append x 1, r y […,3,4,5]]": of a list the end tells most.
+// "[append x 1, r y […,3,4,5]]". Only the end of a long list is shown.
 std::string text_of_steps(const Value& steps, bool answered) {
   constexpr size_t kMostSteps = 12;
   constexpr std::ptrdiff_t kLastElements = 3;
@@ -97,15 +96,15 @@ std::string text_of_fault(const Event& event, size_t all) {
     case Effect::kCut:
       return "the network is cut: " + text_of_cut(event.value);
     case Effect::kWhole:
-      return "the network is whole again";
+      return "the network is healed";
     case Effect::kDown:
       return fmt::format("{} {} killed", who, one ? "is" : "are");
     case Effect::kUp:
-      return fmt::format("{} {} started again", who, one ? "is" : "are");
+      return fmt::format("{} {} restarted", who, one ? "is" : "are");
     case Effect::kPaused:
       return fmt::format("{} {} paused", who, one ? "is" : "are");
     case Effect::kResumed:
-      return fmt::format("{} {} on", who, one ? "goes" : "go");
+      return fmt::format("{} {}", who, one ? "resumes" : "resume");
     case Effect::kDiskLost:
       return fmt::format("{} {} killed, and the disk is lost", who, one ? "is" : "are");
     case Effect::kRepliesLost:
@@ -116,7 +115,7 @@ std::string text_of_fault(const Event& event, size_t all) {
       return who +
              (event.fields["done"].boolean() && !event.fields["error"].is_string() ? " has joined" : " asks to join");
     case Effect::kDiskBad:
-      return fmt::format("the storage of {} is in trouble: {}", who, event.f);
+      return fmt::format("the storage of {} has a fault: {}", who, event.f);
     case Effect::kDiskGood:
       return fmt::format("the storage of {} works again", who);
     default:
@@ -134,10 +133,10 @@ std::string request_of(const Operation& write) {
   if (const auto value = value_written(write); value && write.f() == "cas")
     return fmt::format("replaces {} by {}", text_of(write.argument().list().front()), text_of(*value));
   static constexpr std::pair<std::string_view, std::string_view> kVerbs[] = {
-      {"write", "writes"},          {"add", "adds"},
-      {"remove", "asks for the"},   {"acquire", "takes the lock as"},
-      {"enqueue", "puts in"},       {"release", "gives the lock back as"},
-      {"dequeue", "takes one out"}, {"generate", "asks for an id"},
+      {"write", "writes"},        {"add", "adds"},
+      {"remove", "asks for the"}, {"acquire", "takes the lock as"},
+      {"enqueue", "enqueues"},    {"release", "releases the lock as"},
+      {"dequeue", "dequeues"},    {"generate", "asks for an id"},
   };
   const auto* const verb =
       std::find_if(std::begin(kVerbs), std::end(kVerbs), [&](const auto& each) { return each.first == write.f(); });
@@ -162,12 +161,15 @@ std::string answer_of(const Operation& write) {
   return "is told that " + holders_of(write);
 }
 
+std::string steps_of(const Operation& transaction) {
+  return text_of_steps(transaction.ok() ? transaction.result() : transaction.argument(), transaction.ok());
+}
+
 std::string why_before(const std::string& first, const std::string& next, const std::string& edge) {
-  const std::string why = edge == "ww"   ? fmt::format("{} wrote after what {} wrote", next, first)
-                          : edge == "wr" ? fmt::format("{} read what {} wrote", next, first)
-                          : edge == "rw" ? fmt::format("{} did not see what {} wrote", first, next)
-                                         : fmt::format("{} was over when {} began", first, next);
-  return fmt::format("{} is before {}: {} ({})", first, next, why, edge);
+  return edge == "ww"   ? fmt::format("{} wrote after {}", next, first)
+         : edge == "wr" ? fmt::format("{} read what {} wrote", next, first)
+         : edge == "rw" ? fmt::format("{} did not see what {} wrote", first, next)
+                        : fmt::format("{} ended before {} began", first, next);
 }
 
 std::string why_absent(const std::vector<std::string>& forgetful, const std::vector<std::string>& unreached) {

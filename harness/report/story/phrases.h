@@ -1,4 +1,4 @@
-// The words in which a story tells of one operation or one fault, whatever else has happened.
+// The phrases of a story that depend on a single operation or fault.
 #pragma once
 
 #include <string>
@@ -12,9 +12,10 @@ std::string all_of(const std::vector<std::string>& names);  // "n1, n2 and n4"
 std::string capital(std::string text);
 std::string text_of_fault(const checkers::Event& event, size_t all);  // in a cluster of `all` nodes
 std::string request_of(const checkers::Operation& write);             // "adds milk"
-std::string ways_of(const checkers::Operation& operation);  // " through n2, then n4": a client tries again elsewhere
-std::string answer_of(const checkers::Operation& write);    // "is told that n1 and n2 have it"
-// "A is before B: B read what A wrote (wr)"
+std::string ways_of(const checkers::Operation& operation);            // " through n2, then n4" if the client retried
+std::string answer_of(const checkers::Operation& write);              // "is told that n1 and n2 have it"
+std::string steps_of(const checkers::Operation& transaction);         // "[append x 1, r y [2]]"
+// "B read what A wrote"
 std::string why_before(const std::string& first, const std::string& next, const std::string& edge);
 // "was forgotten by n1, and never reached n2"
 std::string why_absent(const std::vector<std::string>& forgetful, const std::vector<std::string>& unreached);

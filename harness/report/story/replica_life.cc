@@ -116,7 +116,7 @@ class NodeLog {
     copy.states.push_back(std::move(state));
   }
 
-  // What the node had when it ended may have been more than what its disk gave back.
+  // Records what a restart lost: the disk may hold an older state than the node had in memory.
   void settle_start() {
     if (!began_) return;
     for (auto& [place, copy] : copies_) {
@@ -125,7 +125,7 @@ class NodeLog {
       const auto state = std::find_if(copy.states.rbegin(), copy.states.rend(), [&](const node::Record& each) {
         return found != found_.end() && node::hash64(each.encode()) == found->second;
       });
-      if (state == copy.states.rbegin()) continue;  // all of it came back
+      if (state == copy.states.rbegin()) continue;  // nothing was lost
       if (state != copy.states.rend() || found == found_.end()) {
         const bool had_nothing = copy.states.back() == node::Record();
         node::Record back = state == copy.states.rend() ? node::Record() : *state;
@@ -140,8 +140,8 @@ class NodeLog {
   const Nanos zero_;
   std::map<std::pair<Table, std::string>, Copy> copies_;  // by key of storage
   std::map<std::pair<Table, uint64_t>, Copy*> by_hash_;
-  std::optional<Nanos> began_;             // of a start whose Held entries are being read …
-  std::map<const Copy*, uint64_t> found_;  // … and what they tell of these keys
+  std::optional<Nanos> began_;             // the time of the start whose Held entries are being read
+  std::map<const Copy*, uint64_t> found_;  // the hashes that those entries give for our keys
 };
 
 void find_homes(const RoutingTables& tables, const std::string& key, KeyLife& life) {

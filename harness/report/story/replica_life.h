@@ -1,4 +1,4 @@
-// What each node held of a key, change by change, as the nodes' change logs tell it (node/change_log.h).
+// Reads the nodes' change logs (node/change_log.h): what each node held for a key, change by change.
 #pragma once
 
 #include <filesystem>
@@ -16,16 +16,16 @@
 namespace harness {
 
 struct Change {
-  checkers::Nanos time{0};  // of the history
+  checkers::Nanos time{0};  // on the history's clock
   std::string node;
-  std::string home;  // of a hint: the node that it is kept for; empty: the node's own copy
+  std::string home;  // for a hint, the node that it is meant for; empty for the node's own copy
   node::Cause cause;
-  bool restart = false;         // the node has just started, and found this
-  checkers::Versions versions;  // all that is alive from now on, as in a dump …
-  node::Record record;          // … and as the node holds it
+  bool restart = false;         // the node found this state on its disk when it started
+  checkers::Versions versions;  // the live versions after the change, as a dump shows them
+  node::Record record;          // the same in the node's own form
 };
 
-// Who should keep the key, from that moment on.
+// The nodes that should store the key from that time on.
 struct Homes {
   checkers::Nanos from{0};
   std::vector<std::string> nodes;
@@ -38,9 +38,8 @@ struct KeyLife {
 
 using Lives = std::map<std::string, KeyLife>;  // by key of the store
 
-// Of a run's folder. `zero`: when the history's clock was 0, by the nodes' clock (results.json: clock_zero_ns). Nothing
-// if there are no logs: the store writes none, or the run is older than they are. The error names the file and what is
-// wrong with it.
+// Reads the logs in a run's folder; the result is empty if there are none. `zero` is the nodes' time at which the
+// history's clock was 0 (clock_zero_ns in results.json). An error names the file and what is wrong with it.
 tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
                                             checkers::Nanos zero);
 

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "checkers/explain.h"
+#include "harness/base/printable.h"
 #include "harness/report/story/counts.h"
 #include "harness/report/story/origin.h"
 #include "harness/report/story/phrases.h"
@@ -29,14 +30,14 @@ std::string stored_key(const checkers::History& history, const Operation& write)
   return history.test.segregated_carts ? item_key(write.key(), item_of(write)) : write.key();
 }
 
-using Place = std::pair<std::string, std::string>;  // the node, and for whom it keeps it: empty for itself
+using Place = std::pair<std::string, std::string>;  // a node, and the home of its hint (empty: its own copy)
 
 class Teller {
  public:
   Teller(const Background& background, const Subject& subject, const Lives* lives)
       : background_(background), history_(background.history), subject_(subject), lives_(lives) {
     for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
-      // A transaction is filed under no key, whichever its witness names.
+      // Transactions are filed under the empty key, even if their witness names a key.
       of_transactions_ = of_key.key.empty() && of_key.operations.front()->f() == "txn";
       if (of_key.key != subject.key && !(of_transactions_ && !subject.events.empty())) continue;
       choose(of_key);
@@ -72,11 +73,18 @@ class Teller {
     }
     count();
     if (!reassuring_.empty()) story_.conclusions.push_back(reassuring_);
+    if (!story_.among_clients) messages();
     faults();
     sort();
     cycle();
     if (!subject_.found.empty()) add(std::max(end_, last_moment()), Moment::Kind::kFound, "", "", sentence());
+    if (messages_left_out_ > 0) {
+      add(last_moment(), Moment::Kind::kRemark, "", "",
+          fmt::format("not shown: {}; see messages.jsonl", checkers::count(messages_left_out_, "other message")));
+    }
     shorten();
+    for (Moment& moment : story_.moments) moment.text = on_one_line(moment.text);
+    for (std::string& conclusion : story_.conclusions) conclusion = on_one_line(conclusion);
     return std::move(story_);
   }
 
@@ -98,10 +106,10 @@ class Teller {
     }
   }
 
-  // Of a register or counter that only its clients can tell of: what its values came from.
+  // For a register or counter without change logs: adds the writes that explain what the reads returned.
   void explain(const checkers::KeyOperations& of_key) {
     const std::vector<const Operation*> witnesses = chosen_;
-    std::set<std::string> explained;  // values: many may find the same one
+    std::set<std::string> explained;  // values; many reads may return the same one
     for (const Operation* operation : witnesses) {
       const std::optional<Origin> origin = origin_of(*operation, of_key);
       if (!origin) continue;
@@ -116,9 +124,9 @@ class Teller {
     std::sort(chosen_.begin(), chosen_.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
   }
 
-  // By time; what only clients tell of, as the history has it: its times may be missing, or run backwards.
+  // Without logs of nodes the order of the history counts, because its times may be missing or run backwards.
   void sort() {
-    const bool by_event = life_ == nullptr;
+    const bool by_event = life_ == nullptr && background_.messages.empty();
     std::stable_sort(story_.moments.begin(), story_.moments.end(), [by_event](const Moment& a, const Moment& b) {
       return by_event ? a.event < b.event : a.time < b.time;
     });
@@ -131,10 +139,11 @@ class Teller {
   }
 
   std::string sentence() const {
-    return subject_.found == "no order" ? "no order of all operations explains what clients saw" : subject_.found;
+    return subject_.found == "no order" ? "not linearizable: no order of the operations explains what clients saw"
+                                        : subject_.found;
   }
 
-  // The column of what a client does.
+  // The column in which an operation is drawn.
   std::string place_of(const Operation& operation, const std::string& node) {
     if (!story_.among_clients) return node;
     std::string process = std::to_string(operation.invocation->process);
@@ -171,7 +180,7 @@ class Teller {
           fmt::format("{} is told that it failed{}", who, why.empty() ? "" : ": " + checkers::excerpt(why)), index);
     } else {
       add(operation.end(), Moment::Kind::kOpen, node, "",
-          fmt::format("{} hears nothing certain: it may have happened, or may happen yet", who), index);
+          fmt::format("{} gets no definite answer: the operation may still take effect", who), index);
     }
   }
 
@@ -186,7 +195,7 @@ class Teller {
       is_back = is_back || (trace.removal() && trace.in(operation));
       if (trace.removal()) continue;
       const bool shown = trace.in(operation);
-      if (!shown && trace.replaceable() && subject_.events.empty()) continue;  // nobody says that it should be there
+      if (!shown && trace.replaceable() && subject_.events.empty()) continue;  // a later write may have replaced it
       (shown ? there : missing).push_back(trace.name());
     }
     std::string what = "finds " + text_of(result);
@@ -194,12 +203,12 @@ class Teller {
       what = missing.empty() ? "finds " + all_of(there)
                              : fmt::format("{} {} missing", all_of(missing), missing.size() == 1 ? "is" : "are");
     }
-    const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();  // else it were no witness
+    const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();  // a witness names it
     const bool wrong = wrong_sum || is_back || !missing.empty() || wrong_.count(&operation) > 0;
     const std::string place = place_of(operation, operation.node());
     std::string text =
         fmt::format("{} reads{}{}{}, and {}", who, subject_.key.empty() ? "" : " ", subject_.key, through, what);
-    if (story_.among_clients) {  // then it matters when it began
+    if (story_.among_clients) {  // the picture shows each operation from its start to its end
       add(operation.start(), Moment::Kind::kAsked, place, "", who + " reads", operation.invocation->index);
       text = fmt::format("{}{}{}", who, missing.empty() ? " " : ": ", what);
     }
@@ -208,21 +217,53 @@ class Teller {
   }
 
   void cycle() {
-    const auto column = [this](const checkers::Dependency& of) {
+    const auto operation_of = [this](const checkers::Dependency& of) {
       const auto found =
           std::find_if(chosen_.begin(), chosen_.end(), [&](auto* each) { return each->invoked == of.event; });
-      return found == chosen_.end() ? "" : place_of(**found, "");
+      return found == chosen_.end() ? nullptr : *found;
+    };
+    const auto column = [&](const checkers::Dependency& of) {
+      return operation_of(of) == nullptr ? "" : place_of(*operation_of(of), "");
     };
     const Nanos end = last_moment();
     for (size_t i = 0; i < subject_.cycle.size(); ++i) {
       const auto &first = subject_.cycle[i], &next = subject_.cycle[(i + 1) % subject_.cycle.size()];
-      add(end, Moment::Kind::kBefore, column(next), column(first), why_before(first.name, next.name, first.edge));
+      const std::string reason = why_before(first.name, next.name, first.edge);
+      add(end, Moment::Kind::kBefore, column(next), column(first),
+          fmt::format("{} is before {}: {} ({})", first.name, next.name, reason, first.edge));
+      const Operation* transaction = operation_of(first);
+      story_.cycle.push_back({first.name, transaction == nullptr ? "" : steps_of(*transaction), first.edge, reason});
+    }
+  }
+
+  // ---- Messages between nodes
+
+  void messages() {
+    const Deliveries deliveries = deliveries_for(background_.messages, chosen_, std::max(end_, last_moment()));
+    messages_left_out_ = static_cast<int64_t>(deliveries.left_out);
+    for (const Delivery& each : deliveries.shown) {
+      const Message& message = *each.message;
+      const std::string what = text_of(message), peer = message.from_client ? "" : message.from;
+      for (const std::string& name : {peer, message.to}) {
+        if (!name.empty() && std::find(story_.nodes.begin(), story_.nodes.end(), name) == story_.nodes.end())
+          story_.nodes.push_back(name);  // a service
+      }
+      if (!message.received) {
+        add(message.sent, Moment::Kind::kUndelivered, message.to, peer,
+            fmt::format("{} sends {} to {}, and it never arrives", peer, what, message.to));
+      } else if (message.from_client) {
+        add(*message.received, Moment::Kind::kRepeated, message.to, "",
+            fmt::format("the client repeats its request at {}: {}", message.to, what));
+      } else {
+        add(*message.received, each.repeated ? Moment::Kind::kRepeated : Moment::Kind::kDelivered, message.to, peer,
+            fmt::format("{} receives {} from {}{}", message.to, what, peer, each.repeated ? " again" : ""));
+      }
     }
   }
 
   // ---- What replicas did
 
-  // Null: the store wrote nothing down.
+  // Null if the store has no change logs.
   const KeyLife* life_of(const Operation& write) const {
     if (lives_ == nullptr) return nullptr;
     const auto life = lives_->find(stored_key(history_, write));
@@ -232,7 +273,7 @@ class Teller {
   void follow(const Operation& write) {
     life_ = life_of(write);
     const Trace trace(write);
-    std::map<Place, bool> has;  // of all that ever had it
+    std::map<Place, bool> has;  // for each place that ever had the write
     std::map<Place, const Change*> before_it;
     std::string last_loss;
     if (trace.readable()) {
@@ -259,14 +300,14 @@ class Teller {
       if (write.argument().is_int()) return;
       if (write.ok() && trace.readable()) {
         story_.conclusions.push_back(
-            fmt::format("{} was acknowledged, and no node ever wrote it down.", capital(trace.name())));
+            fmt::format("{} was acknowledged, but no node ever stored it.", capital(trace.name())));
       }
       return;
     }
     conclude(trace, has, last_loss);
   }
 
-  // `first`: no node has had it before.
+  // `first`: no node has had the write before.
   void gained(const Trace& trace, const Change& change, bool first) {
     using Why = node::Cause::Kind;
     const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
@@ -274,15 +315,14 @@ class Teller {
     const std::string& peer = change.cause.peer;
     const std::string from = peer.empty() ? "" : " from " + peer;
     if (!change.home.empty()) {
-      const std::string why = change.cause.kind == Why::kHandoff ? "now" : "which does not answer";
+      const std::string why = change.cause.kind == Why::kHandoff ? "" : ", which does not answer";
       return add(change.time, Moment::Kind::kKept, node, peer,
-                 fmt::format("{} keeps {} for {}, {}{}", node, it, change.home, why,
-                             peer.empty() ? "" : fmt::format(" ({} asks it to)", peer)));
+                 fmt::format("{} stores {}{} as a hint for {}{}", node, it, from, change.home, why));
     }
     std::string text = fmt::format("{} has {}", node, it);
     switch (change.cause.kind) {
       case Why::kWrite:
-        text = fmt::format("{} takes {}, and hands it on", node, it);
+        text = fmt::format("{} stores {} and replicates it", node, it);
         if (!first && trace.write().field("attempts").list().size() > 1)
           text += ": the client has repeated its request";
         break;
@@ -290,23 +330,23 @@ class Teller {
         text = fmt::format("{} gets {}{}", node, it, from);
         break;
       case Why::kHandoff:
-        text = fmt::format("{} gets {}{}, which kept it meanwhile", node, it, from);
+        text = fmt::format("{} gets {}{} by hinted handoff", node, it, from);
         break;
       case Why::kRepair:
-        text = fmt::format("{} gets {}{}: a read found that it was missing", node, it, from);
+        text = fmt::format("{} gets {}{} by read repair", node, it, from);
         break;
       case Why::kSync:
-        text = fmt::format("{} gets {}{}: they compared what they hold", node, it, from);
+        text = fmt::format("{} gets {}{} by anti-entropy", node, it, from);
         break;
       case Why::kRefill:
-        text = fmt::format("{} gets {}{}: it began with an empty disk, and fills it", node, it, from);
+        text = fmt::format("{} gets {}{} while it refills its empty disk", node, it, from);
         break;
       case Why::kTransfer:
         text = fmt::format("{}, a new owner, fetches {}{}", node, it, from);
         break;
       case Why::kReap:
       case Why::kOther:
-        if (change.restart) text = fmt::format("{} starts, and has {}", node, it);
+        if (change.restart) text = fmt::format("{} restarts with {}", node, it);
         break;
     }
     add(change.time, Moment::Kind::kTaken, node, peer, std::move(text));
@@ -318,15 +358,15 @@ class Teller {
     const std::string& peer = change.cause.peer;
     if (change.restart) {
       return add(change.time, Moment::Kind::kLost, node, "",
-                 fmt::format("{} starts again without {}{}", node, it,
-                             change.home.empty() ? "" : fmt::format(", which it kept for {}", change.home)));
+                 change.home.empty() ? fmt::format("{} restarts without {}", node, it)
+                                     : fmt::format("{} restarts without its hint for {}: {}", node, change.home, it));
     }
     if (!change.home.empty()) {
       const auto home = has.find({change.home, ""});
       const bool there = home != has.end() && home->second;
       return add(change.time, there ? Moment::Kind::kDropped : Moment::Kind::kLost, node, "",
-                 there ? fmt::format("{} no longer keeps {}: {} has it", node, it, change.home)
-                       : fmt::format("{} no longer keeps {} for {}, which does not have it", node, it, change.home));
+                 there ? fmt::format("{} drops its hint, because {} now has {}", node, change.home, it)
+                       : fmt::format("{} loses its hint for {}: {}", node, change.home, it));
     }
     if (change.cause.kind == node::Cause::Kind::kReap) {
       return add(change.time, Moment::Kind::kDropped, node, "",
@@ -334,19 +374,19 @@ class Teller {
     }
     if (change.versions.empty() && change.record.empty()) {
       return add(change.time, Moment::Kind::kDropped, node, "",
-                 fmt::format("{} drops its copy: others own {}", node, subject_.key));
+                 fmt::format("{} drops its copy: other nodes now own {}", node, subject_.key));
     }
     const std::string from = peer.empty() || change.cause.kind == node::Cause::Kind::kWrite ? "" : " from " + peer;
     add(change.time, Moment::Kind::kLost, node, peer,
         fmt::format("{} gets {}{}, and {} is no longer there", node, news_of(change, earlier), from, whose(trace)));
   }
 
-  // Others may have written the same.
+  // Names the process too, because other processes may have written the same value.
   static std::string whose(const Trace& trace) {
     return fmt::format("process {}'s {}", trace.write().invocation->process, trace.name());
   }
 
-  // The write that came in with a change.
+  // The write that a change brought to the node.
   std::string news_of(const Change& change, const Change* earlier) {
     for (const Operation* write : writes_) {
       if (write->start() > change.time) break;
@@ -388,17 +428,17 @@ class Teller {
         const checkers::Dump* const without_it = dump_without(place);
         if (without_it != nullptr) {
           add(without_it->time, Moment::Kind::kLost, node, "",
-              fmt::format("{} no longer knows that it keeps {} for {}", node, trace.name(), home));
+              fmt::format("{} has forgotten its hint for {}: {}", node, home, trace.name()));
         }
         kept.push_back(without_it != nullptr
-                           ? fmt::format("{} kept it for {}, has it on disk, and no longer knows of it", node, home)
-                           : fmt::format("{} keeps it for {}, and has not handed it over", node, home));
+                           ? fmt::format("{} has forgotten its hint for {}, which is still on its disk", node, home)
+                           : fmt::format("{} has a hint for {}, and has not handed it off", node, home));
       }
     }
     const std::vector<std::string> homes = homes_at_the_end();
     std::set_difference(homes.begin(), homes.end(), holders.begin(), holders.end(), std::back_inserter(without));
     const std::string it = capital(whose(trace));
-    // Who kept it for a home; or how it went that nobody does any more.
+    // The hints that remain, or else how the last copy was lost.
     const std::string keepers = !kept.empty()       ? ": " + checkers::join(kept, "; ")
                                 : last_loss.empty() ? ""
                                                     : fmt::format(". At {}", last_loss);
@@ -409,8 +449,8 @@ class Teller {
     if (trace.removal()) {
       if (!without.empty()) text = absent;
     } else if (holders.empty() && kept.empty()) {
-      text =
-          fmt::format("{} is nowhere any more{}{}", it, last_loss.empty() ? "" : ". The last copy went at ", last_loss);
+      text = fmt::format("{} is on no node any more{}{}", it, last_loss.empty() ? "" : ". The last copy was lost at ",
+                         last_loss);
     } else if (holders.empty()) {
       text = absent;
     } else if (!without.empty()) {
@@ -419,8 +459,8 @@ class Teller {
     } else if (const Operation* winner = winner_over(trace)) {
       rivals_.insert(winner);
       text = fmt::format(
-          "{} is in one version of {}, and {} in another. Neither knew of the other, and reads show only the later one",
-          it, subject_.key, whose(Trace(*winner)));
+          "{} is in one version of {}, and {} in another. They were concurrent, and reads show only the later one", it,
+          subject_.key, whose(Trace(*winner)));
     } else if (!subject_.found.empty()) {
       reassuring_ = fmt::format("{} is on {}: {}.", it,
                                 homes.size() == 1 ? "the home of " + subject_.key : "all homes of " + subject_.key,
@@ -429,7 +469,7 @@ class Teller {
     if (!text.empty()) story_.conclusions.push_back(text + ".");
   }
 
-  // Last-write-wins keeps the loser on disk until the next write. What reads show in its place; null: nothing.
+  // Last-write-wins keeps the loser on disk until the next write. Returns the write that reads show instead, or null.
   const Operation* winner_over(const Trace& loser) const {
     if (history_.test.merge != "last-write-wins" || final_read_ == nullptr || loser.in(*final_read_)) return nullptr;
     const auto last = std::find_if(life_->changes.rbegin(), life_->changes.rend(), [&](const Change& change) {
@@ -460,7 +500,7 @@ class Teller {
     return homes;
   }
 
-  // The node's last word, where the disk has it and the node says that it has not; else null.
+  // The node's last dump, if a hint that is on its disk is missing from that dump; else null.
   const checkers::Dump* dump_without(const Place& place) const {
     const checkers::Dump* last = nullptr;
     for (const checkers::Dump& dump : history_.dumps) {
@@ -472,10 +512,10 @@ class Teller {
     return last == nullptr || std::any_of(last->hints.begin(), last->hints.end(), is_it) ? nullptr : last;
   }
 
-  // ---- What went wrong around it
+  // ---- Faults
 
   void faults() {
-    // What struck when all was over has no part in it, unless replicas were compared later still.
+    // Faults after the last moment do not matter, unless the replicas were compared after them.
     const Nanos over_at = subject_.of_replicas ? end_ : last_moment();
     Nanos begin = Nanos::max();
     for (const Moment& moment : story_.moments) begin = std::min(begin, moment.time);
@@ -499,32 +539,33 @@ class Teller {
     const Nanos time = middle->time;
     moments.erase(middle, middle + static_cast<std::ptrdiff_t>(left_out));
     moments.insert(moments.begin() + kMostMoments / 2,
-                   {time, Moment::Kind::kFault, "", "",
-                    fmt::format("… {} moments are left out here: --item or --op tells of less …", left_out), -1});
+                   {time, Moment::Kind::kRemark, "", "",
+                    fmt::format("{} moments are left out here; --item or --op gives a shorter story", left_out), -1});
   }
 
   const Background& background_;
   const checkers::History& history_;
   const Subject& subject_;
   const Lives* const lives_;
-  const KeyLife* life_ = nullptr;            // of the write that is told of
-  std::vector<const Operation*> writes_;     // all of the key
-  std::vector<const Operation*> chosen_;     // what the story is about
-  std::set<const Operation*> wrong_;         // of these: found what should not be there
-  std::set<const Operation*> rivals_;        // what took the place of what the story is about
-  std::vector<const Operation*> uncounted_;  // increments that left no mark of their own
+  const KeyLife* life_ = nullptr;            // of the write that is being followed
+  std::vector<const Operation*> writes_;     // all writes to the key
+  std::vector<const Operation*> chosen_;     // the operations that the story is about
+  std::set<const Operation*> wrong_;         // those of chosen_ that returned a wrong value
+  std::set<const Operation*> rivals_;        // writes that replaced one of chosen_
+  std::vector<const Operation*> uncounted_;  // increments without an identity
   const Operation* final_read_ = nullptr;
   bool of_transactions_ = false;
   int about_ = -1;
-  std::string reassuring_;  // a conclusion that explains nothing by itself: it goes last
-  Nanos end_{0};            // of the last read that it is about, or of the run
+  int64_t messages_left_out_ = 0;
+  std::string reassuring_;  // a conclusion that names no cause, and so comes last
+  Nanos end_{0};            // the end of the last chosen read, or of the run
   Story story_;
 };
 
 }  // namespace
 
-Background::Background(const checkers::History& all)
-    : history(all), operations(all), nodes(nodes_of(all)), bands(fault_bands(all)) {}
+Background::Background(const checkers::History& all, const std::filesystem::path& run)
+    : history(all), operations(all), nodes(nodes_of(all)), bands(fault_bands(all)), messages(read_messages(run)) {}
 
 std::set<std::string> stored_keys(const Background& background, const std::string& key) {
   if (!background.history.test.segregated_carts) return {key};

@@ -1,7 +1,8 @@
-// What happened to one key, or to one item of it: who wrote it, which nodes took it and from whom, who kept it for
-// whom, what the faults took away. Told from the history, and from what the nodes wrote down of themselves.
+// The story of one key, or of one item in it: who wrote it, which nodes stored it and got it from whom, and what the
+// faults took away. Its sources are the history and the logs that the nodes left.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +11,7 @@
 #include "checkers/operations.h"
 #include "checkers/verdict.h"
 #include "harness/report/fault_bands.h"
+#include "harness/report/story/messages.h"
 #include "harness/report/story/replica_life.h"
 
 namespace harness {
@@ -17,70 +19,85 @@ namespace harness {
 // What a story is about.
 struct Subject {
   std::string key;
-  std::string item = {};             // of a cart or set: only what concerns it
-  std::vector<int64_t> events = {};  // only operations that these belong to; empty: all writes, and the final reads
-  std::string found = {};            // what a checker found: "lost addition"
-  bool of_replicas = false;          // … when it compared them, before anything read
+  std::string item = {};             // of a cart or set; empty: all items
+  std::vector<int64_t> events = {};  // the operations of these events; empty: all writes and the final reads
+  std::string found = {};            // the anomaly that a checker found: "lost addition"
+  bool of_replicas = false;          // the checker found it by comparing replicas, not in a read
   std::vector<checkers::Dependency> cycle = {};
 };
 
 struct Moment {
   enum class Kind {
-    kAsked,     // a client sends something to `node` …
-    kAnswered,  // … and hears how it went: well,
-    kFailed,    //     not at all,
-    kOpen,      //     or nothing certain
-    kTaken,     // `node` has it now
-    kKept,      // `node` keeps it for `home`
-    kDropped,   // `node` no longer has it, as it should be
-    kLost,      // `node` no longer has it
-    kFault,     // something goes wrong, or is mended
-    kFound,     // what the checker found
-    kBefore,    // the transaction of `peer` must come before that of `node`
+    kAsked,        // a client sends a request to `node`
+    kAnswered,     // the request succeeded
+    kFailed,       // the request failed
+    kOpen,         // the client never learns the outcome
+    kTaken,        // `node` stores the write
+    kKept,         // `node` stores the write as a hint for another node
+    kDropped,      // `node` removes the write, as it should
+    kLost,         // `node` loses the write
+    kFault,        // a fault begins or ends
+    kFound,        // what the checker found, or the read that shows it
+    kBefore,       // the transaction of `peer` must come before that of `node`
+    kDelivered,    // `node` receives a message from `peer`
+    kRepeated,     // `node` receives the same message again
+    kUndelivered,  // a message from `peer` to `node` is lost
+    kRemark,       // about the story itself: something is left out
   };
   checkers::Nanos time{0};
   Kind kind = Kind::kAsked;
-  std::string node = {};  // where it happens; empty: at no node in particular
-  std::string peer = {};  // from where it came there
+  std::string node = {};  // where it happens; empty: at no particular node
+  std::string peer = {};  // where it came from
   std::string text;
-  int64_t event = -1;    // index of the history's record, if it is one
-  int about = -1;        // of what nodes did: which of the story's writes it is about, from 0
-  bool of_hint = false;  // it is about what `node` keeps for another one
+  int64_t event = -1;    // its index in the history, if it is there
+  int about = -1;        // for changes at nodes: which of the story's writes, counted from 0
+  bool of_hint = false;  // the change concerns a hint, not the node's own copy
 };
 std::string_view to_string(Moment::Kind kind);
 
-struct Story {
-  std::string title;  // "2 x apples in cart:2"
-  // Where it happens. Where the history names no nodes: the processes of the clients, by their numbers.
-  std::vector<std::string> nodes;
-  bool among_clients = false;
-  bool timed = true;  // false: the history has no times, only an order
-  std::vector<FaultBand> bands;
-  std::vector<Homes> homes;
-  std::vector<Moment> moments;           // in order
-  std::vector<std::string> conclusions;  // where it was in the end, and what became of it
+// A transaction in a cycle, and the edge from it to the next one.
+struct CycleStep {
+  std::string name;    // "A"
+  std::string text;    // "[append x 1, r y [2]]"
+  std::string edge;    // "wr"
+  std::string reason;  // "B read what A wrote"
 };
 
-// More moments than that are too many to read: those in the middle are left out, and the story says so.
+struct Story {
+  std::string title;  // "2 x apples in cart:2"
+  // The columns of the picture: nodes and services, or with `among_clients` the numbers of client processes.
+  std::vector<std::string> nodes;
+  bool among_clients = false;
+  bool timed = true;  // false: the history has only an order, no times
+  std::vector<FaultBand> bands;
+  std::vector<Homes> homes;
+  std::vector<Moment> moments;  // in order
+  std::vector<CycleStep> cycle;
+  std::vector<std::string> conclusions;  // where the write was in the end, and what became of it
+};
+
+// Of a longer story the middle is left out, and a remark says so.
 inline constexpr size_t kMostMoments = 200;
 
-// A history, and what all stories of it have in common.
+// A history, and what all its stories share.
 struct Background {
-  explicit Background(const checkers::History& history);
+  // `run`: the run's folder, which may hold a log of messages.
+  Background(const checkers::History& history, const std::filesystem::path& run);
   const checkers::History& history;
   const checkers::Operations operations;
   const std::vector<std::string> nodes;
   const std::vector<FaultBand> bands;
+  const Messages messages;
 };
 
-// Under which keys the store has it: a segregated cart has one for each item.
+// The keys under which the store keeps `key`: a segregated cart has one for each item.
 std::set<std::string> stored_keys(const Background& background, const std::string& key);
 
-// `lives`: of stored_keys(); null where the nodes wrote nothing down; then there is only what clients saw.
+// `lives` are those of stored_keys(), or null if the nodes left no change logs.
 Story tell(const Background& background, const Subject& subject, const Lives* lives);
 
 checkers::Value to_value(const Story& story);
-// When: "1.304 s", or where there are no times "event 12".
+// "1.304 s", or "event 12" in a history without times.
 std::string when(const Story& story, const Moment& moment);
 
 }  // namespace harness

@@ -25,10 +25,8 @@ std::vector<Subject> subjects_of(const Value& results) {
     }
     for (const Value& lost : result["details"]["lost"].list()) {
       if (!lost["event"].is_int()) continue;
-      expected.push_back({lost["key"].string(),
-                          "",
-                          {lost["event"].integer()},
-                          "lost, and no violation: of concurrent writes last-write-wins keeps one"});
+      expected.push_back(
+          {lost["key"].string(), "", {lost["event"].integer()}, "lost, which the settings of this run allow"});
     }
   }
   if (subjects.empty()) subjects = std::move(expected);
@@ -37,16 +35,16 @@ std::vector<Subject> subjects_of(const Value& results) {
 
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero) {
-  std::set<std::string> told, keys;
+  std::set<std::string> witness_keys, keys;
   for (const checkers::Result& result : judgement.results) {
     for (const checkers::Witness& witness : result.witnesses) {
-      if (!witness.events.empty()) told.insert(witness.key);
+      if (!witness.events.empty()) witness_keys.insert(witness.key);
     }
   }
   std::vector<WitnessStory> stories;
-  if (told.empty()) return stories;
-  const Background background(history);
-  for (const std::string& key : told) keys.merge(stored_keys(background, key));
+  if (witness_keys.empty()) return stories;
+  const Background background(history, run);
+  for (const std::string& key : witness_keys) keys.merge(stored_keys(background, key));
   const auto lives = read_lives(run, keys, zero);
   for (const checkers::Result& result : judgement.results) {
     for (size_t i = 0; i < result.witnesses.size(); ++i) {

@@ -1,4 +1,4 @@
-// What a reader may want the story of.
+// Finds the subjects for stories in the results of the checkers.
 #pragma once
 
 #include <filesystem>
@@ -11,23 +11,22 @@
 
 namespace harness {
 
-// What checkers found of a key, in their order: the violations, then losses that the settings make one expect.
-// `results`: as in results.json.
+// The violations that the checkers found, in their order. If there are none: the losses that the settings allow.
+// `results` is the content of results.json.
 std::vector<Subject> subjects_of(const checkers::Value& results);
 
-// One for each witness that is about a key, told to the end.
 struct WitnessStory {
   std::string checker;
-  size_t witness = 0;  // of the checker's result
+  size_t witness = 0;  // its index in the checker's result
   Story story;
 };
-// `run`: the run's folder; `zero`: of replica_life.h.
+// A story for each witness that names events. `run` is the run's folder; for `zero` see read_lives().
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero);
-// Says in the explanations, too, where the nodes' own logs show that it went wrong.
+// Appends the conclusions of each story to the explanation of its witness.
 void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessStory>& stories);
 
-// results.json of a run's folder; null if there is none.
+// The content of results.json in a run's folder; null if there is none.
 checkers::Value recorded_results(const std::filesystem::path& run);
 checkers::Nanos clock_zero(const checkers::Value& results);
 

@@ -20,7 +20,7 @@ bool alive(const Value& version, const std::string& tag) {
   return std::any_of(entries.begin(), entries.end(), [&](const Value& entry) { return entry["tag"].string() == tag; });
 }
 
-// A cart's tags are the names of a map, a set's a list.
+// In a cart the tags are the keys of a map; in a set they are a list.
 bool shows(const Value& element, const std::string& tag) {
   const Value& tags = element["tags"];
   if (tags.is_list()) {

@@ -1,4 +1,4 @@
-// The mark that a write leaves in a replica: by it one can tell who has the write and who has not.
+// How to recognise one write in a replica or in the result of a read: by its tag, its identity or its value.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace harness {
 
-// As text: of a string its letters, of anything else JSON; not too long. Null: "nothing".
+// A string as it is, null as "nothing", anything else as JSON. Long texts are cut.
 std::string text_of(const checkers::Value& value);
 // "+3", "2 x apples", "removal of apples", "w17"
 std::string name_of(const checkers::Operation& write);
-// Of a cart or set; else empty.
+// The item of a cart or the member of a set; empty for other operations.
 std::string item_of(const checkers::Operation& operation);
 
 class Trace {
@@ -22,24 +22,24 @@ class Trace {
 
   const checkers::Operation& write() const { return *write_; }
   const std::string& name() const { return name_; }
-  // False: nobody can tell, as of a write that carried no identity and is like others.
+  // False if the write cannot be told from others, because it has no tag, identity or value of its own.
   bool readable() const { return !tags_.empty() || !session_.empty() || !value_.is_null(); }
-  // Does who holds that have the write? A removal is had by who knows of the additions and holds none of them.
+  // Does this record hold the write? It holds a removal if it has seen the removed additions and keeps none of them.
   bool in(const node::Record& record, const checkers::Versions& versions) const;
-  // Does the result of a read show it? (Of a counter nobody can tell.)
+  // Does the result of a read show the write? Always false for a counter.
   bool in(const checkers::Operation& read) const;
   bool removal() const { return removal_; }
-  // Of a register: later writes take its place, so that a read that does not show it need not have missed it.
+  // True for registers: a later write may replace this one, so a correct read need not show it.
   bool replaceable() const { return !value_.is_null(); }
 
  private:
   const checkers::Operation* write_;
   std::string name_;
   bool removal_ = false;
-  std::vector<std::string> tags_;  // of a cart or set: of the addition, or those removed
-  std::string session_;            // of a counter …
-  int64_t seq_ = 0;                // … and the how-manieth of that session it is
-  checkers::Value value_;          // of a register
+  std::vector<std::string> tags_;  // carts and sets: the tag added, or the tags removed
+  std::string session_;            // counters: the session of the increment
+  int64_t seq_ = 0;                // counters: its sequence number in that session
+  checkers::Value value_;          // registers
 };
 
 }  // namespace harness

@@ -64,6 +64,22 @@ TEST(FaultBands, SayWhoHearsWhom) {
                   "n1 cut 1-2 hears n2, n3, is heard by n3", "n2 cut 1-2 hears n3, is heard by n1, n3"));
 }
 
+TEST(FaultBands, KnowTheirSideUnlessANodeReachesBothSides) {
+  const auto sides = [](const std::string& cuts) {
+    std::istringstream in(
+        std::string(kTest) +
+        R"({"index":0,"time":1,"type":"info","process":"nemesis","f":"x","effect":"cut","value":{"cuts":)" + cuts +
+        "}}\n");
+    const auto history = checkers::read_history(in);
+    std::vector<int> all;
+    for (const FaultBand& band : fault_bands(*history)) all.push_back(band.side.value_or(-1));
+    return all;
+  };
+  EXPECT_THAT(sides(R"([["n1","n2"],["n1","n3"],["n2","n1"],["n3","n1"]])"), ElementsAre(1, 0, 0));
+  EXPECT_THAT(sides(R"([["n1","n3"],["n2","n3"]])"), ElementsAre(0, 0, 1)) << "one way";
+  EXPECT_THAT(sides(R"([["n1","n3"],["n3","n1"]])"), ElementsAre(-1, -1)) << "n2 is a bridge";
+}
+
 TEST(FaultBands, AreReadFromJepsensNemesisToo) {
   EXPECT_THAT(bands(R"({:type :info, :f :start-partition, :process :nemesis, :time 1, :index 0, :value :majority}
 {:type :info, :f :start-partition, :process :nemesis, :time 2, :index 1, :value [:isolated {"n1" #{"n2"}, "n2" #{"n1"}}]}

@@ -48,6 +48,14 @@ TEST_F(ProgressTest, APipeGetsOnePlainLineForEachPhase) {
             "  healing               2,405 ops  ok 2,400  fail 3  info 2\n");
 }
 
+TEST_F(ProgressTest, ABriefPipeGetsNoLineForAShortRun) {
+  Terminal terminal(file_, false, false);
+  Progress progress(terminal, Detail::kBrief);
+  progress.update(state());
+  progress.note("left out: clock");
+  EXPECT_EQ(printed(), "  left out: clock\n");
+}
+
 TEST_F(ProgressTest, ATerminalHasOneLineThatIsOverprintedAndNotesThatStay) {
   Terminal terminal(file_, true, false);
   {

@@ -5,14 +5,29 @@
 namespace harness {
 namespace {
 
+std::string printed_in_green(const std::string& text, bool colours) {
+  std::FILE* file = std::tmpfile();
+  Terminal terminal(file, true, colours);
+  terminal.print_line(terminal.paint(Colour::kGreen, text));
+  std::string bytes(static_cast<size_t>(std::ftell(file)), '\0');
+  std::rewind(file);
+  bytes.resize(std::fread(bytes.data(), 1, bytes.size(), file));
+  std::fclose(file);
+  return bytes;
+}
+
 TEST(Terminal, ColoursOnlyWhereTheyAreWanted) {
-  EXPECT_EQ(Terminal(stdout, true, true).paint(Colour::kGreen, "ok"), "\x1b[32mok\x1b[0m");
-  EXPECT_EQ(Terminal(stdout, true, false).paint(Colour::kGreen, "ok"), "ok");
+  EXPECT_EQ(printed_in_green("ok", true), "\x1b[32mok\x1b[0m\n");
+  EXPECT_EQ(printed_in_green("ok", false), "ok\n");
+}
+
+TEST(Terminal, PrintsNoControlCharacterButItsOwnColours) {
+  EXPECT_EQ(printed_in_green("a\x1b[32mb\x1b]0;title\a\r\b", true), "\x1b[32ma�[32mb�]0;title���\x1b[0m\n");
 }
 
 TEST(Text, WidthCountsCharactersAndNoColours) {
   EXPECT_EQ(width_of("3 µs │ ✓"), 8);
-  EXPECT_EQ(width_of("\x1b[32mok\x1b[0m"), 2);
+  EXPECT_EQ(width_of(Terminal(stdout, true, true).paint(Colour::kGreen, "ok")), 2);
   EXPECT_EQ(pad("µ", 3), "µ  ");
   EXPECT_EQ(pad_left("µ", 3), "  µ");
 }
@@ -25,6 +40,8 @@ TEST(Text, ClippingKeepsWholeCharacters) {
 TEST(Text, OfOthersGivesNoOrdersToTheTerminal) {
   EXPECT_EQ(defused("a\x1b[2Jb\rc\u009Bd"), "a�[2Jb�c�d");
   EXPECT_EQ(defused("µ\tone\r\ntwo\n"), "µ\tone\ntwo\n");
+  EXPECT_EQ(defused("\x9b\xff✓\xe2\x9c"), "��✓��") << "bytes that are not UTF-8";
+  EXPECT_EQ(on_one_line("b\n  ✓ valid"), "b\\n  ✓ valid");
 }
 
 TEST(Text, WrapsWordsAndIndentsWhatFollows) {

@@ -12,9 +12,10 @@ using checkers::Verdict;
 class TextTest : public testing::Test {
  protected:
   ~TextTest() override { std::fclose(file_); }
-  std::string printed(const checkers::Judgement& judgement, const std::vector<std::string>& notes = {}) {
+  std::string printed(const checkers::Judgement& judgement, const std::vector<std::string>& notes = {},
+                      const checkers::TestInfo& test = {}, Detail detail = Detail::kFull) {
     Terminal terminal(file_, false, false);
-    print_judgement(terminal, judgement, notes);
+    print_judgement(terminal, judgement, notes, test, detail);
     std::string text(static_cast<size_t>(std::ftell(file_)), '\0');
     std::rewind(file_);
     text.resize(std::fread(text.data(), 1, text.size(), file_));
@@ -60,6 +61,42 @@ TEST_F(TextTest, NoLineIsWiderThanTheColumns) {
     if (line.find("xxx") != std::string::npos) continue;  // one word, which nothing can break
     EXPECT_LE(width_of(line), Terminal::kTextColumns) << line;
   }
+}
+
+checkers::Judgement passed(const std::string& checker, const std::string& summary) {
+  checkers::Result result;
+  result.checker = checker;
+  result.verdict = Verdict::kValid;
+  result.summary = summary;
+  result.evidence = {{"reads looked at", 12}};
+  return {Verdict::kValid, {result}, {}};
+}
+
+TEST_F(TextTest, ABriefRowEndsWithAWholeClause) {
+  const std::string summary =
+      "95.7 % of 1339 operations answered (one side 1.8 %, the other side 100.0 %; whole network 99.9 %)";
+  const std::string text = printed(passed("availability", summary), {}, {}, Detail::kBrief);
+  EXPECT_NE(text.find("availability 95.7 % of 1339 operations answered\n\n  ✓ valid"), std::string::npos) << text;
+}
+
+TEST_F(TextTest, AnAllowedLossIsTheHeadline) {
+  checkers::Judgement judgement = passed("cart", "23 of 567 additions are lost");
+  judgement.results[0].details.set("lost additions", 23);
+  checkers::TestInfo test;
+  test.merge = "last-write-wins";
+  const std::string text = printed(judgement, {}, test, Detail::kBrief);
+  EXPECT_NE(
+      text.find("! valid, with losses  23 acknowledged additions were lost, which --merge last-write-wins allows"),
+      std::string::npos)
+      << text;
+  EXPECT_EQ(text.find("✓"), std::string::npos) << text;
+}
+
+TEST_F(TextTest, AStoreWithoutSiblingsIsNotSaidToHaveAny) {
+  checkers::TestInfo test;
+  test.workload = "register";
+  const std::string text = printed(passed("siblings", "12 reads looked at"), {}, test);
+  EXPECT_EQ(text.find("siblings"), std::string::npos) << text;
 }
 
 TEST_F(TextTest, TheFiguresAreATable) {

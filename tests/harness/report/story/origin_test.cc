@@ -88,10 +88,8 @@ TEST(Origin, OfACounterIsTheSumOfItsIncrements) {
   };
   EXPECT_EQ(read(30), "");
   EXPECT_EQ(read(34), "") << "nobody knows whether the second one has counted";
-  EXPECT_EQ(read(64),
-            "Process 3 finds 64, and the increments until then, each counted once, come to something from 30 to 34.");
-  EXPECT_EQ(read(0),
-            "Process 3 finds 0, and the increments until then, each counted once, come to something from 30 to 34.");
+  EXPECT_EQ(read(64), "Process 3 finds 64, but the increments so far add up to between 30 and 34.");
+  EXPECT_EQ(read(0), "Process 3 finds 0, but the increments so far add up to between 30 and 34.");
 }
 
 }  // namespace

@@ -1,0 +1,17 @@
+// Help with typing errors.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace harness {
+
+// The name that was probably meant: one that differs from `typed` by a few letters, or else the shortest that begins or
+// ends with it. Empty if no name is that close.
+std::string nearest_name(std::string_view typed, const std::vector<std::string>& names);
+
+// "; did you mean NAME?" for the end of an error message. Empty if no name is close.
+std::string did_you_mean(std::string_view typed, const std::vector<std::string>& names);
+
+}  // namespace harness

@@ -1,0 +1,88 @@
+#include "harness/cli/slips.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "harness/base/nearest.h"
+#include "harness/cli/grammar.h"
+
+namespace harness {
+
+namespace {
+
+// Names that other tools use, with ours. A typed name is replaced only in the suggestion, never silently.
+constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {
+    {"test-all", "matrix"},
+    {"-w", "--workload"},
+    {"-n", "--nodes"},
+    {"--node", "--nodes"},
+    {"--node-count", "--nodes"},
+    {"--consistency-models", "--model"},
+    {"--model", "--consistency-models"},
+    {"--availability", "--require-availability"},
+    {"--key-count", "--keys"},
+    {"--leave-db-running", "--keep-running"},
+    {"--duration", "--time-limit"},
+    {"--clients", "--concurrency"},
+    {"--faults", "--nemesis"},
+    {"--repeat", "--test-count"},
+    {"--port", "--listen"},
+};
+
+std::string suggestion(const std::string& word, const std::vector<std::string>& names) {
+  for (const auto& [theirs, ours] : kSynonyms) {
+    if (word == theirs && std::count(names.begin(), names.end(), ours) > 0) return did_you_mean(ours, names);
+  }
+  return did_you_mean(word, names);
+}
+
+std::vector<std::string> command_names(const CLI::App& app) {
+  std::vector<std::string> names;
+  for (const CLI::App* command : shown_commands(app)) names.push_back(command->get_name());
+  return names;
+}
+
+std::vector<std::string> flag_names(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const CLI::Option* option : shown_options(command)) {
+    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+  }
+  return names;
+}
+
+}  // namespace
+
+std::vector<std::string> in_our_words(std::vector<std::string> arguments) {
+  if (arguments.empty()) return arguments;
+  if (arguments.front() == "--version" || arguments.front() == "-V") arguments.front() = "version";
+  if (arguments.front() == "analyse") arguments.front() = "analyze";
+  if (arguments.front() == "help") {
+    arguments.erase(arguments.begin());
+    arguments.emplace_back("--help");
+  }
+  return arguments;
+}
+
+std::string unknown_command(const CLI::App& harness, const std::string& word) {
+  std::vector<std::string> names = command_names(harness);
+  if (const std::string meant = suggestion(word, names); !meant.empty())
+    return fmt::format("unknown command \"{}\"{} (harness --help lists all)", word, meant);
+  if (word.starts_with('-')) return fmt::format("a command comes first, as in harness run {} (harness --help)", word);
+  const std::string last = names.back();
+  names.pop_back();
+  return fmt::format("unknown command \"{}\": there are {} and {} (harness --help)", word, fmt::join(names, ", "),
+                     last);
+}
+
+std::string unknown_argument(const CLI::App& command, const std::string& word) {
+  const std::string name = word.substr(0, word.find('='));
+  std::string meant = word.starts_with('-') ? "" : suggestion(name, command_names(command));
+  if (meant.empty()) meant = suggestion(name, flag_names(command));
+  return fmt::format("unknown argument \"{}\"{} ({} --help shows the flags)", word, meant, full_name(command));
+}
+
+}  // namespace harness

@@ -1,0 +1,84 @@
+#include "harness/report/junit.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "harness/base/printable.h"
+
+namespace harness {
+
+using checkers::Value;
+
+namespace {
+
+struct JunitCase {
+  std::string name, verdict, summary;
+  std::string proof = {};
+};
+
+// XML allows no control characters, and neither U+FFFE nor U+FFFF.
+std::string xml_text(std::string_view raw) {
+  std::string text = defused(raw), out;
+  for (const std::string_view forbidden : {"\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
+    for (size_t at = text.find(forbidden); at != std::string::npos; at = text.find(forbidden, at))
+      text.replace(at, forbidden.size(), "�");
+  }
+  for (const char c : text) {
+    const bool markup = c == '<' || c == '>' || c == '&' || c == '"';
+    out += markup ? fmt::format("&#{};", static_cast<int>(c)) : std::string(1, c);
+  }
+  return out;
+}
+
+std::vector<JunitCase> cases_of(const JunitSuite& suite) {
+  if (suite.results.is_null()) return {{"run", "unknown", suite.error}};
+  std::vector<JunitCase> cases;
+  for (const Value& result : suite.results["results"].list()) {
+    JunitCase each{result["checker"].string(), result["verdict"].string(), result["summary"].string()};
+    for (const Value& witness : result["witnesses"].list())
+      each.proof += fmt::format("{}: {}\n\n", witness["anomaly"].string(), witness["explanation"].string());
+    cases.push_back(std::move(each));
+  }
+  const auto is_unknown = [](const JunitCase& each) { return each.verdict == "unknown"; };
+  if (suite.results["verdict"].string() == "unknown" && std::none_of(cases.begin(), cases.end(), is_unknown))
+    cases.push_back({"run", "unknown", "no verdict: the run was cut short, or no checker could judge it"});
+  return cases;
+}
+
+std::string case_xml(const JunitCase& each, const JunitSuite& suite) {
+  const std::string& command = suite.results["run"]["command"].string();
+  const std::string summary = xml_text(each.summary);
+  const std::string details = xml_text(each.proof + (command.empty() ? "" : "again: " + command));
+  const std::string_view element = each.verdict == "invalid"   ? "failure"
+                                   : each.verdict == "unknown" ? "error"
+                                                               : "skipped";
+  const std::string body = each.verdict == "valid"
+                               ? fmt::format("<system-out>{}</system-out>", summary)
+                               : fmt::format("<{0} message=\"{1}\">{2}</{0}>", element, summary, details);
+  return fmt::format("    <testcase classname=\"{}\" name=\"{}\">{}</testcase>\n", xml_text(suite.name),
+                     xml_text(each.name), body);
+}
+
+std::string suite_xml(const JunitSuite& suite) {
+  const std::vector<JunitCase> cases = cases_of(suite);
+  const auto count = [&cases](std::string_view verdict) {
+    return std::count_if(cases.begin(), cases.end(), [verdict](const auto& each) { return each.verdict == verdict; });
+  };
+  std::string xml =
+      fmt::format("  <testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
+                  xml_text(suite.name), cases.size(), count("invalid"), count("unknown"), count("reported"));
+  for (const JunitCase& each : cases) xml += case_xml(each, suite);
+  return xml + "  </testsuite>\n";
+}
+
+}  // namespace
+
+std::string junit_xml(const std::vector<JunitSuite>& suites) {
+  std::string xml = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"DynamoCS\">\n";
+  for (const JunitSuite& suite : suites) xml += suite_xml(suite);
+  return xml + "</testsuites>\n";
+}
+
+}  // namespace harness

@@ -1,0 +1,21 @@
+// Verdicts as JUnit XML, which CI systems display: a test suite for each run, and a test case for each checker.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+
+namespace harness {
+
+struct JunitSuite {
+  std::string name;         // "cart under partition, seed 7"
+  checkers::Value results;  // as in results.json; null if the run gave no verdict
+  std::string error = {};   // why it gave none
+};
+
+// An invalid result is a <failure>, an unknown one an <error>, and one that is only reported is <skipped>. So the file
+// shows no failure and no error exactly if all runs were valid.
+std::string junit_xml(const std::vector<JunitSuite>& suites);
+
+}  // namespace harness

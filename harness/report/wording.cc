@@ -1,0 +1,55 @@
+#include "harness/report/wording.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "checkers/explain.h"
+#include "harness/base/duration.h"
+
+namespace harness {
+
+namespace {
+
+struct KindOfLoss {
+  std::string_view detail;  // the count in a result's details
+  std::string_view one, several;
+};
+constexpr KindOfLoss kKindsOfLoss[] = {
+    {"lost additions", "acknowledged addition was lost", "acknowledged additions were lost"},
+    {"lost writes", "acknowledged write was lost", "acknowledged writes were lost"},
+    {"returned items", "removed item came back", "removed items came back"},
+};
+
+int64_t allowed_count(const checkers::Result& result, const KindOfLoss& kind) {
+  const bool passed = result.verdict == checkers::Verdict::kValid || result.verdict == checkers::Verdict::kReported;
+  return passed ? result.details[kind.detail].integer() : 0;
+}
+
+}  // namespace
+
+std::string shown_name(const std::string& checker, const checkers::TestInfo& test) {
+  const bool has_siblings = test.workload.empty() || test.has("contexts");  // a bare history does not say
+  return checker == "siblings" && !has_siblings ? "values" : checker;
+}
+
+bool has_allowed_loss(const checkers::Result& result) {
+  return std::any_of(std::begin(kKindsOfLoss), std::end(kKindsOfLoss),
+                     [&result](const KindOfLoss& kind) { return allowed_count(result, kind) > 0; });
+}
+
+std::string allowed_losses(const checkers::Judgement& judgement, const checkers::TestInfo& test) {
+  std::vector<std::string> losses;
+  for (const KindOfLoss& kind : kKindsOfLoss) {
+    int64_t count = 0;  // two checkers may count the same writes
+    for (const checkers::Result& result : judgement.results) count = std::max(count, allowed_count(result, kind));
+    if (count > 0) losses.push_back(fmt::format("{} {}", with_commas(count), count == 1 ? kind.one : kind.several));
+  }
+  if (losses.empty()) return "";
+  const bool by_merge = test.merge == "last-write-wins" || test.merge == "union";
+  return fmt::format("{}, which {}", checkers::join(losses, " and "),
+                     by_merge ? "--merge " + test.merge + " allows" : "the settings of this run allow");
+}
+
+}  // namespace harness

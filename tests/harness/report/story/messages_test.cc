@@ -1,0 +1,99 @@
+// Which messages between Maelstrom's nodes a story shows.
+#include "harness/report/story/messages.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include <sstream>
+
+#include "checkers/history_file.h"
+
+namespace harness {
+namespace {
+
+using testing::ElementsAre;
+
+class StoryMessages : public testing::Test {
+ protected:
+  void log(const char* type, int id, const std::string& from, const std::string& to, const std::string& body) {
+    log_ << fmt::format(R"({{"type":"{}","time":{},"message":{{"id":{},"src":"{}","dest":"{}","body":{{{}}}}}}})", type,
+                        ++time_, id, from, to, body)
+         << '\n';
+  }
+  void arrives(const std::string& from, const std::string& to, const std::string& body) {
+    log("receive", ++id_, from, to, body);
+  }
+  void is_lost(const std::string& from, const std::string& to, const std::string& body) {
+    log("send", ++id_, from, to, body);
+  }
+  void is_delivered(const std::string& from, const std::string& to, const std::string& body) {
+    log("send", ++id_, from, to, body);
+    log("receive", id_, from, to, body);
+  }
+
+  // The story is about one addition of 3 through n1.
+  std::vector<std::string> shown() {
+    std::istringstream lines(R"({"index":0,"time":0,"type":"invoke","process":0,"f":"add","value":3,"node":"n1"})");
+    const auto history = checkers::read_history(lines);
+    const checkers::Operations operations(*history);
+    const Messages messages = read_messages(log_);
+    std::vector<std::string> texts;
+    for (const Delivery& each : deliveries_for(messages, {&operations.all().front()}, checkers::Nanos(time_)).shown) {
+      const Message& message = *each.message;
+      texts.push_back(fmt::format("{}>{} {}{}{}", message.from, message.to, text_of(message),
+                                  each.repeated ? " again" : "", message.received ? "" : " lost"));
+    }
+    return texts;
+  }
+
+  const std::string add_ = R"("type":"add","delta":3,"request_id":"s0.1")", sold_ = R"("type":"sold","delta":3)";
+  std::stringstream log_;
+  int time_ = 0, id_ = 0;
+};
+
+TEST_F(StoryMessages, ARepeatIsMarkedAndShownOnce) {
+  arrives("c1", "n1", add_);
+  for (int i = 0; i < 5; ++i) is_delivered("n1", "n2", fmt::format(R"({},"msg_id":{})", sold_, i));
+  is_lost("n1", "n3", sold_);
+  EXPECT_THAT(shown(), ElementsAre(R"(n1>n2 sold {"delta":3})", R"(n1>n2 sold {"delta":3} again)",
+                                   R"(n1>n3 sold {"delta":3} lost)"));
+}
+
+TEST_F(StoryMessages, ADuplicateOfTheNetworkIsARepeat) {
+  arrives("c1", "n1", add_);
+  is_delivered("n1", "n2", sold_);
+  log("receive", id_, "n1", "n2", sold_);
+  EXPECT_THAT(shown(), ElementsAre(R"(n1>n2 sold {"delta":3})", R"(n1>n2 sold {"delta":3} again)"));
+}
+
+TEST_F(StoryMessages, EqualMessagesForDifferentRequestsAreNoRepeats) {
+  for (const char* request : {"s0.1", "s0.2"}) {
+    arrives("c1", "n1", fmt::format(R"("type":"add","delta":3,"request_id":"{}")", request));
+    is_delivered("n1", "n2", sold_);
+  }
+  EXPECT_THAT(shown(), ElementsAre(R"(n1>n2 sold {"delta":3})", R"(n1>n2 sold {"delta":3})"));
+}
+
+TEST_F(StoryMessages, ARequestThatTheClientRepeatsIsShown) {
+  arrives("c1", "n1", add_);
+  arrives("c2", "n2", add_);
+  EXPECT_THAT(shown(), ElementsAre(R"(c2>n2 add {"delta":3,"request_id":"s0.1"} again)"));
+}
+
+TEST_F(StoryMessages, OfManyOnlyThoseThatTheOperationCausedAreShown) {
+  arrives("c1", "n1", add_);
+  is_lost("n1", "lin-kv", R"("type":"read","msg_id":7)");
+  for (size_t i = 0; i < kMostDeliveries; ++i) {
+    arrives("clock", "n1", R"("type":"sleep_ok")");
+    is_delivered("n1", "n2", fmt::format(R"("type":"beat","number":{})", i));
+  }
+  arrives("lin-kv", "n1", R"("type":"read_ok","in_reply_to":7)");
+  is_delivered("n1", "n2", sold_);
+  is_delivered("n2", "n3", sold_);
+  log_ << "{\"type\":\"send\",\"ti";  // the run was killed here
+  EXPECT_THAT(shown(), ElementsAre("n1>lin-kv read", "lin-kv>n1 read_ok", R"(n1>n2 sold {"delta":3})",
+                                   R"(n2>n3 sold {"delta":3})"));
+}
+
+}  // namespace
+}  // namespace harness
