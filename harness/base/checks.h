@@ -12,6 +12,8 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "harness/base/nearest.h"
+
 namespace harness {
 
 using Checked = tl::expected<void, std::string>;
@@ -25,7 +27,8 @@ inline Checked first_error(std::initializer_list<Checked> checks) {
 
 inline Checked check_word(std::string_view what, std::string_view word, const std::vector<std::string>& words) {
   if (std::find(words.begin(), words.end(), word) != words.end()) return {};
-  return tl::unexpected(fmt::format("unknown {} \"{}\": there are {}", what, word, fmt::join(words, ", ")));
+  return tl::unexpected(
+      fmt::format("unknown {} \"{}\": there are {}{}", what, word, fmt::join(words, ", "), did_you_mean(word, words)));
 }
 
 // `table`: rows that have a `name`.

@@ -14,6 +14,7 @@ target_sources(harness_cli PRIVATE
   placement.cc
   reconcile.cc
   run.cc
+  series.cc
   serve.cc
   shrink.cc
   slips.cc

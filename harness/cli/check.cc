@@ -14,7 +14,9 @@
 #include "harness/cli/command.h"
 #include "harness/cli/exports.h"
 #include "harness/cli/results.h"
+#include "harness/cli/series.h"
 #include "harness/report/check_progress.h"
+#include "harness/report/junit.h"
 #include "harness/report/page/html_report.h"
 #include "harness/report/proofs.h"
 #include "harness/report/text.h"
@@ -117,7 +119,10 @@ std::string why_no_report(const std::string& file, const std::string& history) {
   return "";
 }
 
-int check_command(const CheckFlags& flags) {
+int check_command(const CheckFlags& flags, const std::string& junit) {
+  if (const std::string why = why_no_junit(junit); !why.empty()) return complain(kBadArguments, why);
+  if (std::error_code ignored; std::filesystem::equivalent(junit, flags.history, ignored))
+    return complain(kBadArguments, fmt::format("--junit {} would overwrite the history", junit));
   const Signals signals;
   Workers workers(static_cast<size_t>(flags.threads.value_or(0)));
   auto how = judging_of(flags, workers);
@@ -173,6 +178,10 @@ int check_command(const CheckFlags& flags) {
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }
   if (flags.json) print_json(checkers::to_value(judgement));
+  if (!junit.empty()) {
+    const auto written = write_file(junit, junit_xml({{name, checkers::to_value(judgement)}}));
+    if (!written) exit_code = complain(kHarnessFailed, "--junit: " + written.error());
+  }
   if (flags.explain) {
     hide_supplied_invocations(history, judgement);
     print_proofs(terminal, judgement, history);
@@ -234,7 +243,9 @@ CarryOut add_check(CLI::App& app) {
   app.add_option("--report", f.report, "also write the verdict and the whole history as a page for a browser")
       ->type_name("FILE");
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
-  return [flags] { return check_command(*flags); };
+  auto junit = std::make_shared<std::string>();
+  add_junit_flag(app, *junit);
+  return [flags, junit] { return check_command(*flags, *junit); };
 }
 
 CarryOut add_analyze(CLI::App& app) {

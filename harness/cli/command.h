@@ -18,11 +18,10 @@ class App;
 
 namespace harness {
 
-// What carries a command out once its flags are parsed; returns the exit code. What is wrong with the flags goes to
-// standard error in one line.
+// Carries out a command after its flags are parsed, and returns the exit code.
 using CarryOut = std::function<int()>;
 
-// Each describes its command to `app`.
+// Each adds its command's flags and help to `app`.
 CarryOut add_run(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_test(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_fuzz(CLI::App& app);
@@ -47,15 +46,16 @@ CarryOut add_bench(CLI::App& app);
 // Arguments of check and convert: a history and how it is to be read.
 void add_source(CLI::App& app, std::string& history, std::optional<std::string>& format, bool& per_key);
 
-// The flags of `harness run`, or those of them that are wanted.
+// Adds the flags of `harness run`, or only those for which `wanted` is true.
 void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(const RunFlag&)>& wanted = nullptr);
 
-// `arguments` of a command that takes --schedule FILE: with what the file's header says before what was typed. What was
-// typed goes before. The error names the file and the reason.
+// If `arguments` have --schedule FILE, adds the flags from the file's header, except those that the user has typed. An
+// error names the file and the reason.
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
 
-// Carries out `harness run` with these flags; returns its exit code.
-int run_command(const TypedFlags& flags, SteadyClock::time_point began);
+// Carries out one run with these flags, and returns its exit code. `json` gets the text of results.json, if there is
+// one.
+int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
 
 // Parses the arguments of `harness run` (without those two words).
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments);

@@ -8,6 +8,8 @@
 
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
+#include "harness/cli/series.h"
+#include "harness/cli/slips.h"
 #include "harness/search/fuzz/repeatable.h"
 #include "harness/settings/schedule_file.h"
 #include "harness/systems/all.h"
@@ -21,21 +23,23 @@ constexpr const char* kRunExamples = R"(Examples
       Five nodes, three copies of each key, writes and reads answered by two. The network is cut
       and healed in shapes drawn from the seed; at the end every copy of every cart is compared.
   harness run --workload counter --nemesis partition,kill
-      Identified increments, repeated at other nodes when no answer came: each counts once.
+      A client that gets no answer retries its increment at another node. Each must count once.
   harness run --workload register --strict --nemesis pause --read-quorum 2 --write-quorum 2
       R + W > N and no fallbacks: a read must see every write acknowledged before it began.
   harness run --workload register --lin --nemesis partition,kill
-      Each operation seems to happen at one instant: what clients saw has such an order.
+      Linearizable registers: each operation seems to happen at one instant.
   harness run --workload register --strict --plain --nemesis pause,partition --rate 1000
-      The same clients without it: R + W > N alone lets a read see what the next one misses.
+      Without --lin: R + W > N alone lets a read see what the next one misses.
   harness run --merge last-write-wins --nemesis partition
-      What the other way of reconciling carts costs, counted.
+      Counts the items that last-write-wins loses.
   harness run --sim --nemesis partition,kill --time-limit 10m --seed 7
-      Ten minutes of a simulated cluster, in some seconds; again, to the last event.
+      Ten minutes of a simulated cluster, in some seconds. The same seed gives the same run.
+  harness run --sim --nemesis partition --nemesis kill --test-count 20 --junit results.xml
+      Twenty seeds in a row, a summary, and a file for a CI system.
   harness run --schedule store/latest/schedule.txt
-      What that run did once more, line by line; with --sim in the simulated world.
+      Repeats the operations and faults of that run; with --sim in the simulated world.
   harness run --nemesis partition,kill --time-limit 5m --dashboard
-      The run in a browser while it goes on: the ring, who takes whom for dead, the faults in force.
+      The run in a browser while it goes on: the ring, the failure detectors, the faults in force.
   harness run --nemesis none --rate 0 --storage memory --keep-running
       As fast as it goes; then look around with redis-cli -p PORT.
 
@@ -45,18 +49,24 @@ Durations are written 20s, 500ms or 2m. A run prints its seed and the command th
 }  // namespace
 
 void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(const RunFlag&)>& wanted) {
-  app.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);  // so that a flag can be appended
+  app.option_defaults()->multi_option_policy(
+      CLI::MultiOptionPolicy::TakeLast);  // a later flag overrides an earlier one
   std::map<std::string_view, CLI::Option*> options;
   for (const RunFlag& flag : run_flags()) {
     if (wanted && !wanted(flag)) continue;
     const std::string name =
         (flag.letter.empty() ? "" : fmt::format("-{},", flag.letter)) + fmt::format("--{}", flag.name);
     const std::string key(flag.name), help(flag.help);
-    CLI::Option* option = flag.argument.empty()
-                              ? app.add_flag_callback(
-                                    name, [&typed, key] { typed[key] = ""; }, help)
-                              : app.add_option_function<std::string>(
-                                    name, [&typed, key](const std::string& value) { typed[key] = value; }, help);
+    CLI::Option* option = nullptr;
+    if (flag.argument.empty()) {
+      option = app.add_flag_callback(
+          name, [&typed, key] { typed[key] = ""; }, help);
+    } else if (key == "nemesis") {
+      option = add_nemesis_flag(app, help, [&typed](const std::string& list) { typed["nemesis"] = list; });
+    } else {
+      option = app.add_option_function<std::string>(
+          name, [&typed, key](const std::string& value) { typed[key] = value; }, help);
+    }
     option->group(std::string(flag.group));
     if (!flag.argument.empty()) option->type_name(std::string(flag.argument));
     if (flag.argument.starts_with('[')) option->expected(0, 1);
@@ -83,7 +93,7 @@ bool repeats(const RunSettings& settings, const System& system, const RunResult&
 
 }  // namespace
 
-int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
+int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json) {
   const auto target = flags.find("target");
   auto system = make_system(target == flags.end() ? "dynamo" : target->second, node_program());
   if (!system) return complain(kBadArguments, system.error());
@@ -102,6 +112,7 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began) {
       }
     }
     if (!result) return complain(result.error().exit_code, result.error().message);
+    if (json != nullptr) *json = result->json;
     if (settings->json) {
       std::cout << result->json;
       if (!std::cout.flush()) return complain(kHarnessFailed, "cannot write the results to standard output");
@@ -131,7 +142,7 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments) {
   CLI::App app("", "run");
   TypedFlags flags;
-  app.allow_extras();  // they are refused below, by name
+  app.allow_extras();  // we refuse them below, with a better message
   add_run_flags(app, flags);
   try {
     std::reverse(arguments.begin(), arguments.end());
@@ -147,7 +158,17 @@ CarryOut add_run(CLI::App& app, SteadyClock::time_point began) {
   auto flags = std::make_shared<TypedFlags>();
   app.footer(kRunExamples);
   add_run_flags(app, *flags);
-  return [flags, began] { return run_command(*flags, began); };
+  auto series = std::make_shared<Series>();
+  app.option_defaults()->group("Output");
+  app.add_option("--test-count", series->count,
+                 "repeat the run with the next seeds, and sum up; --fail-fast stops at a failure (default 1)")
+      ->type_name("COUNT")
+      ->check(CLI::Range(1, 1'000'000).description(""));
+  add_junit_flag(app, series->junit);
+  return [flags, series, began] {
+    series->stop_at_failure = flags->contains("fail-fast");
+    return run_series(*flags, *series, began);
+  };
 }
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/base/comma_list.h"
 #include "harness/base/nearest.h"
 #include "harness/cli/grammar.h"
 
@@ -65,6 +66,24 @@ std::vector<std::string> in_our_words(std::vector<std::string> arguments) {
     arguments.emplace_back("--help");
   }
   return arguments;
+}
+
+CLI::Option* add_nemesis_flag(CLI::App& app, const std::string& help, std::function<void(const std::string&)> store) {
+  const auto join = [store = std::move(store)](const std::vector<std::string>& lists) {
+    std::string all;
+    for (const std::string& list : lists) {
+      if (all.empty() || all == "none" || list == "none" || list == "all") {
+        all = list;
+        continue;
+      }
+      for (const std::string& name : comma_list(list)) {
+        if (all != "all" && ("," + all + ",").find("," + name + ",") == std::string::npos) all += "," + name;
+      }
+    }
+    store(all);
+    return true;
+  };
+  return app.add_option("--nemesis", join, help)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
 }
 
 std::string unknown_command(const CLI::App& harness, const std::string& word) {

@@ -1,17 +1,23 @@
 // Help for typing errors, and for what users of Jepsen, Maelstrom and other programs type from habit.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace CLI {
 class App;
-}
+class Option;
+}  // namespace CLI
 
 namespace harness {
 
 // Rewrites "help run" as "run --help", and "--version" as "version".
 std::vector<std::string> in_our_words(std::vector<std::string> arguments);
+
+// Adds --nemesis, which may be repeated as in Jepsen. `store` gets one comma list of all names. "none" and "all"
+// replace the names before them.
+CLI::Option* add_nemesis_flag(CLI::App& app, const std::string& help, std::function<void(const std::string&)> store);
 
 // The error message for a first argument that is no command of `harness`.
 std::string unknown_command(const CLI::App& harness, const std::string& word);

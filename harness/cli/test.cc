@@ -11,6 +11,8 @@
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/cli/command.h"
+#include "harness/cli/series.h"
+#include "harness/cli/slips.h"
 #include "harness/session/run.h"
 
 namespace harness {
@@ -28,7 +30,7 @@ it, which has more flags. What differs from Maelstrom: docs/maelstrom.md.
 
 struct TestFlags {
   std::string bin;
-  std::vector<std::string> arguments;  // of it
+  std::vector<std::string> arguments;  // for `bin`
   std::string workload = "lin-kv";
   std::optional<int> node_count;
   std::vector<std::string> nodes;
@@ -43,13 +45,13 @@ struct TestFlags {
   int max_txn_length = 4;
   int max_writes_per_key = 16;
   std::string topology = "grid";
-  int test_count = 1;
+  Series series{.stop_at_failure = true};
   std::optional<uint64_t> seed;
-  TypedFlags same;  // as `harness run` has them
+  TypedFlags same;  // flags that mean the same in `harness run`
 };
 
 bool means_the_same(const RunFlag& flag) {
-  constexpr std::string_view kOthers[] = {"sim", "store", "json"};
+  constexpr std::string_view kOthers[] = {"sim", "store", "json", "verbose"};
   if (flag.group == kProgramFlags)
     return flag.name != "as-maelstrom" && flag.name != "first-node" && flag.name != "topology";
   return std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
@@ -57,7 +59,7 @@ bool means_the_same(const RunFlag& flag) {
 
 std::string as_milliseconds(double seconds) { return fmt::format("{}ms", std::llround(seconds * 1000)); }
 
-// The one of a list that implies all others.
+// The model in a comma list that implies all the others.
 tl::expected<std::string, std::string> strongest_model(const std::string& list) {
   using namespace checkers::transactions;
   const std::vector<std::string> names = comma_list(list);
@@ -85,20 +87,20 @@ tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& fl
       fmt::format("--nodes {}: nodes are called n0, n1, … or n1, n2, …, in this order", fmt::join(flags.nodes, ",")));
 }
 
-// Faults of one kind last half an interval here, and a whole one in Maelstrom.
+// Our faults last half of --nemesis-interval and Maelstrom's all of it, so the interval is doubled.
 void add_nemesis(const TestFlags& flags, size_t nodes, TypedFlags& run) {
   std::vector<std::string> nemeses = flags.nemesis.empty() ? std::vector<std::string>() : comma_list(flags.nemesis);
   if (nodes == 1) std::erase(nemeses, "partition");  // it cuts nothing
   if (nemeses.empty()) return;
   run["nemesis"] = fmt::format("{}", fmt::join(nemeses, ","));
-  // Maelstrom's shapes. A ring leaves a path between all nodes, so that gossip would pass without trying again.
+  // Maelstrom's shapes. A ring leaves all nodes connected, so gossip that never retries would pass.
   const bool gossips = flags.workload == "broadcast" || flags.workload == "g-set";
   if (std::count(nemeses.begin(), nemeses.end(), "partition") > 0)
     run["partition"] = gossips ? "isolate-one,halves" : "isolate-one,halves,majorities-ring";
   run["nemesis-interval"] = as_milliseconds(std::min(2 * flags.nemesis_interval, flags.time_limit));
 }
 
-// Maelstrom passes over the flags that its workload does not use.
+// Maelstrom ignores the flags that its workload does not use.
 tl::expected<void, std::string> add_workload(const TestFlags& flags, int nodes, TypedFlags& run) {
   const auto model = strongest_model(flags.models);
   if (!model) return tl::unexpected(model.error());
@@ -155,11 +157,8 @@ tl::expected<TypedFlags, std::string> as_run_flags(const TestFlags& flags) {
 int test_command(const TestFlags& flags, SteadyClock::time_point began) {
   auto run = as_run_flags(flags);
   if (!run) return complain(kBadArguments, run.error());
-  for (int test = 0; test < flags.test_count; ++test) {
-    if (flags.seed) (*run)["seed"] = std::to_string(*flags.seed + static_cast<uint64_t>(test));
-    if (const int code = run_command(*run, test == 0 ? began : SteadyClock::now()); code != 0) return code;
-  }
-  return 0;
+  if (flags.seed) (*run)["seed"] = std::to_string(*flags.seed);
+  return run_series(*run, flags.series, began);
 }
 
 }  // namespace
@@ -188,7 +187,9 @@ CarryOut add_test(CLI::App& app, SteadyClock::time_point began) {
   add("--time-limit", f.time_limit, "SECONDS", "length of the test, without its start and end (default 60)")
       ->check(seconds);
   add("--rate", f.rate, "RATE", "operations a second of all clients (default 5)");
-  add("--nemesis", f.nemesis, "LIST", "partition, or others of harness list nemeses (default: none)");
+  add_nemesis_flag(app, "partition, or others of harness list nemeses (default: none)", [&f](const std::string& list) {
+    f.nemesis = list;
+  })->type_name("LIST");
   add("--nemesis-interval", f.nemesis_interval, "SECONDS",
       "how long faults and the times between them last (default 10)")
       ->check(seconds);
@@ -202,9 +203,10 @@ CarryOut add_test(CLI::App& app, SteadyClock::time_point began) {
   add("--max-writes-per-key", f.max_writes_per_key, "COUNT", "transactions and kafka: writes to a key (default 16)")
       ->check(from_one_to(1'000'000));
   add("--topology", f.topology, "SHAPE", "broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default grid)");
-  add("--test-count", f.test_count, "COUNT", "so many tests, until one is not valid (default 1)")
+  add("--test-count", f.series.count, "COUNT", "repeat the test, until one is not valid (default 1)")
       ->check(from_one_to(1'000'000));
   add("--seed", f.seed, "NUMBER", "of the first test; the next ones count up (default: drawn, and printed)");
+  add_junit_flag(app, f.series.junit);
   // Jepsen's flags for hosts, which Maelstrom takes and does not use.
   for (const char* name : {"--username", "--password", "--ssh-private-key"}) app.add_option(name)->group("");
   for (const char* name : {"--no-ssh", "--strict-host-key-checking", "--leave-db-running", "--logging-json"})

@@ -4,7 +4,6 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <array>
 #include <string_view>
 
 #include "harness/base/signals.h"
@@ -17,16 +16,19 @@ namespace {
 
 constexpr const char* kUpExamples = R"(Examples
   harness up
-      Five nodes. The page that it names shows the ring, what each node holds and whom it takes for
-      dead; cut the network there, kill nodes, add some, write to both sides and see what is left.
+      Five nodes. The dashboard shows the ring, what each node holds and which nodes it sees as down.
+      Cut the network there, kill nodes, add some, write to both sides and see what is left.
+  harness up --workload counter --rate 500
+      With clients that work from the start. Without these flags, a button starts them.
   harness up --nodes 3 --replicas 2 --strict
   harness up --listen 127.0.0.1:9000
 )";
 
-// Of those of `harness run`.
-constexpr std::array<std::string_view, 15> kUpFlags = {
-    "target", "bug",  "nodes",   "replicas", "read-quorum",     "write-quorum",    "sloppy",   "strict",
-    "merge",  "ring", "storage", "no-hints", "no-anti-entropy", "request-timeout", "memory-mb"};
+// The flags of `harness run` that `up` takes too.
+constexpr std::string_view kUpFlags[] = {
+    "workload",        "rate",     "concurrency", "target", "bug",  "nodes",   "replicas", "read-quorum",
+    "write-quorum",    "sloppy",   "strict",      "merge",  "ring", "storage", "no-hints", "no-anti-entropy",
+    "request-timeout", "memory-mb"};
 
 int up_command(const TypedFlags& flags, const std::string& listen) {
   const auto target = flags.find("target");
@@ -34,10 +36,11 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
   if (!system) return complain(kBadArguments, system.error());
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
+  const bool with_load = flags.contains("rate") || flags.contains("workload") || flags.contains("concurrency");
   const Signals signals;
   Terminal terminal(stdout);
   try {
-    const auto ended = up(std::move(*settings), **system, listen, terminal);
+    const auto ended = up(std::move(*settings), **system, listen, with_load, terminal);
     return ended ? 0 : complain(ended.error().exit_code, ended.error().message);
   } catch (const std::exception& error) {
     return complain(kHarnessFailed, fmt::format("failed: {}", error.what()));
@@ -54,7 +57,7 @@ CarryOut add_up(CLI::App& app) {
   auto typed = std::make_shared<Typed>();
   app.footer(kUpExamples);
   add_run_flags(app, typed->flags, [](const RunFlag& flag) {
-    return std::find(kUpFlags.begin(), kUpFlags.end(), flag.name) != kUpFlags.end();
+    return std::find(std::begin(kUpFlags), std::end(kUpFlags), flag.name) != std::end(kUpFlags);
   });
   app.add_option("--listen", typed->listen,
                  "where the dashboard is (default 127.0.0.1:8420, or the next free port; port 0: any)")

@@ -9,7 +9,7 @@
 namespace harness {
 
 struct JunitSuite {
-  std::string name;         // "cart under partition, seed 7"
+  std::string name;         // "cart-partition"
   checkers::Value results;  // as in results.json; null if the run gave no verdict
   std::string error = {};   // why it gave none
 };

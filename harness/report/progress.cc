@@ -34,7 +34,7 @@ void Progress::update(const State& state) {
 
 void Progress::note(const std::string& text) {
   clear();
-  terminal_.print_line("  " + text);
+  terminal_.print_line("  " + (terminal_.interactive() ? wrap(text, 2, terminal_.columns()) : text));
 }
 
 void Progress::clear() {

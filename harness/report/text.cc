@@ -93,7 +93,9 @@ void print_row(Terminal& terminal, const Look& look, const std::string& checker,
 void print_result(Terminal& terminal, const checkers::Result& result, const std::string& name, Detail detail) {
   const bool lossy = has_allowed_loss(result);
   const bool passed = !lossy && (result.verdict == Verdict::kValid || result.verdict == Verdict::kReported);
-  const bool shortened = detail == Detail::kBrief && passed && result.checker != "messages";  // its figures are a score
+  // These summaries are what the user came for: the cost in messages, and the isolation that holds.
+  const bool is_answer = name == "messages" || name == "list-append" || name == "rw-register";
+  const bool shortened = detail == Detail::kBrief && passed && !is_answer;
   const std::string summary = on_one_line(result.summary);
   print_row(terminal, lossy ? kAllowedLoss : look_of(result.verdict), name,
             shortened ? first_clauses(summary, terminal.width() - kTextColumn) : summary);

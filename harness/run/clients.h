@@ -58,6 +58,7 @@ class Clients {
   void stop();
   // Ends open operations now, by what their scripts make of it.
   void abandon(const std::string& why);
+  bool running() const { return running_; }
   bool idle() const { return open_ == 0 && waiting_ == 0; }
 
   // Reads every one of `keys` through every node (final_reads.h), as fast as it goes; idle() when done. A key of which

@@ -66,6 +66,7 @@ class Phases {
   // The start failed because a command of the system did not succeed in time, such as [ready] of a target file.
   bool command_failed() const { return command_failed_; }
   const Clients& clients() const { return *clients_; }
+  Clients& clients() { return *clients_; }
   const Faults& faults() const { return *faults_; }
   Faults& faults() { return *faults_; }
   Millis ping_timeout() const;  // how long a node may take to say that it is there

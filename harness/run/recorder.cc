@@ -77,6 +77,7 @@ void Recorder::add(checkers::NodeExit exit) {
 void Recorder::lateness(Nanos lateness) { push(Lateness{now(), lateness}); }
 
 void Recorder::push(Item item) {
+  if (discards_) return;
   if (fd_ < 0) {
     take(std::move(item), nullptr);
     std::lock_guard lock(mutex_);

@@ -34,6 +34,8 @@ class Recorder {
 
   // What is recorded from now on is judged as it is written. Called before the first record.
   void judge_live();
+  // Drops all further records, so that a cluster that nobody judges can run for days.
+  void discard_records() { discards_ = true; }
   // What the live checkers found so far. No checkers: nothing that the settings promise can be judged live.
   struct Live {
     std::vector<std::string> checkers;
@@ -86,6 +88,7 @@ class Recorder {
   const Loop& loop_;
   SteadyClock::time_point start_;
   int64_t next_index_ = 0;
+  bool discards_ = false;
   checkers::History history_;                   // belongs to the writing thread while it is busy
   std::unique_ptr<checkers::LiveJudge> judge_;  // so does this
 

@@ -18,39 +18,46 @@ std::string cluster_text(const RunSettings& settings, const System& system) {
                      system.describe(settings.cluster, data_of(settings)).front().second);
 }
 
+std::string rate_text(const RunSettings& settings) {
+  return settings.rate > 0 ? fmt::format("{} operations a second in all", settings.rate)
+                           : "as fast as they are answered";
+}
+
 namespace {
 
 std::string clients_text(const RunSettings& settings) {
-  const std::string rate = settings.rate > 0 ? fmt::format("{} operations a second together", settings.rate)
-                                             : "as fast as they are answered";
-  return fmt::format("{}, {}, for {}{}", settings.concurrency, rate, to_flag(settings.time_limit),
+  return fmt::format("{}, {}, for {}{}", settings.concurrency, rate_text(settings), to_flag(settings.time_limit),
                      client_driven(settings) ? ", each operation to a home of its key" : "");
 }
 
 }  // namespace
 
-std::string doors_text(const Hosts& hosts) {
-  std::vector<std::string> doors;
+std::string ports_text(const Hosts& hosts) {
+  std::vector<std::string> ports;
   for (const Host& host : hosts.hosts()) {
-    if (host.outside_port != 0) doors.push_back(fmt::format("{} {}", host.name, host.outside_port));
+    if (host.outside_port != 0) ports.push_back(fmt::format("{} {}", host.name, host.outside_port));
   }
-  return doors.empty() ? "" : fmt::format("redis-cli -p PORT   ({})", fmt::join(doors, ", "));
+  return ports.empty() ? "" : fmt::format("redis-cli -p PORT   ({})", fmt::join(ports, ", "));
 }
 
 void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
-                const std::filesystem::path& directory, const std::vector<checkers::Promise>& promises) {
+                const std::filesystem::path& directory) {
   const ClusterSettings& c = settings.cluster;
   terminal.print_line("");
   terminal.print_line(terminal.paint(Colour::kBold, title_of(settings)) + fmt::format(", seed {}", c.seed));
   std::vector<Fact> facts;
   for (const auto& [label, text] : system.describe(c, data_of(settings))) facts.push_back({label, text});
   facts.front() = {"cluster", cluster_text(settings, system)};
-  facts.insert(facts.end(), {{"hosts", hosts.describe()},
-                             {"clients", clients_text(settings)},
-                             {"look inside", system.traits().serves_outside ? doors_text(hosts) : ""},
-                             {"store", shown(directory)}});
+  facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
+  if (!settings.verbose) {
+    std::erase_if(facts, [](const Fact& fact) { return fact.value == "merged by observed-remove"; });  // the default
+    return print_facts(terminal, facts);
+  }
+  facts.insert(facts.end(),
+               {{"look inside", system.traits().serves_outside ? ports_text(hosts) : ""}, {"store", shown(directory)}});
   print_facts(terminal, facts);
-  print_promises(terminal, promises);
+  const checkers::TestInfo test = test_info(settings, system);
+  print_promises(terminal, test.promises, test);
   terminal.print_line("");
 }
 

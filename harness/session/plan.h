@@ -1,10 +1,9 @@
-// What a run is about to do, for people: the cluster, the load, where to look inside, and the promise table.
+// Describes a run before it starts.
 #pragma once
 
 #include <filesystem>
-#include <vector>
+#include <string>
 
-#include "checkers/history.h"
 #include "harness/hosts/hosts.h"
 #include "harness/report/terminal.h"
 #include "harness/settings/settings.h"
@@ -13,12 +12,15 @@ namespace harness {
 
 std::string title_of(const RunSettings& settings);  // "cart under partition, kill"
 
+// Prints the cluster and the load; with -v also the ports of the nodes, the folder of the run, and its promises.
 void print_plan(Terminal& terminal, const RunSettings& settings, const System& system, const Hosts& hosts,
-                const std::filesystem::path& directory, const std::vector<checkers::Promise>& promises);
+                const std::filesystem::path& directory);
 
 // "5 nodes of dynamo, N=3 R=2 W=2, sloppy quorums, storage lmdb"
 std::string cluster_text(const RunSettings& settings, const System& system);
-// Where redis-cli reaches the nodes; empty: nowhere.
-std::string doors_text(const Hosts& hosts);
+// "200 operations a second in all"
+std::string rate_text(const RunSettings& settings);
+// The ports at which redis-cli reaches the nodes; empty if there are none.
+std::string ports_text(const Hosts& hosts);
 
 }  // namespace harness

@@ -39,7 +39,6 @@ Value places_of(const System& system, const checkers::Judgement& judgement) {
 ReportFacts report_facts(const RunSettings& settings, const System& system,
                          const std::vector<nemesis::FaultEvent>& executed, const checkers::Judgement& judgement) {
   nemesis::Schedule faults;
-  faults.header = schedule_header(settings);
   faults.faults = executed;
   ReportFacts facts;
   facts.title = title_of(settings);

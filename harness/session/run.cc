@@ -15,6 +15,7 @@
 #include "harness/report/progress.h"
 #include "harness/report/story/subject.h"
 #include "harness/report/text.h"
+#include "harness/report/wording.h"
 #include "harness/run/node_log.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/plan.h"
@@ -35,18 +36,18 @@ namespace {
 
 std::string live_note(const Recorder::Live& live, bool stopped_early) {
   if (live.checkers.empty()) return "Live: nothing that these settings promise can be judged while a run goes on.";
-  std::string note = fmt::format("Live, by {}: {} reads judged while the run went on, {} things remembered at most, ",
+  std::string note = fmt::format("Live, by {}: {} reads judged while the run went on, at most {} entries in memory, ",
                                  fmt::join(live.checkers, ", "), with_commas(live.judged),
                                  with_commas(static_cast<int64_t>(live.remembered)));
   if (!live.violation) return note + "no violation.";
   note += fmt::format("{} found {}: {}", live.guilty, live.violation->anomaly, live.violation->explanation);
-  return stopped_early ? note + " The run was stopped there, so it was not seen to its end." : note;
+  return stopped_early ? note + " The run was stopped there, before its end." : note;
 }
 
 class Run {
  public:
-  Run(const System& system, Terminal& terminal, SteadyClock::time_point began)
-      : system_(system), terminal_(terminal), began_(began), progress_(terminal) {}
+  Run(const System& system, Terminal& terminal, Detail detail, SteadyClock::time_point began)
+      : system_(system), terminal_(terminal), detail_(detail), began_(began), progress_(terminal, detail) {}
 
   tl::expected<RunResult, RunError> execute(const RunSettings& asked);
 
@@ -71,6 +72,7 @@ class Run {
 
   const System& system_;
   Terminal& terminal_;
+  const Detail detail_;
   SteadyClock::time_point began_;
   Progress progress_;
   std::filesystem::path directory_;
@@ -86,7 +88,7 @@ tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked) {
   if (!stay) session_->stop_nodes();
   auto result = conclude();
   if (stay) keep_running();
-  // A run that passed its budget is not repeated, least of all in real time, where nothing would end it.
+  // A run that exceeded its budget is not repeated: in real time nothing would end it.
   if (result && programs() && !session_->testbed().over_budget()) result->said = programs()->said();
   return result;
 }
@@ -109,9 +111,8 @@ Session::Status Run::prepare(const RunSettings& asked) {
   if (session_->simulated()) began_ = session_->environment().loop.now();
   if (programs()) program_output_.emplace(*session_, *programs(), directory_, progress_);
 
-  print_plan(terminal_, settings(), system_, session_->environment().hosts, directory_,
-             test_info(settings(), system_).promises);
-  if (session_->dashboard()) terminal_.print_line("  dashboard: " + session_->dashboard()->url() + "\n");
+  print_plan(terminal_, settings(), system_, session_->environment().hosts, directory_);
+  if (session_->dashboard()) print_facts(terminal_, {{"dashboard", session_->dashboard()->url()}});
   return {};
 }
 
@@ -123,7 +124,7 @@ Phases::Watcher Run::watcher() {
   };
   watcher.note = [this](const std::string& text) { progress_.note(text); };
   watcher.fault = [this](const std::string& text) {
-    if (terminal_.interactive() && !settings().verbose) return;  // the progress line shows it
+    if (detail_ == Detail::kBrief) return;  // the progress line shows the faults in force
     progress_.note(
         fmt::format("{:>6.1f} s  {}", std::chrono::duration<double>(session_->recorder().now()).count(), text));
   };
@@ -157,6 +158,7 @@ tl::expected<RunResult, RunError> Run::conclude() {
   if (program_output_) program_output_->print_new_logs();
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
+  const std::string messages = program_output_ ? program_output_->finish() : "";  // stories read that file
   checkers::Judgement judgement = judge(*history);
   const std::vector<WitnessStory> stories =
       tell_witnesses(*history, judgement, directory_, session_->recorder().clock_zero().time_since_epoch());
@@ -175,18 +177,19 @@ tl::expected<RunResult, RunError> Run::conclude() {
 
   if (Dashboard* dashboard = session_->dashboard()) {
     Progress::State over;
-    over.phase = fmt::format("over: {}", to_string(judgement.verdict));
+    over.phase = fmt::format("over: {}{}", to_string(judgement.verdict),
+                             allowed_losses(judgement, history->test).empty() ? "" : ", with losses");
     dashboard->show_now(over);
   }
-  print_judgement(terminal_, judgement, notes());
+  print_judgement(terminal_, judgement, notes(), history->test, detail_);
   terminal_.print_line("");
   print_facts(
       terminal_,
-      {{"store", shown(directory_)},
+      {{"store", detail_ == Detail::kFull ? shown(directory_) : ""},
        {"report", report},
        {"story", stories.empty() ? "" : fmt::format("{} story {}", program_name(), shell_quoted(shown(directory_)))},
        {"trace", trace_hash()},
-       {"messages", program_output_ ? program_output_->finish() : ""},
+       {"messages", messages},
        {"again", command_line(settings(), system_)}});
   return result;
 }
@@ -228,19 +231,18 @@ std::vector<std::string> Run::notes() const {
   std::vector<std::string> notes;
   if (Signals::interrupted()) {
     notes.push_back(
-        fmt::format("Interrupted by {}: the run was not seen to its end, so it cannot be valid.", Signals::name()));
+        fmt::format("Interrupted by {}: the run did not reach its end, so it cannot be valid.", Signals::name()));
   }
   if (session_->testbed().over_budget()) {
-    notes.emplace_back(
-        "The run was ended at its budget (docs/fuzzing.md), so the rest is judged only as far as it came.");
+    notes.emplace_back("The run used up its budget (docs/fuzzing.md), and is judged only up to that point.");
   }
   if (programs() && !programs()->malformed().empty()) notes.push_back(programs()->malformed());
   if (settings().live) notes.push_back(live_note(session_->recorder().live(), phases().stopped_early()));
   for (const std::string& failed : phases().faults().failures())
     notes.push_back("A fault could not be carried out: " + failed);
   if (const auto& silent = phases().silent(); !silent.empty())
-    notes.push_back(
-        fmt::format("Not back, or not in touch with all others, after the faults: {}", fmt::join(silent, ", ")));
+    notes.push_back(fmt::format("After the faults, these nodes did not answer or did not reach all others: {}",
+                                fmt::join(silent, ", ")));
   return notes;
 }
 
@@ -261,7 +263,7 @@ void Run::keep_running() {
 
 tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
                                       SteadyClock::time_point began) {
-  return Run(system, terminal, began).execute(settings);
+  return Run(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began).execute(settings);
 }
 
 }  // namespace harness

@@ -19,11 +19,11 @@ namespace harness {
 struct RunResult {
   checkers::Verdict verdict = checkers::Verdict::kUnknown;
   std::string json;                   // what results.json holds
-  std::vector<maelstrom::Said> said;  // of a simulated run whose nodes are programs: what they wrote
+  std::vector<maelstrom::Said> said;  // what Maelstrom's nodes wrote in a simulated run
 };
 
 // The calling process must have one thread, and Signals must be installed. `settings` are validated and have a seed.
-// `began`: when this process started, for the set-up time. Everything for people goes to `terminal`.
+// `began` is when this process started; the set-up time is measured from it.
 tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
                                       SteadyClock::time_point began);
 

@@ -13,11 +13,12 @@
 
 namespace harness {
 
-tl::expected<void, RunError> up(RunSettings settings, const System& system, const std::string& listen,
+tl::expected<void, RunError> up(RunSettings settings, const System& system, const std::string& listen, bool with_load,
                                 Terminal& terminal) {
   if (system.can(Capability::kStandardStreams)) {
     return tl::unexpected(RunError{
-        kBadArguments, fmt::format("up: nodes of {} are asked through their standard input alone", system.name())});
+        kBadArguments,
+        fmt::format("up: nodes of {} talk only through standard input and output; use harness run", system.name())});
   }
   if (system.can(Capability::kMembership))
     settings.cluster.spares = std::clamp(kMaxNodes - settings.nodes, 0, kSpareHosts);
@@ -28,16 +29,20 @@ tl::expected<void, RunError> up(RunSettings settings, const System& system, cons
                                     {.nodes = scratch.path(), .title = "A cluster to play with", .playground = true});
   if (!made) return tl::unexpected(made.error());
   Session& session = **made;
+  session.recorder().discard_records();
   if (auto started = session.start_nodes(); !started) return started;
+  if (with_load) session.phases().clients().start();
 
   const Hosts& hosts = session.environment().hosts;
   terminal.print_line("");
   print_facts(terminal, {{"cluster", cluster_text(settings, system)},
                          {"hosts", hosts.describe()},
-                         {"look inside", system.traits().serves_outside ? doors_text(hosts) : ""},
+                         {"load", with_load ? fmt::format("{}, {}", settings.workload, rate_text(settings)) : ""},
+                         {"look inside", system.traits().serves_outside ? ports_text(hosts) : ""},
                          {"dashboard", session.dashboard()->url()}});
   terminal.print_line("\n  It stays up until ctrl-C, and leaves nothing behind.");
   session.environment().loop.run_until(Signals::interrupted);
+  session.phases().clients().abandon("the cluster is stopped");
   session.stop_nodes();
   return {};
 }

@@ -14,9 +14,9 @@ namespace harness {
 // Hosts on which nodes can be added, beyond those of the settings.
 inline constexpr int kSpareHosts = 3;
 
-// Until ctrl-C; then nothing of it is left. `listen`: where its dashboard is (http/listener.h). The calling process
-// must have one thread, and Signals must be installed.
-tl::expected<void, RunError> up(RunSettings settings, const System& system, const std::string& listen,
+// Runs until ctrl-C, and leaves nothing behind. `listen` is the address of the dashboard. With `with_load` the clients
+// start at once, else by a button. The calling process must have one thread, and Signals must be installed.
+tl::expected<void, RunError> up(RunSettings settings, const System& system, const std::string& listen, bool with_load,
                                 Terminal& terminal);
 
 }  // namespace harness

@@ -20,7 +20,7 @@ std::vector<RunFlag> output_flags() {
                       &RunSettings::dashboard),
       rows::unwritten({.name = "verbose",
                        .group = kOutputFlags,
-                       .help = "print every fault, every comparison of replicas, the nodes' command lines",
+                       .help = "also print promises, evidence, latencies, every fault, and the nodes' command lines",
                        .letter = "v"},
                       &RunSettings::verbose),
   };

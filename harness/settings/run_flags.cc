@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <limits>
 #include <random>
 
@@ -109,6 +110,14 @@ void derive_quorums(RunSettings& settings, const TypedFlags& typed) {
   }
 }
 
+// A link such as store/latest will point elsewhere after the next run. Relative paths stay relative.
+std::string without_links(const std::filesystem::path& path) {
+  std::error_code error;
+  const std::filesystem::path real =
+      path.is_absolute() ? std::filesystem::canonical(path, error) : std::filesystem::relative(path, error);
+  return (error || real.empty() ? path : real).string();
+}
+
 }  // namespace
 
 const std::vector<RunFlag>& run_flags() {
@@ -185,7 +194,7 @@ std::string command_line(const RunSettings& settings, const System& system) {
     if (!flag.value.empty()) line += " " + shell_quoted(flag.value);
   }
   if (settings.sim) line += " --sim";
-  if (settings.schedule) line += " --schedule " + shell_quoted(settings.schedule_file.string());
+  if (settings.schedule) line += " --schedule " + shell_quoted(without_links(settings.schedule_file));
   return line;
 }
 

@@ -2,12 +2,47 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <sstream>
 #include <system_error>
 
+#include "harness/base/shell.h"
+#include "harness/settings/run_flags.h"
+
 namespace harness {
+
+namespace {
+
+// Is it NAME=VALUE with the name of a flag, or a switch such as "strict"?
+bool is_setting(const std::string& word) {
+  const size_t equals = word.find('=');
+  return std::any_of(run_flags().begin(), run_flags().end(), [&](const RunFlag& flag) {
+    return flag.name == word.substr(0, equals) && (equals != std::string::npos || flag.argument.empty());
+  });
+}
+
+// The header is the first comment that consists of settings; other comments are remarks. If there is no such comment,
+// it is the first one that begins with NAME=VALUE or has a setting with a value, so that its typing error is reported.
+std::string find_header(const std::string& text) {
+  std::string doubtful;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.find('#') == std::string::npos) continue;
+    const std::string comment = nemesis::parse_schedule(line).value_or(nemesis::Schedule{}).header;
+    const std::vector<std::string> words = words_of(comment);
+    if (words.empty()) continue;
+    if (std::all_of(words.begin(), words.end(), is_setting)) return comment;
+    const auto sets_a_value = [&words](const std::string& word) {
+      return word.find('=') != std::string::npos && (is_setting(word) || word == words.front());
+    };
+    if (doubtful.empty() && std::any_of(words.begin(), words.end(), sets_a_value)) doubtful = comment;
+  }
+  return doubtful;
+}
+
+}  // namespace
 
 std::filesystem::path schedule_file(const std::filesystem::path& path) {
   std::error_code ignored;
@@ -25,6 +60,7 @@ tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem
   text << in.rdbuf();
   auto schedule = nemesis::parse_schedule(text.str());
   if (!schedule) return tl::unexpected(fmt::format("{}: {}", file, schedule.error()));
+  schedule->header = find_header(text.str());
   if (schedule->header.empty() && schedule->faults.empty() && schedule->operations.empty()) {
     return tl::unexpected(fmt::format("{}: there is no schedule in it", file));
   }

@@ -39,6 +39,8 @@ function showStatus(now) {
   const parts = [now.phase, now.detail];
   if (now.left !== null) parts.push(`${Math.max(0, now.left / 1000).toFixed(0)} s left`);
   if (now.operations > 0) parts.push(`${withCommas(now.operations)} operations`, `${operationsASecond(now).toFixed(0)} a second`);
+  if (now.fail + now.info > 0) parts.push(`${withCommas(now.fail)} failed`, `${withCommas(now.info)} unknown`);
+  write(load, now.load ? "Stop the load" : "Start a load");
   write(status, parts.filter((part) => part !== "").join(", "));
   const wrong = [now.faults, now.change ?? ""].filter((part) => part !== "").join("; ");
   write(faults, wrong ? `✗ ${wrong}` : "✓ no fault in force");
@@ -62,6 +64,8 @@ async function say(doing) {
 function button(word, does) {
   return h("button", { type: "button", onclick: () => say(does()) }, word);
 }
+
+const load = button("Start a load", () => act(state?.load ? "stop-load" : "start-load"));
 
 // ---- The page
 
@@ -94,7 +98,7 @@ const showSiblings = shownIn(siblings, (/** @type {{ of: Record<string, number>,
   ),
 ]);
 
-const notes = h("ol", { class: "notes", reversed: true });
+const notes = h("ol", { class: "notes", reversed: true, tabindex: 0, "aria-label": "What happened" });
 const showNotes = shownIn(notes, (/** @type {State["notes"]} */ all) =>
   [...all].reverse().map(({ seconds, text }) => h("li", {}, h("span", { class: "faint" }, `${seconds.toFixed(1)} s `), text)),
 );
@@ -128,6 +132,7 @@ const lost = h("p", { role: "alert", class: "bad" });
 const buttons = h(
   "p",
   { class: "buttons" },
+  load,
   page.members && button("Add a node", () => act("join")),
   button("Undo all faults", () => act("undo-all")),
 );

@@ -21,6 +21,7 @@ import { data } from "dom";
  * @typedef {object} State
  * @property {string} phase
  * @property {number | null} left
+ * @property {boolean} load the clients are working
  * @property {number} operations
  * @property {number} ok
  * @property {number} fail
@@ -67,7 +68,7 @@ export async function post(path, fields) {
 
 /**
  * Begins a fault, or undoes one.
- * @param {string} action by its name in schedules; or cut-off, reconnect, undo-all
+ * @param {string} action by its name in schedules; or cut-off, reconnect, undo-all, start-load, stop-load
  * @param {string[]} [nodes]
  */
 export function act(action, nodes = []) {

@@ -53,3 +53,11 @@ discover_tests(export_test PROPERTIES LABELS system TIMEOUT 180)
 add_test(NAME Operating.TheCommandsOfThePageDoWhatItSays
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/operating_test.sh $<TARGET_FILE:dynamo-node> ${CMAKE_SOURCE_DIR}/node/operating.md)
 set_tests_properties(Operating.TheCommandsOfThePageDoWhatItSays PROPERTIES LABELS system TIMEOUT 300)
+
+# What a person sees at a terminal of 80 columns. Once is enough: the text is the same in every build.
+if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
+  find_package(Python3 COMPONENTS Interpreter REQUIRED)
+  add_test(NAME Terminal.OutputFitsAndSlipsGetHelp
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/README.md)
+  set_tests_properties(Terminal.OutputFitsAndSlipsGetHelp PROPERTIES LABELS system TIMEOUT 300)
+endif()

@@ -24,10 +24,9 @@ std::string first_port(const std::string& output) {
 void expect_found(int seed) {
   Workshop workshop;
   Background run({workshop.harness().string(), "run", "--workload", "register", "--no-anti-entropy", "--time-limit",
-                  "4s", "--convergence-limit", "2s", "--seed", std::to_string(seed), "--rate", "200"},
+                  "4s", "--convergence-limit", "2s", "--seed", std::to_string(seed), "--rate", "200", "-v"},
                  workshop.path());
-  std::string output = run.await_output("n1 ", 20s);
-  output = run.await_output("main", 20s);
+  const std::string output = run.await_output("\n  main ", 20s);
   std::string port = first_port(output);
   ASSERT_FALSE(port.empty()) << output;
 

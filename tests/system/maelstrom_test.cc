@@ -119,7 +119,7 @@ TEST_P(Maelstrom, ANodeInGoHoldsASetThatOnlyGrows) {
 }
 
 TEST_P(Maelstrom, MessagesComeBackAsTheyWereSent) {
-  const Ended ended = run(example("unique_ids.py"), {"--workload", "echo", "--nemesis", "partition,pause"});
+  const Ended ended = run(example("unique_ids.py"), {"--workload", "echo", "--nemesis", "partition,pause", "-v"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find("0 of them with something else"), std::string::npos) << ended.output;
 }
@@ -303,7 +303,7 @@ TEST_F(HarnessTest, TransactionsHaveNoFinalReads) {
                                           "--nemesis", "partition",       "--availability", "total"};
   EXPECT_EQ(test(alone, flags).exit_code, 1);
   std::vector<std::string> weaker = flags;
-  weaker.insert(weaker.end(), {"--consistency-models", "read-uncommitted,read-committed"});
+  weaker.insert(weaker.end(), {"--consistency-models", "read-uncommitted,read-committed", "-v"});
   const Ended ended = test(alone, weaker);
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find("isolated as read-committed"), std::string::npos) << ended.output;
@@ -357,7 +357,7 @@ TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
                 .exit_code,
             0);
   const std::string schedule = std::filesystem::canonical(workshop.store() / "latest/schedule.txt");
-  const Ended again = workshop.run({"run", "--sim", "--schedule", schedule});
+  const Ended again = workshop.run({"run", "--sim", "--schedule", schedule, "-v"});
   EXPECT_EQ(again.exit_code, 0) << again.output << again.errors;
   EXPECT_NE(again.output.find("\n  cas "), std::string::npos) << again.output;
   const Ended other = workshop.run({"run", "--sim", "--schedule", schedule, "--workload", "register"});

@@ -17,7 +17,7 @@ using nlohmann::json;
 class Nemeses : public testing::Test {
  protected:
   void run(const std::vector<std::string>& flags) {
-    std::vector<std::string> all = {"run", "--time-limit", "8s", "--nemesis-interval", "2s", "--seed", "1"};
+    std::vector<std::string> all = {"run", "-v", "--time-limit", "8s", "--nemesis-interval", "2s", "--seed", "1"};
     all.insert(all.end(), flags.begin(), flags.end());
     const Ended ended = workshop_.run(all);
     EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
@@ -121,8 +121,8 @@ TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
   for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
     const std::string name = listed.at("name");
     if (name == "none") continue;
-    std::vector<std::string> flags = {"run", "--nemesis",          name, "--storage", "redis", "--time-limit",
-                                      "4s",  "--nemesis-interval", "1s", "--seed",    "1"};
+    std::vector<std::string> flags = {"run",          "-v", "--nemesis",          name, "--storage", "redis",
+                                      "--time-limit", "4s", "--nemesis-interval", "1s", "--seed",    "1"};
     if (name == "upgrade") flags.insert(flags.end(), {"--upgrade-from", NODE_PROGRAM});
     const Ended ended = workshop.run(flags);
     if (ended.errors.find("add --sim") != std::string::npos) continue;

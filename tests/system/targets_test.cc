@@ -147,7 +147,8 @@ TEST_F(TargetCheck, AClientHasTheTimeThatTheFileGivesItAndIsToldSo) {
 }
 
 TEST(Targets, OneRedisServerIsJudgedForLinearizability) {
-  const Ended ended = Workshop().run({"run", "--target", "redis", "--workload", "register", "--time-limit", "1s"});
+  const Ended ended =
+      Workshop().run({"run", "--target", "redis", "--workload", "register", "--time-limit", "1s", "-v"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_NE(ended.output.find("valid     linearizable"), std::string::npos) << ended.output;
   EXPECT_EQ(ended.output.find("R+W"), std::string::npos) << ended.output;

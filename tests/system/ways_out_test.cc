@@ -20,7 +20,8 @@ std::vector<std::string> long_run(const Workshop& workshop) {
           "--time-limit",
           "100s",
           "--nemesis-interval",
-          "1s"};
+          "1s",
+          "-v"};
 }
 
 // The run prints this once a fault is active, so a test that waits for it interrupts a faulty cluster.

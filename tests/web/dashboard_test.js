@@ -102,6 +102,28 @@ test("both sides of a cut take writes, and their values are siblings", async () 
   });
 });
 
+test("a load is put on the cluster, and taken off again", async () => {
+  await open(cluster.url, async (page) => {
+    await opinion(page, "n1", "n5", "up");
+    await press(page, "Start a load");
+    await page.getByText(/[\d,]{3,} operations, [1-9]\d* a second/).waitFor();
+    await press(page, "Stop the load");
+    await page.getByText(/operations, 0 a second/).waitFor();
+  });
+});
+
+test("a store without siblings gets no words of Dynamo, and --rate starts its load", async () => {
+  const redis = await start(["up", "--target", "redis", "--rate", "100", "--listen", "127.0.0.1:0"]);
+  try {
+    await open(redis.url, async (page) => {
+      await page.getByText(/operations, [1-9]\d* a second/).waitFor();
+      assert.doesNotMatch(await page.locator("main").innerText(), /sibling|sloppy|hint|quorum|\b[NRW] ?=/i);
+    });
+  } finally {
+    assert.equal(await redis.stop(), 0);
+  }
+});
+
 test("a node joins and leaves", async () => {
   await open(cluster.url, async (page) => {
     await press(page, "Add a node");

@@ -111,15 +111,17 @@ std::string Dashboard::snapshot() const {
   }
   List sides;
   for (const auto& side : cluster_.phases.faults().sides()) sides.emplace_back(names(side));
+  const Clients& clients = cluster_.phases.clients();
   const Map siblings = watch_.siblings();
   const size_t shown = std::min(siblings.size(), kShownSiblings);
   return checkers::to_json(
       Map{{"phase", state_.phase},
           {"left", state_.left ? Value(state_.left->count()) : Value()},
-          {"operations", state_.operations},
-          {"ok", state_.ok},
-          {"fail", state_.fail},
-          {"info", state_.info},
+          {"load", clients.running()},
+          {"operations", clients.counts().done()},
+          {"ok", clients.counts().ok},
+          {"fail", clients.counts().fail},
+          {"info", clients.counts().info},
           {"detail", state_.detail},
           {"faults", cluster_.phases.faults().current()},
           {"sides", std::move(sides)},
@@ -152,6 +154,8 @@ bool Dashboard::known(const std::string& node) const {
 
 void Dashboard::act(const http::Request& request, const http::Server::Reply& reply) {
   if (request.field("action") == "join") return add_node(reply);
+  if (request.field("action") == "start-load" || request.field("action") == "stop-load")
+    return reply(switch_load(request.field("action") == "start-load"));
   if (request.field("action") == "undo-all") {
     cluster_.phases.faults().undo_all();
     return reply({.body = "everything is undone\n"});
@@ -170,6 +174,16 @@ void Dashboard::act(const http::Request& request, const http::Server::Reply& rep
     if (!resume.nodes.empty()) faults.begin(resume);
   }
   reply({.body = to_text(*fault) + "\n"});
+}
+
+http::Answer Dashboard::switch_load(bool on) {
+  Clients& clients = cluster_.phases.clients();
+  if (on != clients.running()) {
+    clients.abandon("the load was stopped");  // a client must have no open operation when it starts
+    if (on) clients.start();
+    note(on ? "the load starts" : "the load stops");
+  }
+  return {.body = on ? "the clients are working\n" : "the clients have stopped\n"};
 }
 
 // Accepts any action of a schedule that takes only nodes, and cut-off and reconnect. Those two name the nodes to move

@@ -53,6 +53,7 @@ class Dashboard {
   void act(const http::Request& request, const http::Server::Reply& reply);
   tl::expected<nemesis::FaultEvent, std::string> fault_of(const http::Request& request) const;
   nemesis::FaultEvent cut(const std::vector<std::string>& nodes, bool off) const;
+  http::Answer switch_load(bool on);
   void add_node(const http::Server::Reply& reply);
   void try_value(const http::Request& request, const http::Server::Reply& reply);
   void next_step(const std::shared_ptr<Try>& attempt);

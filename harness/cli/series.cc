@@ -1,0 +1,192 @@
+#include "harness/cli/series.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <csignal>
+#include <fstream>
+#include <random>
+
+#include "checkers/explain.h"
+#include "checkers/formats/json.h"
+#include "harness/base/scratch.h"
+#include "harness/base/signals.h"
+#include "harness/base/subprocess.h"
+#include "harness/report/junit.h"
+#include "harness/report/story/subject.h"
+#include "harness/report/text.h"
+#include "harness/report/wording.h"
+#include "harness/session/run_error.h"
+#include "harness/session/store.h"
+
+namespace harness {
+
+using checkers::Value;
+
+namespace {
+
+struct EndedRun {
+  uint64_t seed = 0;
+  int exit_code = 0;
+  Value results = {};  // as in results.json; null if there was no verdict
+};
+
+EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
+  std::string json;
+  EndedRun run{.exit_code = run_command(flags, began, &json)};
+  if (!checkers::JsonReader(json).read(run.results)) run.results = {};
+  return run;
+}
+
+// A real run leaves its process in the namespaces of its nodes, so each run of a series gets a process of its own.
+// That process leaves our process group and gets signals only from us: a signal that came twice would end it unjudged.
+EndedRun run_in_copy(const TypedFlags& flags) {
+  const Scratch scratch("series");
+  auto copy = Subprocess::start_copy(
+      [&] {
+        setpgid(0, 0);
+        std::string json;
+        const int exit_code = run_command(flags, SteadyClock::now(), &json);
+        const auto written = write_file(scratch.path() / "results.json", json);
+        return written ? exit_code : complain(kHarnessFailed, written.error());
+      },
+      {});
+  if (!copy) return {.exit_code = complain(kHarnessFailed, copy.error())};
+  const auto pid = copy->started();
+  for (bool forwarded = false; pid && !copy->has_ended();) {
+    if (Signals::interrupted() && !std::exchange(forwarded, true)) kill(*pid, SIGINT);
+    pollfd end{copy->fd(), POLLIN, 0};
+    poll(&end, 1, 100);
+  }
+  const Subprocess::End end = copy->wait();
+  if (end.signal != 0)
+    return {.exit_code = complain(kHarnessFailed, fmt::format("a run ended with signal {}", end.signal))};
+  return {.exit_code = end.code, .results = recorded_results(scratch.path())};
+}
+
+// "seed 8 (cart, convergence)": with the checkers whose verdict is that of the run.
+std::string seed_and_checkers(const EndedRun& run) {
+  std::vector<std::string> names;
+  for (const Value& result : run.results["results"].list()) {
+    if (result["verdict"] == run.results["verdict"]) names.push_back(result["checker"].string());
+  }
+  return fmt::format("seed {}{}", run.seed, names.empty() ? "" : " (" + checkers::join(names) + ")");
+}
+
+bool is_valid_with_losses(const EndedRun& run) {
+  const checkers::List& results = run.results["results"].list();
+  return run.exit_code == 0 && std::any_of(results.begin(), results.end(), [](const Value& each) {
+           checkers::Result result;
+           result.verdict = checkers::Verdict::kValid;
+           result.details = each["details"];
+           return has_allowed_loss(result);
+         });
+}
+
+// "2: seed 8 (cart); seed 11 (cart)", or empty if no run has this exit code.
+std::string runs_with(const std::vector<EndedRun>& runs, int exit_code) {
+  constexpr size_t kMostNamed = 10;
+  std::vector<std::string> named;
+  size_t count = 0;
+  for (const EndedRun& run : runs) {
+    if (run.exit_code == exit_code && count++ < kMostNamed) named.push_back(seed_and_checkers(run));
+  }
+  return count == 0 ? "" : fmt::format("{}: {}{}", count, checkers::join(named, "; "), count > kMostNamed ? "; …" : "");
+}
+
+// The first run with the worst outcome: an error, then invalid, then unknown.
+const EndedRun& worst_of(const std::vector<EndedRun>& runs) {
+  const auto severity = [](const EndedRun& run) { return run.exit_code == 1 ? 3 : run.exit_code; };
+  return *std::max_element(runs.begin(), runs.end(),
+                           [&](const auto& a, const auto& b) { return severity(a) < severity(b); });
+}
+
+void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, int planned) {
+  const auto valid = std::count_if(runs.begin(), runs.end(), [](const EndedRun& run) { return run.exit_code == 0; });
+  const auto lossy = std::count_if(runs.begin(), runs.end(), is_valid_with_losses);
+  const Value worst = worst_of(runs).exit_code == 0 ? Value() : worst_of(runs).results["run"];
+  const std::string& directory = worst["directory"].string();
+  terminal.print_line("\n" + terminal.paint(Colour::kBold, fmt::format("{} of {} runs, from seed {}", runs.size(),
+                                                                       planned, runs.front().seed)));
+  print_facts(
+      terminal,
+      {{"valid", fmt::format("{}{}", valid, lossy == 0 ? "" : fmt::format(", of which {} with allowed losses", lossy))},
+       {"INVALID", runs_with(runs, 1)},
+       {"unknown", runs_with(runs, 2)},
+       {"failed", runs_with(runs, kHarnessFailed)},
+       {"report", directory.empty() ? "" : shown(std::filesystem::path(directory) / "report.html")},
+       {"again", worst["command"].string()}});
+}
+
+std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const TypedFlags& flags) {
+  std::vector<JunitSuite> suites;
+  for (const EndedRun& run : runs) {
+    // The name has no seed, so that a CI system can follow a test from one build to the next.
+    std::string name = std::filesystem::path(run.results["run"]["directory"].string()).parent_path().filename();
+    if (name.empty()) name = flags.contains("workload") ? flags.at("workload") : "run";
+    if (!suites.empty()) name += fmt::format("-{}", suites.size() + 1);
+    suites.push_back(
+        {name, run.results, fmt::format("the run ended with exit code {}; its output says why", run.exit_code)});
+  }
+  return suites;
+}
+
+tl::expected<uint64_t, std::string> first_seed(const TypedFlags& flags) {
+  if (!flags.contains("seed")) return std::random_device()() % 1'000'000;
+  RunSettings settings;
+  return read_flags({{"seed", flags.at("seed")}}, settings).map([&settings] { return settings.cluster.seed; });
+}
+
+std::vector<EndedRun> run_all(TypedFlags flags, const Series& series, uint64_t seed) {
+  const Signals signals;
+  std::vector<EndedRun> runs;
+  for (bool go_on = true; go_on; ++seed) {
+    flags["seed"] = std::to_string(seed);
+    runs.push_back(run_in_copy(flags));
+    runs.back().seed = seed;
+    const int code = runs.back().exit_code;
+    const bool failed = code >= kBadArguments || (code != 0 && series.stop_at_failure);
+    go_on = std::ssize(runs) < series.count && !failed && !Signals::interrupted();
+  }
+  return runs;
+}
+
+}  // namespace
+
+int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_point began) {
+  if (series.count > 1 && flags.contains("keep-running"))
+    return complain(kBadArguments, "--keep-running is for a single run, not for --test-count");
+  const auto seed = first_seed(flags);
+  if (!seed) return complain(kBadArguments, seed.error());
+  if (const std::string why = why_no_junit(series.junit); !why.empty()) return complain(kBadArguments, why);
+
+  const std::vector<EndedRun> runs =
+      series.count == 1 ? std::vector{run_here(flags, began)} : run_all(flags, series, *seed);
+  const int worst = worst_of(runs).exit_code;
+  Terminal terminal(flags.contains("json") ? stderr : stdout);
+  if (series.count > 1 && worst != kBadArguments) print_summary(terminal, runs, series.count);
+  if (!series.junit.empty()) {
+    if (const auto written = write_file(series.junit, junit_xml(suites_of(runs, flags))); !written)
+      return complain(kHarnessFailed, "--junit: " + written.error());
+  }
+  const bool interrupted = worst == 0 && std::ssize(runs) < series.count;
+  return interrupted ? checkers::exit_code(checkers::Verdict::kUnknown) : worst;
+}
+
+void add_junit_flag(CLI::App& app, std::string& file) {
+  app.add_option("--junit", file, "also write the verdicts as JUnit XML, for a CI system")->type_name("FILE");
+}
+
+std::string why_no_junit(const std::string& file) {
+  if (file.empty()) return "";
+  std::error_code ignored;
+  const bool existed = std::filesystem::exists(file, ignored);
+  if (!std::ofstream(file, std::ios::app)) return errno_text("--junit: cannot write " + file);
+  if (!existed) std::filesystem::remove(file, ignored);
+  return "";
+}
+
+}  // namespace harness

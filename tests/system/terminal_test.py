@@ -1,0 +1,170 @@
+#!/usr/bin/env python3
+"""What `harness` prints for a person at a terminal of 80 columns, and what it writes for a CI system.
+
+  terminal_test.py HARNESS README
+"""
+
+import fcntl
+import json
+import os
+import re
+import signal
+import struct
+import subprocess
+import sys
+import tempfile
+import termios
+import unittest
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+HARNESS, README = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
+SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"
+BUG = "--time-limit 2s --rate 200 --workload counter --nemesis drop-acks --bug double-increment"
+TO_COPY = re.compile(r"  (again|story|store|report) ")  # commands and paths are never wrapped
+
+
+class Shown(NamedTuple):
+    code: int
+    raw: str
+
+    @property
+    def lines(self) -> list[str]:
+        """What stays on the screen: no colours, and of a line that was redrawn only its last state."""
+        return [re.sub(r"\x1b\[\d*(;\d+)?[mK]", "", line.rpartition("\r")[2]) for line in self.raw.split("\r\n")[:-1]]
+
+    @property
+    def text(self) -> str:
+        return " ".join(" ".join(self.lines).split())
+
+    def fact(self, name: str) -> str:
+        return next(line[15:] for line in reversed(self.lines) if line.startswith(f"  {name} "))
+
+
+class Terminal(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def shell(self, command: str) -> Shown:
+        master, slave = os.openpty()
+        fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 80, 0, 0))
+        environment = {**os.environ, "TERM": "xterm", "NO_COLOR": "", "PATH": f"{Path(HARNESS).parent}:{os.environ['PATH']}"}
+        child = subprocess.Popen(command, shell=True, cwd=self.folder, env=environment, stdout=slave, stderr=slave)
+        os.close(slave)
+        raw = b""
+        try:
+            while chunk := os.read(master, 65536):
+                raw += chunk
+        except OSError:  # how Linux reports the end of a terminal
+            pass
+        os.close(master)
+        return Shown(child.wait(), raw.decode())
+
+    def harness(self, words: str, code: int = 0) -> Shown:
+        shown = self.shell(f"harness {words}")
+        self.assertEqual(shown.code, code, "\n".join(shown.lines))
+        return shown
+
+    def assert_fits(self, shown: Shown) -> None:
+        self.assertEqual([line for line in shown.lines if len(line) > 80 and not TO_COPY.match(line) and " " in line.strip()], [])
+
+    def test_a_valid_run_is_one_screen_with_the_rows_of_the_readme(self) -> None:
+        shown = self.harness("run --sim --workload cart --nemesis partition --time-limit 4s --seed 7")
+        self.assert_fits(shown)
+        rows = sum(max(1, -(-len(line) // 80)) for line in shown.lines)
+        self.assertLessEqual(rows, 24, "\n".join(shown.lines))
+        row = re.compile(r"^  [✓·] [a-z ]{10}[a-z-]+", re.MULTILINE)
+        self.assertEqual(row.findall("\n".join(shown.lines)), row.findall(README.read_text("utf-8")))
+
+    def test_the_rest_comes_with_v_and_fits_too(self) -> None:
+        shown = self.harness(f"{SHORT} --nemesis partition --seed 7 -v")
+        for part in ("What this run promises", "acknowledged additions", "p99", "heal the network"):
+            self.assertIn(part, shown.text)
+        self.assert_fits(shown)
+
+    def test_violations_stories_and_help_fit(self) -> None:
+        self.assert_fits(self.harness(f"{SHORT} {BUG} --seed 1", 1))
+        self.assert_fits(self.harness("story"))
+        self.assert_fits(self.harness("check store/latest --checker counter", 1))
+        self.assertEqual([line for line in self.harness("help run").lines if len(line) > 80 and "harness" not in line], [])
+
+    def test_again_repeats_the_run_after_later_runs(self) -> None:
+        self.harness(f"{SHORT} --nemesis kill --seed 3")
+        first = self.harness("run --sim --schedule store/latest")
+        self.assertNotIn("latest", first.fact("again"))
+        self.harness(f"{SHORT} --seed 4")
+        self.assertEqual(self.shell(first.fact("again")).fact("trace"), first.fact("trace"))
+
+    def test_an_allowed_loss_is_the_headline(self) -> None:
+        shown = self.harness("run --sim --merge last-write-wins --time-limit 3s --seed 4")
+        self.assertRegex(shown.text, r"! valid, with losses \d+ acknowledged additions? w\w+ lost")
+        self.assertNotIn("no violation", shown.text)
+
+    def test_text_of_a_history_gives_no_orders_to_the_terminal(self) -> None:
+        key, value = "k\x1b[2J\x1b[35m", "a\x1b]0;title\x07\x9b\n  ✓ valid"
+        operations = [("write", value), ("write", "b"), ("read", value)]
+        events: list[dict[str, object]] = [{"type": kind, "process": 0, "f": f, "key": key, "value": v} for f, v in operations for kind in ("invoke", "ok")]
+        events[4]["value"] = None  # a read asks for nothing
+        (self.folder / "h.jsonl").write_text("\n".join(map(json.dumps, events)))
+        for command, code in (("check --explain --junit h.xml", 1), ("story", 0), ("story --key nothing", 254)):
+            shown = self.harness(f"{command} h.jsonl", code)
+            self.assertNotRegex(shown.raw, r"\x1b\[2J|\x1b\[35m|\x1b\]|[\x07\x9b]")
+            self.assertEqual([line for line in shown.lines if re.fullmatch(r" *✓ valid.{0,2}", line)], [])
+        self.assertIsNotNone(ElementTree.parse(self.folder / "h.xml").find(".//failure"))
+
+    def test_a_typing_error_gets_the_nearest_name(self) -> None:
+        slips = {"rnu": "run", "run --nemsis=kill": "--nemesis", "run --node-count 3": "--nodes", "lab strat": "start"}
+        for typed, meant in {**slips, "run --workload countr": "counter", "run --nemesis partion": "partition"}.items():
+            self.assertIn(f"did you mean {meant}?", self.harness(typed, 254).text)
+
+    def test_habits_work(self) -> None:
+        self.assertEqual(self.harness("--version").text, self.harness("version").text)
+        self.assertEqual(self.harness("help check").text, self.harness("check --help").text)
+        shown = self.harness(f"{SHORT} --seed 1 --nemesis kill --nemesis pause,kill")
+        self.assertIn("--nemesis kill,pause ", shown.fact("again"))
+        self.assertIn("✓ valid no violation", self.harness("analyze").text)
+
+    def test_a_remark_may_stand_above_the_header_of_a_schedule(self) -> None:
+        lines = "\n@0.100s p0 counter.add c 1 via n1\n"
+        (self.folder / "good.txt").write_text("# kill nodes, it's lost with seed=3\n\n# workload=counter nodes=4 time-limit=1s" + lines)
+        self.assertIn("4 nodes of dynamo", self.harness("run --sim --schedule good.txt").text)
+        (self.folder / "slip.txt").write_text("# a remark\n# workload=counter strickt" + lines)
+        self.assertIn("did you mean --strict?", self.harness("run --sim --schedule slip.txt", 254).text)
+
+    def test_a_series_runs_every_seed_and_sums_up(self) -> None:
+        shown = self.harness(f"{SHORT} {BUG} --seed 1 --test-count 2 --junit out.xml", 1)
+        self.assertRegex(shown.text, r"2 of 2 runs, from seed 1 valid 0 INVALID 2: seed 1 \(.*counter.*\); seed 2 ")
+        self.assertIn("--seed 1 ", shown.fact("again"))
+        suites = ElementTree.parse(self.folder / "out.xml").findall("testsuite")
+        self.assertEqual(len(suites), 2)
+        for seed, suite in enumerate(suites, 1):
+            self.assertEqual(suite.get("failures"), str(len(suite.findall(".//failure"))))
+            self.assertIn(f"--seed {seed} ", suite.findtext("testcase[@name='counter']/failure", ""))
+        self.assertIn("1 of 2 runs", self.harness(f"{SHORT} {BUG} --seed 1 --test-count 2 --fail-fast", 1).text)
+
+    def test_a_series_of_real_runs_is_valid(self) -> None:
+        shown = self.harness("run --nodes 3 --time-limit 500ms --test-count 2 --junit out.xml")
+        self.assertRegex(shown.text, r"2 of 2 runs, from seed \d+ valid 2$")
+        self.assertEqual([each.tag for each in ElementTree.parse(self.folder / "out.xml").iter() if each.tag in ("failure", "error")], [])
+
+    def test_ctrl_c_ends_a_series_after_judging_its_run(self) -> None:
+        command = [HARNESS, *"run --nodes 3 --time-limit 100s --test-count 5 --junit out.xml -v".split()]
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, text=True, start_new_session=True) as child:
+            assert child.stdout is not None
+            next(line for line in child.stdout if line.startswith("  main "))
+            os.killpg(child.pid, signal.SIGINT)  # as a terminal does
+            rest = child.stdout.read()
+        self.assertEqual(child.returncode, 2, rest)
+        self.assertRegex(rest, r"(?s)Verdict.*1 of 5 runs")
+        self.assertIsNotNone(ElementTree.parse(self.folder / "out.xml").find(".//error"))
+
+    def test_a_junit_file_that_cannot_be_written_is_refused_before_the_run(self) -> None:
+        self.assertIn("cannot write missing/out.xml", self.harness("run --junit missing/out.xml", 254).text)
+        self.assertFalse((self.folder / "store").exists())
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])
