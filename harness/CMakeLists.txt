@@ -34,6 +34,17 @@ foreach(folder base web hosts systems settings report run sim maelstrom browser 
   add_subdirectory(${folder})
 endforeach()
 
+# In a unity build each folder of harness_lib is compiled as one file, so names in anonymous namespaces must differ only
+# within a folder.
+get_target_property(sources harness_lib SOURCES)
+foreach(source IN LISTS sources)
+  file(RELATIVE_PATH path ${CMAKE_CURRENT_SOURCE_DIR} ${source})
+  cmake_path(GET path PARENT_PATH folder)
+  string(REPLACE "/" "_" folder ${folder})
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
+endforeach()
+set_target_properties(harness_lib PROPERTIES UNITY_BUILD_MODE GROUP)
+
 add_executable(harness main.cc)
 target_link_libraries(harness PRIVATE harness_cli)
 allocate_by_jemalloc(harness)
