@@ -20,6 +20,7 @@ add_library(checkers STATIC
   counter/counter_history.cc
   counter/counter_interval.cc
   cluster/crashes.cc
+  cluster/disk_exits.cc
   collections/echo.cc
   common/effects.cc
   common/explain.cc

@@ -30,7 +30,7 @@ target_link_libraries(harness_cli
   PRIVATE harness_lab_output CLI11::CLI11 fmt::fmt)
 
 # The folders, in the order of their layers. Each lists its own sources.
-foreach(folder base web hosts systems settings report run sim maelstrom browser session search lab bench cli)
+foreach(folder base faults web hosts systems settings report run sim maelstrom browser session search lab bench cli)
   add_subdirectory(${folder})
 endforeach()
 
@@ -48,3 +48,4 @@ set_target_properties(harness_lib PROPERTIES UNITY_BUILD_MODE GROUP)
 add_executable(harness main.cc)
 target_link_libraries(harness PRIVATE harness_cli)
 allocate_by_jemalloc(harness)
+add_dependencies(harness harness-faults)

@@ -4,6 +4,8 @@ add_library(nemesis STATIC
   draft.cc
   faults/bad_storage.cc
   faults/clock.cc
+  faults/custom.cc
+  faults/damaged_files.cc
   faults/disk.cc
   faults/drop_acks.cc
   faults/kill.cc
@@ -15,6 +17,7 @@ add_library(nemesis STATIC
   faults/none.cc
   faults/partition.cc
   faults/pause.cc
+  faults/power_loss.cc
   faults/upgrade.cc
   nemesis.cc
   partitions.cc

@@ -10,10 +10,8 @@ using Id = FaultEvent::Action;
 using Operands = Action::Operands;
 using checkers::Effect;
 
-constexpr std::string_view kBadDisks = "disks of {} bad";
 constexpr std::string_view kWrongClocks = "clocks of {} wrong";
 constexpr std::string_view kWithoutStorage = "{} without storage";
-constexpr std::string_view kDown = "{} down";
 
 Action spoils_storage(Id id, std::string_view name) {
   return {.id = id,
@@ -22,6 +20,24 @@ Action spoils_storage(Id id, std::string_view name) {
           .effect = Effect::kDiskBad,
           .in_force = "storage of {} bad",
           .undo = Id::kGoodStorage};
+}
+
+Action spoils_disk(Id id, std::string_view name) {
+  return {.id = id,
+          .name = name,
+          .operands = Operands::kNodes,
+          .effect = Effect::kDiskBad,
+          .in_force = "disks of {} bad",
+          .undo = Id::kGoodDisk};
+}
+
+Action takes_down(Id id, std::string_view name, Effect effect) {
+  return {.id = id,
+          .name = name,
+          .operands = Operands::kNodes,
+          .effect = effect,
+          .in_force = "{} down",
+          .undo = Id::kRestart};
 }
 
 std::vector<Action> make_actions() {
@@ -64,6 +80,14 @@ std::vector<Action> make_actions() {
        .in_force = "slow links",
        .undo = Id::kFastLinks},
       {.id = Id::kFastLinks, .name = "fast-links", .effect = Effect::kFast},
+      {.id = Id::kNarrowLinks,
+       .name = "narrow-links",
+       .operands = Operands::kBandwidth,
+       .effect = Effect::kSlow,
+       .in_force = "narrow links",
+       .undo = Id::kWideLinks},
+      {.id = Id::kWideLinks, .name = "wide-links", .effect = Effect::kFast},
+      {.id = Id::kResetConnections, .name = "reset-connections", .operands = Operands::kNodes},
       {.id = Id::kSkewClock,
        .name = "skew-clock",
        .operands = Operands::kSkew,
@@ -77,30 +101,11 @@ std::vector<Action> make_actions() {
        .in_force = kWrongClocks,
        .undo = Id::kTrueClock},
       {.id = Id::kTrueClock, .name = "true-clock", .operands = Operands::kNodes, .effect = Effect::kClockTrue},
-      {.id = Id::kSlowDisk,
-       .name = "slow-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskBad,
-       .in_force = kBadDisks,
-       .undo = Id::kGoodDisk},
-      {.id = Id::kHangDisk,
-       .name = "hang-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskBad,
-       .in_force = kBadDisks,
-       .undo = Id::kGoodDisk},
-      {.id = Id::kFailDisk,
-       .name = "fail-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskBad,
-       .in_force = kBadDisks,
-       .undo = Id::kGoodDisk},
-      {.id = Id::kTearDisk,
-       .name = "tear-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskBad,
-       .in_force = kBadDisks,
-       .undo = Id::kGoodDisk},
+      spoils_disk(Id::kSlowDisk, "slow-disk"),
+      spoils_disk(Id::kHangDisk, "hang-disk"),
+      spoils_disk(Id::kFailDisk, "fail-disk"),
+      spoils_disk(Id::kFillDisk, "fill-disk"),
+      spoils_disk(Id::kTearDisk, "tear-disk"),
       {.id = Id::kGoodDisk, .name = "good-disk", .operands = Operands::kNodes, .effect = Effect::kDiskGood},
       {.id = Id::kPause,
        .name = "pause",
@@ -131,31 +136,22 @@ std::vector<Action> make_actions() {
       {.id = Id::kGoodStorage, .name = "good-storage", .operands = Operands::kNodes, .effect = Effect::kDiskGood},
       {.id = Id::kEvictStorage, .name = "evict-storage", .operands = Operands::kNodes},
       {.id = Id::kUpgrade, .name = "upgrade", .operands = Operands::kNodes},
-      {.id = Id::kKill,
-       .name = "kill",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDown,
-       .in_force = kDown,
-       .undo = Id::kRestart},
-      {.id = Id::kUnplug,
-       .name = "unplug",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDown,
-       .in_force = kDown,
-       .undo = Id::kRestart},
-      {.id = Id::kLoseDisk,
-       .name = "lose-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskLost,
-       .in_force = kDown,
-       .undo = Id::kRestart},
+      takes_down(Id::kKill, "kill", Effect::kDown),
+      takes_down(Id::kUnplug, "unplug", Effect::kDown),
+      takes_down(Id::kLoseDisk, "lose-disk", Effect::kDiskLost),
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},
-      {.id = Id::kOldDisk,
-       .name = "old-disk",
-       .operands = Operands::kNodes,
-       .effect = Effect::kDiskLost,
-       .in_force = kDown,
-       .undo = Id::kRestart},
+      takes_down(Id::kOldDisk, "old-disk", Effect::kDiskLost),
+      takes_down(Id::kCutPower, "cut-power", Effect::kDown),
+      // A damaged disk counts as a lost one: the other nodes must make up for whatever it held.
+      takes_down(Id::kFlipBit, "flip-bit", Effect::kDiskLost),
+      takes_down(Id::kTruncateFile, "truncate-file", Effect::kDiskLost),
+      {.id = Id::kBeginCustom,
+       .name = "begin",
+       .operands = Operands::kCustom,
+       .in_force = "custom fault on {}",
+       .undo = Id::kEndCustom,
+       .by_runner = true},
+      {.id = Id::kEndCustom, .name = "end", .operands = Operands::kCustom, .by_runner = true},
       {.id = Id::kRestart, .name = "restart", .operands = Operands::kNodes, .effect = Effect::kUp},
       // What these do is recorded as the kill and the restart that they become.
       {.id = Id::kKillAckers, .name = "kill-ackers", .operands = Operands::kVictims, .by_runner = true},
@@ -194,6 +190,12 @@ FaultEvent event_of(Millis at, Id action, std::vector<std::string> nodes) {
 }
 
 std::string_view to_string(Id action) { return info(action).name; }
+
+bool aims_at_leader(const FaultEvent& event) {
+  const bool is_cut_off = event.shape == kLeader && event.cuts.empty();
+  return is_cut_off || std::find(event.nodes.begin(), event.nodes.end(), kLeader) != event.nodes.end();
+}
+
 bool changes_members(Id action) { return info(action).operands == Operands::kMembers; }
 bool kills(Id action) { return info(action).effect == Effect::kDown || action == Id::kKillAckers; }
 

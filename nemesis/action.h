@@ -24,6 +24,9 @@ struct Cut {
   friend auto operator<=>(const Cut&, const Cut&) = default;
 };
 
+// In place of a node's name, or as the shape of a partition: the node that is the leader when the fault begins.
+inline constexpr std::string_view kLeader = "leader";
+
 struct FaultEvent {
   enum class Action {
     kPartition,  // from now on exactly these cuts are in force
@@ -34,12 +37,16 @@ struct FaultEvent {
     kGoodNetwork,
     kSlowLinks,  // from now on exactly these links are slow
     kFastLinks,
+    kNarrowLinks,  // from now on exactly these links have little bandwidth
+    kWideLinks,
+    kResetConnections,  // all that these nodes have with other nodes
     kSkewClock,
     kDriftClock,
     kTrueClock,
     kSlowDisk,
     kHangDisk,
-    kFailDisk,  // writes fail
+    kFailDisk,  // syncs fail
+    kFillDisk,  // files cannot grow
     kTearDisk,  // the next crash leaves half a write
     kGoodDisk,
     kPause,  // SIGSTOP: the node keeps its connections and answers nothing
@@ -59,7 +66,12 @@ struct FaultEvent {
     kLoseDisk,      // kills nodes and storage servers, and wipes their disks
     kCopyDisk,      // copies the disks, as a kill would leave them
     kOldDisk,       // like kLoseDisk, then puts the last copies back
-    kRestart,       // starts the storage server, then the node, unless they run
+    kCutPower,      // kills nodes and storage servers, and undoes what they have not synced
+    kFlipBit,       // kills nodes and storage servers, and damages one file of each node until its second restart
+    kTruncateFile,  // the same
+    kBeginCustom,   // runs a command of the target file
+    kEndCustom,
+    kRestart,  // starts the storage server, then the node, unless they run
     kKillAckers,
     kRestartAckers,
     kJoin,
@@ -70,17 +82,19 @@ struct FaultEvent {
   Millis at{0};
   Action action = Action::kHeal;
   std::vector<std::string> nodes;
-  int victims = 0;           // kill-ackers: how many nodes die
-  int lost_percent = 0;      // bad-network: of the messages between nodes
-  int doubled_percent = 0;   // bad-network
-  bool disordered = false;   // bad-network: messages overtake each other
-  Millis delay{0};           // slow-links: added to each message
-  Millis clock_skew{0};      // skew-clock: how far the wall clock is ahead
-  int drift_millionths = 0;  // drift-clock: how much too fast the clocks run
+  int victims = 0;              // kill-ackers: how many nodes die
+  int lost_percent = 0;         // bad-network: of the messages between nodes
+  int doubled_percent = 0;      // bad-network
+  bool disordered = false;      // bad-network: messages overtake each other
+  Millis delay{0};              // slow-links: added to each message
+  int kilobits_per_second = 0;  // narrow-links
+  Millis clock_skew{0};         // skew-clock: how far the wall clock is ahead
+  int drift_millionths = 0;     // drift-clock: how much too fast the clocks run
   // join, leave, remove: at the next acknowledged write. If no node is named, one that acknowledged it goes.
   bool at_ack = false;
+  std::string custom;     // begin, end: the name of a fault of the target file
   std::string shape;      // partition: its name, for people
-  std::vector<Cut> cuts;  // partition: these replace the cuts before; slow-links: the links
+  std::vector<Cut> cuts;  // partition: these replace the cuts before; slow-links, narrow-links: the links
   // Partition: groups that still talk among themselves, where that is meaningful.
   std::vector<std::vector<std::string>> sides;
 
@@ -92,13 +106,15 @@ struct Action {
   enum class Operands {
     kNone,
     kNodes,
-    kVictims,  // a number of nodes
-    kCuts,     // a partition
-    kSkew,     // milliseconds, and nodes
-    kDrift,    // millionths, and nodes
-    kNetwork,  // percentages
-    kLinks,    // milliseconds, and links
-    kMembers,  // nodes that come or go
+    kVictims,    // a number of nodes
+    kCuts,       // a partition
+    kSkew,       // milliseconds, and nodes
+    kDrift,      // millionths, and nodes
+    kNetwork,    // percentages
+    kLinks,      // milliseconds, and links
+    kBandwidth,  // kbit/s, and links
+    kCustom,     // the name of a fault, and nodes
+    kMembers,    // nodes that come or go
   };
 
   FaultEvent::Action id;
@@ -122,6 +138,7 @@ const Action* find_action(std::string_view name);  // null: there is none
 FaultEvent event_of(Millis at, FaultEvent::Action action, std::vector<std::string> nodes = {});
 
 std::string_view to_string(FaultEvent::Action action);
+bool aims_at_leader(const FaultEvent& event);
 bool changes_members(FaultEvent::Action action);
 bool kills(FaultEvent::Action action);  // nodes, and leaves their disks alone
 bool wipes(FaultEvent::Action action);  // what nodes have stored may be gone after it

@@ -22,16 +22,40 @@ Nemesis clock();
 Nemesis disk();
 Nemesis upgrade();
 Nemesis bad_storage();
+Nemesis power_loss();
+Nemesis full_disk();
+Nemesis damaged_files();
+Nemesis narrow_links();
+Nemesis reset_connections();
+Nemesis custom();
 }  // namespace faults
 
 const std::vector<Nemesis>& all_nemeses() {
   static const std::vector<Nemesis> all = {
-      faults::none(),         faults::partition(),       faults::kill(),
-      faults::pause(),        faults::lose_disk(),       faults::drop_acks(),
-      faults::kill_ackers(),  faults::membership(),      faults::change_at_ack(),
-      faults::kill_storage(), faults::lose_many_disks(), faults::bad_network(),
-      faults::slow_links(),   faults::clock(),           faults::disk(),
-      faults::old_disk(),     faults::upgrade(),         faults::bad_storage(),
+      faults::none(),
+      faults::partition(),
+      faults::kill(),
+      faults::pause(),
+      faults::lose_disk(),
+      faults::drop_acks(),
+      faults::kill_ackers(),
+      faults::membership(),
+      faults::change_at_ack(),
+      faults::kill_storage(),
+      faults::lose_many_disks(),
+      faults::bad_network(),
+      faults::slow_links(),
+      faults::clock(),
+      faults::disk(),
+      faults::old_disk(),
+      faults::upgrade(),
+      faults::bad_storage(),
+      faults::power_loss(),
+      faults::full_disk(),
+      faults::damaged_files(),
+      faults::narrow_links(),
+      faults::reset_connections(),
+      faults::custom(),
   };
   return all;
 }

@@ -1,6 +1,7 @@
 #include "nemesis/draft.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace nemesis {
 namespace {
@@ -28,7 +29,7 @@ void Draft::add(const std::vector<Strike>& strikes, Id start, Id end, int victim
   };
   if (kills) append(deaths_);
   if (kills || start == Id::kPause) append(absences_);
-  if (kills && (start == Id::kLoseDisk || start == Id::kOldDisk || kills_lose_disks())) append(losses_);
+  if (kills && (wipes(start) || kills_lose_disks())) append(losses_);
   std::sort(losses_.begin(), losses_.end(), [](const Strike& a, const Strike& b) { return a.span.from < b.span.from; });
 }
 
@@ -51,19 +52,27 @@ Nodes Draft::may_lose_disks() const {
 std::vector<Span> Draft::repairs() const {
   std::vector<Span> repairs;
   for (const Strike& loss : losses_) repairs.push_back({loss.span.to, loss.span.to + repair_time()});
-  return repairs;
+  return and_reserved(std::move(repairs));
 }
 
 std::vector<Span> Draft::no_kills() const {
   const Millis before = kills_lose_disks() ? repair_time() : Millis(0);
   std::vector<Span> spans;
   for (const Strike& loss : losses_) spans.push_back({loss.span.from - before, loss.span.to + repair_time()});
+  return and_reserved(std::move(spans));
+}
+
+std::vector<Span> Draft::and_reserved(std::vector<Span> spans) const {
+  spans.insert(spans.end(), reserved_.begin(), reserved_.end());
+  std::stable_sort(spans.begin(), spans.end(), [](const Span& a, const Span& b) { return a.from < b.from; });
   return spans;
 }
 
 std::vector<Span> Draft::and_nobody_left(std::vector<Span> spans, Millis before) const {
   for (const Strike& death : deaths_) {
-    if (death.nodes.size() == settings.nodes.size()) spans.push_back({death.span.from - before, death.span.to});
+    const bool no_other_victim =
+        death.nodes.size() == settings.nodes.size() || death.nodes == Nodes{std::string(kLeader)};
+    if (no_other_victim) spans.push_back({death.span.from - before, death.span.to});
   }
   std::sort(spans.begin(), spans.end(), [](const Span& a, const Span& b) { return a.from < b.from; });
   return spans;

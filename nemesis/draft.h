@@ -19,6 +19,8 @@ class Draft {
   // is named.
   void add(const std::vector<Strike>& strikes, FaultEvent::Action start, FaultEvent::Action end, int victims = 0);
   void add(FaultEvent fault) { faults_.push_back(std::move(fault)); }
+  // Nemeses that draw later treat the span like the repair of a disk, and do not strike in it.
+  void reserve(Span span) { reserved_.push_back(span); }
   const std::vector<FaultEvent>& faults() const { return faults_; }
 
   // Who is down when: killed, or without a disk.
@@ -45,10 +47,13 @@ class Draft {
   std::vector<Span> and_nobody_left(std::vector<Span> spans, Millis before = Millis(0)) const;
 
  private:
+  std::vector<Span> and_reserved(std::vector<Span> spans) const;
+
   std::vector<FaultEvent> faults_;
   std::vector<Strike> deaths_;
   std::vector<Strike> losses_;  // of disks, in order of time
   std::vector<Strike> absences_;
+  std::vector<Span> reserved_;
 };
 
 }  // namespace nemesis

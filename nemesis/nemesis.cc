@@ -40,6 +40,9 @@ std::string what_does_not_fit(const Settings& settings) {
   if (!targets.empty() && targets != "one" && targets != "minority" && targets != "all") {
     return fmt::format("unknown kill targets \"{}\": there are one, minority, all", targets);
   }
+  if (!settings.aim.empty() && std::find(all_aims().begin(), all_aims().end(), settings.aim) == all_aims().end()) {
+    return fmt::format("unknown aim \"{}\": there are {}", settings.aim, fmt::join(all_aims(), ", "));
+  }
   for (const Nemesis& nemesis : all_nemeses()) {
     const bool wanted =
         std::find(settings.nemeses.begin(), settings.nemeses.end(), nemesis.name) != settings.nemeses.end();
@@ -60,7 +63,9 @@ std::vector<const Nemesis*> in_order_of_drawing(const std::vector<std::string>& 
   for (const Nemesis& nemesis : all_nemeses()) {
     if (std::find(names.begin(), names.end(), nemesis.name) != names.end()) order.push_back(&nemesis);
   }
-  const auto rank = [](const Nemesis* nemesis) { return nemesis->loses_disks ? 0 : nemesis->kills ? 1 : 2; };
+  const auto rank = [](const Nemesis* nemesis) {
+    return nemesis->loses_disks ? 0 : nemesis->strikes_alone ? 1 : nemesis->kills ? 2 : 3;
+  };
   std::stable_sort(order.begin(), order.end(),
                    [&rank](const Nemesis* a, const Nemesis* b) { return rank(a) < rank(b); });
   return order;
@@ -86,6 +91,11 @@ bool any_of(const std::vector<std::string>& names, bool Nemesis::*kind) {
     const Nemesis* nemesis = find_nemesis(name);
     return nemesis != nullptr && nemesis->*kind;
   });
+}
+
+const std::vector<std::string>& all_aims() {
+  static const std::vector<std::string> aims = {"one", "minority", "majority", "all", std::string(kLeader)};
+  return aims;
 }
 
 const std::vector<PartitionShape>& partition_shapes() {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -12,14 +13,23 @@
 
 namespace nemesis {
 
+// A fault that a target file defines by commands.
+struct CustomFault {
+  std::string name;
+  bool stops_node = false;  // the node is killed before the fault begins, and restarted after its end
+};
+
 struct Settings {
   std::vector<std::string> nemeses;  // out of all_nemeses(); "none" alone means no fault
   std::vector<std::string> nodes;
   uint64_t seed = 0;
   Millis time_limit{20'000};  // length of the main phase; every fault ends before it does
   Millis interval{4'000};     // mean time between the starts of two faults of one kind; a fault lasts about half of it
-  std::string partition_shape = {};  // fixed shape, or empty: drawn for each partition
-  std::string kill_targets = {};     // "one", "minority", "all", or empty: drawn for each kill
+  std::string partition_shape = {};         // fixed shape, or empty: drawn for each partition
+  std::string kill_targets = {};            // "one", "minority", "all", or empty: drawn for each kill
+  std::string aim = {};                     // out of all_aims(); empty: each nemesis draws its victims
+  std::optional<Millis> fault_length = {};  // mean; none: each nemesis has its own share of the interval
+  std::vector<CustomFault> custom_faults = {};
   // When a kill loses the disk (memory storage): at most so many nodes at once, and an interval without any fault after
   // each kill, in which the cluster repairs what was lost. 0: disks are kept.
   int max_lost_disks = 0;
@@ -40,11 +50,17 @@ struct Nemesis {
   // The actions that it may draw, without those that only undo them. Hosts must be able to do all of them.
   std::vector<FaultEvent::Action> actions = {};
 
+  bool takes_aim = false;  // it obeys Settings::aim
+  // Whether `--nemesis all` includes it. Searches in the simulated world draw only those of kAlways.
+  enum class InAll { kAlways, kOnRealHosts, kNever };
+  InAll in_all = InAll::kAlways;
+
   // What it may do, as far as promises and other faults depend on it.
   bool kills = false;  // processes: what they have in memory alone is lost
   bool loses_disks = false;
   bool loses_too_many = false;  // disks: more at once than an acknowledged write survives
   bool changes_members = false;
+  bool strikes_alone = false;  // other faults keep out of its way (Draft::reserve)
 
   // What it needs.
   bool needs_disk = false;            // storage that keeps something on a disk
@@ -58,6 +74,8 @@ const Nemesis* find_nemesis(std::string_view name);  // null: there is none
 std::string why_impossible(const Nemesis& nemesis, const std::function<std::string(FaultEvent::Action)>& why_not);
 // Is one of these of that kind? `any_of(names, &Nemesis::kills)`
 bool any_of(const std::vector<std::string>& names, bool Nemesis::*kind);
+
+const std::vector<std::string>& all_aims();  // one, minority, majority, all, leader
 
 struct PartitionShape {
   std::string_view name;

@@ -79,7 +79,8 @@ Parsed parse_partition(FaultEvent event, const Words& words) {
       return tl::make_unexpected(fmt::format("\"{}\" is no cut: expected from>to", words[i]));
     }
   }
-  if (event.cuts.empty()) return tl::make_unexpected("a partition cuts something: expected from>to");
+  if (event.cuts.empty() && !aims_at_leader(event))
+    return tl::make_unexpected("a partition cuts something: expected from>to");
   return event;
 }
 
@@ -108,12 +109,20 @@ Parsed parse_network(FaultEvent event, Words operands) {
   return event;
 }
 
-// slow-links MILLISECONDS from>to …
+// slow-links MILLISECONDS from>to …; narrow-links KILOBITS_PER_SECOND from>to …
 Parsed parse_links(FaultEvent event, const Words& operands) {
-  constexpr int kLongest = 10'000;
-  const auto by = operands.size() > 1 ? parse_int(operands[0], 1, kLongest) : std::nullopt;
-  if (!by) return expected("slow-links", "MILLISECONDS, at most 10000, and from>to …");
-  event.delay = Millis(*by);
+  const bool slow = event.action == Id::kSlowLinks;
+  const int most = slow ? 10'000 : 10'000'000;
+  const auto number = operands.size() > 1 ? parse_int(operands[0], 1, most) : std::nullopt;
+  if (!number) {
+    return expected(std::string(to_string(event.action)),
+                    fmt::format("{}, at most {}, and from>to …", slow ? "MILLISECONDS" : "KILOBITS_PER_SECOND", most));
+  }
+  if (slow) {
+    event.delay = Millis(*number);
+  } else {
+    event.kilobits_per_second = *number;
+  }
   for (auto link = operands.begin() + 1; link != operands.end(); ++link) {
     const Words ends = split(*link, '>');
     if (ends.size() != 2 || ends[0].empty() || ends[1].empty()) {
@@ -187,7 +196,14 @@ Parsed parse_event(const Words& words) {
     case Operands::kNetwork:
       return parse_network(std::move(event), operands);
     case Operands::kLinks:
+    case Operands::kBandwidth:
       return parse_links(std::move(event), operands);
+    case Operands::kCustom:
+      if (operands.size() < 2)
+        return expected(words[1], "the name of a fault of the target file, and the names of nodes");
+      event.custom = operands.front();
+      event.nodes.assign(operands.begin() + 1, operands.end());
+      return event;
     case Operands::kSkew:
     case Operands::kDrift:
       return parse_clock(std::move(event), words);
@@ -247,6 +263,12 @@ std::string to_line(const FaultEvent& event) {
       break;
     case Operands::kLinks:
       line += fmt::format(" {}", event.delay.count());
+      break;
+    case Operands::kBandwidth:
+      line += fmt::format(" {}", event.kilobits_per_second);
+      break;
+    case Operands::kCustom:
+      line += ' ' + event.custom;
       break;
     case Operands::kSkew:
       line += fmt::format(" {}", event.clock_skew.count());

@@ -38,6 +38,16 @@ size_t largest_minority(size_t count) { return std::max<size_t>(1, (count - 1) /
 
 size_t one_or_minority(size_t count, Random& random) { return random.below(2) == 0 ? 1 : largest_minority(count); }
 
+Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, Random& random) {
+  const size_t all = settings.nodes.size();
+  if (settings.aim == kLeader) return {std::string(kLeader)};
+  if (settings.aim == "one") count = 1;
+  if (settings.aim == "minority") count = largest_minority(all);
+  if (settings.aim == "majority") count = all / 2 + 1;
+  if (settings.aim == "all") count = all;
+  return choose(candidates, std::min(count, candidates.size()), random);
+}
+
 int between(int least, int most, Random& random) {
   const int count = most - least + 1;
   return least + static_cast<int>(random.below(static_cast<uint64_t>(count)));
@@ -55,7 +65,8 @@ Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span)
 std::optional<Span> Track::next() {
   Span span = free_from(next_);
   if (span.to - span.from < shortest()) return std::nullopt;
-  next_ = std::max(span.from + around(settings_.interval, random_), span.to + settings_.interval / 4);
+  const Millis rest = std::max(settings_.interval / 4, settings_.fault_length.value_or(Millis(0)) / 2);
+  next_ = std::max(span.from + around(settings_.interval, random_), span.to + rest);
   return span;
 }
 

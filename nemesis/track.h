@@ -37,6 +37,8 @@ Nodes choose(const Nodes& nodes, size_t count, workloads::Random& random);
 size_t largest_minority(size_t count);
 // One node or a minority, equally often.
 size_t one_or_minority(size_t count, workloads::Random& random);
+// The victims of one strike, as Settings::aim says; without an aim, `count` of the candidates.
+Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, workloads::Random& random);
 int between(int least, int most, workloads::Random& random);  // both included
 // Those that none of the strikes hits in this span.
 Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span);
@@ -47,7 +49,7 @@ class Track {
  public:
   Track(const Settings& settings, Millis first, Millis length, std::vector<Span> blocked, workloads::Random& random)
       : settings_(settings),
-        length_(length),
+        length_(settings.fault_length.value_or(length)),
         blocked_(std::move(blocked)),
         random_(random),
         next_(around(first, random)) {}

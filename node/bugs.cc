@@ -34,6 +34,7 @@ const std::vector<BugName>& all_bugs() {
       {Bug::kTrustOldDisk, "trust-old-disk", "takes an old image of its disk for the disk, whatever others remember"},
       {Bug::kServeUnsynced, "serve-unsynced",
        "a restart serves what a killed process had written, and does not sync it first"},
+      {Bug::kSkipSync, "skip-sync", "writes its log before it acknowledges, but never syncs it"},
       {Bug::kTrustAnyRedis, "trust-any-redis", "stores in a Redis whose settings let it evict, or leave out syncs"},
       {Bug::kNoWriteBack, "no-write-back", "does not write back what its Redis has lost"},
       {Bug::kSecondImage, "second-image", "writes a second image beside the first into a Redis that has restarted"},

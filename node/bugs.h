@@ -31,6 +31,7 @@ enum class Bug {
   kBuildOnDisk,
   kTrustOldDisk,
   kServeUnsynced,
+  kSkipSync,  // in runtime/write_ahead_log.cc, so only real nodes have it
   // Of storage in a Redis (runtime/redis_keeper.h).
   kTrustAnyRedis,
   kNoWriteBack,

@@ -55,7 +55,7 @@ tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const nod
     case node::StorageKind::kMemory:
       return node::make_memory_storage();
     case node::StorageKind::kLmdb:
-      return node::open_lmdb_storage({.directory = line.options.process.data});
+      return node::open_lmdb_storage({.directory = line.options.process.data, .bug = line.options.bug});
     case node::StorageKind::kRedis:
       return node::open_redis_storage({.address = line.redis, .name = line.options.name, .bug = line.options.bug});
   }

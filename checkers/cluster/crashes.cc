@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/disk_exits.h"
 #include "checkers/common/members.h"
 #include "checkers/common/over_budget.h"
 #include "checkers/explain.h"
@@ -47,11 +48,12 @@ Result check_crashes(const Trial& trial) {
       if (over_limit == nullptr) over_limit = &exit;
       continue;
     }
-    const bool disk = exit.signal == 0 && exit.code == kDiskFailed;
+    const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, trial.operations.faults());
+    const bool disk = excused || (exit.signal == 0 && exit.code == kDiskFailed);
     killed += exit.expected && !breaks_rule(exit);
     failed_disks += !exit.expected && disk;
     const bool crashed = !exit.expected && !disk;
-    if (!crashed && exit.report.empty()) continue;
+    if (excused || (!crashed && exit.report.empty())) continue;
     findings.add([&] {
       Witness witness;
       witness.anomaly = anomaly_of(exit);

@@ -17,7 +17,7 @@ struct FaultMeasure {
   std::string_view field;
   std::string_view words;
   // Of a measurement that stands in the record that ends a fault: the names of the records that begin it.
-  std::array<std::string_view, 4> begun_by = {};
+  std::array<std::string_view, 5> begun_by = {};
 
   bool comes_at_the_end() const { return !begun_by.front().empty(); }
   bool is_of(const Event& begin) const {
@@ -31,12 +31,17 @@ constexpr FaultMeasure kFaultMeasures[] = {
     {kLostReplies, "replies lost", {"start-drop-acks"}},
     {kDisturbedMessages, "messages lost, doubled or overtaken", {"bad-network"}},
     {kDelayedMessages, "messages delayed", {"slow-links"}},
-    {kDisturbedWrites, "writes to disk disturbed", {"slow-disk", "hang-disk", "fail-disk", "tear-disk"}},
+    {kThrottledPackets, "packets throttled", {"narrow-links"}},
+    {kDisturbedWrites, "writes to disk disturbed", {"slow-disk", "hang-disk", "fail-disk", "fill-disk", "tear-disk"}},
     {kFailedTries, "tries to use Redis failed", {"stall-storage", "lru-storage", "lazy-storage", "tight-storage"}},
     {kEvictions, "tables evicted", {"evict-storage"}},
     {kChangedMembers, "members changed"},
+    {kCustomCommands, "commands of the target file run"},
+    {kResetConnections, "connections reset"},
+    {kDamagedFiles, "files damaged"},
     {kLostBytes, "bytes of disk lost"},
     {kKilledProcesses, "processes killed"},
+    {kUnsyncedChanges, "unsynced changes undone"},
     {kStoppedProcesses, "processes stopped"},
     {kChangedClocks, "clocks changed"},
 };

@@ -12,6 +12,10 @@ struct Trial;
 inline constexpr std::string_view kStoppedProcesses = "stopped_processes";
 inline constexpr std::string_view kKilledProcesses = "killed_processes";
 inline constexpr std::string_view kLostBytes = "lost_bytes";
+inline constexpr std::string_view kUnsyncedChanges = "unsynced_changes";
+inline constexpr std::string_view kDamagedFiles = "damaged_files";
+inline constexpr std::string_view kResetConnections = "reset_connections";
+inline constexpr std::string_view kCustomCommands = "custom_commands";
 inline constexpr std::string_view kChangedClocks = "changed_clocks";
 inline constexpr std::string_view kChangedMembers = "changed_members";
 // These are known only when the fault is over, and stand in the record that ends it.
@@ -19,6 +23,7 @@ inline constexpr std::string_view kDroppedPackets = "dropped_packets";
 inline constexpr std::string_view kLostReplies = "lost_replies";
 inline constexpr std::string_view kDisturbedMessages = "disturbed_messages";
 inline constexpr std::string_view kDelayedMessages = "delayed_messages";
+inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
 inline constexpr std::string_view kFailedTries = "failed_tries";
 // No record ends an eviction. This one stands in a record of its own at the heal (looks.h).

@@ -10,6 +10,7 @@
 #include "harness/base/shell.h"
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
+#include "harness/hosts/faults/injector.h"
 #include "harness/hosts/kind.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
@@ -37,8 +38,14 @@ std::vector<Entry> entries(const Infos& infos) {
 std::vector<Entry> nemeses() {
   std::vector<Entry> all = entries(nemesis::all_nemeses());
   for (Entry& entry : all) {
-    if (!nemesis::why_impossible(*nemesis::find_nemesis(entry.name), kRealHosts.why_not).empty())
+    const nemesis::Nemesis& listed = *nemesis::find_nemesis(entry.name);
+    if (!nemesis::why_impossible(listed, kRealHosts.why_not).empty()) {
       entry.what += " (--sim)";
+    } else if (const std::string why = nemesis::why_impossible(listed, why_not_on_this_machine); !why.empty()) {
+      entry.what += fmt::format(" (not on real nodes here: {})", why);
+    } else if (!nemesis::why_impossible(listed, kSimulatedHosts.why_not).empty()) {
+      entry.what += " (not with --sim)";
+    }
   }
   return all;
 }

@@ -5,7 +5,11 @@ add_library(harness_hosts STATIC
   agent/processes.cc
   command.cc
   faults/all.cc
+  faults/bad_disks.cc
+  faults/bad_links.cc
   faults/cuts.cc
+  faults/damaged_files.cc
+  faults/injector.cc
   faults/lost_disks.cc
   faults/processes.cc
   firewall.cc

@@ -31,6 +31,11 @@ struct Host {
 
 // The process of a node has the name of its host. This is the name of the storage server under it: "n1-storage".
 inline std::string storage_of(const std::string& host) { return host + "-storage"; }
+inline std::vector<std::string> with_storage_servers(const std::vector<std::string>& nodes) {
+  std::vector<std::string> processes = nodes;
+  for (const std::string& node : nodes) processes.push_back(storage_of(node));
+  return processes;
+}
 
 class Hosts : public nemesis::FaultTarget {
  public:
@@ -47,6 +52,8 @@ class Hosts : public nemesis::FaultTarget {
   virtual Status start(const std::string& process, const std::vector<std::string>& argv) = 0;
   // Sets the command that a node runs after the action `upgrade`.
   virtual void prepare_upgrade(const std::string& /*host*/, const std::vector<std::string>& /*argv*/) {}
+  // Call it when the cluster is ready, before the first fault. What nodes have written until then counts as synced.
+  virtual void before_faults() {}
   // The processes that have ended since the last call. Simulated hosts report ends by a callback instead.
   virtual std::vector<ProcessEnd> reap() { return {}; }
   // Kills all nodes and storage servers at once.

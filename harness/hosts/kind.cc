@@ -8,7 +8,21 @@ namespace harness {
 namespace {
 
 std::string why_not_simulated(nemesis::FaultEvent::Action action) {
-  return action == nemesis::FaultEvent::Action::kUpgrade ? "simulated nodes run no program of their own" : "";
+  using Id = nemesis::FaultEvent::Action;
+  switch (action) {
+    case Id::kUpgrade:
+      return "simulated nodes run no program of their own";
+    case Id::kNarrowLinks:
+    case Id::kWideLinks:
+    case Id::kResetConnections:
+    case Id::kFlipBit:
+    case Id::kTruncateFile:
+    case Id::kBeginCustom:
+    case Id::kEndCustom:
+      return fmt::format("only real hosts can do {}", nemesis::to_string(action));
+    default:
+      return "";
+  }
 }
 
 std::string why_not_real(nemesis::FaultEvent::Action action) {

@@ -98,6 +98,10 @@ void RealHosts::prepare_upgrade(const std::string& host, const std::vector<std::
   upgrades_[host] = argv;
 }
 
+void RealHosts::before_faults() {
+  for (const auto& [info, fault] : faults_) fault->before_faults();
+}
+
 Status RealHosts::upgrade(const std::string& node) {
   if (!upgrades_.contains(node)) return tl::unexpected(std::string("there is no program to upgrade to"));
   commands_[node] = upgrades_[node];

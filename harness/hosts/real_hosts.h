@@ -44,6 +44,7 @@ class RealHosts : public Hosts {
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;
   Status start(const std::string& process, const std::vector<std::string>& argv) override;
   void prepare_upgrade(const std::string& host, const std::vector<std::string>& argv) override;
+  void before_faults() override;
   std::vector<ProcessEnd> reap() override;
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds grace) override;

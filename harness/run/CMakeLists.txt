@@ -4,6 +4,8 @@ target_sources(harness_lib PRIVATE
   phases.cc
   faults.cc
   acker_kills.cc
+  custom_faults.cc
+  leader_aim.cc
   member_changes.cc
   hosts_thread.cc
   members.cc

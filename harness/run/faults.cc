@@ -49,6 +49,11 @@ Value history_value(const FaultEvent& fault) {
   } else if (action.operands == Operands::kLinks) {
     value.set("links", to_list(fault.cuts));
     value.set("milliseconds", static_cast<int64_t>(fault.delay.count()));
+  } else if (action.operands == Operands::kBandwidth) {
+    value.set("links", to_list(fault.cuts));
+    value.set("kilobits_per_second", fault.kilobits_per_second);
+  } else if (action.operands == Operands::kCustom) {
+    value.set("fault", fault.custom);
   } else if (action.operands == Operands::kSkew) {
     value.set("milliseconds", static_cast<int64_t>(fault.clock_skew.count()));
   } else if (action.operands == Operands::kDrift) {
@@ -142,11 +147,15 @@ void Faults::record_end(const FaultEvent& fault, const Value& more, const std::s
   checkers::Event event = record_of(fault, more);
   event.fields.set("done", true);
   if (!error.empty()) {
-    failures_.push_back(fmt::format("{}: {}", to_text(fault), error));
-    note_(failures_.back());
+    report_failure(fault, error);
     event.fields.set("error", error);
   }
   recorder_.add(std::move(event));
+}
+
+void Faults::report_failure(const FaultEvent& fault, const std::string& why) {
+  failures_.push_back(fmt::format("{}: {}", to_text(fault), why));
+  note_(failures_.back());
 }
 
 void Faults::remember(const FaultEvent& fault) {
@@ -234,7 +243,7 @@ void add_measurements(Value& value, const nemesis::Measurements& measurements) {
 }
 
 std::string to_text(const FaultEvent& fault) {
-  if (fault.action == Action::kPartition) {
+  if (fault.action == Action::kPartition && !fault.cuts.empty()) {
     std::vector<std::string> sides;
     for (const auto& side : fault.sides) sides.push_back(fmt::format("{}", fmt::join(side, " ")));
     if (sides.empty()) return fmt::format("partition {}, {} directed cuts", fault.shape, fault.cuts.size());

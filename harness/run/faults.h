@@ -71,8 +71,9 @@ class Faults {
   void announce(const nemesis::FaultEvent& fault) const;
   void record_begin(const nemesis::FaultEvent& fault, const checkers::Value& more);
   void record_end(const nemesis::FaultEvent& fault, const checkers::Value& more, const std::string& error);
-  void remember(const nemesis::FaultEvent& fault);  // updates what counts as in force
-  bool is_away(const std::string& node) const;      // dead, paused, or without its storage
+  void report_failure(const nemesis::FaultEvent& fault, const std::string& why);  // adds to failures()
+  void remember(const nemesis::FaultEvent& fault);                                // updates what counts as in force
+  bool is_away(const std::string& node) const;  // dead, paused, or without its storage
 
  private:
   void next();

@@ -37,10 +37,12 @@ bool has_last_words(const std::string& line) {
 
 }  // namespace
 
-std::string crash_report(const std::filesystem::path& log) {
+std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings) {
   std::ifstream in(log);
   std::string line;
-  while (std::getline(in, line) && !has_last_words(line)) {
+  const auto is_in_line = [&line](const std::string& text) { return line.find(text) != std::string::npos; };
+  while (std::getline(in, line) && !has_last_words(line) &&
+         std::none_of(findings.begin(), findings.end(), is_in_line)) {
   }
   if (!in) return "";
   std::string report = line;

@@ -11,7 +11,8 @@ namespace harness {
 
 // The words of a sanitizer, an assertion or an uncaught exception, with some lines that follow them; empty if there are
 // none, or there is no log.
-std::string crash_report(const std::filesystem::path& log);
+// A line that contains one of the `findings` of a target file begins a report, too.
+std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings = {});
 
 // The last `lines` lines, for a node that did not start.
 std::string log_tail(const std::filesystem::path& log, size_t lines);

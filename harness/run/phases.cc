@@ -13,6 +13,8 @@
 #include "harness/hosts/command.h"
 #include "harness/run/acker_kills.h"
 #include "harness/run/convergence.h"
+#include "harness/run/custom_faults.h"
+#include "harness/run/leader_aim.h"
 #include "harness/run/member_changes.h"
 #include "harness/run/write_probe.h"
 
@@ -108,6 +110,16 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
     if (!launch.storage.empty()) commands.emplace_back(storage_of(hosts[i].name), launch.storage);
     commands.emplace_back(hosts[i].name, launch.node);
   }
+  LeaderAim::Commands leader_commands;
+  CustomFaults::Commands custom_commands;
+  for (size_t i = 0; i < static_cast<size_t>(settings_.nodes) && system_.can(Capability::kBlackBox); ++i) {
+    Launch launch = system_.launch(cluster, hosts, i);
+    leader_commands[hosts[i].name] = std::move(launch.is_leader);
+    custom_commands[hosts[i].name] = std::move(launch.faults);
+  }
+  faults_->add(std::make_unique<LeaderAim>(*faults_, environment_.worker, std::move(leader_commands)));
+  faults_->add(std::make_unique<CustomFaults>(*faults_, environment_.worker, std::move(custom_commands),
+                                              system_.traits().starts_within));
   faults_->add(std::make_unique<MemberChanges>(*faults_, environment_.worker, *members_, roster_, std::move(joiners)));
   faults_->add(std::make_unique<AckerKills>(*faults_));
   if (members_change)
@@ -238,6 +250,7 @@ Phases::Status Phases::repeat_until_success(const std::vector<std::string>& argv
 }
 
 Phases::Status Phases::main_phase() {
+  environment_.worker.run_and_wait([](Hosts& hosts) { hosts.before_faults(); });
   recorder_.start_clock();
   recorder_.phase("main");
   const auto start = environment_.loop.now();

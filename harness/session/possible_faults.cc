@@ -7,6 +7,18 @@
 #include <set>
 
 namespace harness {
+namespace {
+
+std::vector<std::string> nemeses_that_draw(nemesis::FaultEvent::Action action, std::vector<std::string> names) {
+  const auto is_it = [action](auto drawn) { return drawn == action || nemesis::info(drawn).undo == action; };
+  std::erase_if(names, [&is_it](const std::string& name) {
+    const auto& actions = nemesis::find_nemesis(name)->actions;
+    return std::none_of(actions.begin(), actions.end(), is_it);
+  });
+  return names;
+}
+
+}  // namespace
 
 tl::expected<nemesis::Schedule, std::string> schedule_of(const RunSettings& settings) {
   return settings.schedule ? *settings.schedule : nemesis::draw_schedule(nemesis_settings(settings));
@@ -20,18 +32,13 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
   for (const auto action : actions) {
     const Hosts::Status prepared = hosts.prepare(action);
     if (prepared) continue;
-    const auto does = [action](const nemesis::FaultEvent& fault) { return fault.action == action; };
-    std::vector<std::string> refused;
-    for (const std::string& name : settings.nemeses) {
-      RunSettings alone = settings;
-      alone.nemeses = {name};
-      const auto drawn = nemesis::draw_schedule(nemesis_settings(alone));
-      if (drawn && std::any_of(drawn->faults.begin(), drawn->faults.end(), does)) refused.push_back(name);
-    }
+    std::vector<std::string> refused = nemeses_that_draw(action, settings.nemeses);
+    const bool may_leave_out = settings.all_nemeses && !settings.schedule;
+    if (refused.empty() && may_leave_out) continue;  // its nemesis was left out for an earlier action
     if (refused.empty()) refused.emplace_back(nemesis::to_string(action));  // a line of a schedule
     const std::string error =
         fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());
-    if (!settings.all_nemeses || settings.schedule) return tl::unexpected(error);
+    if (!may_leave_out) return tl::unexpected(error);
     for (const std::string& name : refused) std::erase(settings.nemeses, name);
     refusals.push_back(error);
   }

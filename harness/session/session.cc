@@ -167,7 +167,8 @@ void Session::node_ended(const ProcessEnd& end) {
     const bool failed_to_start = !phases_->started() && !end.expected;
     std::string found;
     if (failed_to_start || !reported_.contains(end.host))
-      found = failed_to_start ? log_tail(log->second, kLogTailLines) : crash_report(log->second);
+      found = failed_to_start ? log_tail(log->second, kLogTailLines)
+                              : crash_report(log->second, system_.traits().log_findings);
     if (!found.empty()) report = std::move(found);
   }
   if (report) reported_.insert(end.host);
@@ -181,7 +182,7 @@ void Session::record_late_crash_reports() {
     checkers::NodeExit exit;
     exit.node = node;
     exit.expected = true;
-    exit.report = crash_report(log);
+    exit.report = crash_report(log, system_.traits().log_findings);
     if (!exit.report.empty()) recorder_->add(std::move(exit));
   }
 }

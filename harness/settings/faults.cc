@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "harness/base/comma_list.h"
 #include "harness/hosts/kind.h"
 #include "harness/settings/subjects.h"
 #include "nemesis/partitions.h"
@@ -50,7 +51,32 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
   return {};
 }
 
-Checked check_aims(const RunSettings& s) {
+Checked check_leader(const System& system, std::string_view what) {
+  if (system.traits().has_leader) return {};
+  return tl::unexpected(
+      fmt::format("{} needs a target file with a command [leader], and {} has none", what, system.name()));
+}
+
+Checked check_custom_fault(const RunSettings& s, const std::string& name) {
+  if (!s.custom_faults.empty()) return check_name("custom fault", name, s.custom_faults);
+  return tl::unexpected(fmt::format("{} defines no faults: a target file may have sections [fault.NAME]", s.target));
+}
+
+Checked check_aims(const RunSettings& s, const System& system) {
+  if (!s.aim.empty()) {
+    if (auto known = check_word("aim", s.aim, nemesis::all_aims()); !known) return known;
+    if (!s.all_nemeses && !s.schedule && !nemesis::any_of(s.nemeses, &nemesis::Nemesis::takes_aim)) {
+      return tl::unexpected(fmt::format("--aim {} has no effect on the nemeses {}", s.aim, fmt::join(s.nemeses, ",")));
+    }
+    if (auto found = check_leader(system, "--aim leader"); s.aim == nemesis::kLeader && !found) return found;
+  }
+  if (!s.custom.empty() && !has_nemesis(s, "custom")) {
+    return tl::unexpected(fmt::format("--custom {} has no effect: custom is not among the nemeses ({})", s.custom,
+                                      fmt::join(s.nemeses, ",")));
+  }
+  for (const std::string& name : s.custom.empty() ? std::vector<std::string>() : comma_list(s.custom)) {
+    if (auto known = check_custom_fault(s, name); !known) return known;
+  }
   for (const std::string& shape : nemesis::shapes_in(s.partition_shape)) {
     if (auto known = check_name("partition shape", shape, nemesis::partition_shapes()); !known) return known;
   }
@@ -91,6 +117,7 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
 
 // Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
 constexpr Millis kLate{1000};
+constexpr Millis kShortestFault{10};
 
 }  // namespace
 
@@ -103,12 +130,33 @@ std::vector<RunFlag> fault_flags() {
                  &RunSettings::partition_shape),
       rows::text({"kill", "TARGETS", kLoadFlags, "how many nodes at once: one, minority or all (default: drawn)"},
                  &RunSettings::kill_targets),
+      rows::text(
+          {"aim", "WHOM", kLoadFlags, "whom faults strike: one, minority, majority, all or leader (default: drawn)"},
+          &RunSettings::aim),
+      {.name = "fault-length",
+       .argument = "TIME",
+       .group = kLoadFlags,
+       .help = "mean length of a fault (default: a quarter or half of the interval)",
+       .read = [](RunSettings& s, const std::string& typed) -> Checked {
+         const auto time = parse_duration(typed);
+         if (!time) return tl::unexpected("--fault-length: " + time.error());
+         s.fault_length = *time;
+         return {};
+       },
+       .write =
+           [](const RunSettings& s) {
+             return s.fault_length ? rows::Written(to_flag(*s.fault_length)) : std::nullopt;
+           }},
+      rows::text(
+          {"custom", "LIST", kLoadFlags, "which faults of the target file the nemesis custom uses (default: all)"},
+          &RunSettings::custom),
   };
 }
 
 Checked check_faults(const RunSettings& s, const System& system) {
-  return first_error(
-      {check_aims(s), check_nemeses(s, system), check_time("nemesis-interval", s.nemesis_interval, Millis(100))});
+  return first_error({check_aims(s, system), check_nemeses(s, system),
+                      check_time("nemesis-interval", s.nemesis_interval, Millis(100)),
+                      check_time("fault-length", s.fault_length.value_or(kShortestFault), kShortestFault)});
 }
 
 // Every line must name existing nodes and come before the end of the main phase.
@@ -131,7 +179,15 @@ Checked check_schedule(const RunSettings& s, const System& system) {
     if (fault.action == nemesis::FaultEvent::Action::kUpgrade && s.upgrade_from.empty()) {
       return tl::unexpected(fmt::format("schedule: \"{}\" needs --upgrade-from PROGRAM", nemesis::to_line(fault)));
     }
+    if (nemesis::aims_at_leader(fault)) {
+      if (auto found = check_leader(system, fmt::format("schedule: \"{}\"", nemesis::to_line(fault))); !found)
+        return found;
+    }
+    if (!fault.custom.empty()) {
+      if (auto known = check_custom_fault(s, fault.custom); !known) return tl::unexpected("schedule: " + known.error());
+    }
     std::vector<std::string> named = fault.nodes;
+    std::erase(named, nemesis::kLeader);
     for (const nemesis::Cut& cut : fault.cuts) named.insert(named.end(), {cut.from, cut.to});
     named.emplace_back();
     for (const std::string& node : named) {
@@ -155,7 +211,9 @@ Checked check_schedule(const RunSettings& s, const System& system) {
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system) {
   std::vector<std::string> possible;
   for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
-    if (info.name == "none") continue;
+    using InAll = nemesis::Nemesis::InAll;
+    const bool real = &hosts_kind(settings, system) == &kRealHosts;
+    if (info.name == "none" || info.in_all == InAll::kNever || (info.in_all == InAll::kOnRealHosts && !real)) continue;
     RunSettings tried = settings;
     tried.nemeses = possible;
     tried.nemeses.emplace_back(info.name);
@@ -194,6 +252,17 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.interval = settings.nemesis_interval;
   out.partition_shape = settings.partition_shape;
   out.kill_targets = settings.kill_targets;
+  out.aim = settings.aim;
+  out.fault_length = settings.fault_length;
+  // Lengths vary by a quarter around their mean, and even the shortest fault must outlast an election.
+  if (!out.fault_length && out.aim == nemesis::kLeader && settings.elects_within > Millis(0)) {
+    out.fault_length = std::max(settings.elects_within * 3 / 2, out.interval / 2);
+  }
+  const std::vector<std::string> chosen = comma_list(settings.custom);
+  for (const nemesis::CustomFault& fault : settings.custom_faults) {
+    if (settings.custom.empty() || std::count(chosen.begin(), chosen.end(), fault.name) > 0)
+      out.custom_faults.push_back(fault);
+  }
   // An acknowledged write survives W-1 lost disks. A user who names the targets of kills may want to lose more.
   const ClusterSettings& cluster = settings.cluster;
   const bool loses_disks = cluster.storage == "memory";

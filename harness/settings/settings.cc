@@ -30,6 +30,8 @@ RunSettings default_settings(const System& system) {
   settings.derived_quorums = traits.every_node_is_a_replica;
   settings.nodes = traits.nodes;
   settings.memory_mb = traits.memory_mb;
+  settings.custom_faults = traits.custom_faults;
+  settings.elects_within = traits.elects_within;
   if (system.can(Capability::kStandardStreams)) settings.convergence_limit = traits.settles_within;
   settings.concurrency = kClientsPerNode * settings.nodes;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {

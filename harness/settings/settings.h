@@ -63,9 +63,14 @@ struct RunSettings {
   int keys = 0;          // in use at a time; 0: two for each client
   int memory_mb = 0;     // of each node that is a process; 0: the default (base/subprocess.h)
   workloads::Shape shape;
-  Millis nemesis_interval{4'000};              // mean time between two faults of one kind
-  std::string partition_shape;                 // empty: drawn for each partition
-  std::string kill_targets;                    // "one", "minority", "all"; empty: drawn for each kill
+  Millis nemesis_interval{4'000};                   // mean time between two faults of one kind
+  std::string partition_shape;                      // empty: drawn for each partition
+  std::string kill_targets;                         // "one", "minority", "all"; empty: drawn for each kill
+  std::string aim;                                  // out of nemesis::all_aims(); empty: drawn for each fault
+  std::optional<Millis> fault_length;               // mean; none: a share of the interval
+  std::string custom;                               // a comma list of the store's custom faults; empty: all
+  std::vector<nemesis::CustomFault> custom_faults;  // Traits::custom_faults
+  Millis elects_within{0};                          // Traits::elects_within
   std::string upgrade_from;                    // program that nodes run until they are upgraded; empty: the usual one
   Millis convergence_limit{30'000};            // fault-free time after which unequal replicas are a violation
   Millis time_budget{60'000};                  // of the checkers that search for an order

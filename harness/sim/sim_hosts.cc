@@ -67,6 +67,8 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
   auto* line = std::get_if<node::CommandLine>(&*parsed);
   const int node = number(host);
   if (line == nullptr || node < 0) return tl::unexpected(std::string("no command line of a node of this world"));
+  if (line->options.bug == node::Bug::kSkipSync)
+    return tl::unexpected(std::string("only real nodes have the bug skip-sync"));
   if (!line->options.mend.empty()) {
     const auto part = load_isolated_part(line->options.mend);
     if (!part) return tl::unexpected("--mend: " + part.error());
@@ -145,6 +147,9 @@ void SimHosts::apply_to_node(const nemesis::FaultEvent& event, int node) {
       return;
     case Action::kKill:
       return kill(node);
+    case Action::kCutPower:  // every simulated crash loses what was not synced
+      kill(node);
+      return kill_storage(node, false);
     case Action::kRestart:
       return restart(node);
     case Action::kCopyDisk:
@@ -163,6 +168,7 @@ void SimHosts::apply_to_node(const nemesis::FaultEvent& event, int node) {
     case Action::kSlowDisk:
     case Action::kHangDisk:
     case Action::kFailDisk:
+    case Action::kFillDisk:
     case Action::kTearDisk:
     case Action::kGoodDisk:
       return set_disk(node, event.action);
@@ -274,7 +280,8 @@ void SimHosts::set_clock(int node, nemesis::Millis skew, int drift_millionths) {
 void SimHosts::set_disk(int node, Action action) {
   constexpr int kSlowness = 100;  // times as long as usual: some ten to a hundred milliseconds
   world_.slow_down_disk(node, action == Action::kSlowDisk ? kSlowness : 1);
-  world_.break_disk(node, action == Action::kFailDisk ? "No space left on device" : "");
+  const bool fails = action == Action::kFailDisk || action == Action::kFillDisk;
+  world_.break_disk(node, fails ? "No space left on device" : "");
   world_.tear_disk(node, action == Action::kTearDisk);
   if (action == Action::kHangDisk) {
     world_.hold_disk(node);

@@ -4,8 +4,11 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <functional>
+#include <map>
 #include <sstream>
 
+#include "harness/base/program.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/dynamo/settings.h"
 #include "harness/systems/program/maelstrom.h"
@@ -34,6 +37,21 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
   return tl::unexpected(fmt::format("{} not found on PATH ({})", program, path == nullptr ? "not set" : path));
 }
 
+// The target files NAME/NAME.toml that come with the harness: those that are installed, else those of its source tree.
+std::map<std::string, fs::path, std::less<>> shipped_targets() {
+  constexpr const char* kNames[] = {"etcd",           "mongodb",        "nats",     "postgresql",
+                                    "redis-everysec", "redis-sentinel", "zookeeper"};
+  std::map<std::string, fs::path, std::less<>> found;
+  for (const char* folder : {"../share/dynamocs/targets", "../../../docs/examples"}) {
+    for (const std::string name : kNames) {
+      const fs::path file = (this_program().parent_path() / folder / name / (name + ".toml")).lexically_normal();
+      std::error_code ignored;
+      if (fs::exists(file, ignored)) found.emplace(name, file);
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
 const std::vector<SystemInfo>& all_systems() {
@@ -58,10 +76,13 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
     if (!program) return tl::unexpected(program.error() + "; Debian's package is redis-server");
     return make_redis(*program);
   }
+  if (const auto shipped = shipped_targets(); shipped.contains(name))
+    return make_program_target(shipped.find(name)->second);
   const fs::path file(name);
   if (file.extension() == ".toml" || file.has_parent_path()) return make_program_target(file);
   std::string known;
   for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
+  for (const auto& [shipped, path] : shipped_targets()) known += ", " + shipped;
   return tl::unexpected(fmt::format("unknown target \"{}\": it is one of {}, or a file NAME.toml", name, known));
 }
 

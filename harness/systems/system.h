@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <tl/expected.hpp>
@@ -16,6 +17,7 @@
 #include "harness/systems/capabilities.h"
 #include "harness/systems/cluster_settings.h"
 #include "harness/systems/script.h"
+#include "nemesis/nemesis.h"
 #include "workloads/workload.h"
 
 struct event_base;
@@ -48,12 +50,26 @@ struct Traits {
   std::chrono::milliseconds settles_within{0};      // from the last fault until all nodes show the same
   std::vector<Request> greeting = {};               // sent first on every connection
 
+  // From a target file.
+  std::vector<nemesis::CustomFault> custom_faults = {};
+  bool has_leader = false;                     // Launch::is_leader finds it
+  std::chrono::milliseconds elects_within{0};  // from the loss of a leader until there is a new one
+  std::vector<std::string> log_findings = {};  // a line of a node's log that contains one of these is a violation
+
   // Optional parts. They outlive the store.
   const Dumps* dumps = nullptr;
   const Membership* membership = nullptr;
   const Routing* routing = nullptr;
   const RingLayout* ring = nullptr;
   const Inspector* inspector = nullptr;
+};
+
+// A fault of the target file, for one node. Each command line may be empty.
+struct CustomCommands {
+  std::vector<std::string> begin = {};
+  std::vector<std::string> end = {};
+  bool wipes_node = false;                // after `begin`
+  std::vector<std::string> restart = {};  // replaces Launch::node after `end`
 };
 
 // The command lines for one host. Only `node` is required.
@@ -64,6 +80,8 @@ struct Launch {
   Words sidecar = {};     // or a second program beside the node, which no fault touches
   Words ready = {};       // repeated until it succeeds, which means that the node is ready
   Words initialise = {};  // of the first host only: repeated until it has joined the running nodes into a cluster
+  Words is_leader = {};   // succeeds if the node is the leader
+  std::map<std::string, CustomCommands> faults = {};  // by name
 };
 
 // A request that finds out something about a node, and the test of its reply.

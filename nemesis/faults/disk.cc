@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <iterator>
 
 #include "nemesis/draft.h"
@@ -19,8 +18,7 @@ void draw_disks(Draft& draft) {
     const Id kind = kKinds[random.below(std::size(kKinds))];
     const Nodes living = without(settings.nodes, draft.absences(), *span);
     if (living.empty()) continue;
-    const size_t count = std::min(one_or_minority(settings.nodes.size(), random), living.size());
-    const Nodes nodes = choose(living, count, random);
+    const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
     draft.add(event_of(span->from, kind, nodes));
     // A torn batch shows at a crash alone.
     if (kind == Id::kTearDisk) draft.add(event_of((span->from + span->to) / 2, Id::kKill, nodes));
@@ -30,13 +28,39 @@ void draw_disks(Draft& draft) {
   }
 }
 
+// A node may end when its disk is full, so it is restarted afterwards.
+void draw_full_disks(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("full-disk", settings.seed);
+  Track track(settings, settings.interval / 2, settings.interval / 2, draft.and_nobody_left(draft.no_kills()), random);
+  while (const std::optional<Span> span = track.next()) {
+    const Nodes living = without(settings.nodes, draft.absences(), *span);
+    if (living.empty()) continue;
+    const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
+    draft.add(event_of(span->from, Id::kFillDisk, nodes));
+    draft.add(event_of(span->to, Id::kGoodDisk, nodes));
+    draft.add(event_of(span->to, Id::kRestart, nodes));
+  }
+}
+
 }  // namespace
 
 Nemesis disk() {
   return {.name = "disk",
-          .what = "disks get slow, hang, fail (the node ends with code 75), tear a batch at a crash",
+          .what = "syncs get slow, hang or fail (the node may end), or a crash tears a write",
           .draw = draw_disks,
           .actions = {Id::kSlowDisk, Id::kHangDisk, Id::kFailDisk, Id::kTearDisk, Id::kKill},
+          .takes_aim = true,
+          .needs_disk = true};
+}
+
+Nemesis full_disk() {
+  return {.name = "full-disk",
+          .what = "the files of one node or a minority cannot grow (the node may end)",
+          .draw = draw_full_disks,
+          .actions = {Id::kFillDisk, Id::kRestart},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kNever,
           .needs_disk = true};
 }
 

@@ -29,7 +29,9 @@ void draw_kills(Draft& draft) {
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
     const size_t count = std::min(nodes_to_kill(settings, random), nodes.size());
-    kills.push_back({*span, choose(nodes, count, random)});
+    const bool free_to_aim = settings.kill_targets.empty() && !draft.kills_lose_disks();
+    kills.push_back({*span, free_to_aim || settings.aim == kLeader ? aimed(settings, nodes, count, random)
+                                                                   : choose(nodes, count, random)});
     // The second half of the pause is for faults that may not strike into the repair.
     if (draft.kills_lose_disks())
       track.not_before(span->to + draft.repair_time() + around(settings.interval / 2, random));
@@ -55,6 +57,7 @@ Nemesis kill() {
           .draw = draw_kills,
           .why_not = why_no_kill,
           .actions = {Id::kKill},
+          .takes_aim = true,
           .kills = true};
 }
 

@@ -20,6 +20,21 @@ void draw_bad_network(Draft& draft) {
   }
 }
 
+// The links from some nodes to all others, and perhaps back.
+std::vector<Cut> draw_links(const Nodes& nodes, Random& random) {
+  const Nodes order = shuffled(nodes, random);
+  const size_t senders = 1 + random.below(order.size() - 1);
+  const bool both_ways = random.chance(50);
+  std::vector<Cut> links;
+  for (size_t i = 0; i < senders; ++i) {
+    for (size_t j = senders; j < order.size(); ++j) {
+      links.push_back({order[i], order[j]});
+      if (both_ways) links.push_back({order[j], order[i]});
+    }
+  }
+  return links;
+}
+
 void draw_slow_links(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("slow-links", settings.seed);
@@ -29,18 +44,39 @@ void draw_slow_links(Draft& draft) {
     FaultEvent slow = event_of(span->from, Id::kSlowLinks);
     // Long enough that a coordinator turns to other nodes, too short for a node to be taken for dead.
     slow.delay = Millis(between(1, 8, random) * 40);
-    const Nodes order = shuffled(settings.nodes, random);
-    const size_t slowed = 1 + random.below(order.size() - 1);
-    const bool both_ways = random.chance(50);
-    for (size_t i = 0; i < slowed; ++i) {
-      for (size_t j = slowed; j < order.size(); ++j) {
-        slow.cuts.push_back({order[i], order[j]});
-        if (both_ways) slow.cuts.push_back({order[j], order[i]});
-      }
-    }
+    slow.cuts = draw_links(settings.nodes, random);
     draft.add(std::move(slow));
     draft.add(event_of(span->to, Id::kFastLinks));
   }
+}
+
+void draw_narrow_links(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("narrow-links", settings.seed);
+  Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
+  while (const std::optional<Span> span = track.next()) {
+    FaultEvent narrow = event_of(span->from, Id::kNarrowLinks);
+    narrow.kilobits_per_second = 64 << between(0, 4, random);
+    narrow.cuts = draw_links(settings.nodes, random);
+    draft.add(std::move(narrow));
+    draft.add(event_of(span->to, Id::kWideLinks));
+  }
+}
+
+void draw_resets(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("reset-connections", settings.seed);
+  Track track(settings, settings.interval / 4, settings.interval / 4, draft.and_nobody_left(draft.repairs()), random);
+  while (const std::optional<Span> span = track.next()) {
+    const Nodes living = without(settings.nodes, draft.deaths(), *span);
+    if (living.empty()) continue;
+    const size_t count = one_or_minority(settings.nodes.size(), random);
+    draft.add(event_of(span->from, Id::kResetConnections, aimed(settings, living, count, random)));
+  }
+}
+
+std::string why_no_links(const Settings& settings) {
+  return settings.nodes.size() < 2 ? "a fault between nodes needs 2 nodes, and there is 1" : "";
 }
 
 }  // namespace
@@ -57,6 +93,25 @@ Nemesis slow_links() {
           .what = "some directions between nodes take tens to hundreds of milliseconds longer",
           .draw = draw_slow_links,
           .actions = {Id::kSlowLinks}};
+}
+
+Nemesis narrow_links() {
+  return {.name = "narrow-links",
+          .what = "some directions between nodes carry only 64 to 1024 kbit/s",
+          .draw = draw_narrow_links,
+          .why_not = why_no_links,
+          .actions = {Id::kNarrowLinks},
+          .in_all = Nemesis::InAll::kOnRealHosts};
+}
+
+Nemesis reset_connections() {
+  return {.name = "reset-connections",
+          .what = "resets the TCP connections that one node or a minority has with the others",
+          .draw = draw_resets,
+          .why_not = why_no_links,
+          .actions = {Id::kResetConnections},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kOnRealHosts};
 }
 
 }  // namespace nemesis::faults

@@ -13,11 +13,19 @@ using workloads::Random;
 using Id = FaultEvent::Action;
 
 Partition cut_in_shape(std::string_view shape, const Nodes& nodes, Random& random) {
+  if (shape == kLeader) return {};  // the runner knows who that is
   if (shape == "isolate-one") return isolate_one(nodes);
   if (shape == "halves") return halves(nodes);
   if (shape == "majorities-ring") return majorities_ring(nodes);
   if (shape == "bridge") return bridge(nodes);
   return one_way(nodes, 1 + random.below(nodes.size() - 1));
+}
+
+std::string_view shape_for(const std::string& aim, std::string_view drawn) {
+  if (aim == kLeader) return kLeader;
+  if (aim == "one") return "isolate-one";
+  if (aim == "minority" || aim == "majority") return "halves";
+  return drawn;
 }
 
 void draw_partitions(Draft& draft) {
@@ -31,9 +39,9 @@ void draw_partitions(Draft& draft) {
     if (wanted && settings.nodes.size() >= least_nodes(shape.name)) shapes.push_back(shape.name);
   }
   while (const std::optional<Span> span = track.next()) {
-    const std::string_view shape = shapes[random.below(shapes.size())];
-    const Nodes order = shuffled(settings.nodes, random);
-    Partition partition = cut_in_shape(shape, order, random);
+    const std::string_view drawn = shapes[random.below(shapes.size())];
+    const std::string_view shape = named.empty() ? shape_for(settings.aim, drawn) : drawn;
+    Partition partition = cut_in_shape(shape, shuffled(settings.nodes, random), random);
     FaultEvent start = event_of(span->from, Id::kPartition);
     start.shape = shape;
     start.cuts = std::move(partition.cuts);
@@ -60,7 +68,8 @@ Nemesis partition() {
           .what = "cuts the network between nodes, in shapes drawn from the seed or fixed with --partition",
           .draw = draw_partitions,
           .why_not = why_no_partition,
-          .actions = {Id::kPartition}};
+          .actions = {Id::kPartition},
+          .takes_aim = true};
 }
 
 }  // namespace nemesis::faults

@@ -1,5 +1,3 @@
-#include <algorithm>
-
 #include "nemesis/draft.h"
 
 namespace nemesis::faults {
@@ -17,7 +15,7 @@ void draw_pauses(Draft& draft) {
   while (const std::optional<Span> span = track.next()) {
     const Nodes living = without(settings.nodes, draft.deaths(), *span);
     const size_t wanted = one_or_minority(settings.nodes.size(), random);
-    if (!living.empty()) pauses.push_back({*span, choose(living, std::min(wanted, living.size()), random)});
+    if (!living.empty()) pauses.push_back({*span, aimed(settings, living, wanted, random)});
   }
   draft.add(pauses, Id::kPause, Id::kResume);
 }
@@ -28,7 +26,8 @@ Nemesis pause() {
   return {.name = "pause",
           .what = "stops one node or a minority (SIGSTOP), and lets them go on",
           .draw = draw_pauses,
-          .actions = {Id::kPause}};
+          .actions = {Id::kPause},
+          .takes_aim = true};
 }
 
 }  // namespace nemesis::faults

@@ -247,8 +247,10 @@ tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const Lmdb
     return trouble(directory, fmt::format("cannot be synced: {}", mdb_strerror(rc)));
   }
 
-  return WriteAheadLog::open(directory, std::make_unique<LmdbStorage>(directory, opened->map_bytes, std::move(*lock),
-                                                                      std::move(opened->env), *tables));
+  return WriteAheadLog::open(
+      directory,
+      std::make_unique<LmdbStorage>(directory, opened->map_bytes, std::move(*lock), std::move(opened->env), *tables),
+      options.bug);
 }
 
 }  // namespace node

@@ -7,6 +7,7 @@
 #include <string>
 #include <tl/expected.hpp>
 
+#include "node/bugs.h"
 #include "node/runtime/storage.h"
 
 namespace node {
@@ -16,6 +17,7 @@ struct LmdbOptions {
   // The most that the directory can ever hold. Where the process may not reserve so much (ulimit -v), half is tried,
   // and so on down to 64 MiB.
   size_t map_bytes = size_t{64} << 30;
+  Bug bug = Bug::kNone;
 };
 
 // Error: the directory and what is wrong, for instance that another node uses it. A lock lasts as long as the storage;

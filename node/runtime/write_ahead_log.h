@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/bugs.h"
 #include "node/runtime/fd.h"
 #include "node/runtime/storage.h"
 
@@ -32,7 +33,7 @@ class LogFile {
   static constexpr size_t kBytes = size_t{8} << 20;
 
   // Makes it if it is missing.
-  static tl::expected<LogFile, std::string> open(const std::string& path);
+  static tl::expected<LogFile, std::string> open(const std::string& path, Bug bug = Bug::kNone);
 
   // The number of its last life, and all that was whole then, in order; 0: none. All that is read is on disk.
   struct Content {
@@ -58,6 +59,7 @@ class LogFile {
 
   Fd fd_;
   std::string path_;
+  Bug bug_ = Bug::kNone;
   uint64_t number_ = 0;
   size_t end_ = 0;
   size_t filled_ = 0;  // of the file
@@ -67,7 +69,8 @@ class WriteAheadLog : public Storage {
  public:
   // The files are in `directory`, which must be there.
   static tl::expected<std::unique_ptr<Storage>, std::string> open(const std::string& directory,
-                                                                  std::unique_ptr<Storage> beneath);
+                                                                  std::unique_ptr<Storage> beneath,
+                                                                  Bug bug = Bug::kNone);
   ~WriteAheadLog() override;
 
   tl::expected<void, std::string> read(const Take& take) override;

@@ -1,4 +1,5 @@
 add_subdirectory(base)
+add_subdirectory(faults)
 add_subdirectory(search/explore)
 add_subdirectory(hosts/local)
 add_subdirectory(maelstrom)

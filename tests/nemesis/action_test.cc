@@ -45,6 +45,7 @@ TEST(Nemeses, DrawExactlyTheActionsThatTheyName) {
       const auto schedule = draw_schedule({.nemeses = {std::string(nemesis.name)},
                                            .nodes = {"n1", "n2", "n3", "n4", "n5"},
                                            .seed = seed,
+                                           .custom_faults = {{"replace", true}},
                                            .spares = {"n6", "n7"}});
       ASSERT_TRUE(schedule) << schedule.error();
       for (const FaultEvent& fault : schedule->faults) drawn.insert(fault.action);

@@ -152,13 +152,15 @@ TEST(Schedule, ErrorsNameTheLineAndWhatWasExpected) {
   EXPECT_EQ(error_of("@-1s heal"), "line 1: \"@-1s\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
   EXPECT_EQ(error_of("@99999999999999999999s heal"),
             "line 1: \"@99999999999999999999s\" is no time: expected @SECONDS.MILLISECONDSs, as in @1.500s");
-  EXPECT_EQ(
-      error_of("@1s explode n1"),
-      "line 1: \"explode\" is no action: expected one of partition, heal, drop-acks, pass-acks, bad-network, "
-      "good-network, slow-links, fast-links, skew-clock, drift-clock, true-clock, slow-disk, hang-disk, fail-disk, "
-      "tear-disk, good-disk, pause, resume, kill-storage, lose-storage, restart-storage, stall-storage, lru-storage, "
-      "lazy-storage, tight-storage, good-storage, evict-storage, upgrade, kill, unplug, lose-disk, "
-      "copy-disk, old-disk, restart, kill-ackers, restart-ackers, join, leave, remove, or pNUMBER for an operation");
+  EXPECT_EQ(error_of("@1s explode n1"),
+            "line 1: \"explode\" is no action: expected one of partition, heal, drop-acks, pass-acks, bad-network, "
+            "good-network, slow-links, fast-links, narrow-links, wide-links, reset-connections, skew-clock, "
+            "drift-clock, true-clock, slow-disk, hang-disk, fail-disk, "
+            "fill-disk, tear-disk, good-disk, pause, resume, kill-storage, lose-storage, restart-storage, "
+            "stall-storage, lru-storage, "
+            "lazy-storage, tight-storage, good-storage, evict-storage, upgrade, kill, unplug, lose-disk, "
+            "copy-disk, old-disk, cut-power, flip-bit, truncate-file, begin, end, restart, kill-ackers, "
+            "restart-ackers, join, leave, remove, or pNUMBER for an operation");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1"), "line 1: cart.add: expected KEY ITEM QUANTITY");
   EXPECT_EQ(error_of("@1s p3 cart.add cart:1 milk 0"), "line 1: cart.add: expected KEY ITEM QUANTITY");
   EXPECT_EQ(error_of("@1s p3 cart.throw cart:1").substr(0, 57),

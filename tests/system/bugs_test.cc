@@ -62,6 +62,7 @@ TEST_P(PlantedBug, IsCaughtByItsCheckerAndTheCorrectNodePasses) {
   while (!caught && seed < kSeeds) {
     Ended ended = run_with(workshop, bug, true, ++seed);
     last = ended.output + ended.errors;
+    if (last.find("is not possible here") != std::string::npos) GTEST_SKIP() << last;
     nlohmann::json found = condemned(workshop);
     caught = ended.exit_code == 1 && found.contains(std::string(bug.checker));
     if (caught) {

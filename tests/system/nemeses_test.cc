@@ -120,12 +120,13 @@ TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
   const Workshop workshop;
   for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
     const std::string name = listed.at("name");
-    if (name == "none") continue;
+    if (name == "none" || name == "custom") continue;  // custom: tests/harness/faults/runs_test.py
     std::vector<std::string> flags = {"run",          "-v", "--nemesis",          name, "--storage", "redis",
                                       "--time-limit", "4s", "--nemesis-interval", "1s", "--seed",    "1"};
     if (name == "upgrade") flags.insert(flags.end(), {"--upgrade-from", NODE_PROGRAM});
     const Ended ended = workshop.run(flags);
     if (ended.errors.find("add --sim") != std::string::npos) continue;
+    if (ended.errors.find("is not possible here") != std::string::npos) continue;
     EXPECT_NE(ended.output.find(" effect"), std::string::npos) << name << ended.output << ended.errors;
     EXPECT_EQ(ended.output.find("not measured"), std::string::npos) << name << ended.output;
   }

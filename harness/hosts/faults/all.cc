@@ -8,9 +8,13 @@ namespace harness {
 RealFaultInfo process_faults();
 RealFaultInfo lost_disk_faults();
 RealFaultInfo firewall_faults();
+RealFaultInfo bad_link_faults();
+RealFaultInfo bad_disk_faults();
+RealFaultInfo damage_faults();
 
 const std::vector<RealFaultInfo>& all_real_faults() {
-  static const std::vector<RealFaultInfo> all = {process_faults(), lost_disk_faults(), firewall_faults()};
+  static const std::vector<RealFaultInfo> all = {process_faults(),  lost_disk_faults(), firewall_faults(),
+                                                 bad_link_faults(), bad_disk_faults(),  damage_faults()};
   return all;
 }
 

@@ -28,6 +28,8 @@ class RealFault {
   virtual Status prepare(Action /*action*/) { return {}; }
   // Called before each start of a node or storage server, and may change the command.
   virtual Status before_start(const std::string& /*process*/, std::vector<std::string>& /*argv*/) { return {}; }
+  // Called once when the cluster is ready, before the first fault.
+  virtual void before_faults() {}
   virtual nemesis::Applied apply(const nemesis::FaultEvent& event) = 0;
   // Ends what would keep nodes from stopping in good order.
   virtual void before_stop() {}

@@ -165,6 +165,8 @@ std::string_view why_not_shown(node::Bug bug) {
       return "every node is a home of the one key, and forwards nothing";
     case Bug::kServeUnsynced:
       return "a second crash shows it, and there is one";
+    case Bug::kSkipSync:
+      return "only real nodes write a log";
     case Bug::kTrustAnyRedis:
     case Bug::kNoWriteBack:
     case Bug::kSecondImage:

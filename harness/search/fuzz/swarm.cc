@@ -156,6 +156,7 @@ void draw_redis(RunSettings& s, const System& system, Random& random) {
 std::vector<std::string> simulated_nemeses() {
   std::vector<std::string> names;
   for (const auto& info : nemesis::all_nemeses()) {
+    if (info.in_all != nemesis::Nemesis::InAll::kAlways) continue;
     if (info.name != "none" && !info.needs_storage_server && !info.needs_old_program) names.emplace_back(info.name);
   }
   return names;

@@ -79,6 +79,8 @@ const std::vector<BugInfo>& all_bugs() {
       {"serve-unsynced", "a restarted node serves what a killed one had written, and does not sync it first", "cart",
        "--sim --workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis kill --kill all --sim-sync "
        "50ms-200ms --time-limit 30s --nemesis-interval 400ms"},
+      {"skip-sync", "a real node never syncs its log: it survives a kill, but not a power loss", "counter",
+       "--workload counter --nodes 3 --nemesis power-loss --aim all --time-limit 3s"},
       {"trust-any-redis", "a node stores in a Redis whose settings let it evict, or leave out syncs", "crashes",
        kOnBadRedis},
       {"no-write-back", "a node does not write back what its Redis has lost", "crashes", kOnBadRedis},

@@ -56,6 +56,10 @@ Traits traits_of(const TargetFile& target) {
                 .stops_within = seconds(target.stop_seconds),
                 // A linearizable store needs it too: a write without an answer may take effect between two final reads.
                 .settles_within = seconds(target.settle_seconds)};
+  for (const auto& [name, fault] : target.faults) traits.custom_faults.push_back({name, fault.node != "running"});
+  traits.has_leader = !target.leader.empty();
+  traits.elects_within = target.election;
+  traits.log_findings = target.log_findings;
   if (target.survives_kill) traits.capabilities.push_back(Capability::kRestart);
   if (!target.linearizable) traits.capabilities.push_back(Capability::kSloppy);
   ClusterSettings& settings = traits.settings;
@@ -76,15 +80,24 @@ class ProgramTarget : public System {
 
   Launch launch(const ClusterSettings& /*settings*/, const std::vector<Host>& hosts, size_t index) const override {
     const Placeholders known = placeholders(target_, hosts, index);
-    return {.node = as_user(*fill_in(target_.node, known)),
-            .sidecar = as_user(*fill_in(target_.sidecar, known)),
-            .ready = *fill_in(target_.ready, known),
-            .initialise = *fill_in(target_.initialise, known)};
+    const auto filled = [&known](const Words& words) { return *fill_in(words, known); };
+    Launch launch{.node = on_host(filled(target_.node), filled(target_.environment)),
+                  .sidecar = on_host(filled(target_.sidecar), filled(target_.environment)),
+                  .ready = filled(target_.ready),
+                  .initialise = filled(target_.initialise),
+                  .is_leader = filled(target_.leader)};
+    for (const auto& [name, fault] : target_.faults) {
+      Words restart = filled(fault.restart_with);
+      if (!restart.empty()) restart.insert(restart.begin(), launch.node.begin(), launch.node.end());
+      launch.faults[name] = {filled(fault.begin), filled(fault.end), fault.node == "wiped", std::move(restart)};
+    }
+    return launch;
   }
 
   static Placeholders placeholders(const TargetFile& target, const std::vector<Host>& hosts, size_t index) {
     const Host& own = hosts[index];
     Placeholders known = {{{"name", own.name},
+                           {"number", std::to_string(index + 1)},
                            {"ip", own.ip},
                            {"port", std::to_string(own.port)},
                            {"data", own.directory.string()},
@@ -116,9 +129,14 @@ class ProgramTarget : public System {
   }
 
  private:
-  Words as_user(Words command) const {
-    if (!command.empty()) command.insert(command.begin(), become_.begin(), become_.end());
-    return command;
+  // The command with its environment, and as the target's user.
+  Words on_host(const Words& command, const Words& environment) const {
+    if (command.empty()) return {};
+    Words words = become_;
+    if (!environment.empty()) words.emplace_back("/usr/bin/env");
+    words.insert(words.end(), environment.begin(), environment.end());
+    words.insert(words.end(), command.begin(), command.end());
+    return words;
   }
 
   const TargetFile target_;
@@ -137,11 +155,21 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
   const Placeholders host = ProgramTarget::placeholders(*target, {Host{}}, 0);
   const Placeholders folder = {{host.values.back()}};
   const Placeholders client = client_placeholders(*target, target->timeout);
-  for (const auto& [section, command] : {std::pair("node", &target->node), std::pair("sidecar", &target->sidecar),
-                                         std::pair("initialise", &target->initialise),
-                                         std::pair("ready", &target->ready), std::pair("client", &target->client)}) {
+  std::vector<std::pair<std::string, Words*>> commands = {{"node.command", &target->node},
+                                                          {"sidecar.command", &target->sidecar},
+                                                          {"initialise.command", &target->initialise},
+                                                          {"ready.command", &target->ready},
+                                                          {"leader.command", &target->leader},
+                                                          {"client.command", &target->client}};
+  for (auto& [name, fault] : target->faults) {
+    commands.emplace_back(fmt::format("fault.{}.begin", name), &fault.begin);
+    commands.emplace_back(fmt::format("fault.{}.end", name), &fault.end);
+    if (auto filled = fill_in(fault.restart_with, host); !filled)
+      return bad(fmt::format("fault.{}.restart_with", name), filled.error());
+  }
+  if (auto filled = fill_in(target->environment, host); !filled) return bad("environment", filled.error());
+  for (const auto& [field, command] : commands) {
     if (command->empty()) continue;
-    const std::string field = fmt::format("{}.command", section);
     const bool is_client = command == &target->client;
     if (auto filled = fill_in(*command, is_client ? client : host); !filled) return bad(field, filled.error());
     const auto name = fill_in({command->front()}, folder);

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 
 #include "checkers/transactions/models.h"
@@ -56,6 +57,66 @@ std::string read_command(Fields& top, std::string_view name, Words& command, Tar
   Fields fields(*section, fmt::format("{}.", name));
   fields.words("command", command);
   if (fields.has("command")) target.lines[fmt::format("{}.command", name)] = fields.line_of("command");
+  return fields.error();
+}
+
+std::string read_leader(Fields& top, TargetFile& target) {
+  const toml::table* section = top.section("leader");
+  if (section == nullptr) return top.error_so_far();
+  Fields fields(*section, "leader.");
+  fields.words("command", target.leader);
+  fields.seconds("election_seconds", std::chrono::milliseconds(10), std::chrono::hours(1), target.election);
+  if (std::string error = fields.error(); !error.empty()) return error;
+  if (target.leader.empty()) return "[leader] command is missing: it succeeds for the node that is the leader";
+  target.lines["leader.command"] = fields.line_of("command");
+  return "";
+}
+
+std::string read_fault(const std::string& name, const toml::table& section, TargetFile& target) {
+  TargetFault& fault = target.faults[name];
+  Fields fields(section, fmt::format("fault.{}.", name));
+  fields.one_of("node", {"running", "killed", "wiped"}, fault.node);
+  for (const auto& [field, words] : {std::pair("begin", &fault.begin), std::pair("end", &fault.end),
+                                     std::pair("restart_with", &fault.restart_with)}) {
+    fields.words(field, *words);
+    if (fields.has(field)) target.lines[fmt::format("fault.{}.{}", name, field)] = fields.line_of(field);
+  }
+  if (std::string error = fields.error(); !error.empty()) return error;
+  return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: the command that begins the fault", name) : "";
+}
+
+// Names stand in schedules and in comma lists.
+bool is_plain_name(std::string_view name) {
+  const auto is_plain = [](unsigned char letter) {
+    return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
+  };
+  return !name.empty() && std::all_of(name.begin(), name.end(), is_plain);
+}
+
+std::string read_faults(Fields& top, TargetFile& target) {
+  const toml::table* section = top.section("fault");
+  if (section == nullptr) return top.error_so_far();
+  Fields faults(*section, "fault.");
+  for (const auto& [key, value] : *section) {
+    const toml::table* fault = faults.section(key.str());
+    if (!is_plain_name(key.str())) faults.refuse(key.str(), "a name has only letters, digits, - and _");
+    if (!faults.error_so_far().empty()) return faults.error_so_far();
+    if (std::string error = read_fault(std::string(key.str()), *fault, target); !error.empty()) return error;
+  }
+  return faults.error();
+}
+
+std::string read_environment(Fields& top, TargetFile& target) {
+  const toml::table* section = top.section("environment");
+  if (section == nullptr) return top.error_so_far();
+  Fields fields(*section, "environment.");
+  for (const auto& [key, value] : *section) {
+    std::string text;
+    fields.text(key.str(), text);
+    if (!is_plain_name(key.str()) || key.str().front() == '-') fields.refuse(key.str(), "it is no name of a variable");
+    target.environment.push_back(fmt::format("{}={}", key.str(), text));
+  }
+  target.lines["environment"] = top.line_of("environment");
   return fields.error();
 }
 
@@ -187,9 +248,13 @@ std::string read(const toml::table& table, TargetFile& target) {
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);
   top.number("memory_mb", 0, kMostMemoryMb, target.memory_mb);
+  top.words("log_findings", target.log_findings);
+  if (std::count(target.log_findings.begin(), target.log_findings.end(), "") > 0)
+    top.refuse("log_findings", "an empty text is in every line");
   top.text("user", target.user);
   if (top.has("user")) target.lines["user"] = top.line_of("user");
-  for (const std::string_view section : {"needs", "node", "sidecar", "initialise", "ready", "client"})
+  for (const std::string_view section :
+       {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault", "environment"})
     top.may_have(section);
   if (std::string error = top.error(); !error.empty()) return error;  // what follows from it would confuse
   if (std::string error = read_needs(top, target.file.parent_path()); !error.empty()) return error;
@@ -197,7 +262,9 @@ std::string read(const toml::table& table, TargetFile& target) {
                                       std::pair("initialise", &target.initialise), std::pair("ready", &target.ready)}) {
     if (std::string error = read_command(top, name, *command, target); !error.empty()) return error;
   }
-  if (std::string error = read_client(top, target); !error.empty()) return error;
+  for (const auto read_section : {read_client, read_leader, read_faults, read_environment}) {
+    if (std::string error = read_section(top, target); !error.empty()) return error;
+  }
   if (std::string error = top.error(); !error.empty()) return error;
   // Of transactions on one register each, strict serializability asks the same.
   const std::string strictest(name_of(checkers::transactions::Model{}));

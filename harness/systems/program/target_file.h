@@ -13,6 +13,14 @@
 
 namespace harness {
 
+// A section [fault.NAME].
+struct TargetFault {
+  std::string node = "running";  // or "killed", "wiped": from before `begin` until after `end`
+  std::vector<std::string> begin;
+  std::vector<std::string> end;
+  std::vector<std::string> restart_with;  // further arguments of the node after `end`
+};
+
 struct TargetFile {
   std::string name;  // in reports; the file's own unless it says another
   std::filesystem::path file;
@@ -32,10 +40,15 @@ struct TargetFile {
   std::vector<std::string> sidecar;     // a second program on every host
   std::vector<std::string> initialise;  // makes a cluster of the nodes once they run
   std::vector<std::string> ready;       // succeeds once a node is
+  std::vector<std::string> leader;      // succeeds if a node is the leader
   std::vector<std::string> client;
-  std::chrono::milliseconds timeout{1000};  // that a client has for an operation
-  Requests requests;                        // for a store that speaks a protocol which the harness knows
-  std::map<std::string, int> lines;         // of "node.command" and the like, and of "user"; for who finds them wrong
+  std::chrono::milliseconds election{0};      // from the loss of a leader until there is a new one; 0: unknown
+  std::map<std::string, TargetFault> faults;  // by name
+  std::vector<std::string> environment;       // of nodes and sidecars: "NAME=value", with placeholders
+  std::vector<std::string> log_findings;      // a line of a log that contains one of these is a violation
+  std::chrono::milliseconds timeout{1000};    // that a client has for an operation
+  Requests requests;                          // for a store that speaks a protocol which the harness knows
+  std::map<std::string, int> lines;           // of "node.command" and the like, and of "user"; for who finds them wrong
 };
 
 // The error names the file, the line and the field, and what was expected. What the file says it needs is there.

@@ -80,7 +80,9 @@ TEST(PossibleNemeses, AreAllThatFitTogether) {
         const bool in = std::find(possible.begin(), possible.end(), name) != possible.end();
         std::vector<std::string> more = possible;
         more.push_back(name);
-        EXPECT_TRUE(in || !fits(more)) << target << " could have " << name << " too";
+        const bool always = info.in_all == nemesis::Nemesis::InAll::kAlways;
+        EXPECT_TRUE(!in || always || (!settings.sim && info.in_all != nemesis::Nemesis::InAll::kNever)) << name;
+        EXPECT_TRUE(in || !always || !fits(more)) << target << " could have " << name << " too";
         EXPECT_TRUE(in || (name != "kill" && name != "pause")) << target << ' ' << name;
         EXPECT_TRUE(in == settings.sim || name != "clock") << target;
       }
@@ -93,7 +95,7 @@ TEST_F(SettingsTest, UnknownNamesAreRefusedWithThoseThatThereAre) {
   EXPECT_EQ(error(),
             "unknown nemesis \"meteor\": there are none, partition, kill, pause, lose-disk, drop-acks, kill-ackers, "
             "membership, change-at-ack, kill-storage, lose-many-disks, bad-network, slow-links, clock, disk, old-disk, "
-            "upgrade, bad-storage");
+            "upgrade, bad-storage, power-loss, full-disk, damaged-files, narrow-links, reset-connections, custom");
   settings_.nemeses = {"none"};
   settings_.workload = "cartt";
   EXPECT_EQ(error(),
@@ -280,8 +282,8 @@ TEST_F(SettingsTest, FaultsThatOnlyASimulatedWorldCanHaveNeedOne) {
   settings_.nemeses = {"clock"};
   EXPECT_EQ(error(), "nemesis clock: only simulated hosts can do skew-clock: add --sim");
   settings_.nemeses = {"none"};
-  settings_.schedule = *nemesis::parse_schedule("@1s fail-disk n1");
-  EXPECT_EQ(error(), "schedule: \"@1.000s fail-disk n1\": only simulated hosts can do fail-disk: add --sim");
+  settings_.schedule = *nemesis::parse_schedule("@1s unplug n1");
+  EXPECT_EQ(error(), "schedule: \"@1.000s unplug n1\": only simulated hosts can do unplug: add --sim");
 }
 
 TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {

@@ -1,6 +1,7 @@
 // Each fault records its measured effect (docs/files.md, Faults).
 #include <gtest/gtest.h>
 
+#include "harness/hosts/kind.h"
 #include "harness/search/fuzz/play.h"
 #include "harness/systems/dynamo/dynamo.h"
 
@@ -38,6 +39,7 @@ checkers::Value measured_of(const std::string& lines, const std::string& storage
 TEST(MeasuredFaults, NoNemesisLeavesAFaultWithoutAMeasurement) {
   for (const nemesis::Nemesis& each : nemesis::all_nemeses()) {
     if (each.name == "none" || each.needs_old_program) continue;  // upgrade: tests/system/nemeses_test.cc
+    if (!nemesis::why_impossible(each, kSimulatedHosts.why_not).empty()) continue;
     RunSettings settings;
     settings.nemeses = {std::string(each.name)};
     if (each.needs_storage_server) settings.cluster.storage = "redis";

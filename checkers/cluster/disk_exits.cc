@@ -1,0 +1,33 @@
+#include "checkers/cluster/disk_exits.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace checkers {
+namespace {
+
+// From a failed write until the process has ended and the harness has noticed.
+constexpr Nanos kTimeToEnd = std::chrono::seconds(5);
+
+bool names_node(const Event& fault, const std::string& node) {
+  const List& nodes = fault.value["nodes"].list();
+  return std::any_of(nodes.begin(), nodes.end(), [&node](const Value& name) { return name.string() == node; });
+}
+
+}  // namespace
+
+bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults) {
+  // The storage server under a node shares its disk.
+  const std::string node = exit.node.substr(0, exit.node.rfind("-storage"));
+  bool failing = false;
+  for (const Event* fault : faults) {
+    if (fault->time > exit.time) break;
+    if (!names_node(*fault, node)) continue;
+    if (fault->f == "flip-bit" || fault->f == "truncate-file") return true;
+    if (fault->f == "fail-disk" || fault->f == "fill-disk") failing = true;
+    if (fault->f == "good-disk" && fault->time + kTimeToEnd < exit.time) failing = false;
+  }
+  return failing && exit.report.empty();  // a failed assertion is a bug all the same
+}
+
+}  // namespace checkers

@@ -1,0 +1,124 @@
+#include "harness/faults/control.h"
+
+#include <fmt/format.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <thread>
+
+#include "harness/base/random.h"
+
+namespace harness::faults {
+namespace {
+
+constexpr size_t kMaxMessageBytes = 1 << 16;
+constexpr char kSuccess = '+';  // the first byte of an answer
+constexpr char kFailure = '-';
+
+// A path may be longer than a socket's name, so the name has its hash.
+sockaddr_un socket_address(const std::string& folder) {
+  uint64_t hash = 0;
+  for (const char letter : folder) hash = sim::mix(hash ^ static_cast<unsigned char>(letter));
+  sockaddr_un address = {};
+  address.sun_family = AF_UNIX;
+  fmt::format_to(address.sun_path + 1, "harness-faults-{:016x}", hash);
+  return address;
+}
+
+Fd open_socket() { return Fd(socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0)); }
+
+bool is_own_user(const Fd& connection) {
+  ucred peer = {};
+  socklen_t size = sizeof peer;
+  return getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == geteuid();
+}
+
+// A message with room for one descriptor.
+struct Envelope {
+  explicit Envelope(std::string& text) : data{text.data(), text.size()} {
+    header.msg_iov = &data;
+    header.msg_iovlen = 1;
+    header.msg_control = control;
+    header.msg_controllen = sizeof control;
+  }
+  iovec data;
+  msghdr header = {};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))] = {};
+};
+
+bool send_text(const Fd& connection, std::string text, const Fd& attachment) {
+  Envelope envelope(text);
+  cmsghdr* rights = CMSG_FIRSTHDR(&envelope.header);
+  rights->cmsg_level = SOL_SOCKET;
+  rights->cmsg_type = SCM_RIGHTS;
+  rights->cmsg_len = CMSG_LEN(sizeof(int));
+  const int fd = attachment.get();
+  std::memcpy(CMSG_DATA(rights), &fd, sizeof fd);
+  if (!attachment) envelope.header.msg_controllen = 0;
+  return sendmsg(connection.get(), &envelope.header, MSG_NOSIGNAL) > 0;
+}
+
+// Empty if nothing came.
+std::string receive_text(const Fd& connection, Fd& attachment) {
+  std::string text(kMaxMessageBytes, '\0');
+  Envelope envelope(text);
+  const ssize_t size = recvmsg(connection.get(), &envelope.header, MSG_CMSG_CLOEXEC);
+  if (size <= 0) return "";
+  if (const cmsghdr* rights = CMSG_FIRSTHDR(&envelope.header)) {
+    int fd = -1;
+    std::memcpy(&fd, CMSG_DATA(rights), sizeof fd);
+    attachment = Fd(fd);
+  }
+  text.resize(static_cast<size_t>(size));
+  return text;
+}
+
+}  // namespace
+
+tl::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
+  Fd listener = open_socket();
+  const sockaddr_un address = socket_address(folder);
+  if (bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+      listen(listener.get(), SOMAXCONN) != 0) {
+    if (errno == EADDRINUSE) return tl::make_unexpected("another process already serves " + folder);
+    return errno_error("listening for orders");
+  }
+  return listener;
+}
+
+std::optional<Order> accept_order(const Fd& listener) {
+  Order order;
+  order.connection = Fd(accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  if (!order.connection || !is_own_user(order.connection)) return std::nullopt;
+  const timeval patience = {.tv_sec = 5, .tv_usec = 0};
+  setsockopt(order.connection.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+  order.text = receive_text(order.connection, order.attachment);
+  if (order.text.empty()) return std::nullopt;
+  return order;
+}
+
+void send_answer(const Order& order, const Answer& answer) {
+  send_text(order.connection, answer ? kSuccess + *answer : kFailure + answer.error(), {});
+}
+
+Answer send_order(const std::string& folder, const std::string& text, const Fd& attachment) {
+  const Fd connection = open_socket();
+  const sockaddr_un address = socket_address(folder);
+  const auto deadline = std::chrono::steady_clock::now() + kServerStart;
+  while (connect(connection.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    if (std::chrono::steady_clock::now() > deadline) return errno_error("no `harness-faults serve` runs for " + folder);
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  }
+  if (!is_own_user(connection)) return tl::make_unexpected("another user serves " + folder);
+  if (!send_text(connection, text, attachment)) return errno_error("sending an order");
+  Fd none;
+  const std::string answer = receive_text(connection, none);
+  if (answer.empty()) return tl::make_unexpected("the server for " + folder + " ended without an answer");
+  if (answer[0] == kFailure) return tl::make_unexpected(answer.substr(1));
+  return answer.substr(1);
+}
+
+}  // namespace harness::faults

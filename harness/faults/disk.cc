@@ -1,0 +1,118 @@
+#include "harness/faults/disk.h"
+
+#include <fuse_lowlevel.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <fstream>
+#include <utility>
+
+#include "harness/faults/mount.h"
+
+namespace harness::faults {
+namespace {
+
+// The kernel reports only the first signal that reaches a waiting thread, so held syncs are looked at this often.
+constexpr std::chrono::milliseconds kSignalCheck{10};
+
+bool is_pending(int signal, pid_t thread) {
+  std::ifstream status("/proc/" + std::to_string(thread) + "/status");
+  for (std::string line; std::getline(status, line);) {
+    if (!line.starts_with("SigPnd:") && !line.starts_with("ShdPnd:")) continue;
+    if ((std::stoull(line.substr(line.find('\t')), nullptr, 16) >> (signal - 1) & 1) != 0) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Disk::Disk(std::string folder, uint64_t seed) : folder_(std::move(folder)), random_(seed), unsynced_(folder_) {}
+
+Disk::~Disk() {
+  while (!mounts_.empty()) detach(*mounts_.back());
+}
+
+tl::expected<void, std::string> Disk::attach(Fd device) {
+  if (!device) return tl::make_unexpected(std::string("no FUSE device came with the order"));
+  auto mount = Mount::create(*this, folder_, std::move(device));
+  if (!mount) return tl::make_unexpected(mount.error());
+  mounts_.push_back(std::move(*mount));
+  return {};
+}
+
+void Disk::detach(const Mount& mount) {
+  held_.remove_if([&mount](const HeldSync& sync) {
+    if (sync.mount == &mount) fuse_reply_err(sync.request, EIO);
+    return sync.mount == &mount;
+  });
+  std::erase_if(mounts_, [&mount](const auto& other) { return other.get() == &mount; });
+}
+
+uint64_t Disk::set(const Behaviour& behaviour) {
+  behaviour_ = behaviour;
+  return std::exchange(disturbed_, 0);
+}
+
+uint64_t Disk::cut_power() {
+  while (!mounts_.empty()) detach(*mounts_.back());
+  return unsynced_.cut_power(behaviour_.tears ? &random_ : nullptr);
+}
+
+void Disk::add_descriptors(std::vector<pollfd>& descriptors) const {
+  for (const auto& mount : mounts_) descriptors.push_back({.fd = mount->fd(), .events = POLLIN, .revents = 0});
+}
+
+Clock::time_point Disk::next_deadline() const {
+  const Clock::time_point now = Clock::now();
+  if (held_.empty()) return now + std::chrono::seconds(1);
+  if (behaviour_.hung) return now + kSignalCheck;
+  return std::min(now + kSignalCheck, held_.front().since + behaviour_.sync_time);
+}
+
+void Disk::work() {
+  for (size_t i = mounts_.size(); i-- > 0;) {
+    if (mounts_[i]->serve()) continue;
+    detach(*mounts_[i]);
+    if (mounts_.empty() && behaviour_.tears) disturbed_ += cut_power();
+  }
+  held_.remove_if([this](const HeldSync& sync) { return try_to_finish(sync); });
+  unsynced_.write_back_old();
+}
+
+bool Disk::refuses_growth() {
+  if (behaviour_.full) ++disturbed_;
+  return behaviour_.full;
+}
+
+void Disk::sync(const Mount& mount, fuse_req* request, ino_t inode) {
+  if (!behaviour_.hung && behaviour_.sync_time.count() == 0) return finish(request, inode);
+  ++disturbed_;
+  held_.push_back({&mount, request, inode, Clock::now()});
+}
+
+void Disk::finish(fuse_req* request, ino_t inode) {
+  if (behaviour_.sync_error == 0) {
+    unsynced_.sync(inode);
+  } else {
+    ++disturbed_;
+  }
+  fuse_reply_err(request, behaviour_.sync_error);
+}
+
+// A thread that waits for a file system can neither die nor stop. So a kill fails its sync, and a pause completes it.
+// Other signals change nothing: no real disk answers a sync with EINTR.
+bool Disk::try_to_finish(const HeldSync& sync) {
+  const bool interrupted = fuse_req_interrupted(sync.request) != 0;
+  const pid_t thread = fuse_req_ctx(sync.request)->pid;
+  if (interrupted && is_pending(SIGKILL, thread)) {
+    fuse_reply_err(sync.request, EINTR);
+    return true;
+  }
+  const bool waited = !behaviour_.hung && Clock::now() >= sync.since + behaviour_.sync_time;
+  const bool due = waited || (interrupted && is_pending(SIGSTOP, thread));
+  if (due) finish(sync.request, sync.inode);
+  return due;
+}
+
+}  // namespace harness::faults

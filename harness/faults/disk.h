@@ -1,0 +1,76 @@
+// The disk under a node's folder: what was not synced, and how syncs behave. The node reaches it through a mount
+// (mount.h). Each start of a process gets a new mount, so that the kernel has nothing cached from before a fault.
+#pragma once
+
+#include <poll.h>
+
+#include <chrono>
+#include <cstdint>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/base/random.h"
+#include "harness/faults/unsynced.h"
+
+struct fuse_req;
+
+namespace harness::faults {
+
+class Mount;
+
+class Disk {
+ public:
+  struct Behaviour {
+    std::chrono::milliseconds sync_time{0};
+    bool hung = false;   // no sync returns
+    int sync_error = 0;  // errno of every sync
+    bool full = false;   // no file can be made or grow
+    bool tears = false;  // when the node's last process ends, the power fails and tears what was not synced
+  };
+
+  Disk(std::string folder, uint64_t seed);
+  ~Disk();
+
+  // `device` is an open /dev/fuse that was mounted over the folder, in the mount namespace of the node.
+  tl::expected<void, std::string> attach(Fd device);
+  // Returns the number of syncs and writes that were held back, failed or torn since the last call.
+  uint64_t set(const Behaviour& behaviour);
+  // Returns the number of changes that were lost. Processes that still use the folder get ENOTCONN from now on.
+  uint64_t cut_power();
+
+  // For the event loop: call work() when a descriptor is readable, and at next_deadline() at the latest.
+  void add_descriptors(std::vector<pollfd>& descriptors) const;
+  Clock::time_point next_deadline() const;
+  void work();
+
+  // For mounts.
+  Unsynced& unsynced() { return unsynced_; }
+  bool is_full() const { return behaviour_.full; }
+  bool refuses_growth();                                          // is_full(), and counts the refusal
+  void sync(const Mount& mount, fuse_req* request, ino_t inode);  // replies now or later
+
+ private:
+  struct HeldSync {
+    const Mount* mount;
+    fuse_req* request;
+    ino_t inode;
+    Clock::time_point since;
+  };
+  void finish(fuse_req* request, ino_t inode);
+  bool try_to_finish(const HeldSync& sync);
+  void detach(const Mount& mount);
+
+  const std::string folder_;
+  sim::Random random_;
+  Unsynced unsynced_;
+  Behaviour behaviour_;
+  uint64_t disturbed_ = 0;
+  std::vector<std::unique_ptr<Mount>> mounts_;
+  std::list<HeldSync> held_;
+};
+
+}  // namespace harness::faults

@@ -1,0 +1,96 @@
+// harness-faults: the faults of disks and networks for one real node. The harness starts it on each node's machine.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <charconv>
+#include <cstdio>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "harness/faults/control.h"
+#include "harness/faults/mount.h"
+#include "harness/faults/probe.h"
+#include "harness/faults/server.h"
+
+namespace harness::faults {
+namespace {
+
+constexpr int kFailed = 1;
+constexpr int kBadUsage = 254;
+
+constexpr char kHelp[] =
+    R"(Injects faults into the disk and the network of one node. `harness run` starts it where it is needed.
+
+  harness-faults serve FOLDER SEED        serves the node whose data is in FOLDER, until SIGTERM
+  harness-faults run FOLDER PROGRAM...    runs PROGRAM with the faulty disk mounted over FOLDER, for PROGRAM alone
+  harness-faults tell FOLDER ORDER...     gives the server an order, and prints a count
+  harness-faults probe disk|queue|resets  exits with 0 if this machine allows such faults; else says why not
+
+The first three need root, or the same user namespace (unshare -rn). Orders:
+
+{}
+delay, disturb and limit each replace their previous order, and count the packets that it affected. Without addresses they end it.
+)";
+
+int fail(int code, const std::string& reason) {
+  fmt::print(stderr, "harness-faults: {}\n", reason);
+  return code;
+}
+
+int exit_code_of(const tl::expected<void, std::string>& result) { return result ? 0 : fail(kFailed, result.error()); }
+
+int serve_command(const std::string& folder, const std::string& seed_text) {
+  uint64_t seed = 0;
+  const char* const end = seed_text.data() + seed_text.size();
+  const auto parsed = std::from_chars(seed_text.data(), end, seed);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return fail(kBadUsage, "the seed is not a number: " + seed_text);
+  return exit_code_of(serve(folder, seed));
+}
+
+int run_command(const std::string& folder, char** program) {
+  std::error_code ignored;
+  const std::filesystem::path here = std::filesystem::current_path(ignored);
+  const Answer attached =
+      mount_over(folder).and_then([&](const Fd& fuse) { return send_order(folder, "attach", fuse); });
+  if (!attached) return fail(kFailed, attached.error());
+  std::filesystem::current_path(here, ignored);  // it may be beneath the mount
+  execvp(program[0], program);
+  // Another machine may have the program in another folder.
+  if (errno == ENOENT) execvp(std::filesystem::path(program[0]).filename().c_str(), program);
+  return fail(127, errno_text(fmt::format("executing {}", program[0])));
+}
+
+int tell_command(const std::string& folder, const std::string& order) {
+  return exit_code_of(send_order(folder, order).map([](const std::string& answer) { fmt::print("{}\n", answer); }));
+}
+
+int dispatch(int argc, char** argv) {
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  const std::string command = words.empty() ? "" : words[0];
+  if (command == "--help" || command == "-h") {
+    fmt::print(kHelp, describe_orders());
+    return 0;
+  }
+  if (command == "probe" && words.size() == 2) {
+    if (words[1] == "disk") return exit_code_of(probe_disk());
+    if (words[1] == "queue") return exit_code_of(probe_packet_queue());
+    if (words[1] == "resets") return exit_code_of(probe_resets());
+  }
+  const bool is_known = (command == "serve" && words.size() == 3) || command == "run" || command == "tell";
+  if (!is_known || words.size() < 3) return fail(kBadUsage, "unknown command or wrong operands: see --help");
+
+  std::error_code error;
+  const std::string folder = std::filesystem::canonical(words[1], error);
+  if (error || !std::filesystem::is_directory(folder, error)) return fail(kBadUsage, words[1] + " is not a folder");
+  if (command == "serve") return serve_command(folder, words[2]);
+  if (command == "run") return run_command(folder, argv + 3);
+  return tell_command(folder, fmt::to_string(fmt::join(words.begin() + 2, words.end(), " ")));
+}
+
+}  // namespace
+}  // namespace harness::faults
+
+int main(int argc, char** argv) { return harness::faults::dispatch(argc, argv); }

@@ -1,0 +1,33 @@
+// A FUSE file system that passes every call on to the real folder beneath it, and tells the Disk of changes and syncs.
+// It works for any program, also for those that call the kernel without the C library, as Go's do.
+//
+// Not supported: extended attributes and RENAME_EXCHANGE. The kernel does not pass on sync(2), syncfs(2) and
+// sync_file_range(2), so they make nothing durable.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "harness/base/system_calls.h"
+
+namespace harness::faults {
+
+class Disk;
+
+// In the process that is to use the folder: enters a new mount namespace and mounts /dev/fuse over the folder there.
+// The mount ends with the last process of that namespace, so none is ever left behind. Returns the device.
+tl::expected<Fd, std::string> mount_over(const std::string& folder);
+
+// In the process that serves the device.
+class Mount {
+ public:
+  static tl::expected<std::unique_ptr<Mount>, std::string> create(Disk& disk, const std::string& folder, Fd device);
+  virtual ~Mount() = default;
+
+  virtual int fd() const = 0;
+  // Answers requests that are waiting. False when the mount is gone.
+  virtual bool serve() = 0;
+};
+
+}  // namespace harness::faults

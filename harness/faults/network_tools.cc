@@ -1,0 +1,80 @@
+#include "harness/faults/network_tools.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "harness/base/subprocess.h"
+
+namespace harness::faults {
+namespace {
+
+constexpr std::string_view kChain = "DYNAMOCS-QUEUE";
+
+std::string address_text(uint32_t address) {
+  char text[INET_ADDRSTRLEN] = {};
+  return inet_ntop(AF_INET, &address, text, sizeof text);
+}
+
+// Runs a program to its end, and returns what it wrote.
+tl::expected<std::string, std::string> run_tool(std::vector<std::string> argv, const std::string& input = "") {
+  const std::string name = argv[0];
+  argv[0] = find_program(name);
+  if (argv[0].empty()) return tl::make_unexpected(name + " is not installed");
+  const Fd in(memfd_create("input", MFD_CLOEXEC));
+  const Fd out(memfd_create("output", MFD_CLOEXEC));
+  if (!in || !out || pwrite(in.get(), input.data(), input.size(), 0) < 0) return errno_error("running " + name);
+  auto process = Subprocess::start(argv, {.input = in.get(), .output = out.get(), .errors = out.get()});
+  if (!process) return tl::make_unexpected(process.error());
+  const Subprocess::End end = process->wait();
+  std::string output(static_cast<size_t>(lseek(out.get(), 0, SEEK_END)), '\0');
+  (void)!pread(out.get(), output.data(), output.size(), 0);
+  if (end.code == 0 && end.signal == 0) return output;
+  return tl::make_unexpected(fmt::format("{} failed: {}", name, output.substr(0, output.find('\n'))));
+}
+
+}  // namespace
+
+tl::expected<void, std::string> queue_packets_from(const Addresses& addresses) {
+  // iptables-legacy takes this lock in /run, where root of a user namespace may not create it.
+  if (access("/run", W_OK) != 0) setenv("XTABLES_LOCKFILE", "/dev/null", 0);
+  const std::string jump = fmt::format("PREROUTING ! -i lo -j {}", kChain);
+  const auto in_force = run_tool({"iptables", "-t", "mangle", "-S", "PREROUTING"});
+  if (!in_force) return tl::make_unexpected(in_force.error());
+  const bool has_jump = in_force->find(jump) != std::string::npos;
+
+  std::string rules = fmt::format("*mangle\n:{} - [0:0]\n", kChain);  // naming a chain empties it
+  if (!addresses.empty())
+    rules += fmt::format("-A {0} -p tcp --sport 22 -j RETURN\n-A {0} -p tcp --dport 22 -j RETURN\n", kChain);
+  for (const uint32_t address : addresses) {
+    rules += fmt::format("-A {} -s {} -j NFQUEUE --queue-num {} --queue-bypass\n", kChain, address_text(address),
+                         kQueueNumber);
+  }
+  if (!addresses.empty() && !has_jump) rules += fmt::format("-A {}\n", jump);
+  if (addresses.empty() && has_jump) rules += fmt::format("-D {}\n", jump);
+  if (addresses.empty()) rules += fmt::format("-X {}\n", kChain);
+  return run_tool({"iptables-restore", "--noflush"}, rules + "COMMIT\n").map([](const std::string&) {});
+}
+
+tl::expected<uint64_t, std::string> reset_connections(const Addresses& addresses) {
+  if (addresses.empty()) return 0;  // without a filter, ss would reset every connection
+  std::vector<std::string> peers;
+  for (const uint32_t address : addresses) peers.push_back("dst " + address_text(address));
+  const std::string filter = fmt::format("( {} ) and sport != :22 and dport != :22", fmt::join(peers, " or "));
+  const auto listed = run_tool({"ss", "-KHtn", "state", "established", filter});
+  if (!listed) return tl::make_unexpected(listed.error());
+  // ss exits with 0 even if the kernel refuses.
+  if (listed->find("SOCK_DESTROY") != std::string::npos) {
+    return tl::make_unexpected("ss cannot reset connections: " + listed->substr(0, listed->find('\n')));
+  }
+  return static_cast<uint64_t>(std::count(listed->begin(), listed->end(), '\n'));
+}
+
+}  // namespace harness::faults

@@ -1,0 +1,22 @@
+// What iptables and ss do for the faults of the network. Both spare ssh (port 22), over which a host may be driven.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <tl/expected.hpp>
+
+namespace harness::faults {
+
+using Addresses = std::set<uint32_t>;  // IPv4, in network byte order
+
+inline constexpr uint16_t kQueueNumber = 7379;
+
+// From now on the packets that exactly these addresses send to this machine go to the queue kQueueNumber. The rules
+// stand in a chain of their own, which is removed when there are no addresses; no other rule is touched.
+tl::expected<void, std::string> queue_packets_from(const Addresses& addresses);
+
+// Resets this machine's TCP connections with these addresses, idle ones too, and returns their number.
+tl::expected<uint64_t, std::string> reset_connections(const Addresses& addresses);
+
+}  // namespace harness::faults

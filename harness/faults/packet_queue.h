@@ -1,0 +1,84 @@
+// Delays, drops and duplicates the packets that arrive at this machine from other nodes. An iptables rule hands them to
+// this process (NFQUEUE), which works without netem and without root outside a user namespace.
+//
+// The rule stands in the table mangle, so a packet that is accepted here still meets the rules of a partition. It has
+// --queue-bypass, so packets pass untouched once this process is gone.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <tl/expected.hpp>
+
+#include "harness/base/random.h"
+#include "harness/base/system_calls.h"
+#include "harness/faults/network_tools.h"
+
+struct nfq_handle;
+struct nfq_q_handle;
+
+namespace harness::faults {
+
+// What happens to the packets from some addresses.
+struct Impairment {
+  Addresses from;
+  std::chrono::microseconds delay{0};
+  std::chrono::microseconds jitter{0};  // a further delay between 0 and this
+  bool reorders = false;                // else no packet overtakes an earlier one from its address
+  uint64_t lost_percent = 0;
+  uint64_t doubled_percent = 0;
+  uint64_t kilobits_per_second = 0;  // from each address; 0: no limit
+};
+
+class PacketQueue {
+ public:
+  using Clock = std::chrono::steady_clock;
+  // A link of limited bandwidth drops packets that would wait longer.
+  static constexpr std::chrono::milliseconds kMaxBacklog{500};
+
+  static tl::expected<std::unique_ptr<PacketQueue>, std::string> create(uint64_t seed);
+  ~PacketQueue();
+
+  // Replaces the impairment of this name; one without addresses ends it. Impairments of different names add up. Returns
+  // the number of packets that the replaced one has affected. When the last one ends, all held packets are delivered.
+  tl::expected<uint64_t, std::string> set(const std::string& name, const Impairment& impairment);
+
+  // For the event loop: call work() when fd() is readable, and at next_deadline() at the latest.
+  int fd() const;
+  Clock::time_point next_deadline() const { return held_.empty() ? Clock::time_point::max() : held_.begin()->first; }
+  void work();
+
+ private:
+  struct Active {
+    Impairment impairment;
+    uint64_t affected = 0;
+  };
+  struct Link {
+    Clock::time_point busy_until;  // with the packets that wait for its bandwidth
+    Clock::time_point last_delivery;
+  };
+  struct Held {
+    uint32_t id = 0;
+    std::string copy;  // of a packet that arrives twice
+  };
+
+  explicit PacketQueue(uint64_t seed) : random_(seed) {}
+  tl::expected<void, std::string> open();
+  void receive();
+  void take(uint32_t id, std::string_view packet);
+  void deliver_until(Clock::time_point time);
+
+  sim::Random random_;
+  nfq_handle* handle_ = nullptr;
+  nfq_q_handle* queue_ = nullptr;
+  Fd raw_socket_;  // sends duplicates
+  std::map<std::string, Active> active_;
+  Addresses queued_;  // by the rules that are in force
+  std::map<uint32_t, Link> links_;
+  std::multimap<Clock::time_point, Held> held_;
+};
+
+}  // namespace harness::faults

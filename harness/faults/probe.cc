@@ -1,0 +1,65 @@
+#include "harness/faults/probe.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <net/if.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <fstream>
+
+#include "harness/faults/mount.h"
+#include "harness/faults/packet_queue.h"
+
+namespace harness::faults {
+namespace {
+
+using Probed = tl::expected<void, std::string>;
+
+// An ordinary user becomes root of a user namespace first, as in a run.
+Probed enter_own_network() {
+  const uid_t user = geteuid();
+  const gid_t group = getegid();
+  if (user == 0 && unshare(CLONE_NEWNET) == 0) return {};
+  if (unshare(CLONE_NEWUSER | CLONE_NEWNET) != 0) return errno_error("making namespaces");
+  std::ofstream("/proc/self/setgroups") << "deny";
+  std::ofstream("/proc/self/uid_map") << fmt::format("0 {} 1", user);
+  std::ofstream("/proc/self/gid_map") << fmt::format("0 {} 1", group);
+  return {};
+}
+
+Probed reset_own_connection() {
+  const Fd listener(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const Fd client(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  ifreq loopback = {};
+  fmt::format_to(loopback.ifr_name, "lo");
+  loopback.ifr_flags = IFF_UP;
+  const sockaddr_in address = {AF_INET, htons(1024), {htonl(INADDR_LOOPBACK)}, {}};
+  const auto* where = reinterpret_cast<const sockaddr*>(&address);
+  if (ioctl(listener.get(), SIOCSIFFLAGS, &loopback) != 0 || bind(listener.get(), where, sizeof address) != 0 ||
+      listen(listener.get(), 1) != 0 || connect(client.get(), where, sizeof address) != 0) {
+    return errno_error("connecting over the loopback device");
+  }
+  const auto count = reset_connections({address.sin_addr.s_addr});
+  if (!count) return tl::make_unexpected(count.error());
+  if (*count > 0) return {};
+  return tl::make_unexpected(std::string("this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY)"));
+}
+
+}  // namespace
+
+Probed probe_disk() {
+  return enter_own_network().and_then([] { return mount_over("/dev"); }).map([](const Fd&) {});
+}
+
+Probed probe_packet_queue() {
+  return enter_own_network().and_then([] { return PacketQueue::create(0); }).and_then([](const auto&) {
+    return queue_packets_from({htonl(INADDR_LOOPBACK)});
+  });
+}
+
+Probed probe_resets() { return enter_own_network().and_then(reset_own_connection); }
+
+}  // namespace harness::faults

@@ -1,0 +1,15 @@
+// Finds out whether this machine allows a kind of fault, by trying it in new namespaces. The calling process must have
+// one thread, and stays in those namespaces.
+#pragma once
+
+#include <string>
+#include <tl/expected.hpp>
+
+namespace harness::faults {
+
+// The error says what is missing.
+tl::expected<void, std::string> probe_disk();
+tl::expected<void, std::string> probe_packet_queue();
+tl::expected<void, std::string> probe_resets();
+
+}  // namespace harness::faults

@@ -1,0 +1,213 @@
+#include "harness/faults/server.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <iterator>
+#include <memory>
+#include <sstream>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/faults/control.h"
+#include "harness/faults/damage.h"
+#include "harness/faults/disk.h"
+#include "harness/faults/packet_queue.h"
+
+namespace harness::faults {
+namespace {
+
+using std::chrono::milliseconds;
+
+struct Engines {
+  uint64_t seed;
+  Disk disk;
+  Damage damage;
+  std::unique_ptr<PacketQueue> queue;  // made by the first order that needs it
+};
+
+struct Operands {
+  std::vector<uint64_t> numbers;
+  Addresses addresses;
+  Fd attachment;
+};
+
+Answer count_text(uint64_t count) { return std::to_string(count); }
+
+Answer damage_text(const Answer& what) {
+  return what.map([](const std::string& words) { return words.empty() ? "0 no file holds data" : "1 " + words; });
+}
+
+Answer set_disk(Engines& engines, const Disk::Behaviour& behaviour) { return count_text(engines.disk.set(behaviour)); }
+
+Answer impair(Engines& engines, const std::string& name, const Impairment& impairment) {
+  if (!engines.queue) {
+    auto queue = PacketQueue::create(engines.seed);
+    if (!queue) return tl::make_unexpected(queue.error());
+    engines.queue = std::move(*queue);
+  }
+  return engines.queue->set(name, impairment).and_then(count_text);
+}
+
+struct OrderKind {
+  std::string_view usage;  // the name, its numbers, and ADDRESS... if it takes addresses
+  std::string_view what;
+  Answer (*carry_out)(Engines&, Operands&);
+};
+
+constexpr OrderKind kOrders[] = {
+    {"slow-disk MS", "every sync takes this long",
+     [](Engines& e, Operands& o) { return set_disk(e, {.sync_time = milliseconds(o.numbers[0])}); }},
+    {"hang-disk", "no sync returns", [](Engines& e, Operands&) { return set_disk(e, {.hung = true}); }},
+    {"fail-disk", "every sync fails with EIO", [](Engines& e, Operands&) { return set_disk(e, {.sync_error = EIO}); }},
+    {"fill-disk", "making or growing a file fails with ENOSPC",
+     [](Engines& e, Operands&) { return set_disk(e, {.full = true}); }},
+    {"tear-disk MS", "as slow-disk, and the end of the node is a power cut that tears unsynced writes",
+     [](Engines& e, Operands& o) { return set_disk(e, {.sync_time = milliseconds(o.numbers[0]), .tears = true}); }},
+    {"good-disk", "ends those five; counts the calls that they disturbed",
+     [](Engines& e, Operands&) { return set_disk(e, {}); }},
+    {"write-back", "makes everything durable",
+     [](Engines& e, Operands&) {
+       e.disk.unsynced().write_back();
+       return count_text(0);
+     }},
+    {"cut-power", "undoes and counts the changes that were not synced; kill the node first",
+     [](Engines& e, Operands&) { return count_text(e.disk.cut_power()); }},
+    {"flip-bit", "flips one bit of one file", [](Engines& e, Operands&) { return damage_text(e.damage.flip_bit()); }},
+    {"truncate-file", "cuts up to 4 KiB of data off one file",
+     [](Engines& e, Operands&) { return damage_text(e.damage.truncate_file()); }},
+    {"repair-files", "undoes those two where the node has not written since",
+     [](Engines& e, Operands&) { return count_text(e.damage.repair()); }},
+    {"delay MS JITTER_MS ADDRESS...", "packets from there are late by MS to MS + JITTER_MS, in order",
+     [](Engines& e, Operands& o) {
+       return impair(e, "delay",
+                     {.from = o.addresses, .delay = milliseconds(o.numbers[0]), .jitter = milliseconds(o.numbers[1])});
+     }},
+    {"disturb LOST DOUBLED JITTER_MS ADDRESS...", "percent of packets lost and doubled; jitter reorders them",
+     [](Engines& e, Operands& o) {
+       return impair(e, "disturb",
+                     {.from = o.addresses,
+                      .jitter = milliseconds(o.numbers[2]),
+                      .reorders = o.numbers[2] > 0,
+                      .lost_percent = o.numbers[0],
+                      .doubled_percent = o.numbers[1]});
+     }},
+    {"limit KBIT_PER_S ADDRESS...", "the bandwidth from each address",
+     [](Engines& e, Operands& o) {
+       return impair(e, "limit", {.from = o.addresses, .kilobits_per_second = o.numbers[0]});
+     }},
+    {"reset ADDRESS...", "resets and counts the TCP connections with them",
+     [](Engines&, Operands& o) { return reset_connections(o.addresses).and_then(count_text); }},
+    {"attach", "",  // sent by `harness-faults run`
+     [](Engines& e, Operands& o) {
+       return e.disk.attach(std::move(o.attachment)).map([] { return std::string("0"); });
+     }},
+};
+
+std::vector<std::string> words_of(std::string_view text) {
+  std::istringstream stream{std::string(text)};
+  return {std::istream_iterator<std::string>(stream), {}};
+}
+
+bool parse_operands(const std::vector<std::string>& usage, const std::vector<std::string>& words, Operands& operands) {
+  const bool takes_addresses = usage.back() == "ADDRESS...";
+  const size_t fixed = usage.size() - (takes_addresses ? 1 : 0);
+  if (words.size() < fixed || (!takes_addresses && words.size() > fixed)) return false;
+  for (size_t i = 1; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    uint32_t value = 0;
+    if (i < fixed) {
+      const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), value);
+      if (error != std::errc() || end != word.data() + word.size()) return false;
+      operands.numbers.push_back(value);
+    } else {
+      if (inet_pton(AF_INET, word.c_str(), &value) != 1) return false;
+      operands.addresses.insert(value);
+    }
+  }
+  return true;
+}
+
+Answer carry_out(Engines& engines, Order& order) {
+  const std::vector<std::string> words = words_of(order.text);
+  for (const OrderKind& kind : kOrders) {
+    const std::vector<std::string> usage = words_of(kind.usage);
+    if (words.empty() || usage[0] != words[0]) continue;
+    Operands operands{.numbers = {}, .addresses = {}, .attachment = std::move(order.attachment)};
+    if (parse_operands(usage, words, operands)) return kind.carry_out(engines, operands);
+    return tl::make_unexpected(fmt::format("expected \"{}\", got \"{}\"", kind.usage, order.text));
+  }
+  return tl::make_unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", order.text));
+}
+
+Fd watch_for_end() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, signal);
+  sigprocmask(SIG_BLOCK, &signals, nullptr);
+  return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
+}
+
+// Every file that a node knows is open here.
+void allow_many_files() {
+  rlimit files = {};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+}
+
+void wait_for_work(const Engines& engines, std::vector<pollfd>& descriptors) {
+  engines.disk.add_descriptors(descriptors);
+  Clock::time_point deadline = engines.disk.next_deadline();
+  if (engines.queue) {
+    descriptors.push_back({.fd = engines.queue->fd(), .events = POLLIN, .revents = 0});
+    deadline = std::min(deadline, engines.queue->next_deadline());
+  }
+  const int64_t nanoseconds = std::max<int64_t>(0, std::chrono::nanoseconds(deadline - Clock::now()).count());
+  const timespec timeout = {.tv_sec = nanoseconds / 1'000'000'000, .tv_nsec = nanoseconds % 1'000'000'000};
+  ppoll(descriptors.data(), descriptors.size(), &timeout, nullptr);
+}
+
+}  // namespace
+
+std::string describe_orders() {
+  std::string text;
+  for (const OrderKind& kind : kOrders) {
+    if (!kind.what.empty()) text += fmt::format("  {:<42} {}\n", kind.usage, kind.what);
+  }
+  return text;
+}
+
+tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed) {
+  const Fd end = watch_for_end();
+  const auto listener = listen_for_orders(folder);
+  if (!listener) return tl::make_unexpected(listener.error());
+  umask(0);  // the kernel has applied the node's
+  allow_many_files();
+  Engines engines{seed, Disk(folder, seed), Damage(folder, seed), nullptr};
+  while (true) {
+    std::vector<pollfd> descriptors = {{.fd = end.get(), .events = POLLIN, .revents = 0},
+                                       {.fd = listener->get(), .events = POLLIN, .revents = 0}};
+    wait_for_work(engines, descriptors);
+    if (descriptors[0].revents != 0) return {};
+    engines.disk.work();
+    if (engines.queue) engines.queue->work();
+    if (descriptors[1].revents == 0) continue;
+    if (auto order = accept_order(*listener)) {
+      const Answer answer = carry_out(engines, *order);
+      fmt::print(stderr, "{}: {}\n", order->text, answer ? *answer : answer.error());
+      send_answer(*order, answer);
+    }
+  }
+}
+
+}  // namespace harness::faults

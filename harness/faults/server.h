@@ -1,0 +1,16 @@
+// `harness-faults serve`: one process per node, which carries out orders and serves the disk and the packet queue.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <tl/expected.hpp>
+
+namespace harness::faults {
+
+// For --help: one line per order.
+std::string describe_orders();
+
+// Returns after SIGTERM, SIGINT or SIGHUP, when all faults are undone except damage to files.
+tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed);
+
+}  // namespace harness::faults

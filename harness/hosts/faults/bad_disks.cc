@@ -1,0 +1,78 @@
+// Power loss, and disks that are slow, hung, failing or full: nodes run on the file system of harness-faults. A run
+// without these faults does not use it.
+#include "checkers/cluster/fault_effects.h"
+#include "harness/hosts/faults/injector.h"
+#include "harness/hosts/faults/real_fault.h"
+
+namespace harness {
+namespace {
+
+constexpr char kSlowSyncMilliseconds[] = "100";
+constexpr char kTornSyncMilliseconds[] = "40";  // so that a crash meets a sync that is under way
+
+class BadDiskFaults : public RealFault {
+ public:
+  explicit BadDiskFaults(RealHosts& hosts) : hosts_(hosts) {}
+
+  Status prepare(Action /*action*/) override {
+    if (mounted_) return {};
+    const Status possible = probe_injectors(hosts_, "disk").and_then([this] { return start_injectors(hosts_); });
+    if (!possible) return possible;
+    // The probe may have made a user namespace, which these hosts may lack.
+    const RealHosts::Site& site = hosts_.sites().front();
+    return site.machine->run(injector_command(site, "run", {"true"})).map([this](auto&&) { mounted_ = true; });
+  }
+
+  Status before_start(const std::string& process, std::vector<std::string>& argv) override {
+    if (mounted_) argv = injector_command(hosts_.site_of(process), "run", argv);
+    return {};
+  }
+
+  // Many stores do not sync what they write at their first start, and would never start again without it.
+  void before_faults() override { tell_all("write-back"); }
+  void before_stop() override { tell_all("good-disk"); }
+
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override {
+    if (!mounted_) {
+      if (event.action == Action::kGoodDisk) return nemesis::Measurements();
+      return tl::unexpected(std::string("the nodes were not started on a faulty disk: name a nemesis of disks"));
+    }
+    if (event.action == Action::kCutPower) return cut_power(event.nodes);
+    Machine::Words order = {std::string(nemesis::to_string(event.action))};
+    if (event.action == Action::kSlowDisk) order.emplace_back(kSlowSyncMilliseconds);
+    if (event.action == Action::kTearDisk) order.emplace_back(kTornSyncMilliseconds);
+    const auto disturbed = tell_injectors(hosts_, event.nodes, order);
+    if (!disturbed) return tl::unexpected(disturbed.error());
+    if (event.action != Action::kGoodDisk) return nemesis::Measurements();
+    return nemesis::Measurements{{std::string(checkers::kDisturbedWrites), *disturbed}};
+  }
+
+ private:
+  void tell_all(const std::string& order) {
+    if (mounted_) (void)tell_injectors(hosts_, all_nodes(hosts_), Machine::Words{order});
+  }
+
+  nemesis::Applied cut_power(const std::vector<std::string>& nodes) {
+    const auto killed = hosts_.kill(with_storage_servers(nodes));
+    if (!killed) return tl::unexpected(killed.error());
+    return tell_injectors(hosts_, nodes, Machine::Words{"cut-power"}).map([&killed](uint64_t lost) {
+      return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
+                                   {std::string(checkers::kUnsyncedChanges), lost}};
+    });
+  }
+
+  RealHosts& hosts_;
+  bool mounted_ = false;  // nodes start on the faulty disk
+};
+
+}  // namespace
+
+RealFaultInfo bad_disk_faults() {
+  using Action = RealFault::Action;
+  return {{Action::kSlowDisk, Action::kHangDisk, Action::kFailDisk, Action::kFillDisk, Action::kTearDisk,
+           Action::kGoodDisk, Action::kCutPower},
+          make_real_fault<BadDiskFaults>,
+          /*needs_root=*/true};
+}
+
+}  // namespace harness

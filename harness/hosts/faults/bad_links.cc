@@ -1,0 +1,98 @@
+// Delay, loss, duplicates, little bandwidth and resets between nodes. harness-faults applies them to the packets that
+// arrive at each node.
+#include <algorithm>
+#include <functional>
+
+#include "checkers/cluster/fault_effects.h"
+#include "harness/hosts/faults/injector.h"
+#include "harness/hosts/faults/real_fault.h"
+
+namespace harness {
+namespace {
+
+constexpr int kDisorderMilliseconds = 2;  // the spread of latencies in the simulated network
+
+class BadLinkFaults : public RealFault {
+ public:
+  explicit BadLinkFaults(RealHosts& hosts) : hosts_(hosts) {}
+
+  // Hosts without a firewall have no network of their own, and their rules would be the whole machine's.
+  std::string why_not(Action /*action*/) const override {
+    for (const RealHosts::Site& site : hosts_.sites()) {
+      if (!site.firewall) return site.why_no_firewall;
+    }
+    return "";
+  }
+
+  Status prepare(Action action) override {
+    const bool ends_a_fault = nemesis::info(action).effect == checkers::Effect::kFast;
+    if (ends_a_fault) return {};
+    return probe_injectors(hosts_, action == Action::kResetConnections ? "resets" : "queue").and_then([this] {
+      return start_injectors(hosts_);
+    });
+  }
+
+  nemesis::Applied apply(const nemesis::FaultEvent& event) override {
+    if (const Status started = start_injectors(hosts_); !started) return tl::unexpected(started.error());
+    const auto on_link = [&event](const nemesis::Cut& link) {
+      return std::find(event.cuts.begin(), event.cuts.end(), link) != event.cuts.end();
+    };
+    const auto everywhere = [](const nemesis::Cut&) { return true; };
+    const int jitter = event.disordered ? kDisorderMilliseconds : 0;
+    switch (event.action) {
+      case Action::kBadNetwork:
+        return begun(
+            tell(all_nodes(hosts_), "disturb", {event.lost_percent, event.doubled_percent, jitter}, everywhere));
+      case Action::kGoodNetwork:
+        return measured(checkers::kDisturbedMessages, tell(all_nodes(hosts_), "disturb", {0, 0, 0}, on_link));
+      case Action::kSlowLinks:
+        return begun(tell(all_nodes(hosts_), "delay", {event.delay.count(), 0}, on_link));
+      case Action::kFastLinks:
+        return measured(checkers::kDelayedMessages, tell(all_nodes(hosts_), "delay", {0, 0}, on_link));
+      case Action::kNarrowLinks:
+        return begun(tell(all_nodes(hosts_), "limit", {event.kilobits_per_second}, on_link));
+      case Action::kWideLinks:
+        return measured(checkers::kThrottledPackets, tell(all_nodes(hosts_), "limit", {0}, on_link));
+      default:
+        return measured(checkers::kResetConnections, tell(event.nodes, "reset", {}, everywhere));
+    }
+  }
+
+ private:
+  using Count = Machine::Result<uint64_t>;
+
+  static nemesis::Applied begun(const Count& count) {
+    return count.map([](uint64_t) { return nemesis::Measurements(); });
+  }
+
+  static nemesis::Applied measured(std::string_view name, const Count& count) {
+    return count.map([name](uint64_t number) { return nemesis::Measurements{{std::string(name), number}}; });
+  }
+
+  // Each node's order ends with the addresses of the nodes whose links to it are struck.
+  Count tell(const std::vector<std::string>& nodes, const std::string& order, const std::vector<int64_t>& numbers,
+             const std::function<bool(const nemesis::Cut&)>& is_struck) const {
+    return tell_injectors(hosts_, nodes, [&](const std::string& node) {
+      Machine::Words words = {order};
+      for (const int64_t number : numbers) words.push_back(std::to_string(number));
+      for (const Host& sender : hosts_.hosts()) {
+        if (sender.name != node && is_struck({sender.name, node})) words.push_back(sender.ip);
+      }
+      return words;
+    });
+  }
+
+  RealHosts& hosts_;
+};
+
+}  // namespace
+
+RealFaultInfo bad_link_faults() {
+  using Action = RealFault::Action;
+  return {{Action::kBadNetwork, Action::kGoodNetwork, Action::kSlowLinks, Action::kFastLinks, Action::kNarrowLinks,
+           Action::kWideLinks, Action::kResetConnections},
+          make_real_fault<BadLinkFaults>,
+          /*needs_root=*/true};
+}
+
+}  // namespace harness

@@ -1,0 +1,39 @@
+// The actions `begin NAME` and `end NAME`: runs the commands of a target file's section [fault.NAME]. They run on the
+// harness's machine, and later faults wait for them.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/run/faults.h"
+#include "harness/systems/system.h"
+
+namespace harness {
+
+class CustomFaults : public FaultHandler {
+ public:
+  using Commands = std::map<std::string, std::map<std::string, CustomCommands>>;  // by node, then by fault
+
+  // A command is repeated until it succeeds, for at most `limit`.
+  CustomFaults(Faults& faults, HostsWorker& worker, Commands commands, std::chrono::milliseconds limit)
+      : faults_(faults), worker_(worker), commands_(std::move(commands)), limit_(limit) {}
+
+  bool take(const nemesis::FaultEvent& fault) override;
+  void stop() override {}
+  bool idle() const override { return running_ == 0; }
+
+ private:
+  void carry_out(nemesis::FaultEvent::Action action, const std::string& name, const std::string& node);
+
+  Faults& faults_;
+  HostsWorker& worker_;
+  const Commands commands_;
+  const std::chrono::milliseconds limit_;
+  std::set<std::pair<std::string, std::string>> begun_;  // fault and node
+  int running_ = 0;
+};
+
+}  // namespace harness

@@ -1,0 +1,53 @@
+#include <utility>
+
+#include "nemesis/draft.h"
+
+namespace nemesis::faults {
+namespace {
+
+using workloads::Random;
+using Id = FaultEvent::Action;
+
+void add_custom(Draft& draft, const CustomFault& fault, const Strike& strike) {
+  const auto add = [&](Millis at, Id action) {
+    FaultEvent event = event_of(at, action, strike.nodes);
+    if (info(action).operands == Action::Operands::kCustom) event.custom = fault.name;
+    draft.add(std::move(event));
+  };
+  if (fault.stops_node) add(strike.span.from, Id::kKill);
+  add(strike.span.from, Id::kBeginCustom);
+  add(strike.span.to, Id::kEndCustom);
+  if (fault.stops_node) add(strike.span.to, Id::kRestart);
+}
+
+// The faults take turns. A store's administration tends to fail while other faults are in force, so those keep away.
+void draw_custom(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("custom", settings.seed);
+  Track track(settings, settings.interval / 2, settings.interval / 4, draft.no_kills(), random);
+  size_t turn = random.below(settings.custom_faults.size());
+  while (const std::optional<Span> span = track.next()) {
+    const CustomFault& fault = settings.custom_faults[turn++ % settings.custom_faults.size()];
+    add_custom(draft, fault, {*span, aimed(settings, settings.nodes, 1, random)});
+    draft.reserve({span->from, span->to + settings.interval / 4});
+  }
+}
+
+std::string why_no_custom(const Settings& settings) {
+  return settings.custom_faults.empty() ? "nemesis custom needs a target file with a section [fault.NAME]" : "";
+}
+
+}  // namespace
+
+Nemesis custom() {
+  return {.name = "custom",
+          .what = "the faults that the target file defines by commands, in turn; --custom chooses some",
+          .draw = draw_custom,
+          .why_not = why_no_custom,
+          .actions = {Id::kBeginCustom, Id::kKill},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kNever,
+          .strikes_alone = true};
+}
+
+}  // namespace nemesis::faults

@@ -1,0 +1,42 @@
+#include <algorithm>
+
+#include "nemesis/draft.h"
+
+namespace nemesis::faults {
+namespace {
+
+using workloads::Random;
+using Id = FaultEvent::Action;
+
+// Damage may go unnoticed for long, so it strikes the same few nodes all through the run. A node is restarted twice: on
+// the damaged file, and, if it has refused that, on the repaired one.
+void draw_damage(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("damaged-files", settings.seed);
+  const Nodes candidates = draft.may_lose_disks();
+  const size_t count = std::min(largest_minority(settings.nodes.size()), std::max<size_t>(1, draft.most_lost_disks()));
+  const Nodes victims = aimed(settings, candidates, count, random);
+  std::vector<Span> others = draft.no_kills();
+  for (Span& other : others) other.from -= draft.repair_time();
+  Track track(settings, settings.interval / 2, settings.interval / 2, std::move(others), random);
+  while (const std::optional<Span> span = track.next()) {
+    draft.add({{*span, victims}}, random.chance(50) ? Id::kFlipBit : Id::kTruncateFile, Id::kRestart);
+    draft.add(event_of(span->from + (span->to - span->from) / 8, Id::kRestart, victims));
+    track.not_before(span->to + draft.repair_time());
+  }
+}
+
+}  // namespace
+
+Nemesis damaged_files() {
+  return {.name = "damaged-files",
+          .what = "kills a minority, flips a bit or truncates a file, and restarts it (the node may refuse to start)",
+          .draw = draw_damage,
+          .actions = {Id::kFlipBit, Id::kTruncateFile},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kNever,
+          .loses_disks = true,
+          .needs_disk = true};
+}
+
+}  // namespace nemesis::faults

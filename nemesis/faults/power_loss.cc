@@ -1,0 +1,49 @@
+#include <algorithm>
+
+#include "nemesis/draft.h"
+
+namespace nemesis::faults {
+namespace {
+
+using workloads::Random;
+using Id = FaultEvent::Action;
+
+// A cut at a random moment rarely meets a sync that is under way. So before half of the cuts, syncs are slow for this
+// long, and the cut tears what they were writing.
+constexpr Millis kTearingLead{250};
+
+void draw_power_losses(Draft& draft) {
+  const Settings& settings = draft.settings;
+  Random random = random_of("power-loss", settings.seed);
+  std::vector<Span> others = draft.no_kills();
+  for (const Strike& death : draft.deaths()) others.push_back(death.span);
+  Track track(settings, settings.interval / 3, settings.interval / 4, draft.and_nobody_left(others), random);
+  std::vector<Strike> cuts;
+  std::vector<Strike> tears;
+  while (const std::optional<Span> span = track.next()) {
+    // Replicas make up for what one node loses, so most cuts strike all nodes.
+    const size_t all = settings.nodes.size();
+    const size_t count = random.chance(70) ? all : one_or_minority(all, random);
+    cuts.push_back({*span, aimed(settings, settings.nodes, count, random)});
+    const Millis lead = std::min(kTearingLead, settings.interval / 8);
+    if (random.chance(50)) tears.push_back({{span->from - lead, span->from}, cuts.back().nodes});
+  }
+  // In this order: of two events at one moment, the cut must come before the end of the tearing.
+  draft.add(cuts, Id::kCutPower, Id::kRestart);
+  draft.add(tears, Id::kTearDisk, Id::kGoodDisk);
+}
+
+}  // namespace
+
+Nemesis power_loss() {
+  return {.name = "power-loss",
+          .what = "kills all nodes or some, and undoes or tears the writes that they have not synced",
+          .draw = draw_power_losses,
+          .actions = {Id::kCutPower, Id::kTearDisk},
+          .takes_aim = true,
+          .in_all = Nemesis::InAll::kOnRealHosts,
+          .kills = true,
+          .needs_disk = true};
+}
+
+}  // namespace nemesis::faults

@@ -1,0 +1,18 @@
+# The program harness-faults, measured from outside. Other builds may be without it.
+if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
+  return()
+endif()
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+foreach(subject Disk Damage Network)
+  string(TOLOWER ${subject} file)
+  add_test(NAME HarnessFaults.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py)
+  set_tests_properties(HarnessFaults.${subject} PROPERTIES LABELS system TIMEOUT 240 SKIP_RETURN_CODE 77
+    ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+
+foreach(subject PowerLoss DamagedFiles Network TargetFiles Long)
+  add_test(NAME RealFaults.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/runs_test.py -v ${subject})
+  set_tests_properties(RealFaults.${subject} PROPERTIES LABELS system TIMEOUT 300
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+set_tests_properties(RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200)

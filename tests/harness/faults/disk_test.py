@@ -1,0 +1,185 @@
+"""The faulty disk, as a program on it and a reader of the real folder see it."""
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+from engine import PROGRAM, ServerTest, await_that, main
+
+# Runs each line of its input, and answers with its value `result` or the name of the error.
+NODE = """
+import errno, mmap, os, sys, time
+def put(name, data, at=None, sync=False):
+    fd = os.open(name, os.O_CREAT | os.O_WRONLY)
+    os.pwrite(fd, data, os.fstat(fd).st_size if at is None else at)
+    if sync: os.fsync(fd)
+    os.close(fd)
+for line in sys.stdin:
+    result = "ok"
+    try: exec(line)
+    except OSError as error: result = errno.errorcode[error.errno]
+    print(result, flush=True)
+"""
+
+
+class Disk(ServerTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.start_node()
+
+    def start_node(self) -> None:
+        self.node = self.start(PROGRAM, "run", str(self.folder), sys.executable, "-ISc", NODE)
+
+    def begin(self, line: str) -> None:
+        assert self.node.stdin
+        print(line, file=self.node.stdin, flush=True)
+
+    def answer(self) -> str:
+        assert self.node.stdout
+        return str(self.node.stdout.readline()).strip()
+
+    def ask(self, line: str) -> str:
+        self.begin(line)
+        return self.answer()
+
+    def do(self, line: str) -> None:
+        self.assertEqual(self.ask(line), "ok")
+
+    def kill(self) -> None:
+        self.node.kill()
+        self.node.wait(30)
+
+    def cut_power(self) -> int:
+        self.kill()
+        return self.tell("cut-power")
+
+    def files(self) -> dict[str, bytes]:
+        return {str(p.relative_to(self.folder)): p.read_bytes() for p in self.folder.rglob("*") if p.is_file()}
+
+    def begin_held_sync(self, line: str) -> None:
+        self.tell("hang-disk")
+        self.begin(line)
+        await_that(lambda: self.tell("hang-disk") > 0)
+
+    def test_a_kill_loses_nothing(self) -> None:
+        self.do("put('log', b'unsynced')")
+        self.kill()
+        self.start_node()
+        self.assertEqual(self.ask("result = open('log').read()"), "unsynced")
+
+    def test_a_power_cut_loses_exactly_what_was_not_synced(self) -> None:
+        self.do("put('log', b'synced', sync=True); put('table', b'0123456789', sync=True)")
+        self.do("put('log', b' lost'); put('table', b'xx', at=2); os.truncate('table', 3); put('table', b'y' * 20)")
+        self.assertEqual(self.cut_power(), 4)
+        self.assertEqual(self.files(), {"log": b"synced", "table": b"0123456789"})
+        self.start_node()
+        self.assertEqual(self.ask("result = open('table').read()"), "0123456789")
+
+    def test_a_sync_covers_its_own_file_and_all_names(self) -> None:
+        self.do("put('other', b'lost'); put('log', b'synced', sync=True)")
+        self.cut_power()
+        self.assertEqual(self.files(), {"log": b"synced", "other": b""})
+
+    def test_a_power_cut_undoes_changes_of_folders(self) -> None:
+        self.do("os.mkdir('d'); put('d/a', b'a', sync=True); put('b', b'b', sync=True); put('c', b'c', sync=True)")
+        self.do("os.rename('b', 'c'); os.remove('d/a'); os.rmdir('d'); os.mkdir('e'); put('e/new', b'n')")
+        self.assertEqual(self.ask("result = sorted(os.listdir())"), "['c', 'e']")
+        self.assertEqual(self.ask("os.rmdir('e')"), "ENOTEMPTY")
+        self.cut_power()
+        self.assertEqual(self.files(), {"d/a": b"a", "b": b"b", "c": b"c"})
+        self.assertEqual(sorted(os.listdir(self.folder)), ["b", "c", "d"])
+
+    def test_a_disk_that_was_wiped_in_between_works(self) -> None:
+        self.do("put('old', b'x'); os.remove('old')")
+        self.kill()
+        subprocess.check_call(["find", self.folder, "-mindepth", "1", "-delete"])
+        self.start_node()
+        self.do("put('new', b'x'); os.remove('new'); put('log', b'kept', sync=True)")
+        self.cut_power()
+        self.assertEqual(os.listdir(self.folder), ["log"])
+
+    def test_mapped_memory_is_durable_after_msync_only(self) -> None:
+        self.do("put('map', bytes(4096), sync=True); m = mmap.mmap(os.open('map', os.O_RDWR), 4096)")
+        self.do("m[0:3] = b'yes'; m.flush(); m[3:5] = b'no'")
+        self.cut_power()
+        self.assertEqual(self.files()["map"].rstrip(b"\0"), b"yes")
+
+    def test_a_write_with_o_dsync_is_durable(self) -> None:
+        self.do("os.write(os.open('log', os.O_CREAT | os.O_WRONLY | os.O_DSYNC), b'kept')")
+        self.assertEqual(self.cut_power(), 0)
+        self.assertEqual(self.files(), {"log": b"kept"})
+
+    def test_write_back_makes_everything_durable(self) -> None:
+        self.do("put('log', b'kept')")
+        self.tell("write-back")
+        self.cut_power()
+        self.assertEqual(self.files(), {"log": b"kept"})
+
+    def test_a_torn_append_leaves_a_prefix_and_a_torn_overwrite_whole_sectors(self) -> None:
+        self.do("put('log', b'synced', sync=True); put('table', b'o' * 65536, sync=True)")
+        self.tell("tear-disk 0")
+        self.do("put('log', b'x' * 3000); put('table', b'n' * 65536, at=0)")
+        self.kill()
+        await_that(lambda: self.tell("tear-disk 0") > 0)
+        self.assertRegex(self.files()["log"], b"^syncedx{1,2999}$")
+        self.assertRegex(self.files()["table"], b"^(n{512})+(o{512})+$")
+
+    def test_a_slow_sync_takes_its_time(self) -> None:
+        self.tell("slow-disk 200")
+        took = self.ask("t = time.monotonic(); put('log', b'x', sync=True); result = time.monotonic() - t")
+        self.assertGreaterEqual(float(took), 0.2)
+        self.assertEqual(self.tell("good-disk"), 1)
+        self.do("put('log', b'x', sync=True)")
+        self.assertEqual(self.tell("good-disk"), 0)
+
+    def test_a_hung_sync_returns_at_the_heal(self) -> None:
+        self.begin_held_sync("put('log', b'x', sync=True)")
+        self.tell("good-disk")
+        self.assertEqual(self.answer(), "ok")
+
+    def test_a_node_dies_in_a_hung_sync_which_made_nothing_durable(self) -> None:
+        self.begin_held_sync("put('log', b'x', sync=True)")
+        self.cut_power()
+        self.assertEqual(self.files(), {})
+
+    def test_a_node_can_be_paused_in_a_hung_sync(self) -> None:
+        self.begin_held_sync("put('log', b'x', sync=True)")
+        self.node.send_signal(signal.SIGSTOP)
+        await_that(lambda: "T (stopped)" in Path(f"/proc/{self.node.pid}/status").read_text())
+
+    def test_a_failed_sync_makes_nothing_durable(self) -> None:
+        self.do("put('log', b'synced', sync=True)")
+        self.tell("fail-disk")
+        self.assertEqual(self.ask("put('log', b' lost', sync=True)"), "EIO")
+        self.assertEqual(self.tell("good-disk"), 1)
+        self.do("put('other', b'x', sync=True)")
+        self.cut_power()
+        self.assertEqual(self.files()["log"], b"synced")
+
+    def test_a_full_disk_refuses_growth_but_not_overwrites(self) -> None:
+        self.do("put('log', b'abc')")
+        self.tell("fill-disk")
+        for grows in "put('log', b'd')", "put('new', b'')", "os.mkdir('d')", "os.truncate('log', 9)":
+            self.assertEqual(self.ask(grows), "ENOSPC", grows)
+        self.assertEqual(self.ask("result = os.statvfs('.').f_bavail"), "0")
+        self.do("put('log', b'A', at=0)")
+        self.assertEqual(self.tell("good-disk"), 4)
+        self.do("put('log', b'd')")
+
+    def test_a_killed_server_leaves_no_mount_and_no_waiting_node(self) -> None:
+        self.begin_held_sync("put('log', b'x', sync=True)")
+        self.server.kill()
+        self.assertIn(self.answer(), ("ECONNABORTED", "ENOTCONN"))
+        self.assertNotIn(str(self.folder), Path("/proc/self/mounts").read_text())
+        self.assertEqual(self.files(), {"log": b"x"})
+
+    def test_wrong_orders_are_refused(self) -> None:
+        for order in "melt", "slow-disk", "slow-disk -1", "slow-disk 1 2", "delay 1 1 n1", "attach":
+            told = subprocess.run([PROGRAM, "tell", self.folder, *order.split()], capture_output=True)
+            self.assertEqual(told.returncode, 1, order)
+        self.do("put('log', b'x', sync=True)")
+
+
+if __name__ == "__main__":
+    main("disk")

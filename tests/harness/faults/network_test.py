@@ -1,0 +1,152 @@
+"""The packet queue, measured between two network namespaces. Prints what was asked and what was measured.
+
+A busy machine makes packets later, never earlier, so the upper bounds of times are generous.
+"""
+import os
+import socket
+import subprocess
+import time
+
+from engine import CLONE_NEWNET, ServerTest, libc, main
+
+HERE, PEER = "10.0.0.1", "10.0.0.2"
+
+
+def shell(commands: str) -> str:
+    return subprocess.check_output(["sh", "-ec", commands], text=True, close_fds=False)
+
+
+class Network(ServerTest):
+    def setUp(self) -> None:
+        super().setUp()
+        here = os.open("/proc/self/ns/net", os.O_RDONLY)
+        os.set_inheritable(here, True)
+        libc.unshare(CLONE_NEWNET)
+        shell(f"ip link add eth0 type veth peer name eth0 netns /proc/self/fd/{here}")
+        shell(f"ip address add {PEER}/24 dev eth0; ip link set eth0 up")
+        self.sender = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        self.caller = self.enterContext(socket.socket())
+        libc.setns(here, CLONE_NEWNET)
+        shell(f"ip address add {HERE}/24 dev eth0; ip link set eth0 up; ip link set lo up")
+        self.receiver = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
+        self.receiver.bind((HERE, 5000))
+        self.receiver.settimeout(30)
+        self.one_way()
+
+    def send(self, number: int, size: int = 8) -> None:
+        self.sender.sendto(str(number).encode().ljust(size), (HERE, 5000))
+
+    def one_way(self) -> float:
+        """Milliseconds."""
+        start = time.monotonic()
+        self.send(0)
+        self.receiver.recv(99)
+        return (time.monotonic() - start) * 1000
+
+    def exchange(self, count: int, quiet: float = 0.3) -> list[int]:
+        """Sends numbered packets, and returns those that arrive until none has for `quiet` seconds."""
+        arrived: list[int] = []
+        for number in range(count + 1):
+            if number < count:
+                self.send(number)
+            self.receiver.settimeout(0.0001 if number < count else quiet)
+            try:
+                while True:
+                    arrived.append(int(self.receiver.recv(99)))
+            except TimeoutError:
+                pass
+        self.receiver.settimeout(30)
+        return arrived
+
+    def test_delay(self) -> None:
+        for asked in 1, 50:
+            self.tell(f"delay {asked} 0 {PEER}")
+            times = sorted(self.one_way() for _ in range(9))
+            print(f"delay: asked {asked} ms, measured {times[4]:.1f} ms")
+            self.assertTrue(asked <= times[0] < asked + 25, times)
+        self.assertEqual(self.tell("delay 0 0"), 9)
+        self.assertLess(min(self.one_way() for _ in range(9)), 25)
+
+    def test_jitter_keeps_the_order(self) -> None:
+        self.tell(f"delay 10 40 {PEER}")
+        times = sorted(self.one_way() for _ in range(20))
+        print(f"jitter: asked 10 to 50 ms, measured {times[0]:.1f} to {times[-1]:.1f} ms")
+        self.assertTrue(times[0] >= 10 and times[-1] - times[0] > 20, times)
+        self.assertEqual(self.exchange(50, quiet=1), list(range(50)))
+
+    def test_loss_and_duplicates(self) -> None:
+        self.tell(f"disturb 10 5 0 {PEER}")
+        arrived = self.exchange(2000, quiet=1)
+        lost, doubled = 2000 - len(set(arrived)), len(arrived) - len(set(arrived))
+        print(f"asked 10 % lost and 5 % doubled, measured {lost / 20:.1f} and {100 * doubled / (2000 - lost):.1f} %")
+        self.assertTrue(150 < lost < 250 and 55 < doubled < 125, (lost, doubled))
+        self.assertEqual(self.tell("disturb 0 0 0"), lost + doubled)
+        self.assertEqual(self.exchange(100), list(range(100)))
+
+    def test_reordering(self) -> None:
+        self.tell(f"disturb 0 0 50 {PEER}")
+        arrived = self.exchange(50, quiet=1)
+        self.assertEqual(sorted(arrived), list(range(50)))
+        self.assertNotEqual(arrived, list(range(50)))
+
+    def test_bandwidth(self) -> None:
+        self.tell(f"limit 1000 {PEER}")
+        start = time.monotonic()
+        for number in range(50):
+            self.send(number, 1000 - 28)  # with the headers of IP and UDP: 1,000 bytes
+        for _ in range(50):
+            self.receiver.recv(2000)
+        kilobits = 50 * 8 / (time.monotonic() - start)
+        print(f"bandwidth: asked 1000 kbit/s, measured {kilobits:.0f}")
+        self.assertTrue(200 < kilobits <= 1000, kilobits)
+
+    def test_other_addresses_are_left_alone(self) -> None:
+        self.tell("disturb 100 0 0 10.0.0.3")
+        self.assertEqual(self.exchange(10), list(range(10)))
+
+    def test_a_cut_still_cuts_and_other_rules_stay(self) -> None:
+        shell(f"iptables -A INPUT -s {PEER} -j DROP; iptables -t mangle -A PREROUTING -s 10.0.0.9 -j DROP")
+        before = shell("iptables -t mangle -S")
+        self.tell(f"disturb 0 100 1 {PEER}")
+        self.assertEqual(self.exchange(10), [])
+        self.assertEqual(self.tell("disturb 0 0 0"), 10)
+        self.assertEqual(shell("iptables -t mangle -S"), before)
+
+    def test_the_heal_delivers_what_is_held(self) -> None:
+        self.tell(f"delay 600000 0 {PEER}")
+        self.assertEqual(self.exchange(3), [])
+        self.assertEqual(self.tell("delay 0 0"), 3)
+        self.assertEqual([int(self.receiver.recv(99)) for _ in range(3)], [0, 1, 2])
+
+    def test_a_killed_server_holds_nothing_back(self) -> None:
+        self.tell(f"disturb 100 0 0 {PEER}")
+        self.assertEqual(self.exchange(3), [])
+        self.server.kill()
+        self.server.wait()
+        self.assertEqual(self.exchange(3), [0, 1, 2])
+
+    def test_a_server_that_is_asked_to_end_removes_its_rules(self) -> None:
+        self.tell(f"delay 1 0 {PEER}")
+        self.server.terminate()
+        self.assertEqual(self.server.wait(), 0)
+        self.assertNotIn("DYNAMOCS", shell("iptables -t mangle -S"))
+
+    def test_ssh_is_spared(self) -> None:
+        self.tell(f"disturb 100 0 0 {PEER}")
+        self.enterContext(socket.create_server((HERE, 22)))
+        self.caller.settimeout(30)
+        self.caller.connect((HERE, 22))
+        self.assertEqual(self.tell(f"reset {PEER}"), 0)
+
+    def test_a_reset_ends_an_idle_connection(self) -> None:
+        listener = self.enterContext(socket.create_server((HERE, 5001)))
+        self.caller.connect((HERE, 5001))
+        self.enterContext(listener.accept()[0])
+        self.assertEqual(self.tell("reset") + self.tell("reset 10.0.0.3"), 0)
+        self.assertEqual(self.tell(f"reset 10.0.0.3 {PEER}"), 1)
+        self.caller.settimeout(30)
+        self.assertRaises(ConnectionResetError, self.caller.recv, 1)
+
+
+if __name__ == "__main__":
+    main("queue", "resets")

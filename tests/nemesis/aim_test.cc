@@ -1,0 +1,89 @@
+#include <gtest/gtest.h>
+
+#include <map>
+#include <set>
+
+#include "nemesis/nemesis.h"
+
+namespace nemesis {
+namespace {
+
+using Id = FaultEvent::Action;
+
+Settings five_nodes(std::vector<std::string> nemeses, uint64_t seed) {
+  return {.nemeses = std::move(nemeses),
+          .nodes = {"n1", "n2", "n3", "n4", "n5"},
+          .seed = seed,
+          .custom_faults = {{"compact", false}, {"replace", true}}};
+}
+
+std::vector<FaultEvent> faults_of(const Settings& settings) { return draw_schedule(settings).value().faults; }
+
+TEST(Aim, DecidesHowManyNodesEveryFaultStrikes) {
+  for (const Nemesis& nemesis : all_nemeses()) {
+    if (!nemesis.takes_aim || nemesis.name == "partition") continue;
+    for (const auto& [aim, count] :
+         std::map<std::string, size_t>{{"one", 1}, {"minority", 2}, {"majority", 3}, {"all", 5}}) {
+      Settings settings = five_nodes({std::string(nemesis.name)}, 1);
+      settings.aim = aim;
+      for (const FaultEvent& fault : faults_of(settings)) EXPECT_EQ(fault.nodes.size(), count) << to_line(fault);
+    }
+  }
+}
+
+TEST(Aim, AtTheLeaderIsWrittenIntoTheScheduleAndReadBack) {
+  for (const Nemesis& nemesis : all_nemeses()) {
+    if (!nemesis.takes_aim) continue;
+    Settings settings = five_nodes({std::string(nemesis.name)}, 1);
+    settings.aim = kLeader;
+    for (const FaultEvent& fault : faults_of(settings)) {
+      EXPECT_TRUE(aims_at_leader(fault) || fault.action == Id::kHeal) << to_line(fault);
+      EXPECT_EQ(parse_schedule(to_line(fault)).value().faults, std::vector{fault});
+    }
+  }
+}
+
+TEST(FaultLength, IsMetWithinAQuarterAndLeavesTimeToRecover) {
+  Settings settings = five_nodes({"pause"}, 1);
+  settings.fault_length = Millis(8'000);
+  settings.time_limit = Millis(120'000);
+  const std::vector<FaultEvent> faults = faults_of(settings);
+  ASSERT_GT(faults.size(), 10u);
+  for (size_t i = 0; i + 2 < faults.size(); i += 2) {
+    EXPECT_GE(faults[i + 1].at - faults[i].at, Millis(6'000));
+    EXPECT_LE(faults[i + 1].at - faults[i].at, Millis(10'000));
+    EXPECT_GE(faults[i + 2].at - faults[i + 1].at, Millis(4'000));
+  }
+}
+
+TEST(CustomFaults, TakeTurnsAndNoPartitionOrKillBeginsDuringOne) {
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    std::string open;
+    std::set<std::string> names;
+    for (const FaultEvent& fault : faults_of(five_nodes({"partition", "kill", "custom"}, seed))) {
+      if (fault.action == Id::kBeginCustom) names.insert(open = fault.custom);
+      if (fault.action == Id::kEndCustom) open.clear();
+      EXPECT_TRUE(open.empty() || (fault.action != Id::kPartition && fault.action != Id::kKill)) << to_line(fault);
+    }
+    EXPECT_EQ(names.size(), 2u);
+  }
+}
+
+TEST(DamagedFiles, AreAlwaysThoseOfTheSameMinority) {
+  for (uint64_t seed = 0; seed < 100; ++seed) {
+    std::set<std::string> damaged;
+    for (const FaultEvent& fault : faults_of(five_nodes({"damaged-files"}, seed))) {
+      damaged.insert(fault.nodes.begin(), fault.nodes.end());
+    }
+    EXPECT_EQ(damaged.size(), 1u) << "W-1";
+  }
+}
+
+TEST(NarrowLinks, AreWrittenAndReadBack) {
+  const std::string line = "@1.000s narrow-links 256 n1>n2";
+  EXPECT_EQ(to_line(parse_schedule(line).value().faults.at(0)), line);
+  EXPECT_FALSE(parse_schedule("@1s narrow-links 0 n1>n2"));
+}
+
+}  // namespace
+}  // namespace nemesis
