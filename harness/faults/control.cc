@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstring>
 #include <thread>
+#include <utility>
 
 #include "harness/base/random.h"
 
@@ -89,12 +90,15 @@ tl::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
   return listener;
 }
 
-std::optional<Order> accept_order(const Fd& listener) {
+Fd accept_sender(const Fd& listener) {
+  Fd connection(accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  if (!is_own_user(connection)) connection.close();
+  return connection;
+}
+
+std::optional<Order> receive_order(Fd connection) {
   Order order;
-  order.connection = Fd(accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
-  if (!order.connection || !is_own_user(order.connection)) return std::nullopt;
-  const timeval patience = {.tv_sec = 5, .tv_usec = 0};
-  setsockopt(order.connection.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+  order.connection = std::move(connection);
   order.text = receive_text(order.connection, order.attachment);
   if (order.text.empty()) return std::nullopt;
   return order;

@@ -21,8 +21,10 @@ struct Order {
   Fd attachment;  // a descriptor that was sent along
   Fd connection;
 };
-// Call when the listener is readable. Nothing if the sender is another user or sends nothing.
-std::optional<Order> accept_order(const Fd& listener);
+// Call when the listener is readable. No connection if the sender is another user.
+Fd accept_sender(const Fd& listener);
+// Call when the connection is readable, which may take long: a sender may be paused. Nothing if the sender is gone.
+std::optional<Order> receive_order(Fd connection);
 void send_answer(const Order& order, const Answer& answer);
 
 // Waits up to kServerStart for a server that is still starting.

@@ -76,6 +76,8 @@ tl::expected<uint64_t, std::string> PacketQueue::set(const std::string& name, co
     deliver_until(Clock::time_point::max());
     links_.clear();
   }
+  // iptables is slow, so a rule that is no longer needed stays until the last impairment ends.
+  if (!wanted.empty()) wanted.insert(queued_.begin(), queued_.end());
   if (wanted != queued_) {
     if (const auto changed = queue_packets_from(wanted); !changed) return tl::make_unexpected(changed.error());
     queued_ = std::move(wanted);

@@ -13,6 +13,7 @@
 #include <charconv>
 #include <iterator>
 #include <memory>
+#include <optional>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -149,6 +150,16 @@ Answer carry_out(Engines& engines, Order& order) {
   return tl::make_unexpected(fmt::format("unknown order \"{}\": see harness-faults --help", order.text));
 }
 
+void answer_sender(Engines& engines, Fd sender) {
+  std::optional<Order> order = receive_order(std::move(sender));
+  if (!order) return;
+  const Answer answer = carry_out(engines, *order);
+  fmt::print(stderr, "{}: {}\n", order->text, answer ? *answer : answer.error());
+  send_answer(*order, answer);
+}
+
+pollfd for_reading(const Fd& fd) { return {.fd = fd.get(), .events = POLLIN, .revents = 0}; }
+
 Fd watch_for_end() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -194,19 +205,20 @@ tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed) 
   umask(0);  // the kernel has applied the node's
   allow_many_files();
   Engines engines{seed, Disk(folder, seed), Damage(folder, seed), nullptr};
+  std::vector<Fd> senders;  // whose orders have not come yet
   while (true) {
-    std::vector<pollfd> descriptors = {{.fd = end.get(), .events = POLLIN, .revents = 0},
-                                       {.fd = listener->get(), .events = POLLIN, .revents = 0}};
+    std::vector<pollfd> descriptors = {for_reading(end), for_reading(*listener)};
+    const size_t first_sender = descriptors.size();
+    for (const Fd& sender : senders) descriptors.push_back(for_reading(sender));
     wait_for_work(engines, descriptors);
     if (descriptors[0].revents != 0) return {};
     engines.disk.work();
     if (engines.queue) engines.queue->work();
-    if (descriptors[1].revents == 0) continue;
-    if (auto order = accept_order(*listener)) {
-      const Answer answer = carry_out(engines, *order);
-      fmt::print(stderr, "{}: {}\n", order->text, answer ? *answer : answer.error());
-      send_answer(*order, answer);
+    for (size_t i = 0; i < senders.size(); ++i) {
+      if (descriptors[first_sender + i].revents != 0) answer_sender(engines, std::move(senders[i]));
     }
+    if (descriptors[1].revents != 0) senders.push_back(accept_sender(*listener));
+    std::erase_if(senders, [](const Fd& sender) { return !sender; });
   }
 }
 

@@ -1,6 +1,7 @@
 """The faulty disk, as a program on it and a reader of the real folder see it."""
 import os
 import signal
+import socket
 import subprocess
 import sys
 from pathlib import Path
@@ -173,6 +174,16 @@ class Disk(ServerTest):
         self.assertIn(self.answer(), ("ECONNABORTED", "ENOTCONN"))
         self.assertNotIn(str(self.folder), Path("/proc/self/mounts").read_text())
         self.assertEqual(self.files(), {"log": b"x"})
+
+    def test_a_sender_that_is_paused_holds_nobody_up_and_is_answered_later(self) -> None:
+        self.do("pass")
+        sockets = Path("/proc/net/unix").read_text().split()
+        name = next(word for word in sockets if word.startswith("@harness-faults"))
+        sender = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET))
+        sender.connect(name.replace("@", "\0"))
+        self.assertEqual(self.tell("good-disk"), 0)
+        sender.send(b"good-disk")
+        self.assertEqual(sender.recv(99), b"+0")
 
     def test_wrong_orders_are_refused(self) -> None:
         for order in "melt", "slow-disk", "slow-disk -1", "slow-disk 1 2", "delay 1 1 n1", "attach":
