@@ -8,6 +8,7 @@ target_sources(harness_cli PRIVATE
   efficiency.cc
   files.cc
   formats.cc
+  fuzz.cc
   histories.cc
   load.cc
   maelstrom.cc

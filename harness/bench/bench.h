@@ -38,6 +38,7 @@ int bench_checkers(const BenchFlags& flags);
 int bench_maelstrom(const BenchFlags& flags);
 int bench_node(const BenchFlags& flags);
 int bench_sim(const BenchFlags& flags);
+int bench_fuzz(const BenchFlags& flags);
 int bench_sla(const BenchFlags& flags);
 int bench_scale(const BenchFlags& flags);
 int bench_reconcile(const BenchFlags& flags);

@@ -6,6 +6,8 @@ target_sources(harness_cli PRIVATE
   convert.cc
   explore.cc
   fuzz.cc
+  fuzz_merge.cc
+  fuzz_report.cc
   grammar.cc
   lab.cc
   list.cc

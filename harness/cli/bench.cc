@@ -90,6 +90,11 @@ CarryOut add_bench(CLI::App& app) {
       ->type_name("COUNT")
       ->check(CLI::Range(1, 100));
 
+  add("fuzz", "seeds a second that a search runs with one worker and with two", bench_fuzz)
+      ->add_option("--seeds", f.seeds, "seeds in each search (default 500)")
+      ->type_name("COUNT")
+      ->check(CLI::Range(2, 1'000'000));
+
   CLI::App* sla = add("sla",
                       "Dynamo's agreement, 99.9 % within 300 ms at 500 requests a second, under each fault of a real "
                       "cluster",

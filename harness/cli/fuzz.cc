@@ -1,4 +1,6 @@
 // harness fuzz.
+#include "harness/cli/fuzz.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,15 +12,14 @@
 #include "checkers/verdict.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
-#include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/cli/command.h"
-#include "harness/cli/print_schedule.h"
+#include "harness/cli/fuzz_report.h"
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/campaign.h"
-#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/search_file.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 #include "harness/settings/run_flags.h"
@@ -47,18 +48,17 @@ struct FuzzFlags {
   std::string shrink_time = "30s";
   std::string store = "store";
   bool json = false;
-  TypedFlags of_runs;
+  TypedFlags of_runs;  // see is_for_all_seeds()
 };
 
-// The flags of `harness run` that a search takes for all its seeds.
+// True for the flags of `harness run` that `harness fuzz` accepts too. They apply to every seed.
 bool is_for_all_seeds(const RunFlag& flag) {
   constexpr std::string_view kOthers[] = {"model", "max-txn-length", "max-writes-per-key", "convergence-limit"};
   return (flag.group == kProgramFlags && flag.write != nullptr) ||
          std::find(std::begin(kOthers), std::end(kOthers), flag.name) != std::end(kOthers);
 }
 
-using Clock = std::chrono::steady_clock;
-constexpr std::chrono::milliseconds kUsualTime{60'000};
+constexpr std::chrono::milliseconds kDefaultSearchTime{60'000};
 
 tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, const System& system) {
   CampaignSettings settings;
@@ -81,7 +81,7 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
     }
   }
   settings.runs = flags.runs.value_or(0);
-  if (!flags.runs) settings.time = kUsualTime;
+  if (!flags.runs) settings.time = kDefaultSearchTime;
   if (!flags.time.empty()) {
     if (auto taken = take("time", flags.time, settings.time); !taken) return tl::unexpected(taken.error());
   }
@@ -90,9 +90,9 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   }
   settings.jobs = flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
   settings.first_seed = flags.seed;
-  settings.first_only = settings.most_telling = flags.first_only;
+  settings.first_only = settings.first_class_only = flags.first_only;
 
-  // What is fixed must fit together; the rest is drawn so that it does.
+  // Checks that the flags fit together. If they did not, draw_swarm() would draw for ever.
   TypedFlags typed{{"sim", ""}, {"seed", "0"}};
   if (!flags.require_availability.empty()) typed["require-availability"] = flags.require_availability;
   if (!flags.program.empty()) typed["bin"] = flags.program;
@@ -102,7 +102,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   frame.program = tried.cluster.program;
   frame.require_availability = tried.require_availability;
   if (!frame.program.empty() && frame.workload.empty()) {
-    return tl::unexpected(std::string("--bin needs --workload NAME: what the program serves, as broadcast"));
+    return tl::unexpected(
+        std::string("--bin needs --workload NAME: the workload that the program serves, for example broadcast"));
   }
   if (!frame.program.empty() && !frame.mode.empty()) {
     return tl::unexpected(fmt::format("--mode {} has no effect on a program of your own", frame.mode));
@@ -128,187 +129,8 @@ tl::expected<CampaignSettings, std::string> campaign_of(const FuzzFlags& flags, 
   return settings;
 }
 
-// One overprinted line on a terminal; in a pipe a plain one every few seconds.
-class FuzzProgress {
- public:
-  explicit FuzzProgress(Terminal& terminal) : terminal_(terminal) {}
-  void show(const CampaignState& state, const FoundClass* shrinking) {
-    const auto now = Clock::now();
-    if (now < next_) return;
-    next_ = now + (terminal_.interactive() ? std::chrono::milliseconds(100) : std::chrono::milliseconds(5'000));
-    const std::string line = text(state, shrinking);
-    if (terminal_.interactive()) {
-      terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(line, terminal_.columns() - 1)));
-      shown_ = true;
-    } else {
-      terminal_.print_line(line);
-    }
-  }
-  void clear() {
-    if (shown_) terminal_.print("\r\x1b[K");
-    shown_ = false;
-  }
-
- private:
-  static std::string text(const CampaignState& state, const FoundClass* shrinking) {
-    std::string line = fmt::format("  {} seeds  {:.1f} h simulated", with_commas(state.seeds),
-                                   std::chrono::duration<double>(state.virtual_time).count() / 3600);
-    for (const FoundClass& found : state.found) {
-      line += fmt::format("  │ {} ×{}, seed {}", to_text(found.failure), with_commas(found.seeds), found.first_seed);
-    }
-    if (shrinking != nullptr) line += fmt::format("  │ shrinking {}", to_text(shrinking->failure));
-    return line;
-  }
-
-  Terminal& terminal_;
-  Clock::time_point next_{};
-  bool shown_ = false;
-};
-
-// Finds it again, and shrinks it.
-std::string search_again(const FuzzFlags& flags, uint64_t seed) {
-  std::string command = program_name() + " fuzz";
-  const FuzzFlags usual;
-  const auto add = [&command](const char* flag, const std::string& value, const std::string& unless) {
-    if (value != unless) command += fmt::format(" --{} {}", flag, value);
-  };
-  add("target", flags.target, usual.target);
-  add("bin", flags.program.empty() ? "" : shell_quoted(flags.program), usual.program);
-  add("workload", flags.workload, usual.workload);
-  add("nemesis", flags.nemesis, usual.nemesis);
-  add("mode", flags.mode, usual.mode);
-  add("bug", flags.bug, usual.bug);
-  add("mend", flags.mend, usual.mend);
-  add("time-limit", flags.time_limit, usual.time_limit);
-  add("require-availability", flags.require_availability, usual.require_availability);
-  for (const auto& [flag, value] : flags.of_runs)
-    command += " --" + flag + (value.empty() ? "" : " " + shell_quoted(value));
-  return command + fmt::format(" --seed {} --runs 1", seed);
-}
-
-void print_class(Terminal& terminal, const FoundClass& found, const CampaignState& state, const FuzzFlags& flags) {
-  terminal.print_line("");
-  terminal.print_line("  " + terminal.paint(Colour::kRed, "✗ " + to_text(found.failure)) +
-                      fmt::format("   {} of {} seeds, the first is {}", with_commas(found.seeds),
-                                  with_commas(state.seeds), found.first_seed));
-  if (found.smallest) {
-    terminal.print_line(fmt::format("    {} lines shrunk to {} in {} runs, {}", found.smallest->lines_before,
-                                    found.smallest->lines_after, found.smallest->runs, to_text(found.smallest->time)));
-    if (found.smallest->unfinished && !found.folder.empty()) {
-      terminal.print_line(
-          fmt::format("    the time was up; smaller  {} shrink {} --time 5m", program_name(), shown(found.folder)));
-    }
-    print_schedule(terminal, found.smallest->schedule);
-    if (!found.folder.empty()) {
-      terminal.print_line(
-          fmt::format("    again  {} run --sim --schedule {}", program_name(), shown(found.folder / "schedule.txt")));
-    }
-  } else if (!state.difference.empty()) {
-    terminal.print_line("    not shrunk: the program is not repeatable");
-  } else if (!found.problem.empty()) {
-    terminal.print_line("    not shrunk: " + found.problem);
-  } else {
-    terminal.print_line("    not shrunk; again, and small  " + search_again(flags, found.first_seed));
-  }
-}
-
-checkers::Value to_value(const FoundClass& found) {
-  checkers::Value value;
-  value.set("checker", found.failure.checker);
-  value.set("anomaly", found.failure.anomaly);
-  value.set("seeds", found.seeds);
-  value.set("first_seed", std::to_string(found.first_seed));
-  value.set("found_after", found.found_after);
-  if (found.smallest) value.set("smallest", to_value(*found.smallest));
-  if (!found.folder.empty()) value.set("folder", found.folder.string());
-  if (!found.problem.empty()) value.set("problem", found.problem);
-  return value;
-}
-
-checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict) {
-  checkers::Value value;
-  value.set("verdict", checkers::to_string(verdict));
-  value.set("seeds", state.seeds);
-  value.set("first_seed", std::to_string(first_seed));
-  value.set("failed_seeds", state.failed_seeds);
-  value.set("unknown_seeds", state.unknown_seeds);
-  value.set("seconds", std::chrono::duration<double>(state.search_time).count());
-  value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());
-  checkers::List found;
-  for (const FoundClass& each : state.found) found.push_back(to_value(each));
-  value.set("found", std::move(found));
-  if (!state.difference.empty()) value.set("not_repeatable", state.difference);
-  return value;
-}
-
-int fuzz_command(const FuzzFlags& flags) {
-  auto system = make_system(flags.target, node_program());
-  if (!system) return complain(kBadArguments, system.error());
-  auto settings = campaign_of(flags, **system);
-  if (!settings) return complain(kBadArguments, settings.error());
-  auto directory = create_run_directory(flags.store, "fuzz", std::chrono::system_clock::now());
-  if (!directory) return complain(kBadArguments, "--store: " + directory.error());
-  settings->directory = *directory;
-
-  Signals signals;
-  Terminal terminal(flags.json ? stderr : stdout);
-  FuzzProgress progress(terminal);
-  const CampaignState state =
-      run_campaign(*settings, **system,
-                   [&](const CampaignState& now, const FoundClass* shrinking) { progress.show(now, shrinking); });
-  progress.clear();
-
-  const double seconds = std::chrono::duration<double>(state.search_time).count();
-  const double simulated = std::chrono::duration<double>(state.virtual_time).count();
-  terminal.print_line(fmt::format("  {} seeds from {} on, {:.1f} h simulated in {} by {} {}: {} × real time",
-                                  with_commas(state.seeds), settings->first_seed, simulated / 3600,
-                                  to_text(state.search_time), settings->jobs,
-                                  settings->jobs == 1 ? "process" : "processes",
-                                  with_commas(static_cast<int64_t>(seconds > 0 ? simulated / seconds : 0))));
-  if (state.unknown_seeds > 0)
-    terminal.print_line(
-        fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds)));
-  for (const FoundClass& found : state.found) print_class(terminal, found, state, flags);
-  if (!state.difference.empty()) {
-    terminal.print_line("");
-    terminal.print_line(
-        "  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " +
-        wrap(fmt::format("{}. So no failure can be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
-  }
-  if (!state.error.empty()) return complain(kHarnessFailed, state.error);
-  const bool no_evidence = state.seeds > 0 && state.unknown_seeds >= state.seeds;
-  const bool too_early = state.interrupted || state.seeds == 0 || no_evidence;
-  const checkers::Verdict verdict = !state.found.empty() ? checkers::Verdict::kInvalid
-                                    : too_early          ? checkers::Verdict::kUnknown
-                                                         : checkers::Verdict::kValid;
-  if (flags.json) print_json(to_value(state, settings->first_seed, verdict));
-  if (no_evidence) {
-    return complain(checkers::exit_code(verdict),
-                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
-  }
-  if (state.found.empty())
-    terminal.print_line(state.interrupted ? "  interrupted; no failure until then" : "  no failure");
-  return checkers::exit_code(verdict);
-}
-
-}  // namespace
-
-CarryOut add_fuzz(CLI::App& app) {
-  auto flags = std::make_shared<FuzzFlags>();
-  FuzzFlags& f = *flags;
-  app.footer(R"(Examples
-  harness fuzz --time 10m                            every workload, every nemesis, one process a processor
-  harness matrix                                     every mode under every fault: what each costs
-  harness fuzz --workload cart --nemesis partition,kill --runs 1000
-  harness fuzz --bug forget-hints --first-only       how soon is a planted bug found, and how small does it get?
-  harness fuzz --target maelstrom --bin ./node.py --workload broadcast
-                                                     a program of your own that speaks Maelstrom's protocol
-
-Each seed is a cluster, a load and a selection of faults of its own, run in the simulated world. Failures are grouped by
-checker and anomaly; one of each is shrunk and kept in a folder: schedule.txt runs again with
-  harness run --sim --schedule FOLDER/schedule.txt
-and, without --sim, against real processes.
-)");
+// Adds the flags that decide what a seed runs. The other flags decide which seeds are run, and where the results go.
+void add_seed_flags(CLI::App& app, FuzzFlags& f) {
   app.add_option("--target", f.target, "dynamo, or maelstrom: a program that speaks its protocol")
       ->type_name("SYSTEM")
       ->capture_default_str();
@@ -322,29 +144,147 @@ and, without --sim, against real processes.
       ->capture_default_str();
   app.add_option("--mode", f.mode, "sloppy, strict or lin (default: drawn)")->type_name("MODE");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs")->type_name("NAME");
-  app.add_option("--mend", f.mend, "a library that stands in for a part of every node, as in the course (node/mend/)")
+  app.add_option("--mend", f.mend, "a library that replaces a part of every node, as in the course (node/mend/)")
       ->type_name("FILE");
   app.add_option("--time-limit", f.time_limit, "length of each main phase (default: drawn)")->type_name("TIME");
   app.add_option("--require-availability", f.require_availability,
                  "least share of operations that must be answered in every run, 0 to 1 (default: none)")
       ->type_name("SHARE");
+  add_run_flags(app, f.of_runs, is_for_all_seeds);
+}
+
+// The flags of add_seed_flags() that differ from their defaults, always in the same order.
+std::vector<std::string> seed_arguments(const FuzzFlags& flags) {
+  std::vector<std::string> arguments;
+  const FuzzFlags defaults;
+  const auto add = [&](const char* flag, std::string FuzzFlags::*field) {
+    if (flags.*field != defaults.*field) arguments.insert(arguments.end(), {flag, flags.*field});
+  };
+  add("--target", &FuzzFlags::target);
+  add("--bin", &FuzzFlags::program);
+  add("--workload", &FuzzFlags::workload);
+  add("--nemesis", &FuzzFlags::nemesis);
+  add("--mode", &FuzzFlags::mode);
+  add("--bug", &FuzzFlags::bug);
+  add("--mend", &FuzzFlags::mend);
+  add("--time-limit", &FuzzFlags::time_limit);
+  add("--require-availability", &FuzzFlags::require_availability);
+  for (const auto& [flag, value] : flags.of_runs) {
+    arguments.push_back("--" + flag);
+    if (!value.empty()) arguments.push_back(value);
+  }
+  return arguments;
+}
+
+tl::expected<FuzzSetup, std::string> setup_of(const FuzzFlags& flags) {
+  auto system = make_system(flags.target, node_program());
+  if (!system) return tl::unexpected(system.error());
+  auto settings = campaign_of(flags, **system);
+  if (!settings) return tl::unexpected(settings.error());
+  return FuzzSetup{std::move(*system), std::move(*settings)};
+}
+
+void print_speed(Terminal& terminal, const CampaignState& state, const CampaignSettings& settings) {
+  const double seconds = std::chrono::duration<double>(state.search_time).count();
+  const double simulated = std::chrono::duration<double>(state.virtual_time).count();
+  terminal.print_line(fmt::format("  {} seeds from {} on, {:.1f} h simulated in {} by {} {}: {} × real time",
+                                  with_commas(state.seeds), settings.first_seed, simulated / 3600,
+                                  to_text(state.search_time), settings.jobs,
+                                  settings.jobs == 1 ? "process" : "processes",
+                                  with_commas(static_cast<int64_t>(seconds > 0 ? simulated / seconds : 0))));
+}
+
+int fuzz_command(const FuzzFlags& flags) {
+  auto setup = setup_of(flags);
+  if (!setup) return complain(kBadArguments, setup.error());
+  CampaignSettings& settings = setup->settings;
+  auto directory = create_run_directory(flags.store, "fuzz", std::chrono::system_clock::now());
+  if (!directory) return complain(kBadArguments, "--store: " + directory.error());
+  settings.directory = *directory;
+  const SearchTask task{DYNAMOCS_VERSION, seed_arguments(flags), settings.first_seed, settings.runs};
+  settings.save = [&](const CampaignState& now) { return write_search_file(*directory / kSearchFileName, task, now); };
+  // Saved before the first seed, so that `fuzz merge` knows the range of a search that is killed at once.
+  if (auto saved = settings.save({}); !saved) return complain(kBadArguments, "--store: " + saved.error());
+
+  Signals signals;
+  Terminal terminal(flags.json ? stderr : stdout);
+  FuzzProgress progress(terminal);
+  const CampaignState state =
+      run_campaign(settings, *setup->system,
+                   [&](const CampaignState& now, const FoundClass* shrinking) { progress.show(now, shrinking); });
+  progress.clear();
+
+  print_speed(terminal, state, settings);
+  print_findings(terminal, state, task.arguments);
+  if (!state.error.empty()) return complain(kHarnessFailed, state.error);
+  const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
+  if (flags.json) print_json(to_value(state, settings.first_seed, verdict));
+  if (no_seed_has_evidence(state)) {
+    return complain(checkers::exit_code(verdict),
+                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
+  }
+  if (state.found.empty())
+    terminal.print_line(state.interrupted ? "  interrupted; no failure until then" : "  no failure");
+  return checkers::exit_code(verdict);
+}
+
+}  // namespace
+
+tl::expected<FuzzSetup, std::string> fuzz_setup_of(std::vector<std::string> arguments) {
+  FuzzFlags flags;
+  CLI::App app;
+  app.set_help_flag();
+  add_seed_flags(app, flags);
+  try {
+    std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
+    app.parse(arguments);
+  } catch (const CLI::ParseError& error) {
+    return tl::unexpected(std::string(error.what()));
+  }
+  return setup_of(flags);
+}
+
+CarryOut add_fuzz(CLI::App& app) {
+  auto flags = std::make_shared<FuzzFlags>();
+  FuzzFlags& f = *flags;
+  app.footer(R"(Examples
+  harness fuzz --time 10m                            every workload, every nemesis, one process per processor
+  harness matrix                                     every mode under every fault: what each costs
+  harness fuzz --workload cart --nemesis partition,kill --runs 1000
+  harness fuzz --bug forget-hints --first-only       how soon is a planted bug found, and how small does it get?
+  harness fuzz --target maelstrom --bin ./node.py --workload broadcast
+                                                     a program of your own that speaks Maelstrom's protocol
+
+Each seed is a cluster, a load and a selection of faults of its own, run in the simulated world. Failures are grouped by
+checker and anomaly; one of each is shrunk and kept in a folder: schedule.txt runs again with
+  harness run --sim --schedule FOLDER/schedule.txt
+and, without --sim, against real processes.
+
+To search on several machines, give each its own --seed and --runs, and join the results with harness fuzz merge.
+)");
+  add_seed_flags(app, f);
   app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(CLI::PositiveNumber);
   app.add_option("--time", f.time, "how long to search (default 1m)")->type_name("TIME");
   app.add_option("--jobs", f.jobs, "processes (default: one for each processor)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 256));
   app.add_option("--seed", f.seed, "the first seed")->type_name("NUMBER")->capture_default_str();
-  app.add_flag("--first-only", f.first_only, "stop at the first failure, and show what says most of it");
-  app.add_option("--shrink-time", f.shrink_time, "for shrinking each class of failures; 0s: do not shrink")
+  app.add_flag("--first-only", f.first_only, "stop at the first seed that fails, and report its main failure only");
+  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each class of failures; 0s: do not shrink")
       ->type_name("TIME")
       ->capture_default_str();
-  app.add_option("--store", f.store, "folder for what is found")->type_name("DIR")->capture_default_str();
+  app.add_option("--store", f.store, "folder for the results")->type_name("DIR")->capture_default_str();
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
-  add_run_flags(app, f.of_runs, is_for_all_seeds);
   CLI::App* reconcile = app.add_subcommand("reconcile", "search for histories that a reconciler merges wrongly");
   CLI::App* placement = app.add_subcommand("placement", "search for clusters in which a program misplaces keys");
-  return [flags, reconcile, merge = add_reconcile(*reconcile), placement, place = add_placement(*placement)] {
-    return reconcile->parsed() ? merge() : placement->parsed() ? place() : fuzz_command(*flags);
+  CLI::App* merge = app.add_subcommand("merge", "join the results of searches that ran on several machines");
+  const std::vector<std::pair<const CLI::App*, CarryOut>> subcommands = {
+      {reconcile, add_reconcile(*reconcile)}, {placement, add_placement(*placement)}, {merge, add_fuzz_merge(*merge)}};
+  return [flags, subcommands] {
+    for (const auto& [subcommand, carry_out] : subcommands) {
+      if (subcommand->parsed()) return carry_out();
+    }
+    return fuzz_command(*flags);
   };
 }
 

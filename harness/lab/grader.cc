@@ -29,7 +29,7 @@ using checkers::Value;
 
 namespace {
 
-constexpr std::chrono::milliseconds kListen{100};
+constexpr std::chrono::milliseconds kPollInterval{100};
 constexpr std::chrono::milliseconds kTimeToAnswer{500};
 constexpr uint64_t kGibibytes = 2;  // of memory for all processes and files of a submission, for each processor
 constexpr const char* kPartHeader = "part.h";
@@ -74,9 +74,9 @@ class Grader {
 
   tl::expected<std::vector<Grade>, std::string> run() {
     const auto at_once = static_cast<size_t>(std::max(1, settings_.jobs));
-    while ((begun_ < submissions_.size() || children_.working()) && error_.empty() && !Signals::interrupted()) {
+    while ((begun_ < submissions_.size() || children_.any_running()) && error_.empty() && !Signals::interrupted()) {
       while (begun_ < submissions_.size() && under_way_ < at_once) begin();
-      for (const Children::News& news : children_.listen(kListen)) take(news);
+      for (const Children::Event& event : children_.poll(kPollInterval)) take(event);
     }
     children_.kill_all();
     if (!error_.empty()) return tl::unexpected(error_);
@@ -87,9 +87,9 @@ class Grader {
   void begin() {
     const size_t number = begun_++;
     ++under_way_;
-    children_.start([&](const Voice& voice) {
-      try_all(number, [&voice](const char* what, Value value) {
-        voice.say(checkers::to_json(Map{{what, std::move(value)}}));
+    children_.start([&](const ParentPipe& parent) {
+      try_all(number, [&parent](const char* what, Value value) {
+        parent.write_line(checkers::to_json(Map{{what, std::move(value)}}));
       });
     });
   }
@@ -156,15 +156,15 @@ class Grader {
   }
 
   // What there is to say of a child that has ended; mostly nothing.
-  std::string problem_at_end(const Children::News& news) const {
-    const Grade& grade = grades_[news.worker];
-    if (cgroups_.ran_out(std::to_string(news.worker))) {
+  std::string problem_at_end(const Children::Event& event) const {
+    const Grade& grade = grades_[event.worker];
+    if (cgroups_.ran_out(std::to_string(event.worker))) {
       return fmt::format("its processes wanted more than {} GiB of memory together", gibibytes());
     }
     if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
     if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
-    if (news.signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
-    if (news.signal != 0) return "it ended its own trial, by " + signal_name(news.signal);
+    if (event.signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
+    if (event.signal != 0) return "it ended its own trial, by " + signal_name(event.signal);
     return grade.steps.empty() ? "it ended its own trial" : "";
   }
 
@@ -184,15 +184,15 @@ class Grader {
     }
   }
 
-  void take(const Children::News& news) {
-    Grade& grade = grades_[news.worker];
-    if (news.ended) {
+  void take(const Children::Event& event) {
+    Grade& grade = grades_[event.worker];
+    if (event.ended) {
       --under_way_;
-      grade.problem = problem_at_end(news);
-      if (news.signal == SIGALRM && !grade.problem.empty()) add_late_steps(grade);
+      grade.problem = problem_at_end(event);
+      if (event.signal == SIGALRM && !grade.problem.empty()) add_late_steps(grade);
       return progress_(grade, nullptr);
     }
-    const Value value = read_json(news.line);
+    const Value value = read_json(event.line);
     if (error_.empty()) error_ = value["error"].string();
     grade.problem = value["problem"].string();
     if (const Value& work = value["work"]; work.is_map()) {

@@ -1,9 +1,12 @@
 target_sources(harness_lib PRIVATE
   fuzz/anomalies.cc
   fuzz/campaign.cc
+  fuzz/merge.cc
   fuzz/play.cc
   fuzz/repeat.cc
   fuzz/repeatable.cc
+  fuzz/search_file.cc
+  fuzz/seed_set.cc
   fuzz/shrink.cc
   fuzz/swarm.cc
   fuzz/children.cc)

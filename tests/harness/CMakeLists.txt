@@ -1,6 +1,7 @@
 add_subdirectory(base)
 add_subdirectory(faults)
 add_subdirectory(search/explore)
+add_subdirectory(search/fuzz)
 add_subdirectory(hosts/local)
 add_subdirectory(maelstrom)
 add_subdirectory(search/placement)

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <sstream>
+#include <string_view>
 #include <tuple>
 
 #include "harness/base/signals.h"
@@ -21,7 +22,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-constexpr milliseconds kListen{100};
+constexpr milliseconds kPollInterval{100};
+constexpr milliseconds kSaveInterval{5'000};
 
 std::vector<std::string> split(const std::string& text, char separator) {
   std::vector<std::string> parts;
@@ -30,8 +32,16 @@ std::vector<std::string> split(const std::string& text, char separator) {
   return parts;
 }
 
-// What a child says, in fields: begin SEED | done SEED VIRTUAL EVENTS [checker=anomaly …] | differs SEED TEXT |
-// error SEED TEXT. The texts may have several lines.
+// A worker reports to its parent in lines of fields:
+//
+//   begin SEED
+//   differs SEED TEXT     a second run of the seed differed from the first
+//   unknown SEED TEXT     the run had no evidence for some promise
+//   done SEED VIRTUAL_NANOSECONDS EVENTS [CHECKER=ANOMALY …]
+//   error SEED TEXT       the harness failed
+//   interrupted SEED      a signal asked the worker to stop, and the seed is not finished
+//
+// Within a TEXT, kNewline stands for a line break.
 constexpr char kField = '\t', kNewline = '\v';
 
 std::string in_one_field(std::string text) {
@@ -45,13 +55,14 @@ std::string text_in(std::string field) {
   return field;
 }
 
-// Of what fails it matters whether it can be replayed; of the first seed, whether anything can.
+// Runs a user's program a second time, and returns how the two runs differ, or "". This is done for each failing seed,
+// which must be repeatable to be shrunk, and for the first seed, so that the user learns of the problem early.
 std::string difference_in(const Played& played, const RunSettings& settings, const System& system, bool first) {
   if (played.said.empty() || (played.failures.empty() && !first)) return "";
   return first_difference(settings, system, played.said, std::chrono::hours(1));
 }
 
-// Empty unless the verdict is unknown.
+// Why the verdict is unknown, or "" if it is not.
 std::string lacking_evidence(const checkers::Judgement& judgement) {
   if (judgement.verdict != checkers::Verdict::kUnknown) return "";
   for (const checkers::Result& result : judgement.results) {
@@ -60,206 +71,202 @@ std::string lacking_evidence(const checkers::Judgement& judgement) {
   return "nothing was judged";
 }
 
-void search(const CampaignSettings& settings, const System& system, uint64_t first, const Voice& voice) {
-  const auto step = static_cast<uint64_t>(settings.jobs);
-  const uint64_t end = settings.first_seed + static_cast<uint64_t>(settings.runs);
-  for (uint64_t seed = first; settings.runs == 0 || seed < end; seed += step) {
-    voice.say(fmt::format("begin{}{}", kField, seed));
+// The work of one worker process: every `settings.jobs`th seed from `first` on.
+void search_seeds(const CampaignSettings& settings, const System& system, uint64_t first, const ParentPipe& parent) {
+  const auto step = static_cast<uint64_t>(settings.jobs), runs = static_cast<uint64_t>(settings.runs);
+  for (uint64_t seed = first; runs == 0 || seed - settings.first_seed < runs; seed += step) {
+    const auto report = [&](std::string_view kind, const std::string& rest) {
+      parent.write_line(fmt::format("{1}{0}{2}{0}{3}", kField, kind, seed, rest));
+    };
+    report("begin", "");
     const RunSettings drawn = draw_swarm(settings.frame, system, seed);
     const auto played = play(drawn, system);
-    if (Signals::interrupted()) return;
-    if (!played) {
-      voice.say(fmt::format("error{}{}{}{}", kField, seed, kField, in_one_field(played.error())));
-      return;
-    }
-    const std::string difference = difference_in(*played, drawn, system, seed == settings.first_seed);
-    if (Signals::interrupted()) return;
-    if (!difference.empty()) voice.say(fmt::format("differs{}{}{}{}", kField, seed, kField, in_one_field(difference)));
+    const std::string difference = played ? difference_in(*played, drawn, system, seed == settings.first_seed) : "";
+    if (Signals::interrupted()) return report("interrupted", "");
+    if (!played) return report("error", in_one_field(played.error()));
+    if (!difference.empty()) report("differs", in_one_field(difference));
     if (const std::string lack = lacking_evidence(played->judgement); !lack.empty())
-      voice.say(fmt::format("unknown{}{}{}{}", kField, seed, kField, in_one_field(lack)));
-    std::string line =
-        fmt::format("done{}{}{}{}{}{}", kField, seed, kField, played->virtual_time.count(), kField, played->events);
+      report("unknown", in_one_field(lack));
+    std::string results = fmt::format("{}{}{}", played->virtual_time.count(), kField, played->events);
     for (const FailureClass& failure : played->failures) {
-      line += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
+      results += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
     }
-    voice.say(line);
+    report("done", results);
   }
 }
 
-class Campaign {
+// The parent's side of the search: starts the workers and collects what they report.
+class SeedSearch {
  public:
-  Campaign(const CampaignSettings& settings, const System& system, const CampaignProgress& progress)
+  SeedSearch(const CampaignSettings& settings, const System& system, const CampaignProgress& progress)
       : settings_(settings), system_(system), progress_(progress) {}
 
   CampaignState run() {
-    search_all();
-    state_.search_time = Clock::now() - began_;
-    if (settings_.shrink_time.count() > 0 && state_.difference.empty()) {
-      for (FoundClass& found : state_.found) {
-        if (!Signals::interrupted()) shrink_class(found);
-      }
+    for (int i = 0; i < settings_.jobs; ++i) start_job(settings_.first_seed + static_cast<uint64_t>(i));
+    while (children_.any_running() && !must_stop()) {
+      for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
+      state_.search_time = Clock::now() - began_;
+      if (settings_.first_only && !state_.found.empty() && !lower_seed_is_unfinished()) break;
+      if (progress_) progress_(state_, nullptr);
+      if (Clock::now() - saved_ >= kSaveInterval) save();
     }
-    state_.interrupted = Signals::interrupted();
+    children_.kill_all();
+    save();
     return std::move(state_);
   }
 
  private:
   struct Job {
-    size_t worker = 0;
-    uint64_t next = 0;  // seed, should it have to be started again
+    uint64_t seed = 0;  // the seed that the worker runs now, or will run next
     bool playing = false;
-    uint64_t seed = 0;
   };
 
-  void search_all() {
-    for (int i = 0; i < settings_.jobs; ++i) start_job(settings_.first_seed + static_cast<uint64_t>(i));
-    while (children_.working() && !time_is_up()) {
-      for (const Children::News& news : children_.listen(kListen)) take(news);
-      if (settings_.first_only && !state_.found.empty() && !earlier_seed_is_open()) break;
-      if (progress_) progress_(state_, nullptr);
-    }
-    children_.kill_all();
-    std::sort(state_.found.begin(), state_.found.end(), [](const FoundClass& a, const FoundClass& b) {
-      return std::tie(a.first_seed, a.place) < std::tie(b.first_seed, b.place);
-    });
-    if (settings_.most_telling && !state_.found.empty()) state_.found = {state_.found.front()};
+  // While a seed below the first failure is unfinished, the search goes on: its result must not depend on which worker
+  // is the fastest.
+  bool lower_seed_is_unfinished() const {
+    return state_.found.front().first_seed - settings_.first_seed > static_cast<uint64_t>(state_.consecutive_seeds);
   }
 
-  // Then the first seed that fails is not known yet: what is found must not depend on which process is the fastest.
-  bool earlier_seed_is_open() const {
-    uint64_t found = UINT64_MAX;
-    for (const FoundClass& each : state_.found) found = std::min(found, each.first_seed);
-    return std::any_of(jobs_.begin(), jobs_.end(),
-                       [found](const Job& job) { return (job.playing ? job.seed : job.next) < found; });
-  }
-
-  bool time_is_up() const {
+  bool must_stop() const {
     const bool late = settings_.time.count() > 0 && Clock::now() - began_ >= settings_.time;
-    return late || Signals::interrupted() || !state_.error.empty();
+    return late || Signals::interrupted() || state_.interrupted || !state_.error.empty();
+  }
+
+  void save() {
+    saved_ = Clock::now();
+    if (!settings_.save) return;
+    if (auto saved = settings_.save(state_); !saved && state_.error.empty()) state_.error = saved.error();
   }
 
   void start_job(uint64_t seed) {
-    Job job;
-    job.next = seed;
-    job.worker = children_.start([&](const Voice& voice) { search(settings_, system_, seed, voice); });
-    jobs_.push_back(job);
+    children_.start([&](const ParentPipe& parent) { search_seeds(settings_, system_, seed, parent); });
+    jobs_.push_back({seed, false});
   }
 
-  void take(const Children::News& news) {
-    const auto job = std::find_if(jobs_.begin(), jobs_.end(), [&](const Job& j) { return j.worker == news.worker; });
-    if (news.ended) return ended(*job, news.signal);
-    const std::vector<std::string> fields = split(news.line, kField);
+  void handle(const Children::Event& event) {
+    Job& job = jobs_.at(event.worker);
+    if (event.ended) return worker_exited(job, event.signal);
+    const std::vector<std::string> fields = split(event.line, kField);
     if (fields.size() < 2) return;
-    const uint64_t seed = std::stoull(fields[1]);
-    if (fields[0] == "begin") {
-      job->playing = true;
-      job->seed = seed;
-      job->next = seed + static_cast<uint64_t>(settings_.jobs);
-      return;
+    const std::string& kind = fields[0];
+    const std::string text = fields.size() > 2 ? text_in(fields[2]) : "";
+    job.seed = std::stoull(fields[1]);
+    job.playing = kind == "begin" || kind == "differs" || kind == "unknown";
+    if (kind == "differs") {
+      if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", job.seed, text);
+    } else if (kind == "unknown") {
+      if (state_.unknown_seeds.empty()) state_.why_unknown = fmt::format("seed {}, {}", job.seed, text);
+      state_.unknown_seeds.add(job.seed);
+    } else if (kind == "interrupted") {
+      state_.interrupted = true;
+    } else if (kind == "error") {
+      state_.error = fmt::format("seed {}: {}", job.seed, text);
+    } else if (kind == "done") {
+      seed_done(job.seed, fields);
     }
-    if (fields[0] == "differs") {
-      if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", seed, text_in(fields.at(2)));
-      return;
-    }
-    if (fields[0] == "unknown") {
-      if (state_.unknown_seeds++ == 0) state_.why_unknown = fmt::format("seed {}, {}", seed, text_in(fields.at(2)));
-      return;
-    }
-    job->playing = false;
-    if (fields[0] == "error") {
-      state_.error = fmt::format("seed {}: {}", seed, fields.size() > 2 ? text_in(fields[2]) : "");
-      return;
-    }
-    ++state_.seeds;
+  }
+
+  void seed_done(uint64_t seed, const std::vector<std::string>& fields) {
+    constexpr size_t kFirstClass = 4;
+    count_seed(seed, fields.size() > kFirstClass);
     state_.virtual_time += std::chrono::nanoseconds(std::stoll(fields.at(2)));
     state_.events += std::stoull(fields.at(3));
-    if (fields.size() > 4) ++state_.failed_seeds;
-    for (size_t i = 4; i < fields.size(); ++i) {
+    for (size_t i = kFirstClass; i < fields.size(); ++i) {
       const size_t equals = fields[i].find('=');
-      count({fields[i].substr(0, equals), fields[i].substr(equals + 1)}, seed, i, "");
+      count_failure({fields[i].substr(0, equals), fields[i].substr(equals + 1)}, seed, i - kFirstClass, "");
     }
   }
 
-  // A child that ended while it played a seed: an assertion is broken, or a mended part has called exit().
-  void ended(const Job& job, int signal) {
+  // A worker that exits in the middle of a seed has crashed: an assertion failed, or a student's part called exit().
+  // That seed counts as a failure, and a new worker continues with the seeds after it.
+  void worker_exited(Job job, int signal) {
     if (!job.playing || (signal == 0 && Signals::interrupted())) return;
+    count_seed(job.seed, true);
+    count_failure({"crashes", signal == 0 ? "exit" : signal_name(signal)}, job.seed, 0,
+                  "the seed crashes the process that runs it");
+    start_job(job.seed + static_cast<uint64_t>(settings_.jobs));
+  }
+
+  void count_seed(uint64_t seed, bool failed) {
     ++state_.seeds;
-    ++state_.failed_seeds;
-    count({"crashes", signal == 0 ? "exit" : signal_name(signal)}, job.seed, 0, "it ends the process that plays it");
-    start_job(job.next);
+    if (failed) ++state_.failed_seeds;
+    finished_.add(seed - settings_.first_seed);
+    const auto [first, last] = *finished_.ranges().begin();
+    if (first == 0) state_.consecutive_seeds = static_cast<int64_t>(last + 1);
   }
 
-  void count(const FailureClass& failure, uint64_t seed, size_t place, const std::string& problem) {
-    auto found = std::find_if(state_.found.begin(), state_.found.end(),
-                              [&](const FoundClass& each) { return each.failure == failure; });
-    if (found == state_.found.end()) {
-      state_.found.push_back({failure, 0, seed, place, state_.seeds, std::nullopt, problem, {}});
-      found = std::prev(state_.found.end());
-    }
-    ++found->seeds;
-    std::tie(found->first_seed, found->place) =
-        std::min(std::pair(found->first_seed, found->place), std::pair(seed, place));
-  }
-
-  // In a child: a candidate may end the process that plays it. What it found comes back as a file or as lines.
-  void shrink_class(FoundClass& found) {
-    if (!found.problem.empty()) return;
-    if (!settings_.directory.empty()) found.folder = settings_.directory / to_folder(found.failure);
-    children_.start([&](const Voice& voice) {
-      const ShrinkOptions options{.most_time = settings_.shrink_time};
-      const auto result = shrink_run(draw_swarm(settings_.frame, system_, found.first_seed), system_, found.failure,
-                                     options, found.folder, nullptr);
-      if (!result) return voice.say(fmt::format("problem{}{}", kField, result.error()));
-      const Smallest& smallest = result->smallest;
-      voice.say(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}", kField, smallest.lines_before,
-                            smallest.lines_after, smallest.runs, smallest.time.count(), smallest.unfinished));
-      for (const std::string& line : split(nemesis::to_text(smallest.schedule), '\n')) {
-        voice.say(fmt::format("line{}{}", kField, line));
-      }
-    });
-    std::string text;
-    while (children_.working() && !Signals::interrupted()) {
-      for (const Children::News& news : children_.listen(kListen)) {
-        const std::vector<std::string> fields = split(news.line, kField);
-        if (news.ended) {
-          if (news.signal != 0) found.problem = "ended by " + signal_name(news.signal);
-        } else if (fields[0] == "shrunk") {
-          found.smallest = Smallest{{},
-                                    std::stoull(fields.at(1)),
-                                    std::stoull(fields.at(2)),
-                                    std::stoi(fields.at(3)),
-                                    std::chrono::nanoseconds(std::stoll(fields.at(4))),
-                                    fields.at(5) == "1"};
-        } else if (fields[0] == "line" && fields.size() > 1) {
-          text += fields[1] + "\n";
-        } else if (fields[0] == "problem" && fields.size() > 1) {
-          found.problem = fields[1];
-        }
-      }
-      if (progress_) progress_(state_, &found);
-    }
-    children_.kill_all();
-    if (!found.smallest) return;
-    if (auto schedule = nemesis::parse_schedule(text)) found.smallest->schedule = std::move(*schedule);
+  void count_failure(const FailureClass& failure, uint64_t seed, size_t rank, const std::string& problem) {
+    FoundClass found{failure, {}, seed, rank, state_.seeds, std::nullopt, problem, {}};
+    found.seeds.add(seed);
+    add_found(state_.found, found);
   }
 
   const CampaignSettings& settings_;
   const System& system_;
   const CampaignProgress& progress_;
   const Clock::time_point began_ = Clock::now();
+  Clock::time_point saved_ = began_;
   Children children_;
-  std::vector<Job> jobs_;
+  std::vector<Job> jobs_;  // by the number of the child
+  SeedSet finished_;       // as distances from the first seed
   CampaignState state_;
 };
 
-// What the judge says of the first failure in a class.
-struct Testimony {
+// The work of the child process that shrinks one class. It reports "problem TEXT", or "shrunk NUMBERS…" and then
+// "line TEXT" for each line of the schedule.
+void shrink_and_report(const FoundClass& found, const CampaignSettings& settings, const System& system,
+                       const ParentPipe& parent) {
+  const ShrinkOptions options{.most_time = settings.shrink_time};
+  const auto result = shrink_run(draw_swarm(settings.frame, system, found.first_seed), system, found.failure, options,
+                                 found.folder, nullptr);
+  if (!result) return parent.write_line(fmt::format("problem{}{}", kField, in_one_field(result.error())));
+  const Smallest& smallest = result->smallest;
+  parent.write_line(fmt::format("shrunk{0}{1}{0}{2}{0}{3}{0}{4}{0}{5:d}", kField, smallest.lines_before,
+                                smallest.lines_after, smallest.runs, smallest.time.count(), smallest.unfinished));
+  for (const std::string& line : split(nemesis::to_text(smallest.schedule), '\n')) {
+    parent.write_line(fmt::format("line{}{}", kField, line));
+  }
+}
+
+// Shrinking runs in a child process, because a candidate may crash the process that runs it.
+void shrink_class(FoundClass& found, const CampaignSettings& settings, const System& system,
+                  const std::function<void()>& show_progress) {
+  if (!settings.directory.empty()) found.folder = settings.directory / to_folder(found.failure);
+  Children children;
+  children.start([&](const ParentPipe& parent) { shrink_and_report(found, settings, system, parent); });
+  std::string text;
+  while (children.any_running() && !Signals::interrupted()) {
+    for (const Children::Event& event : children.poll(kPollInterval)) {
+      const std::vector<std::string> fields = split(event.line, kField);
+      if (event.ended) {
+        if (event.signal != 0) found.problem = "the process that shrank it was ended by " + signal_name(event.signal);
+      } else if (fields[0] == "shrunk") {
+        found.smallest = Smallest{{},
+                                  std::stoull(fields.at(1)),
+                                  std::stoull(fields.at(2)),
+                                  std::stoi(fields.at(3)),
+                                  std::chrono::nanoseconds(std::stoll(fields.at(4))),
+                                  fields.at(5) == "1"};
+      } else if (fields[0] == "line" && fields.size() > 1) {
+        text += fields[1] + "\n";
+      } else if (fields[0] == "problem" && fields.size() > 1) {
+        found.problem = text_in(fields[1]);
+      }
+    }
+    show_progress();
+  }
+  if (!found.smallest) return;
+  if (auto schedule = nemesis::parse_schedule(text)) found.smallest->schedule = std::move(*schedule);
+}
+
+// What the checker reported about the first violation in a class.
+struct FirstWitness {
   std::string explanation;
   std::string key;
   std::vector<int64_t> events;
 };
 
-Testimony testimony_on(const FailureClass& failure, const checkers::Judgement& judgement) {
+FirstWitness first_witness(const FailureClass& failure, const checkers::Judgement& judgement) {
   for (const checkers::Result& result : judgement.results) {
     if (result.checker != failure.checker) continue;
     for (const checkers::Witness& witness : result.witnesses) {
@@ -270,16 +277,16 @@ Testimony testimony_on(const FailureClass& failure, const checkers::Judgement& j
   return {};
 }
 
-// The lines of the schedule behind some events of the history.
-std::vector<nemesis::OperationEvent> lines_behind(const std::vector<int64_t>& events, const Played& played) {
+// The lines of the schedule that caused the given events of the history.
+std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>& events, const Played& played) {
   std::vector<nemesis::OperationEvent> lines;
-  std::map<int64_t, size_t> begun;  // by process: its latest operation
+  std::map<int64_t, size_t> begun;  // for each process, the index of its latest operation in the schedule
   size_t next = 0;
   for (const checkers::Event& event : played.history.events) {
     if (event.process == checkers::kNemesisProcess) continue;
     if (event.type == checkers::EventType::kInvoke) {
       begun.erase(event.process);
-      if (event.fields["final"].boolean()) continue;  // no line: it is part of every run
+      if (event.fields["final"].boolean()) continue;  // final reads are part of every run, and are not in the schedule
       begun[event.process] = next++;
     }
     const auto line = begun.find(event.process);
@@ -307,8 +314,38 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
 
 }  // namespace
 
+void add_found(std::vector<FoundClass>& all, const FoundClass& found) {
+  const auto before = [](const FoundClass& a, const FoundClass& b) {
+    return std::tie(a.first_seed, a.rank) < std::tie(b.first_seed, b.rank);
+  };
+  const auto known =
+      std::find_if(all.begin(), all.end(), [&](const FoundClass& each) { return each.failure == found.failure; });
+  if (known == all.end()) {
+    all.push_back(found);
+  } else {
+    known->seeds.add(found.seeds);
+    if (before(found, *known)) std::tie(known->first_seed, known->rank) = std::tie(found.first_seed, found.rank);
+  }
+  std::stable_sort(all.begin(), all.end(), before);
+}
+
 CampaignState run_campaign(const CampaignSettings& settings, const System& system, const CampaignProgress& progress) {
-  return Campaign(settings, system, progress).run();
+  CampaignState state = SeedSearch(settings, system, progress).run();
+  if (settings.first_class_only && !state.found.empty()) state.found.resize(1);
+  shrink_found(state, settings, system, progress);
+  return state;
+}
+
+void shrink_found(CampaignState& state, const CampaignSettings& settings, const System& system,
+                  const CampaignProgress& progress) {
+  const bool wanted = settings.shrink_time.count() > 0 && state.difference.empty() && !state.interrupted;
+  for (FoundClass& found : state.found) {
+    if (!wanted || !found.problem.empty() || Signals::interrupted()) continue;
+    shrink_class(found, settings, system, [&] {
+      if (progress) progress(state, &found);
+    });
+  }
+  state.interrupted = state.interrupted || Signals::interrupted();
 }
 
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
@@ -324,13 +361,14 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   };
   if (!fails(*first)) return tl::unexpected(fmt::format("the run does not fail as {}", to_text(*failure)));
 
-  const Testimony testimony = testimony_on(*failure, first->judgement);
-  options.suspect = testimony.key;
-  options.proof = lines_behind(testimony.events, *first);
+  const FirstWitness witness = first_witness(*failure, first->judgement);
+  options.suspect = witness.key;
+  options.proof = lines_of_events(witness.events, *first);
   options.usual = default_settings(system);
   RunSettings settings = failing;
   settings.schedule = first->schedule;
-  // What operations were drawn from no longer matters. (A segregated cart is read by the items that there are.)
+  // The schedule now lists every operation, so the settings for drawing operations are reset. A segregated cart keeps
+  // its number of items, because a read asks for each item.
   settings.keys = 0;
   settings.shape = {.items =
                         cart_layout(settings.cluster) == workloads::CartLayout::kSegregated ? settings.shape.items : 0};
@@ -341,7 +379,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
     return played && fails(*played);
   };
   if (!still_fails(settings)) {
-    return tl::unexpected(std::string("the schedule of the failing run does not fail when it is played by itself"));
+    return tl::unexpected(std::string("the schedule of the failing run does not fail when it is replayed"));
   }
   const Shrunk shrunk = shrink(settings, still_fails, options, progress);
   auto small = play_and_keep(shrunk.settings, system, directory);
@@ -356,7 +394,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   result.smallest.runs = shrunk.runs;
   result.smallest.time = shrunk.time;
   result.smallest.unfinished = shrunk.unfinished;
-  result.explanation = testimony_on(*failure, small->judgement).explanation;
+  result.explanation = first_witness(*failure, small->judgement).explanation;
   if (directory.empty()) return result;
   const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(first->schedule)},
                                                        {"schedule.txt", nemesis::to_text(result.smallest.schedule)},

@@ -1,81 +1,96 @@
-// A fuzzing campaign: seeds one after another in several processes, failures by class, and each class shrunk.
+// A fuzzing campaign: runs consecutive seeds in several processes, groups the failures by class, and shrinks one
+// failure of each class.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
 
 #include "harness/search/fuzz/play.h"
+#include "harness/search/fuzz/seed_set.h"
 #include "harness/search/fuzz/shrink.h"
 #include "harness/search/fuzz/swarm.h"
 
 namespace harness {
 
-struct CampaignSettings {
-  SwarmFrame frame;
-  uint64_t first_seed = 1;
-  int64_t runs = 0;                               // seeds to try; 0: until the time is up
-  std::chrono::milliseconds time{0};              // to search; 0: until the seeds are tried
-  int jobs = 1;                                   // processes
-  bool first_only = false;                        // search no further than the first seed that fails
-  bool most_telling = false;                      // keep but one class of what was found: that of the lowest seed
-  std::filesystem::path directory;                // each class gets a folder here; empty: nothing is written
-  std::chrono::milliseconds shrink_time{30'000};  // of one class; 0: nothing is shrunk
-};
-
+// The result of shrinking a schedule.
 struct Smallest {
   nemesis::Schedule schedule;  // with a header that `harness run --schedule` reads
   size_t lines_before = 0;
   size_t lines_after = 0;
   int runs = 0;
   std::chrono::nanoseconds time{0};
-  bool unfinished = false;  // the time for it was up while it was still long
+  bool unfinished = false;  // shrinking ran out of time while the schedule was still long
 };
 
 struct FoundClass {
   FailureClass failure;
-  int64_t seeds = 0;  // that failed so
-  uint64_t first_seed = 0;
-  size_t place = 0;         // among the classes of that seed, of which the first tells most
-  int64_t found_after = 0;  // seeds tried until then, this one included
+  SeedSet seeds;            // the seeds that failed in this class
+  uint64_t first_seed = 0;  // the lowest of them
+  size_t rank = 0;          // the position of this class in Played::failures of the first seed
+  int64_t found_after = 0;  // how many seeds had finished when the class was first seen
   std::optional<Smallest> smallest;
-  std::string problem;  // why it was not shrunk
+  std::string problem;  // why the failure could not be shrunk, or empty
   std::filesystem::path folder;
 };
 
+// Adds `found` to `all`. If `all` has that class already, the two are joined.
+void add_found(std::vector<FoundClass>& all, const FoundClass& found);
+
 struct CampaignState {
-  int64_t seeds = 0;
+  int64_t seeds = 0;  // how many have finished
+  // How many seeds from the first one on have finished without a gap. Less than `seeds` while some workers are ahead.
+  int64_t consecutive_seeds = 0;
   int64_t failed_seeds = 0;
-  int64_t unknown_seeds = 0;  // without a failure, and without evidence for some promise
-  std::string why_unknown;    // the first of them that ended
+  SeedSet unknown_seeds;    // the seeds without a failure, but also without evidence for some promise
+  std::string why_unknown;  // the evidence that one of these seeds lacked
   std::chrono::nanoseconds virtual_time{0};
   uint64_t events = 0;
   std::chrono::nanoseconds search_time{0};
-  std::vector<FoundClass> found;  // by their first seeds, the most telling first
-  std::string difference;         // where a program did not do the same again, so nothing is shrunk; empty: nowhere
-  std::string error;              // of the harness; empty: none
+  std::vector<FoundClass> found;  // sorted by first seed, then by rank
+  // How two runs of one seed differed, or empty. A program that is not deterministic cannot be shrunk.
+  std::string difference;
+  std::string error;  // a failure of the harness itself, or empty
   bool interrupted = false;
 };
 
-// `progress`: told several times a second; `shrinking`: the class that is shrunk now, or null.
+struct CampaignSettings {
+  SwarmFrame frame;
+  uint64_t first_seed = 1;
+  int64_t runs = 0;                               // how many seeds to try; 0: no limit
+  std::chrono::milliseconds time{0};              // how long to search; 0: no limit
+  int jobs = 1;                                   // how many worker processes search at once
+  bool first_only = false;                        // stop at the lowest seed that fails
+  bool first_class_only = false;                  // report and shrink only the first entry of `found`
+  std::filesystem::path directory;                // each class gets a folder here; empty: nothing is written
+  std::chrono::milliseconds shrink_time{30'000};  // per class; 0: nothing is shrunk
+  // If set, it is called every few seconds and when the search ends, before shrinking. An error ends the search.
+  std::function<tl::expected<void, std::string>(const CampaignState&)> save;
+};
+
+// Called several times a second. `shrinking` is the class that is being shrunk, or null during the search.
 using CampaignProgress = std::function<void(const CampaignState& state, const FoundClass* shrinking)>;
 
-// The calling process must have one thread. Interrupted (Signals), it returns what was found until then.
+// Searches, then shrinks. After ctrl-C it returns what was found until then. The calling process must have only one
+// thread.
 CampaignState run_campaign(const CampaignSettings& settings, const System& system, const CampaignProgress& progress);
 
-// Plays a run that fails, and shrinks it to its class (none: the first in which it fails). The error says why that is
-// not possible. `directory`: where the small run is kept; empty: nowhere.
+// The second half of run_campaign(): shrinks the first seed of each class in `state.found`.
+void shrink_found(CampaignState& state, const CampaignSettings& settings, const System& system,
+                  const CampaignProgress& progress);
+
 struct ShrinkResult {
   FailureClass failure;
   Smallest smallest;
-  std::string explanation;  // of the small run's first witness in that class
+  std::string explanation;  // the checker's explanation of why the small run fails
 };
+// Shrinks a failing run so that it still fails in the class `failure` (default: the run's first class). Writes the
+// files of the small run to `directory`, unless that is empty. The error says why the run cannot be shrunk.
 tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, const System& system,
                                                    std::optional<FailureClass> failure, ShrinkOptions options,
                                                    const std::filesystem::path& directory,

@@ -10,21 +10,21 @@
 
 namespace harness {
 
-void Voice::say(const std::string& line) const {
+void ParentPipe::write_line(const std::string& line) const {
   const std::string text = line + "\n";
   for (size_t at = 0; at < text.size();) {
     const ssize_t written = write(fd_, text.data() + at, text.size() - at);
-    if (written < 0 && errno != EINTR) _exit(1);  // nobody listens any more
+    if (written < 0 && errno != EINTR) _exit(1);  // the parent has closed the pipe
     if (written > 0) at += static_cast<size_t>(written);
   }
 }
 
-size_t Children::start(const std::function<void(const Voice&)>& work) {
+size_t Children::start(const std::function<void(const ParentPipe&)>& work) {
   auto pipe = open_pipe();
   if (!pipe) throw std::runtime_error(pipe.error());
   const auto in_child = [&] {
     pipe->reader.close();
-    work(Voice(pipe->writer.get()));
+    work(ParentPipe(pipe->writer.get()));
     return 0;
   };
   auto process = Subprocess::start_copy(in_child, {});
@@ -34,33 +34,33 @@ size_t Children::start(const std::function<void(const Voice&)>& work) {
   return children_.size() - 1;
 }
 
-bool Children::working() const {
+bool Children::any_running() const {
   return std::any_of(children_.begin(), children_.end(), [](const auto& child) { return child.has_value(); });
 }
 
-std::vector<Children::News> Children::listen(std::chrono::milliseconds patience) {
-  std::vector<pollfd> waited;
-  std::vector<size_t> whose;
+std::vector<Children::Event> Children::poll(std::chrono::milliseconds timeout) {
+  std::vector<pollfd> pipes;
+  std::vector<size_t> workers;
   for (size_t i = 0; i < children_.size(); ++i) {
     if (!children_[i]) continue;
-    waited.push_back({children_[i]->lines.fd(), POLLIN, 0});
-    whose.push_back(i);
+    pipes.push_back({children_[i]->lines.fd(), POLLIN, 0});
+    workers.push_back(i);
   }
-  std::vector<News> news;
-  if (poll(waited.data(), waited.size(), static_cast<int>(patience.count())) <= 0) return news;
-  for (size_t i = 0; i < waited.size(); ++i) {
-    if (waited[i].revents != 0) hear(whose[i], news);
+  std::vector<Event> events;
+  if (::poll(pipes.data(), pipes.size(), static_cast<int>(timeout.count())) <= 0) return events;
+  for (size_t i = 0; i < pipes.size(); ++i) {
+    if (pipes[i].revents != 0) read_from(workers[i], events);
   }
-  return news;
+  return events;
 }
 
-void Children::hear(size_t worker, std::vector<News>& news) {
+void Children::read_from(size_t worker, std::vector<Event>& events) {
   std::optional<Child>& child = children_[worker];
   std::vector<std::string> lines;
   child->lines.read(lines);
-  for (std::string& line : lines) news.push_back({worker, std::move(line), false, 0});
+  for (std::string& line : lines) events.push_back({worker, std::move(line), false, 0});
   if (!child->lines.closed()) return;
-  news.push_back({worker, "", true, child->process.wait().signal});
+  events.push_back({worker, "", true, child->process.wait().signal});
   child.reset();
 }
 

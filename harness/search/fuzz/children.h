@@ -1,5 +1,5 @@
-// Child processes of this one that each do some work and say lines about it. A run that ends its process (a broken
-// assertion in a node) ends a child, and is seen as what it is.
+// Forked worker processes that report to their parent in lines of text. Simulated runs happen in such children, so that
+// a run that crashes (a failed assertion in a node) ends only one child, and the parent can report the crash.
 #pragma once
 
 #include <chrono>
@@ -13,31 +13,34 @@
 
 namespace harness {
 
-// The end of the pipe that a child writes to.
-class Voice {
+// The child's end of the pipe to its parent.
+class ParentPipe {
  public:
-  explicit Voice(int fd) : fd_(fd) {}
-  void say(const std::string& line) const;  // without '\n'
+  explicit ParentPipe(int fd) : fd_(fd) {}
+  // Appends the '\n'. Exits the child if the parent has closed the pipe.
+  void write_line(const std::string& line) const;
 
  private:
   int fd_;
 };
 
-// Children that are left are killed with the object, and so are their descendants.
+// The destructor kills the children that still run, and their descendants.
 class Children {
  public:
-  // Forks a child that does `work` and ends; returns its number. The calling process must have one thread.
-  size_t start(const std::function<void(const Voice&)>& work);
+  // Forks a child that calls `work` and exits. Returns the child's number: 0, 1, … The calling process must have only
+  // one thread.
+  size_t start(const std::function<void(const ParentPipe&)>& work);
 
-  struct News {
-    size_t worker = 0;
-    std::string line;  // said; empty: it has ended
+  // A child wrote a line, or it exited.
+  struct Event {
+    size_t worker = 0;  // the child's number
+    std::string line;   // empty if the child exited
     bool ended = false;
-    int signal = 0;  // that ended it; 0: it came to its end
+    int signal = 0;  // the signal that killed the child, or 0
   };
-  // What was said, or who ended, within `patience`; empty when nothing was.
-  std::vector<News> listen(std::chrono::milliseconds patience);
-  bool working() const;
+  // Waits up to `timeout` for events. Returns none if the time passes first.
+  std::vector<Event> poll(std::chrono::milliseconds timeout);
+  bool any_running() const;
   void kill_all();
 
  private:
@@ -45,11 +48,11 @@ class Children {
     Subprocess process;
     LineReader lines;
   };
-  void hear(size_t worker, std::vector<News>& news);
-  std::vector<std::optional<Child>> children_;  // empty: it has ended
+  void read_from(size_t worker, std::vector<Event>& events);
+  std::vector<std::optional<Child>> children_;  // by number; empty once the child has exited
 };
 
-// "SIGABRT"
+// For example "SIGABRT".
 std::string signal_name(int signal);
 
 }  // namespace harness

@@ -87,24 +87,24 @@ TEST(Campaign, FindsNothingInTheCleanNode) {
   for (const FoundClass& found : state.found) ADD_FAILURE() << to_text(found.failure) << ", seed " << found.first_seed;
 }
 
-TEST(Children, SayLinesAndWhoDiesIsSeen) {
+TEST(Children, ReportTheirLinesAndTheSignalThatKilledThem) {
   Children workers;
-  const size_t talker = workers.start([](const Voice& voice) {
-    voice.say("one");
-    voice.say("two");
+  const size_t talker = workers.start([](const ParentPipe& parent) {
+    parent.write_line("one");
+    parent.write_line("two");
   });
-  const size_t victim = workers.start([](const Voice& voice) {
-    voice.say("before");
+  const size_t victim = workers.start([](const ParentPipe& parent) {
+    parent.write_line("before");
     abort();
   });
   std::vector<std::string> said[2];
   int signals[2] = {-1, -1};
-  while (workers.working()) {
-    for (const Children::News& news : workers.listen(1s)) {
-      if (news.ended) {
-        signals[news.worker] = news.signal;
+  while (workers.any_running()) {
+    for (const Children::Event& event : workers.poll(1s)) {
+      if (event.ended) {
+        signals[event.worker] = event.signal;
       } else {
-        said[news.worker].push_back(news.line);
+        said[event.worker].push_back(event.line);
       }
     }
   }

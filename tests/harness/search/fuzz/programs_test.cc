@@ -106,7 +106,7 @@ TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
     CampaignSettings settings = search("pn-counter", program, 1);
     settings.frame.require_availability = 0.9;
     settings.frame.nemeses = {"none"};
-    settings.first_only = settings.most_telling = true;
+    settings.first_only = settings.first_class_only = true;
     settings.shrink_time = 1ms;
     const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
     EXPECT_EQ(state.error + state.difference, "");

@@ -1,0 +1,209 @@
+// harness fuzz merge.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
+#include "harness/cli/fuzz.h"
+#include "harness/cli/fuzz_report.h"
+#include "harness/cli/results.h"
+#include "harness/report/text.h"
+#include "harness/search/fuzz/merge.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
+
+namespace harness {
+
+namespace {
+
+struct MergeFlags {
+  std::vector<std::string> folders;
+  uint64_t seed = 1;
+  std::optional<int64_t> runs;
+  std::string program;
+  std::string mend;
+  std::string shrink_time = "30s";
+  std::string store = "store";
+  bool json = false;
+};
+
+// The arguments with which the failing seeds are run again. A program or library is taken from the command line only:
+// a result file must not decide what is executed, and its paths may be those of another machine. The error says why
+// the seeds cannot be run here.
+tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
+                                                                        const MergeFlags& flags) {
+  if (task.harness_version != DYNAMOCS_VERSION) {
+    return tl::unexpected(fmt::format("version {} of the harness searched, and this is version {}",
+                                      task.harness_version, DYNAMOCS_VERSION));
+  }
+  std::vector<std::string> arguments = task.arguments;
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    const std::string flag = arguments[i].substr(0, arguments[i].find('='));
+    if (flag != "--bin" && flag != "--mend") continue;
+    const std::string& typed = flag == "--bin" ? flags.program : flags.mend;
+    if (typed.empty()) return tl::unexpected(fmt::format("the search ran with {0}; give merge {0} too", flag));
+    if (flag != arguments[i]) {
+      arguments[i] = fmt::format("{}={}", flag, typed);
+    } else if (++i < arguments.size()) {
+      arguments[i] = typed;
+    }
+  }
+  return arguments;
+}
+
+// Shrinks one failure of each class, or notes in the class why that is not possible. An error is one of the flags.
+tl::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
+                                              Terminal& terminal) {
+  const auto time = parse_duration(flags.shrink_time);
+  if (!time) return tl::unexpected("--shrink-time: " + time.error());
+  if (state.found.empty() || time->count() == 0) return {};
+  const auto arguments = arguments_to_shrink(search.task, flags);
+  if (!arguments) {
+    for (FoundClass& found : state.found) {
+      if (found.problem.empty()) found.problem = arguments.error();
+    }
+    return {};
+  }
+  auto setup = fuzz_setup_of(*arguments);
+  if (!setup) return tl::unexpected(defused(fmt::format("the flags in {}: {}", shown(search.path), setup.error())));
+  const auto directory = create_run_directory(flags.store, "fuzz", std::chrono::system_clock::now());
+  if (!directory) return tl::unexpected("--store: " + directory.error());
+  setup->settings.directory = *directory;
+  setup->settings.shrink_time = *time;
+  FuzzProgress progress(terminal);
+  shrink_found(state, setup->settings, *setup->system,
+               [&](const CampaignState& now, const FoundClass* shrinking) { progress.show(now, shrinking); });
+  progress.clear();
+  return {};
+}
+
+void print_merge_summary(Terminal& terminal, const MergedSearches& merged, size_t searches) {
+  constexpr int kWidthOfSeeds = 60;
+  const CampaignState& state = merged.state;
+  terminal.print_line(fmt::format("  {} seeds in {} {}, {:.1f} h simulated", with_commas(state.seeds),
+                                  with_commas(static_cast<int64_t>(searches)), searches == 1 ? "search" : "searches",
+                                  std::chrono::duration<double>(state.virtual_time).count() / 3600));
+  if (!merged.searched.empty()) terminal.print_line("  searched  " + clip(to_text(merged.searched), kWidthOfSeeds));
+}
+
+void print_missing(Terminal& terminal, const MergedSearches& merged, const SearchTask& task) {
+  constexpr size_t kMostLines = 20;
+  for (size_t i = 0; i < std::min(kMostLines, merged.errors.size()); ++i) {
+    terminal.print_line("  " + terminal.paint(Colour::kYellow, "stopped by an error") + "  " + merged.errors[i]);
+  }
+  if (merged.missing.empty()) return;
+  terminal.print_line("");
+  terminal.print_line(fmt::format("  {}  {} seeds. Run these commands, then merge their results too:",
+                                  terminal.paint(Colour::kYellow, "missing"), with_commas(merged.missing.size())));
+  const SeedSet::Ranges& ranges = merged.missing.ranges();
+  size_t printed = 0;
+  for (const auto& [first, last] : ranges) {
+    if (printed++ == kMostLines) {
+      return terminal.print_line(fmt::format("    … and {} more ranges; --json lists all", ranges.size() - kMostLines));
+    }
+    SeedSet range;
+    range.add(first, last);
+    terminal.print_line("    " + fuzz_command_line(task.arguments, first, range.size()));
+  }
+}
+
+checkers::Value to_value(const MergedSearches& merged, size_t searches, checkers::Verdict verdict) {
+  const SeedSet::Ranges& searched = merged.searched.ranges();
+  checkers::Value value = to_value(merged.state, searched.empty() ? 0 : searched.begin()->first, verdict);
+  value.set("searches", static_cast<int64_t>(searches));
+  value.set("searched", to_text(merged.searched));
+  checkers::List missing, errors;
+  for (const auto& [first, last] : merged.missing.ranges()) {
+    SeedSet range;
+    range.add(first, last);
+    missing.push_back(checkers::Map{{"seed", std::to_string(first)}, {"runs", range.size()}});
+  }
+  for (const std::string& error : merged.errors) errors.push_back(error);
+  value.set("missing", std::move(missing));
+  value.set("errors", std::move(errors));
+  return value;
+}
+
+int merge_command(const MergeFlags& flags) {
+  const Signals signals;
+  const auto searches = read_searches({flags.folders.begin(), flags.folders.end()});
+  if (Signals::interrupted()) return complain(checkers::exit_code(checkers::Verdict::kUnknown), "interrupted");
+  if (!searches) return complain(kBadArguments, searches.error());
+  std::optional<SeedSet> expected;
+  if (flags.runs) expected = seeds_from(flags.seed, *flags.runs);
+  auto merged = merge_searches(*searches, expected);
+  if (!merged) return complain(kBadArguments, merged.error());
+
+  Terminal terminal(flags.json ? stderr : stdout);
+  CampaignState& state = merged->state;
+  if (auto shrunk = shrink_merged(state, searches->front(), flags, terminal); !shrunk) {
+    return complain(kBadArguments, shrunk.error());
+  }
+  const SearchTask& task = searches->front().task;
+  print_merge_summary(terminal, *merged, searches->size());
+  print_findings(terminal, state, task.arguments);
+  print_missing(terminal, *merged, task);
+
+  const bool complete = merged->missing.empty() && merged->errors.empty();
+  const checkers::Verdict verdict = verdict_of_search(state, complete);
+  if (flags.json) print_json(to_value(*merged, searches->size(), verdict));
+  if (no_seed_has_evidence(state)) {
+    return complain(checkers::exit_code(verdict),
+                    "unknown: no seed had evidence for every promise; " + state.why_unknown);
+  }
+  if (state.found.empty()) {
+    terminal.print_line(verdict == checkers::Verdict::kValid ? "  no failure"
+                                                             : "  no failure so far; the search is incomplete");
+  }
+  return checkers::exit_code(verdict);
+}
+
+}  // namespace
+
+CarryOut add_fuzz_merge(CLI::App& app) {
+  auto flags = std::make_shared<MergeFlags>();
+  MergeFlags& f = *flags;
+  app.footer(R"(Examples
+  harness fuzz --seed 1    --runs 1000 --shrink-time 0s --store a      on one machine
+  harness fuzz --seed 1001 --runs 1000 --shrink-time 0s --store b      on another
+  harness fuzz merge a b --runs 2000
+
+Every harness fuzz leaves a file search.json, which says what it searched and which seeds failed. merge reads all such
+files, groups the failures, shrinks one of each group, and prints the commands that search the missing seeds. The
+searches must have the same flags for workload, faults and nodes, and the same version of the harness.
+
+Exit codes
+  0 no seed failed and none is missing    1 a seed failed    2 no seed failed, but some are missing
+)");
+  app.add_option("DIR", f.folders, "folders with the results of searches, at any depth")->required()->type_name("");
+  CLI::Option* runs =
+      app.add_option("--runs", f.runs,
+                     "how many seeds were to be searched in all (default: from the lowest range to the highest)")
+          ->type_name("COUNT")
+          ->check(CLI::PositiveNumber);
+  app.add_option("--seed", f.seed, "the first of these seeds")->type_name("NUMBER")->capture_default_str()->needs(runs);
+  app.add_option("--bin", f.program, "if the searches had --bin: that program on this machine, for shrinking")
+      ->type_name("PROGRAM");
+  app.add_option("--mend", f.mend, "if the searches had --mend: that library on this machine, for shrinking")
+      ->type_name("FILE");
+  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each class of failures; 0s: do not shrink")
+      ->type_name("TIME")
+      ->capture_default_str();
+  app.add_option("--store", f.store, "folder for the shrunk failures")->type_name("DIR")->capture_default_str();
+  app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  return [flags, &app] {
+    for (const CLI::Option* option : app.get_parent()->get_options()) {
+      if (option->count() == 0) continue;
+      return complain(kBadArguments, fmt::format("{} stands before \"merge\": put the flags of merge after that word",
+                                                 option->get_name()));
+    }
+    return merge_command(*flags);
+  };
+}
+
+}  // namespace harness

@@ -1,0 +1,133 @@
+#include "harness/cli/fuzz_report.h"
+
+#include <fmt/format.h>
+
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/cli/print_schedule.h"
+#include "harness/cli/results.h"
+#include "harness/report/text.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/session/store.h"
+
+namespace harness {
+
+namespace {
+
+std::string progress_of_search(const CampaignState& state, const FoundClass* shrinking) {
+  std::string line = fmt::format("  {} seeds  {:.1f} h simulated", with_commas(state.seeds),
+                                 std::chrono::duration<double>(state.virtual_time).count() / 3600);
+  for (const FoundClass& found : state.found) {
+    line +=
+        fmt::format("  │ {} ×{}, seed {}", to_text(found.failure), with_commas(found.seeds.size()), found.first_seed);
+  }
+  if (shrinking != nullptr) line += fmt::format("  │ shrinking {}", to_text(shrinking->failure));
+  return line;
+}
+
+void print_class(Terminal& terminal, const FoundClass& found, const CampaignState& state,
+                 const std::vector<std::string>& arguments) {
+  terminal.print_line("");
+  terminal.print_line("  " + terminal.paint(Colour::kRed, "✗ " + to_text(found.failure)) +
+                      fmt::format("   {} of {} seeds, the first is {}", with_commas(found.seeds.size()),
+                                  with_commas(state.seeds), found.first_seed));
+  if (found.smallest) {
+    terminal.print_line(fmt::format("    {} lines shrunk to {} in {} runs, {}", found.smallest->lines_before,
+                                    found.smallest->lines_after, found.smallest->runs, to_text(found.smallest->time)));
+    if (found.smallest->unfinished && !found.folder.empty()) {
+      terminal.print_line(fmt::format("    the time was up; to shrink further  {} shrink {} --time 5m", program_name(),
+                                      shown(found.folder)));
+    }
+    print_schedule(terminal, found.smallest->schedule);
+    if (!found.folder.empty()) {
+      terminal.print_line(
+          fmt::format("    again  {} run --sim --schedule {}", program_name(), shown(found.folder / "schedule.txt")));
+    }
+  } else if (!state.difference.empty()) {
+    terminal.print_line("    not shrunk: the program is not repeatable");
+  } else if (!found.problem.empty()) {
+    terminal.print_line("    not shrunk: " + found.problem);
+  } else {
+    terminal.print_line("    not shrunk; to shrink it  " + fuzz_command_line(arguments, found.first_seed, 1));
+  }
+}
+
+checkers::Value class_to_value(const FoundClass& found) {
+  checkers::Value value;
+  value.set("checker", found.failure.checker);
+  value.set("anomaly", found.failure.anomaly);
+  value.set("seeds", found.seeds.size());
+  value.set("first_seed", std::to_string(found.first_seed));
+  value.set("found_after", found.found_after);
+  if (found.smallest) value.set("smallest", to_value(*found.smallest));
+  if (!found.folder.empty()) value.set("folder", found.folder.string());
+  if (!found.problem.empty()) value.set("problem", found.problem);
+  return value;
+}
+
+}  // namespace
+
+void FuzzProgress::show(const CampaignState& state, const FoundClass* shrinking) {
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_) return;
+  next_ = now + (terminal_.interactive() ? std::chrono::milliseconds(100) : std::chrono::milliseconds(5'000));
+  const std::string line = progress_of_search(state, shrinking);
+  if (terminal_.interactive()) {
+    terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(line, terminal_.columns() - 1)));
+    shown_ = true;
+  } else {
+    terminal_.print_line(line);
+  }
+}
+
+void FuzzProgress::clear() {
+  if (shown_) terminal_.print("\r\x1b[K");
+  shown_ = false;
+}
+
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {
+  std::string command = program_name() + " fuzz";
+  for (const std::string& argument : arguments) command += " " + shell_quoted(defused(argument));
+  return command + fmt::format(" --seed {} --runs {}", seed, runs);
+}
+
+void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments) {
+  if (!state.unknown_seeds.empty()) {
+    terminal.print_line(
+        fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds.size())));
+  }
+  for (const FoundClass& found : state.found) print_class(terminal, found, state, arguments);
+  if (state.difference.empty()) return;
+  terminal.print_line("");
+  terminal.print_line(
+      "  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " +
+      wrap(fmt::format("{}. So no failure can be replayed or shrunk. {}", state.difference, kHowToRepeat), 18));
+}
+
+bool no_seed_has_evidence(const CampaignState& state) {
+  return state.seeds > 0 && state.unknown_seeds.size() >= state.seeds;
+}
+
+checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {
+  if (!state.found.empty()) return checkers::Verdict::kInvalid;
+  const bool conclusive = complete && state.seeds > 0 && !no_seed_has_evidence(state);
+  return conclusive ? checkers::Verdict::kValid : checkers::Verdict::kUnknown;
+}
+
+checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict) {
+  checkers::Value value;
+  value.set("verdict", checkers::to_string(verdict));
+  value.set("seeds", state.seeds);
+  value.set("first_seed", std::to_string(first_seed));
+  value.set("failed_seeds", state.failed_seeds);
+  value.set("unknown_seeds", state.unknown_seeds.size());
+  value.set("seconds", std::chrono::duration<double>(state.search_time).count());
+  value.set("simulated_seconds", std::chrono::duration<double>(state.virtual_time).count());
+  checkers::List found;
+  for (const FoundClass& each : state.found) found.push_back(class_to_value(each));
+  value.set("found", std::move(found));
+  if (!state.difference.empty()) value.set("not_repeatable", state.difference);
+  return value;
+}
+
+}  // namespace harness

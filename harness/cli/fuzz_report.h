@@ -1,0 +1,44 @@
+// What `harness fuzz` and `harness fuzz merge` both print: progress, the failures that were found, and the verdict.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+#include "checkers/verdict.h"
+#include "harness/report/terminal.h"
+#include "harness/search/fuzz/campaign.h"
+
+namespace harness {
+
+// On a terminal, one line that is overwritten. In a pipe, a new line every few seconds.
+class FuzzProgress {
+ public:
+  explicit FuzzProgress(Terminal& terminal) : terminal_(terminal) {}
+  void show(const CampaignState& state, const FoundClass* shrinking);
+  void clear();
+
+ private:
+  Terminal& terminal_;
+  std::chrono::steady_clock::time_point next_{};
+  bool shown_ = false;
+};
+
+// The command that searches `runs` seeds from `seed` on. `arguments` are those of SearchTask.
+std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs);
+
+// Prints each class of failures with its small schedule, or with the reason why it has none.
+void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
+
+// True if there were seeds, and none of them had evidence for every promise.
+bool no_seed_has_evidence(const CampaignState& state);
+
+// A search without failures is valid only if it is `complete`: no seed that was asked for is left out.
+checkers::Verdict verdict_of_search(const CampaignState& state, bool complete);
+
+// The output of --json.
+checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict);
+
+}  // namespace harness

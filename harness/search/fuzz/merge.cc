@@ -1,0 +1,136 @@
+#include "harness/search/fuzz/merge.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
+#include "harness/report/terminal.h"
+#include "harness/session/store.h"
+
+namespace harness {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+// Links to folders are not followed, so `store/latest` does not lead to a search twice.
+tl::expected<void, std::string> find_search_files(const fs::path& folder, std::set<fs::path>& files) {
+  try {
+    for (const auto& entry : fs::recursive_directory_iterator(fs::canonical(folder))) {
+      if (Signals::interrupted()) break;
+      if (entry.path().filename() == kSearchFileName && entry.is_regular_file()) files.insert(entry.path());
+    }
+  } catch (const fs::filesystem_error& error) {
+    const fs::path& where = error.path1().empty() ? folder : error.path1();
+    return tl::unexpected(
+        fmt::format("cannot read the folder {}: {}", defused(where.string()), error.code().message()));
+  }
+  return {};
+}
+
+std::string name_of_search(const SearchFile& search) { return defused(shown(search.path)); }
+
+tl::expected<void, std::string> check_same_runs(const SearchFile& a, const SearchFile& b) {
+  const auto refuse = [&](const char* what, const std::string& of_a, const std::string& of_b) {
+    return tl::unexpected(fmt::format("searches with different {} cannot be merged: {} has {}, but {} has {}", what,
+                                      name_of_search(a), of_a, name_of_search(b), of_b));
+  };
+  const auto flags = [](const SearchFile& search) {
+    return search.task.arguments.empty() ? "none" : defused(command_of(search.task.arguments));
+  };
+  if (a.task.harness_version != b.task.harness_version) {
+    return refuse("versions of the harness", a.task.harness_version, b.task.harness_version);
+  }
+  if (a.task.arguments != b.task.arguments) return refuse("flags", flags(a), flags(b));
+  return {};
+}
+
+// All seeds from the lowest to the highest that a search was given. The gaps count: a task that never started has left
+// no file.
+SeedSet assigned_seeds(const std::vector<SearchFile>& searches) {
+  SeedSet all;
+  for (const SearchFile& search : searches) all.add(seeds_from(search.task.first_seed, search.task.runs));
+  if (!all.empty()) all.add(all.ranges().begin()->first, all.ranges().rbegin()->second);
+  return all;
+}
+
+// Stops at the largest duration, 292 years, which a large cluster can simulate.
+void add_time(std::chrono::nanoseconds& sum, std::chrono::nanoseconds time) {
+  sum += std::min(time, std::chrono::nanoseconds::max() - sum);
+}
+
+void add_state(CampaignState& sum, const CampaignState& state) {
+  for (const FoundClass& found : state.found) add_found(sum.found, found);
+  sum.unknown_seeds.add(state.unknown_seeds);
+  if (sum.why_unknown.empty()) sum.why_unknown = state.why_unknown;
+  if (sum.difference.empty()) sum.difference = state.difference;
+  add_time(sum.search_time, state.search_time);
+  add_time(sum.virtual_time, state.virtual_time);
+}
+
+}  // namespace
+
+SeedSet seeds_from(uint64_t first, int64_t count) {
+  SeedSet seeds;
+  if (count > 0) seeds.add(first, first + std::min(static_cast<uint64_t>(count - 1), UINT64_MAX - first));
+  return seeds;
+}
+
+tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<fs::path>& folders) {
+  std::set<fs::path> files;
+  for (const fs::path& folder : folders) {
+    if (auto found = find_search_files(folder, files); !found) return tl::unexpected(found.error());
+  }
+  if (files.empty()) {
+    return tl::unexpected(fmt::format("there is no {} in or below {}: name the --store of a harness fuzz",
+                                      kSearchFileName,
+                                      folders.size() == 1 ? defused(folders[0].string()) : "these folders"));
+  }
+  std::vector<SearchFile> searches;
+  for (const fs::path& file : files) {
+    auto search = read_search_file(file);
+    if (!search) return tl::unexpected(search.error());
+    searches.push_back(std::move(*search));
+  }
+  return searches;
+}
+
+tl::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
+                                                         const std::optional<SeedSet>& expected) {
+  MergedSearches merged;
+  CampaignState& state = merged.state;
+  for (const SearchFile& search : searches) {
+    if (auto same = check_same_runs(searches.front(), search); !same) return tl::unexpected(same.error());
+    merged.searched.add(seeds_from(search.task.first_seed, search.state.consecutive_seeds));
+    add_state(state, search.state);
+  }
+  merged.missing = (expected ? *expected : assigned_seeds(searches)).without(merged.searched);
+
+  // A search that was stopped may have results beyond its consecutive seeds. Its failures there are still reported.
+  SeedSet failed;
+  for (const FoundClass& found : state.found) failed.add(found.seeds);
+  state.unknown_seeds = state.unknown_seeds.without(state.unknown_seeds.without(merged.searched));
+  SeedSet counted = merged.searched;
+  counted.add(failed);
+  state.seeds = counted.size();
+  state.failed_seeds = failed.size();
+  for (FoundClass& found : state.found) {
+    SeedSet later;
+    if (found.first_seed < UINT64_MAX) later.add(found.first_seed + 1, UINT64_MAX);
+    found.found_after = counted.without(later).size();
+  }
+
+  for (const SearchFile& search : searches) {
+    const SeedSet unfinished = seeds_from(search.task.first_seed, search.task.runs).without(merged.searched);
+    const bool made_up_for = search.task.runs > 0 && unfinished.empty();
+    if (!search.state.error.empty() && !made_up_for) {
+      merged.errors.push_back(fmt::format("{}: {}", name_of_search(search), search.state.error));
+    }
+  }
+  return merged;
+}
+
+}  // namespace harness

@@ -1,0 +1,37 @@
+// Joins the results of searches that ran independently, each on its own range of seeds.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/search/fuzz/search_file.h"
+
+namespace harness {
+
+// Reads every search.json in and below `folders`, each file once. It is an error if none of the folders has one.
+tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<std::filesystem::path>& folders);
+
+struct MergedSearches {
+  // As if one search had run all the seeds. A seed that several searches ran counts once; times are summed.
+  CampaignState state;
+  SeedSet searched;
+  SeedSet missing;
+  // Failures of the harness that ended a search whose seeds are still missing, each with the name of its file.
+  std::vector<std::string> errors;
+};
+
+// `searches` must not be empty. `expected` is the seeds that should have been searched. By default these are all seeds
+// from the lowest to the highest that any search was given with --runs.
+//
+// It is an error if the searches differ in their arguments or in the version of the harness, because the same seed is
+// then a different run.
+tl::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
+                                                         const std::optional<SeedSet>& expected);
+
+// The `count` seeds from `first` on, as far as there are any below 2^64.
+SeedSet seeds_from(uint64_t first, int64_t count);
+
+}  // namespace harness

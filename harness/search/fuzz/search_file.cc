@@ -1,0 +1,151 @@
+#include "harness/search/fuzz/search_file.h"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <stdexcept>
+
+#include "harness/report/terminal.h"
+#include "harness/session/store.h"
+
+namespace harness {
+
+namespace {
+
+using SearchJson = nlohmann::ordered_json;
+
+constexpr const char* kSearchFormat = "fuzz-search";
+constexpr int64_t kSearchFormatVersion = 1;
+
+// The functions that read a field throw this, with the reason.
+using BadField = std::invalid_argument;
+
+const SearchJson& field_of(const SearchJson& object, const char* name, bool (SearchJson::*has_type)() const noexcept,
+                           const char* type) {
+  const auto field = object.find(name);
+  if (field == object.end() || !((*field).*has_type)()) throw BadField(fmt::format("\"{}\" must be {}", name, type));
+  return *field;
+}
+
+// The text is printed later, so control characters are replaced.
+std::string text_field(const SearchJson& object, const char* name) {
+  return defused(field_of(object, name, &SearchJson::is_string, "a string").get<std::string>());
+}
+
+int64_t count_field(const SearchJson& object, const char* name) {
+  const auto count = field_of(object, name, &SearchJson::is_number_unsigned, "a number from 0 on").get<uint64_t>();
+  if (count > INT64_MAX) throw BadField(fmt::format("\"{}\" is {}; the limit is {}", name, count, INT64_MAX));
+  return static_cast<int64_t>(count);
+}
+
+SeedSet seeds_field(const SearchJson& object, const char* name) {
+  auto seeds = parse_seeds(text_field(object, name));
+  if (!seeds) throw BadField(fmt::format(R"("{}" must be seeds, such as "1-20,37")", name));
+  return std::move(*seeds);
+}
+
+SearchTask task_in(const SearchJson& json) {
+  SearchTask task;
+  task.harness_version = text_field(json, "harness");
+  for (const SearchJson& argument : field_of(json, "arguments", &SearchJson::is_array, "a list")) {
+    if (!argument.is_string()) throw BadField("\"arguments\" must be a list of strings");
+    task.arguments.push_back(argument.get<std::string>());
+  }
+  const SeedSet first = seeds_field(json, "first_seed");
+  if (first.size() != 1) throw BadField("\"first_seed\" must be one seed");
+  task.first_seed = first.ranges().begin()->first;
+  task.runs = count_field(json, "runs");
+  return task;
+}
+
+FoundClass class_in(const SearchJson& json) {
+  FoundClass found;
+  found.failure = {text_field(json, "checker"), text_field(json, "anomaly")};
+  found.seeds = seeds_field(json, "seeds");
+  if (found.seeds.empty()) throw BadField("\"seeds\" of a failure must not be empty");
+  found.first_seed = found.seeds.ranges().begin()->first;
+  found.rank = static_cast<size_t>(count_field(json, "rank"));
+  found.problem = text_field(json, "problem");
+  return found;
+}
+
+CampaignState state_in(const SearchJson& json) {
+  CampaignState state;
+  state.consecutive_seeds = count_field(json, "finished");
+  state.search_time = std::chrono::nanoseconds(count_field(json, "nanoseconds"));
+  state.virtual_time = std::chrono::nanoseconds(count_field(json, "simulated_nanoseconds"));
+  state.unknown_seeds = seeds_field(json, "unknown_seeds");
+  state.why_unknown = text_field(json, "why_unknown");
+  state.difference = text_field(json, "not_repeatable");
+  state.error = text_field(json, "error");
+  for (const SearchJson& found : field_of(json, "found", &SearchJson::is_array, "a list")) {
+    state.found.push_back(class_in(found));
+  }
+  return state;
+}
+
+SearchFile search_in(const SearchJson& json, const std::filesystem::path& path) {
+  if (!json.is_object()) throw BadField("it is not a complete JSON object");
+  if (text_field(json, "format") != kSearchFormat)
+    throw BadField(fmt::format(R"("format" must be "{}")", kSearchFormat));
+  if (const int64_t version = count_field(json, "version"); version > kSearchFormatVersion) {
+    throw BadField(
+        fmt::format("its format has version {}; this harness reads up to version {}", version, kSearchFormatVersion));
+  }
+  SearchFile file{path, task_in(json), state_in(json)};
+  if (file.task.runs > 0 && file.state.consecutive_seeds > file.task.runs) {
+    throw BadField(
+        fmt::format(R"("finished" is {}, more than "runs", {})", file.state.consecutive_seeds, file.task.runs));
+  }
+  return file;
+}
+
+}  // namespace
+
+tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
+                                                  const CampaignState& state) {
+  SearchJson found = SearchJson::array();
+  for (const FoundClass& each : state.found) {
+    found.push_back({{"checker", each.failure.checker},
+                     {"anomaly", each.failure.anomaly},
+                     {"seeds", to_text(each.seeds)},
+                     {"rank", each.rank},
+                     {"problem", each.problem}});
+  }
+  const SearchJson json = {{"format", kSearchFormat},
+                           {"version", kSearchFormatVersion},
+                           {"harness", task.harness_version},
+                           {"arguments", task.arguments},
+                           {"first_seed", std::to_string(task.first_seed)},
+                           {"runs", task.runs},
+                           {"finished", state.consecutive_seeds},
+                           {"nanoseconds", state.search_time.count()},
+                           {"simulated_nanoseconds", state.virtual_time.count()},
+                           {"found", found},
+                           {"unknown_seeds", to_text(state.unknown_seeds)},
+                           {"why_unknown", state.why_unknown},
+                           {"not_repeatable", state.difference},
+                           {"error", state.error}};
+  const std::filesystem::path draft = path.string() + ".new";
+  auto written = write_file(draft, json.dump(2, ' ', false, SearchJson::error_handler_t::replace) + "\n");
+  if (!written) return written;
+  std::error_code error;
+  std::filesystem::rename(draft, path, error);
+  if (error) return tl::unexpected(fmt::format("cannot write {}: {}", path.string(), error.message()));
+  return {};
+}
+
+tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path) {
+  std::ifstream in(path);
+  if (!in) return tl::unexpected(fmt::format("cannot read {}: {}", defused(path.string()), std::strerror(errno)));
+  try {
+    return search_in(SearchJson::parse(in, nullptr, false), path);
+  } catch (const BadField& bad) {
+    return tl::unexpected(fmt::format("{} is not the result of a search: {}", defused(path.string()), bad.what()));
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,38 @@
+// search.json: which seeds one `harness fuzz` has searched, and which of them failed. `harness fuzz merge` joins such
+// files. docs/files.md describes the format.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/search/fuzz/campaign.h"
+
+namespace harness {
+
+inline constexpr const char* kSearchFileName = "search.json";
+
+// What a search was asked to do. With the same version and arguments, a seed is the same run on every machine.
+struct SearchTask {
+  std::string harness_version;
+  std::vector<std::string> arguments;  // the flags of `harness fuzz` that decide what a seed runs
+  uint64_t first_seed = 1;
+  int64_t runs = 0;  // 0: the search was limited by time alone
+};
+
+struct SearchFile {
+  std::filesystem::path path;
+  SearchTask task;
+  CampaignState state;  // without the results of shrinking, and without the counts `seeds` and `failed_seeds`
+};
+
+// Replaces the file in one step, so that a search that is killed leaves a complete file.
+tl::expected<void, std::string> write_search_file(const std::filesystem::path& path, const SearchTask& task,
+                                                  const CampaignState& state);
+
+// The error names the file and what is wrong with it.
+tl::expected<SearchFile, std::string> read_search_file(const std::filesystem::path& path);
+
+}  // namespace harness
