@@ -40,7 +40,7 @@ struct RunFigures {
   double operations_per_second = 0;
 };
 
-// One `harness run` with these flags.
+// Makes one `harness run` with these flags, and returns its figures.
 Result<RunFigures> measure(const Scratch& scratch, const std::vector<std::string>& flags) {
   auto ended = own_run(scratch, flags);
   if (!ended) return tl::unexpected(ended.error());
@@ -102,7 +102,7 @@ int bench_run(const BenchFlags& flags) {
   Terminal terminal(stdout);
   Terminal progress(stderr);
   const std::string length = flags.time_limit.empty() ? "5s" : flags.time_limit;
-  double load = 0;  // what else kept the machine busy
+  double load = 0;  // the load average, which shows what else keeps the machine busy
   getloadavg(&load, 1);
   auto port = free_port();
   if (!port) return complain(kHarnessFailed, port.error());
@@ -153,8 +153,8 @@ std::string verdict_of(const json& results, std::string_view checker) {
 }
 
 struct BugRow {
-  int caught = 0;  // by the checker that is to catch it
-  int others = 0;  // only by another one
+  int caught = 0;  // seeds in which the expected checker caught the bug
+  int others = 0;  // seeds in which only another checker caught it
   int clean_valid = 0;
   int clean_unknown = 0;
   int clean_invalid = 0;

@@ -1,4 +1,4 @@
-// The measurements of bin/bench, one function each: prints a table, returns the exit code.
+// The measurements of bin/bench. Each is a function that prints a table and returns the exit code.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,10 @@ namespace harness {
 
 class Terminal;
 
+// The flags of all benchmarks. A comment that begins with names says which benchmarks read the flag.
 struct BenchFlags {
-  std::optional<int> seeds;          // 5 for bugs, 100 for rings
-  std::string time_limit;            // of each run; empty: what the benchmark takes usually
+  std::optional<int> seeds;          // bugs, ring, fuzz
+  std::string time_limit;            // the length of each run; empty: the benchmark's default
   std::vector<std::string> bugs;     // empty: all
   std::vector<std::string> nemeses;  // sla; empty: all that real clusters can have
   double rate = 500;                 // sla: operations a second
@@ -22,11 +23,11 @@ struct BenchFlags {
   bool speed_only = false;           // sim
   bool overload = false;             // node
   bool efficiency = false;           // node
-  uint64_t start_keys = 0;           // node; 0: measure something else
-  int64_t operations = 1'000'000;    // formats, files; transactions: how many of these
+  uint64_t start_keys = 0;           // node: time a start with this many keys, unless 0
+  int64_t operations = 1'000'000;    // formats, files, transactions: the size of the history
   int threads = 0;                   // formats; 0: one for each core
   std::string browser;               // report: a program that opens a page and prints how fast it was
-  std::string program;               // maelstrom: the node, or empty: the example in C++; node: another version
+  std::string program;               // maelstrom: the node to run; node: the version to compare with
   std::string porcupine;             // checkers: a program that judges the same histories (beside.h)
 };
 int bench_run(const BenchFlags& flags);

@@ -28,7 +28,8 @@ std::string value_of(const linear::Operation& operation, bool completed) {
   return std::to_string(operation.value);
 }
 
-// Calls and returns in their order; a process has one operation at a time, and none after one without a return.
+// Writes calls and returns in their order. A process has one operation open at a time, and is not used again after an
+// operation that never returned.
 void write_lines(const linear::History& history, std::ostream& out) {
   struct Moment {
     int64_t at = 0;

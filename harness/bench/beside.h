@@ -1,9 +1,9 @@
-// Another checker of linearizability that the user has, run on the same histories in the same measurement: Porcupine,
-// say, behind a few lines of Go.
+// Runs another linearizability checker on the same histories, for comparison. The user supplies it, for example
+// Porcupine wrapped in a few lines of Go.
 //
 // It is called as PROGRAM MODEL FILE, where MODEL is `register` or `cas-register`, and FILE has one history as JSON
 // lines (docs/files.md): reads, writes and cas, the key in each line. Each key holds 0 first; operations whose
-// completion is missing are of unknown outcome. On its standard output it says one line, `VERDICT SECONDS`: valid,
+// completion is missing are of unknown outcome. On its standard output it prints one line, `VERDICT SECONDS`: valid,
 // invalid or unknown, and how long the check took without reading the file. It is killed after a minute.
 #pragma once
 
@@ -18,7 +18,7 @@ class BesideProgram {
  public:
   explicit BesideProgram(std::string program) : program_(std::move(program)) {}
 
-  // What to print: "12.2 s", or why there is no time.
+  // Runs the program on the history. Returns its time, such as "12.2 s", or the reason why there is none.
   std::string judge(const checkers::linear::History& history, bool expected) const;
 
  private:

@@ -1,5 +1,5 @@
-// How fast the judge is: histories made in memory, judged for linearizability, beside goals and beside what Porcupine
-// took for histories of the same shape.
+// The speed of the linearizability checker on histories made in memory, compared with goals and with the time that
+// Porcupine took for histories of the same shape.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -27,7 +27,7 @@ constexpr int kConnections = 50;
 struct Servers {
   std::vector<int> ports;
   std::vector<Server> processes;  // of the nodes, or the one redis-server
-  std::vector<Server> beneath;    // what nodes store in
+  std::vector<Server> beneath;    // the Redis servers in which the nodes store, if any
 
   double cpu() const;     // processor time of all so far, in seconds
   double memory() const;  // of the processes, resident, in bytes
@@ -36,9 +36,9 @@ struct Servers {
 Result<Servers> redis(const Scratch& scratch, bool synced);
 
 enum class Storage { kMemory, kLmdb, kRedis };
-// N=3 R=2 W=2, ready once all are up for each other. `data`: where, else in the scratch directory. redis-benchmark ends
-// at the first -BUSY, and asks for no more than is answered anyway: `sheds` is for open loops.
-// `program`: another than this project's node.
+// Starts nodes with N=3 R=2 W=2, and returns when each sees all others as up. `data` is their data folder (default: in
+// the scratch directory). With `sheds` they refuse requests under overload; leave it off for redis-benchmark, which
+// exits at the first -BUSY. `program` replaces this build's dynamo-node.
 Result<Servers> nodes(const Scratch& scratch, Storage storage, int count = kNodes, const std::string& data = "",
                       bool sheds = false, const std::string& program = "");
 
@@ -46,16 +46,17 @@ struct Rates {
   double set = 0;
   double get = 0;
 };
-// Rates by redis-benchmark, of all ports together: a process for each, which share the clients.
+// Runs one redis-benchmark per port, with the clients divided among them, and returns the total rates.
 Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, int pipeline, int requests,
                               int keys = 100'000);
 
-// Counters of a node by name: DEBUG STATS.
+// The counters that a node reports in DEBUG STATS, by name.
 std::map<std::string, double> stats_of(int port);
-// One of them, of all nodes together.
+// The sum of one such counter over all nodes.
 double sum_of(const Servers& nodes, const std::string& counter);
 
-// Nodes have half of the processors, and clients the others: what floods must not take from the nodes what they lack.
+// Gives half of the processors to the nodes and the rest to the clients, so that generating load does not slow the
+// nodes.
 class Apart {
  public:
   Apart();
@@ -63,7 +64,7 @@ class Apart {
   Apart(const Apart&) = delete;
   Apart& operator=(const Apart&) = delete;
 
-  // What this thread does from now on, and what it starts.
+  // Moves this thread, and the processes that it starts from now on, to the processors of the nodes or of the clients.
   void on_nodes_side() const;
   void on_clients_side() const;
   std::string describe() const;
@@ -93,9 +94,9 @@ class Table {
 
 // What an operation costs as nodes are added: operations a second of processor time, and the load that a node needs.
 Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress, int rounds);
-// This node beside another version of it.
+// Compares this build's node with another version of it.
 Result<void> versions(const Scratch& scratch, Table& table, Terminal& progress, const std::string& other, int rounds);
-// Three times what the nodes can do, asked for by clients who do not wait.
+// Sends three times the load that the nodes can handle, from clients that do not wait for answers.
 Result<void> overload(const Scratch& scratch, Table& table, Terminal& progress, std::chrono::milliseconds length);
 
 }  // namespace harness::bench

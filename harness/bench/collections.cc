@@ -1,5 +1,6 @@
-// The judge's speed on collections, counters and causal order: rows of `harness bench checkers`. Histories are made
-// here, as correct stores would answer; the time is that of the judge alone, from the history in memory to the result.
+// The speed of the checkers on collections, counters and causal order: rows of `harness bench checkers`. Histories are
+// made here, as correct stores would answer; the time is that of the checker alone, from the history in memory to the
+// result.
 #include <fmt/format.h>
 
 #include <functional>
@@ -46,7 +47,7 @@ class Writer {
 };
 
 // Registers behind one lock, 1,000 keys: every session always has an operation open, which takes effect somewhere
-// between its two events. So many percent of them time out, and another session takes the place of that one.
+// between its two events. `timeouts` percent of the operations time out, and a new session then replaces theirs.
 History registers(int64_t operations, int64_t sessions, int timeouts = 0) {
   Writer out;
   out.history.events.reserve(static_cast<size_t>(2 * operations));
@@ -139,7 +140,7 @@ checkers::GrowingSet large_set(size_t additions, size_t reads) {
   return set;
 }
 
-// Counters in numbers: what a sweep over ten million operations costs.
+// Feeds the counter checker's sweep with plain numbers, without a history, so that ten million operations fit.
 int64_t sweep_counter(int64_t operations) {
   workloads::Random random(1);
   checkers::CounterSums attempted, acknowledged;
@@ -191,7 +192,7 @@ struct CollectionRow {
   std::string what;
   double goal = 0;  // seconds
   std::string beside;
-  std::function<std::string(Spent&)> measure;  // answers what came out
+  std::function<std::string(Spent&)> measure;  // returns the result as text
 };
 
 std::string judged(const History& history, const char* checker, Spent& spent) {

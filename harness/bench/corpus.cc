@@ -1,5 +1,5 @@
-// The judge on histories that others recorded: the etcd logs of tests/checkers/corpus, all verdicts and the time for
-// all together. A row of `harness bench checkers`.
+// Checks histories that others recorded, the etcd logs of tests/checkers/corpus, and prints how many verdicts are right
+// and the total time. A row of `harness bench checkers`.
 #include <fmt/format.h>
 
 #include <fstream>
@@ -23,7 +23,7 @@ struct Labelled {
   checkers::Value initial;
 };
 
-// Those of one folder; none where the corpus is not at hand.
+// The histories of one folder with their expected verdicts. Empty if the corpus is missing.
 std::vector<Labelled> labelled(const std::filesystem::path& corpus, std::string_view folder) {
   std::vector<Labelled> all;
   std::ifstream table(corpus / "verdicts.tsv");
@@ -49,10 +49,10 @@ std::vector<Labelled> labelled(const std::filesystem::path& corpus, std::string_
 }  // namespace
 
 bool bench_corpus(Terminal& terminal) {
-  // In the tree of the sources, in whose build/PRESET/bin/ this program lies.
+  // The corpus is in the source tree, and this program is in that tree's build/PRESET/bin/.
   const std::filesystem::path corpus = this_program().parent_path() / "../../../tests/checkers/corpus";
   constexpr size_t kLogs = 58;
-  constexpr double kPorcupineSeconds = 0.344;  // the same logs, its newest commit of 2026, go 1.19
+  constexpr double kPorcupineSeconds = 0.344;  // Porcupine on the same logs (its newest commit of 2026, go 1.19)
   constexpr int kRounds = 5;
   const std::vector<Labelled> logs = labelled(corpus, "etcd/");
   if (logs.size() != kLogs) {

@@ -1,8 +1,9 @@
-// Iso-efficiency (row F2; Grama, Gupta, Kumar 1993). One machine cannot show how much faster more nodes are, but what
-// they cost: E(n) is the operations a second of processor time of n nodes, to those of three that have as much to do
-// each, and as many keys in all. What keeps E below one: nodes tell others that they are there; and what a node
-// has to say goes to more others, in smaller portions. The first weighs less the more is done, the second the more is
-// done at the same time: the curve is how many requests must be open at each node for E to stay what it is.
+// Iso-efficiency (row F2 of docs/paper.md; Grama, Gupta, Kumar 1993). One machine cannot show how much faster more
+// nodes are, but it can show what they cost. E(n) is the operations per second of processor time of n nodes, divided by
+// that of three nodes with the same load per node and the same number of keys.
+//
+// Two things keep E below 1: heartbeats, and smaller batches, since a node's messages go to more peers. Both matter
+// less under more load. So the curve shows how many requests must be open at each node to keep E constant.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,8 +26,8 @@ using namespace std::chrono_literals;
 constexpr int kSizes[] = {3, 5, 10, 20};
 constexpr int kConnectionsANode = 4;
 constexpr int kOpen[] = {1, 2, 4, 8, 16, 32, 64};  // requests on each connection
-constexpr size_t kUsual = 2;  // of kOpen: about the 50 clients of the other figures, of three nodes
-constexpr uint64_t kKeys[] = {1'000, 10'000, 100'000};  // of all nodes; the last is for the curve
+constexpr size_t kUsual = 2;  // an index into kOpen: on three nodes, about the 50 clients of other benchmarks
+constexpr uint64_t kKeys[] = {1'000, 10'000, 100'000};  // in the whole cluster; the curve uses the last
 constexpr double kHeld = 0.85;
 constexpr auto kIdleFor = 5s;
 constexpr auto kLength = 1500ms;
@@ -34,15 +35,15 @@ constexpr auto kLength = 1500ms;
 struct Cluster {
   int size = 0;
   Servers servers;
-  std::vector<size_t> home_of_slot;                        // its first one, by place
-  double idle_cpu = 0, idle_messages = 0, idle_bytes = 0;  // a second, of all nodes
+  std::vector<size_t> home_of_slot;                        // the index of each slot's first home
+  double idle_cpu = 0, idle_messages = 0, idle_bytes = 0;  // per second, of all nodes together
   std::vector<double> messages_an_operation;
 };
 
-// Operations a second of processor time by size of the cluster, a figure each round.
+// Operations per second of processor time: for each size of cluster, one figure per round.
 using Figures = std::vector<std::vector<double>>;
 
-// By slot: the place among `ports` of the node that clients go to. Those who are taken for down come last.
+// For each slot, the index in `ports` of the first node that CLUSTER SLOTS names. It names suspected nodes last.
 std::vector<size_t> homes_of_slots(const std::vector<int>& ports) {
   std::vector<size_t> homes;
   const auto bytes = ask_once(ports[0], {"CLUSTER", "SLOTS"});
@@ -126,7 +127,7 @@ Result<std::vector<Cluster>> start(const Scratch& scratch, const Apart& apart) {
   return clusters;
 }
 
-// The median over the rounds of what a size did to what three nodes did in the same round.
+// Divides `of` by `to` round by round, and returns the median.
 double ratio(const std::vector<double>& of, const std::vector<double>& to) {
   std::vector<double> ratios;
   for (size_t round = 0; round < of.size(); ++round) ratios.push_back(of[round] / to[round]);
@@ -149,8 +150,8 @@ void row(Table& table, double first, const Figures& by_size) {
   table.text("  " + line);
 }
 
-// The fewest open requests a node at which kHeld is reached, and stays so for more. Between two that were measured:
-// where the line between them, over the logarithm of the number, reaches it.
+// The fewest open requests per node from which on the efficiency is at least kHeld. Between two measured points it is
+// interpolated on a logarithmic scale.
 std::string fewest(const std::vector<double>& reached) {
   const auto open = [](size_t i) { return static_cast<double>(kConnectionsANode * kOpen[i]); };
   size_t first = reached.size();
@@ -201,7 +202,7 @@ Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress
   }
 
   table.text(
-      fmt::format("  In memory; {} connections a node, of clients that route by themselves; half SET, half GET; {}",
+      fmt::format("  In memory; {} connections per node, of clients that route by themselves; half SET, half GET; {}",
                   kConnectionsANode, apart.describe()));
   table.text("\n  nodes   messages an operation   of an idle node: messages a second   bytes a second   processor");
   for (const Cluster& cluster : clusters) {
@@ -210,13 +211,14 @@ Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress
                            median(cluster.messages_an_operation), cluster.idle_messages / n,
                            rounded_with_commas(cluster.idle_bytes / n), 100 * cluster.idle_cpu / n));
   }
-  table.text("\n  Operations a second of processor time, and E(n): to three nodes with as many open requests each");
-  head(table, fmt::format("open requests a node; {} keys", rounded_with_commas(kKeys[std::size(kKeys) - 1])));
+  table.text(
+      "\n  Operations a second of processor time, and E(n): its ratio to three nodes with as many open requests each");
+  head(table, fmt::format("open requests per node; {} keys", rounded_with_commas(kKeys[std::size(kKeys) - 1])));
   for (size_t o = 0; o < std::size(kOpen); ++o) row(table, kConnectionsANode * kOpen[o], by_open[o]);
-  head(table, fmt::format("keys; {} open requests a node", kConnectionsANode * kOpen[kUsual]));
+  head(table, fmt::format("keys; {} open requests per node", kConnectionsANode * kOpen[kUsual]));
   for (size_t k = 0; k < std::size(kKeys); ++k) row(table, static_cast<double>(kKeys[k]), by_keys[k]);
   const Figures& usual = by_open[kUsual];
-  table.text(fmt::format("\n  Open requests a node that hold {} of what three nodes do with {} each", kHeld,
+  table.text(fmt::format("\n  Open requests per node needed for {} of what three nodes do with {} each", kHeld,
                          kConnectionsANode * kOpen[kUsual]));
   for (size_t i = 1; i < clusters.size(); ++i) {
     std::vector<double> reached;

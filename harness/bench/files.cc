@@ -1,4 +1,4 @@
-// From a large file to its verdict: reading included, as `harness check` does it on two threads.
+// The time from a large file to its verdict, reading included, as `harness check` does it on two threads.
 #include <fmt/format.h>
 
 #include <fstream>
@@ -116,7 +116,7 @@ struct LargeFile {
   std::string what;
   int64_t operations;
   void (*write)(EventFile& file, int64_t operations);
-  std::vector<std::string> checkers;  // all that `harness check` finds something to do for
+  std::vector<std::string> checkers;  // the checkers that `harness check` would run on this file
   double goal_seconds;
   double goal_megabytes;  // 0: none
 };
@@ -125,7 +125,8 @@ struct LargeFile {
 
 int bench_files(const BenchFlags& flags) {
   const int64_t most = flags.operations;
-  const double part = static_cast<double>(most) / 1e6;  // of a million, for which the goals are
+  const double part =
+      static_cast<double>(most) / 1e6;  // the goals are for a million operations, and are scaled by this
   const LargeFile files[] = {
       {"carts, 1,000 operations each",
        most,

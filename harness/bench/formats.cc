@@ -70,7 +70,7 @@ Sample sample(std::string name, int64_t operations, bool as_in_a_run, std::strin
   return made;
 }
 
-// The best of some rounds; seconds, or nothing if it could not be read.
+// The seconds that the fastest of several rounds took to read the sample, or 0 if reading failed.
 double seconds_to_read(const Sample& sample, Workers& workers) {
   double best = 0;
   for (int round = 0; round < kReadings; ++round) {

@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// Memory of this process at its highest since the start of the measurement, above what it was then; the kernel keeps
-// the mark. Nothing where it does not.
+// Measures how far the peak memory of this process rises above its memory at construction. It relies on the kernel's
+// high-water mark, and gives no result where the kernel has none.
 class HighWater {
  public:
   HighWater() {

@@ -80,7 +80,7 @@ class Store {
     if (!operation.failed) held = operation.value;
   }
 
-  // A read past the middle returns what was written in the first quarter, and was long replaced.
+  // Plants a stale read: a read in the second half returns a value that was written in the first quarter.
   void spoil() {
     const size_t half = history_.operations.size() / 2;
     for (size_t i = half; i < history_.operations.size(); ++i) {

@@ -15,7 +15,7 @@ struct BenchShape {
   uint32_t values = 0;    // 0: every write has a value of its own
   bool cas = false;       // a third each of reads, writes and compare-and-sets; else half reads, half writes
   uint32_t crashed_percent = 0;
-  bool stale_read = false;  // one, late in the history
+  bool stale_read = false;  // plant one stale read late in the history
   uint64_t seed = 1;
 };
 

@@ -47,7 +47,7 @@ tl::expected<int, std::string> connect_to(int port, bool blocking) {
   return fd;
 }
 
-// The end of the reply that begins at `at`: SET and GET have flat ones. npos: it has not arrived whole.
+// The end of the reply that begins at `at`, or npos if it is incomplete. Replies to SET and GET are never nested.
 size_t end_of_reply(std::string_view bytes, size_t at) {
   const size_t line = bytes.find("\r\n", at);
   if (line == std::string_view::npos) return line;
@@ -99,7 +99,7 @@ class Load {
     std::string out;
     size_t written = 0;
     std::string in;
-    std::deque<Clock::time_point> due;  // of requests without an answer
+    std::deque<Clock::time_point> due;  // when each unanswered request was due
   };
 
   void submit(Clock::time_point began, Clock::time_point now) {
@@ -149,7 +149,7 @@ class Load {
       const bool unsent = c.written < c.out.size();
       polls_.push_back({c.fd, static_cast<short>(POLLIN | (unsent ? POLLOUT : 0)), 0});
     }
-    // In an open loop until the next request is due, or nearly so: to spin would take the nodes' processor away.
+    // An open loop sleeps only briefly, to send on time. It does not spin, which would take a processor from the nodes.
     const timespec pause{0, plan_.rate > 0 ? 100'000 : 100'000'000};
     ppoll(polls_.data(), polls_.size(), &pause, nullptr);
     for (size_t i = 0; i < connections_.size(); ++i) {
@@ -195,7 +195,7 @@ class Load {
     c.in.erase(0, at);
   }
 
-  // Requests are copies of these with other digits: what the load itself takes of the processor, nodes do not have.
+  // Requests are copies of templates in which only the digits change, so that the load takes little processor time.
   static constexpr const char* kKey = "key:000000000000";
 
   const LoadPlan& plan_;

@@ -1,5 +1,5 @@
-// What a node costs: three of them beside one redis-server, measured in the same minutes. Ratios are what counts, for
-// machines and their neighbours differ; docs/performance.md keeps what this prints.
+// What a node costs: three nodes compared with one redis-server, measured in the same minutes. The ratios matter most,
+// because machines and their other load differ. docs/performance.md keeps what this prints.
 #include <fmt/format.h>
 
 #include <thread>
@@ -93,7 +93,7 @@ Result<double> throughput(const Scratch& scratch, Table& table, Terminal& progre
   return memory1.mean();
 }
 
-// ---- At half of saturation, and what memory takes
+// ---- Memory per key, and latency at half of the highest throughput
 
 Result<void> at_half(const Scratch& scratch, Table& table, double saturation) {
   auto cluster = nodes(scratch, Storage::kMemory);
@@ -201,7 +201,7 @@ int bench_node(const BenchFlags& flags) {
   Terminal terminal(stdout);
   Terminal progress(stderr);
   bench::Table table(terminal);
-  double load = 0;  // what else kept the machine busy
+  double load = 0;  // the load average, which shows what else keeps the machine busy
   getloadavg(&load, 1);
   terminal.print_line(fmt::format("On {} processors with a load average of {:.1f} before; N=3 R=2 W=2, {} clients\n",
                                   std::thread::hardware_concurrency(), load, bench::kConnections));

@@ -1,4 +1,4 @@
-// Overload: three times what is possible, asked for by clients who do not wait (row F4).
+// Overload: clients that do not wait for answers send three times what the nodes can handle (row F4 of docs/paper.md).
 #include <fmt/format.h>
 
 #include "harness/base/duration.h"

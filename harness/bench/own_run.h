@@ -1,4 +1,4 @@
-// One `harness run` of a benchmark, by a process of its own, as a user would start it.
+// Starts `harness run` for a benchmark as a separate process, the way a user would.
 #pragma once
 
 #include <fmt/format.h>
@@ -18,12 +18,12 @@
 namespace harness {
 
 struct OwnRun {
-  nlohmann::json results;  // of --json
+  nlohmann::json results;  // the output of --json
   int exit_code = 0;
   std::chrono::steady_clock::time_point began;
 };
 
-// Where it is kept, until the next one or forget_own_run().
+// The store of that run. The next run removes it, and so does forget_own_run().
 inline std::filesystem::path own_store(const Scratch& scratch) { return scratch.path() / "store"; }
 inline void forget_own_run(const Scratch& scratch) {
   std::error_code ignored;

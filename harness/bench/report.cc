@@ -22,7 +22,7 @@ using checkers::Nanos;
 
 constexpr int kClients = 20;
 constexpr int kCarts = 4'000;
-constexpr Nanos kBetween = std::chrono::microseconds(100);  // one operation and the next, of all clients
+constexpr Nanos kBetween = std::chrono::microseconds(100);  // the time from one operation to the next, of any client
 
 // Registers on five nodes, one of which is killed again and again; every hundredth operation fails.
 History busy_history(int64_t operations) {
@@ -68,7 +68,7 @@ History busy_history(int64_t operations) {
   return history;
 }
 
-// What `program` prints of a page: one line.
+// Has `program` open the page, and returns the line that it prints.
 std::string in_browser(const std::string& program, const std::filesystem::path& page,
                        const std::filesystem::path& errors) {
   if (program.empty()) return "-";

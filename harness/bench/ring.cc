@@ -1,4 +1,5 @@
-// How even rings are: `harness bench ring`. Nothing is started; the node's own rules cut rings up for made-up names.
+// `harness bench ring`: how evenly rings spread the slots. No node runs; the node's code builds rings for made-up
+// names.
 #include <fmt/format.h>
 
 #include "harness/bench/bench.h"
@@ -12,7 +13,7 @@ namespace {
 
 struct Column {
   node::RingKind kind;
-  double published[3];  // for 5, 10 and 30 members: what such rings give, to compare with
+  double published[3];  // the published balance of such rings with 5, 10 and 30 members
 };
 constexpr auto kTokens = node::RingKind::Cut::kTokens;
 constexpr auto kEqual = node::RingKind::Cut::kEqual;
@@ -25,7 +26,7 @@ constexpr Column kColumns[] = {
 constexpr int kMembers[3] = {5, 10, 30};
 constexpr double kTolerance = 0.03;
 
-// Names decide where tokens lie; they are the seed.
+// The names of members decide where their tokens lie, so the seed varies the names.
 node::RoutingTable table_of(const node::RingKind& kind, int members, int seed) {
   node::Options options;
   options.ring = kind;
@@ -33,7 +34,7 @@ node::RoutingTable table_of(const node::RingKind& kind, int members, int seed) {
   return node::RoutingTable::first(options);
 }
 
-// Names do not matter to equal rings.
+// A ring of equal partitions does not depend on names, so one seed is enough.
 int seeds_for(const node::RingKind& kind, int seeds) { return kind.cut == kEqual ? 1 : seeds; }
 
 double mean_efficiency(const node::RingKind& kind, int members, int seeds) {
@@ -43,7 +44,7 @@ double mean_efficiency(const node::RingKind& kind, int members, int seeds) {
   return sum / seeds;
 }
 
-// The ring that members leave behind that came one by one, from three on.
+// The balance of a ring that has grown from three members, one join at a time.
 double grown_efficiency(const node::RingKind& kind, int members, int seeds) {
   seeds = seeds_for(kind, seeds);
   double sum = 0;

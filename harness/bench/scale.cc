@@ -21,7 +21,7 @@ namespace {
 
 constexpr int kScaledKeys = 100'000;
 constexpr int kScaledReplicas = 3;
-constexpr int kRackOneOf = 8;  // a rack is so great a part of the nodes
+constexpr int kRackOneOf = 8;  // a rack holds an eighth of the nodes
 
 std::string member_name(int node) { return "n" + std::to_string(node); }
 std::string member_address(int node) { return fmt::format("10.0.{}.{}:7000", node / 256, node % 256); }
@@ -58,8 +58,8 @@ size_t partner_of(node::Profiles& node, const std::vector<std::string>& names) {
   return static_cast<size_t>(std::find(names.begin(), names.end(), partner) - names.begin());
 }
 
-// How far what one of so many nodes says of itself has got after each round of gossip (node/membership/profiles.h), in
-// the nodes' own messages. A round is one gossip_interval; messages arrive at once.
+// Measures how many rounds of gossip (node/membership/profiles.h) spread one node's change to all others, using the
+// nodes' real messages. A round is one gossip_interval; messages arrive at once.
 class GossipingNodes {
  public:
   GossipingNodes(int nodes, uint64_t seed) {
@@ -67,7 +67,7 @@ class GossipingNodes {
     nodes_ = acquainted(names_, seed);
   }
 
-  // The first node changes; rounds until the last one knows.
+  // Changes the first node's profile, and returns the number of rounds until all nodes know of it.
   int spread() {
     node::Load load;
     load.keys = 1;
@@ -79,7 +79,7 @@ class GossipingNodes {
     rounds_ += rounds;
     return rounds;
   }
-  uint64_t bytes_a_round() const {  // of each node, sent
+  uint64_t bytes_a_round() const {  // bytes sent per node
     return bytes_ / static_cast<uint64_t>(std::max(rounds_, 1)) / nodes_.size();
   }
 
@@ -111,8 +111,8 @@ struct Spreading {
   double kib_a_node = 0;  // sent, on average
 };
 
-// One node knows the new table, and nobody has got the message that it sends to each. In every round each node gossips
-// with one that it draws; of two with different tables the one that is behind is told the other's.
+// The worst case: one node knows the new table, and its announcement reached nobody. In every round each node gossips
+// with a random other node, and the one with the older table gets the newer one.
 Spreading spread(const node::RoutingTable& table, uint64_t seed) {
   std::vector<std::string> names;
   for (const node::Member& member : table.members) {
@@ -137,7 +137,7 @@ Spreading spread(const node::RoutingTable& table, uint64_t seed) {
   return result;
 }
 
-// Copies that some node needs after the change and does not hold before it, of so many keys with all their copies.
+// Counts the copies of kScaledKeys keys that some node needs after the change and does not hold before it.
 int64_t copies_moved(const node::RoutingTable& before, const node::RoutingTable& after) {
   node::Directory directory;
   const node::Layout old(before, directory);
@@ -153,15 +153,14 @@ int64_t copies_moved(const node::RoutingTable& before, const node::RoutingTable&
   return moved;
 }
 
-// The same where key number k of so many nodes is kept by nodes k mod n and the next ones, as without consistent
-// hashing.
+// The same without consistent hashing: among n nodes, key k is kept by node k mod n and the nodes after it.
 int64_t copies_moved_by_modulo(int before, int after) {
   int64_t moved = 0;
   for (int key = 0; key < kScaledKeys; ++key) {
     const int hash = node::slot_of("key:" + std::to_string(key));
     for (int copy = 0; copy < kScaledReplicas; ++copy) {
       const int owner = (hash + copy) % after;
-      const int first = hash % before;  // and the ones after it, round the circle
+      const int first = hash % before;  // the first home; the others follow it, wrapping around
       const bool had = owner < before && (owner - first + before) % before < kScaledReplicas;
       moved += !had;
     }
@@ -169,7 +168,7 @@ int64_t copies_moved_by_modulo(int before, int after) {
   return moved;
 }
 
-// Both steps of a change: it begins, and it ends. (Both matter: the first draws the new owners.)
+// Applies both epochs of a membership change. The first assigns the new owners, and the second drops the old ones.
 node::RoutingTable changed(const node::RoutingTable& table, const node::Change& change) {
   return finished(assigned(next_step(table, change)));
 }
@@ -181,7 +180,7 @@ struct Moved {
   node::RoutingTable table;
 };
 
-// But for the luck of the tokens.
+// True if the number of moved copies is within 25 % of the theory. Random tokens cause some deviation.
 bool as_in_theory(const Moved& moved) { return std::abs(static_cast<double>(moved.copies) / moved.theory - 1) < 0.25; }
 
 Moved join_one(int nodes) {
@@ -194,7 +193,7 @@ Moved join_one(int nodes) {
   return moved;
 }
 
-// One after another, as changes are: what goes to a node that leaves later moves again.
+// The nodes of a rack leave one at a time. A copy that moves to a node which leaves later moves again.
 Moved rack_leaves(int nodes) {
   Moved moved;
   moved.table = uniform_table(nodes);
@@ -204,7 +203,7 @@ Moved rack_leaves(int nodes) {
         changed(moved.table, {node::Change::Kind::kLeave, member_name(nodes - 1 - i), "", ""});
     moved.copies += copies_moved(moved.table, next);
     moved.by_modulo += copies_moved_by_modulo(nodes - i, nodes - i - 1);
-    moved.theory += static_cast<double>(kScaledKeys) * kScaledReplicas / (nodes - i);  // the share of each when it goes
+    moved.theory += static_cast<double>(kScaledKeys) * kScaledReplicas / (nodes - i);  // the leaving node's share
     moved.table = next;
   }
   return moved;

@@ -81,7 +81,7 @@ std::string line_of(std::string_view bug, std::string_view found, std::string_vi
          pad_left(runs, 7) + pad_left(shrinking, 10);
 }
 
-// True if the bug was found and became small.
+// Prints the row of one bug. Returns true if the bug was found and shrunk to a few lines.
 bool bench_bug(const System& system, const std::string& bug, Terminal& terminal) {
   constexpr size_t kFewLines = 8;
   CampaignSettings settings;
@@ -96,7 +96,7 @@ bool bench_bug(const System& system, const std::string& bug, Terminal& terminal)
         Colour::kRed, line_of(bug, "not found", with_commas(state.seeds), to_text(state.search_time), "", "", "")));
     return false;
   }
-  // One seed may fail in several classes: the one that becomes smallest tells most.
+  // One seed may fail in several classes: the row shows the one with the smallest schedule.
   const FoundClass* best = &state.found.front();
   for (const FoundClass& found : state.found) {
     if (found.smallest && (!best->smallest || found.smallest->lines_after < best->smallest->lines_after)) best = &found;

@@ -29,15 +29,14 @@ using std::chrono::nanoseconds;
 
 constexpr nanoseconds kAgreed = std::chrono::milliseconds(300);
 constexpr double kAgreedShare = 0.999;
-// Each waits for its answer before it goes on. So many that others go on where some wait.
+// Each client waits for its answer. There are enough clients to keep up the rate while some of them are blocked.
 constexpr int kSlaClients = 200;
-// How many operations 20 s bring is drawn, too, with each seed within some 15 % of the rate. With this one it is 1 %
-// less.
+// The number of operations in 20 s varies by about 15 % from seed to seed. With this seed it is 1 % below the rate.
 constexpr int kSlaSeed = 7;
 
 struct Waited {
   int64_t asked = 0;
-  std::vector<int64_t> nanos;  // of those that were answered, sorted
+  std::vector<int64_t> nanos;  // the latencies of the answered operations, sorted
 
   std::string at(size_t of_a_thousand) const {
     return nanos.empty() ? "–" : to_text(nanoseconds(checkers::quantile(nanos, of_a_thousand)));
@@ -69,7 +68,7 @@ void add(Waited& waited, const checkers::Operation& operation) {
   waited.nanos.push_back((operation.end() - operation.start()).count());
 }
 
-// Adds those that began at `from` or later.
+// Adds the operations that began at `from` or later.
 void add(Served& served, const checkers::History& history, nanoseconds from) {
   const checkers::Operations operations(history);
   for (const checkers::Operation& operation : operations.all()) {
@@ -84,7 +83,7 @@ void add(Served& served, const checkers::History& history, nanoseconds from) {
 
 using Words = std::vector<std::string>;
 
-// One `harness run` with these flags, by its history. The error says why there is none.
+// Makes one `harness run` with these flags, and adds its operations to `served`. Returns an error, or nothing.
 std::optional<std::string> serve(Served& served, const Words& flags, nanoseconds from, const Scratch& scratch) {
   const auto ended = own_run(scratch, flags);
   if (!ended) return ended.error();
@@ -134,7 +133,7 @@ std::optional<std::string> objection(const SlaRun& sla, const BenchFlags& flags,
   return std::nullopt;
 }
 
-// Those that were asked for, or all that a real cluster can have.
+// The nemeses of --nemesis, or else all that a real cluster can have.
 tl::expected<Words, std::string> nemeses_of(const BenchFlags& flags, const System& system) {
   if (auto wrong = objection({}, flags, system)) return tl::unexpected(*wrong);
   Words names;
@@ -177,7 +176,7 @@ void print_coordination(Terminal& terminal, const std::string& who, const Served
 }
 
 void print_headings(Terminal& terminal, const BenchFlags& flags) {
-  double load = 0;  // what else keeps the machine busy
+  double load = 0;  // the load average, which shows what else keeps the machine busy
   getloadavg(&load, 1);
   terminal.print_line(
       fmt::format("  Carts on five nodes, N=3 R=2 W=2, {} operations a second by {} clients, {} of each fault alone",
@@ -205,11 +204,11 @@ std::optional<std::string> under_faults(const BenchFlags& flags, const Words& ne
   return std::nullopt;
 }
 
-// In turns, so that both have the same neighbours.
+// Compares client-driven and server-driven coordination. The two take turns, so that other load affects both alike.
 std::optional<std::string> by_coordination(const BenchFlags& flags, const Scratch& scratch, Terminal& terminal,
                                            Terminal& progress) {
-  constexpr int kFew = 10;                                     // clients: each connects to every node but once
-  constexpr nanoseconds kConnected = std::chrono::seconds(1);  // what comes before is not counted
+  constexpr int kFew = 10;  // few clients, since each must first connect to every node
+  constexpr nanoseconds kConnected = std::chrono::seconds(1);  // earlier operations are not counted
   constexpr int kTurns = 3;
   Served server;
   Served client;

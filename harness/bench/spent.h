@@ -8,7 +8,7 @@ namespace harness {
 
 struct Spent {
   double seconds = 0;
-  double cpu_seconds = 0;  // of all threads: what it takes when nobody else wants the processors
+  double cpu_seconds = 0;  // processor time of all threads, which other load on the machine hardly affects
 };
 
 template <typename Work>

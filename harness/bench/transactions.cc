@@ -25,8 +25,8 @@ using checkers::Value;
 struct TransactionShape {
   bool on_lists = true;
   int64_t transactions = 0;
-  int64_t writes_per_key = 32;  // then another key takes its place
-  bool write_skew = false;      // one, in the middle
+  int64_t writes_per_key = 32;  // after this many writes, a new key replaces the key
+  bool write_skew = false;      // plant one write skew in the middle of the history
 };
 
 // 20 clients on ten keys at a time, of which each is used half as often as the one before; one to four steps. Each
@@ -112,7 +112,7 @@ class TransactionHistory {
     }
   }
 
-  // Two transactions of clients of their own: each misses what the other writes.
+  // Plants a write skew: two transactions of two extra clients, each of which misses the other's write.
   void plant() {
     planted_ = true;
     const Value nothing = shape_.on_lists ? Value(List()) : Value();
@@ -124,13 +124,13 @@ class TransactionHistory {
   }
 
   const TransactionShape shape_;
-  // Held once, as by the readers of files.
+  // All steps share these strings, as they do in a history that was read from a file.
   const Value read_{"r"}, write_{shape_.on_lists ? "append" : "w"};
   workloads::Random random_{1};
   std::array<Client, 20> clients_;
   std::array<Key, 10> keys_;
   int64_t next_key_ = 0;
-  std::vector<Value> state_;  // by name of the key
+  std::vector<Value> state_;  // the current value of each key
   checkers::History history_;
   bool planted_ = false;
 };
@@ -148,7 +148,8 @@ checkers::History list_append_history(int64_t transactions) { return Transaction
 
 int bench_transactions(const BenchFlags& flags) {
   const int64_t most = flags.operations;
-  const auto part = static_cast<double>(most) / 1e6;  // of a million, for which the goals are
+  const auto part =
+      static_cast<double>(most) / 1e6;  // the goals are for a million transactions, and are scaled by this
   const std::vector<TransactionRow> rows = {
       {"list-append", {true, most / 10}, 0.1 * part, 100},
       {"list-append", {true, most}, part, 500},
@@ -156,7 +157,7 @@ int bench_transactions(const BenchFlags& flags) {
       {"rw-register", {false, most / 10}, 1.5 * part, 100},
       {"rw-register", {false, most}, 15 * part, 600},
       {"  one write skew in it", {false, most, 32, true}, 30 * part, 600},
-      {"  4,000 writes a key", {false, most, 4'000}, 15 * part, 600},
+      {"  4,000 writes per key", {false, most, 4'000}, 15 * part, 600},
   };
   Terminal terminal(stdout);
   terminal.print_line(

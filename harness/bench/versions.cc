@@ -14,7 +14,7 @@ namespace harness::bench {
 
 namespace {
 
-constexpr int kTurns = 10;  // of each version in a round, on the same clusters
+constexpr int kTurns = 10;  // per version and round; the clusters keep running between turns
 
 struct ComparedLoad {
   const char* name;
@@ -56,7 +56,7 @@ std::string compared(const std::vector<BothRates>& turns, double Rates::*rate) {
     ratios.push_back(ours.back() / theirs.back());
   }
   std::sort(ratios.begin(), ratios.end());
-  // The sign test: so many ratios at each end lie outside the median's confidence interval of 95 %.
+  // By the sign test, `outside` ratios at each end lie outside the 95 % confidence interval of the median.
   const auto count = static_cast<double>(ratios.size());
   const auto outside = static_cast<size_t>((count - 1 - 1.96 * std::sqrt(count)) / 2);
   const double least = ratios[outside], most = ratios[ratios.size() - 1 - outside];

@@ -17,7 +17,7 @@ namespace harness {
 namespace {
 
 struct ExploreFlags {
-  std::string bug;  // all: a table of all of them
+  std::string bug;  // "all" prints a table of all planted bugs
   std::string workload = "counter";
   int nodes = 3;
   std::string script = "w =";
@@ -27,7 +27,7 @@ struct ExploreFlags {
 };
 
 constexpr size_t kManyStates = 200'000;
-constexpr size_t kFewStates = 3'000;  // of each case, for a table of all bugs
+constexpr size_t kFewStates = 3'000;  // per case, with --bug all
 
 std::string counted(size_t number) { return with_commas(static_cast<int64_t>(number)); }
 
@@ -45,7 +45,7 @@ checkers::Value to_value(const Explored& explored) {
   return value;
 }
 
-// Of each bug the first case that shows it: in the order of their size, so that it is a small one.
+// Prints for each planted bug the smallest case that reveals it.
 int explore_all(size_t most_states, Terminal& terminal, bool json) {
   checkers::List results;
   constexpr const char* kRow = "  {:<25} {:>9} {:>6} {:>7}  {}";
@@ -79,15 +79,13 @@ int explore_all(size_t most_states, Terminal& terminal, bool json) {
                                                           explored.events, to_text(*shown_by)));
   }
   terminal.print_line("");
-  terminal.print_line("  " +
-                      wrap(fmt::format("states: seen in all cases until then; depth: steps of the shortest way to "
-                                       "the violation, or that were looked at to their end; events: operations "
-                                       "and faults among them{}",
-                                       stopped ? fmt::format("; where nothing was found, {} states of a case "
-                                                             "at most (--states)",
-                                                             counted(most_states))
-                                               : ""),
-                           2));
+  terminal.print_line(
+      "  " +
+      wrap(fmt::format(
+               "states: visited in all cases that were tried; depth: steps to the violation, or else the greatest "
+               "depth reached; events: operations and faults among these steps{}",
+               stopped ? fmt::format("; at most {} states were tried per case (--states)", counted(most_states)) : ""),
+           2));
   if (json) print_json(std::move(results));
   return 0;
 }
@@ -114,8 +112,9 @@ int explore_command(const ExploreFlags& flags) {
     known = true;
   }
   if (!known) {
-    return complain(kBadArguments,
-                    fmt::format("unknown bug \"{}\"; harness list bugs shows them, all is all of them", flags.bug));
+    return complain(
+        kBadArguments,
+        fmt::format("unknown bug \"{}\"; harness list bugs shows them, and --bug all tries each", flags.bug));
   }
   const Explored explored = explore(settings);
   if (flags.json) print_json(to_value(explored));
@@ -145,13 +144,12 @@ CarryOut add_explore(CLI::App& app) {
   app.footer(R"(Examples
   harness explore                                      two increments, the second a retry, and a crash
   harness explore --workload set --script "w1 r3" --fault none --bug repair-with-first-reply
-  harness explore --bug all                            which planted bugs has this space, and how short a way to each?
+  harness explore --bug all                            which planted bugs can be found, and in how few steps?
 
-One key, W = R = 2, strict, every node a home; operations, deliveries, syncs of disks and one fault in all orders, fewest
-steps first. A script has one to four operations, which begin in its order: w (a write), = (the same again, under its
-identity), r (a read), each with the number of the node that it is sent to, or without: one node after another.
-Time stands still: what only timers bring about (hints, time-outs, anti-entropy, members that come and go) is not in
-this space.
+Tries operations, message deliveries, disk syncs and one fault in every order, fewest steps first. There is one key,
+which every node keeps, with strict quorums and W = R = 2. A script has one to four operations, which begin in that
+order: w (a write), = (a retry of that write), r (a read). A digit after each names its node; by default the nodes take
+turns. Time stands still, so nothing that needs a timer is explored: hints, timeouts, anti-entropy, membership changes.
 )");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs. all: a table of all bugs")
       ->type_name("NAME");
@@ -163,7 +161,7 @@ this space.
   app.add_option("--fault", f.fault, "none, crash, lose-disk or clock; it strikes one node, once, or not at all")
       ->type_name("NAME")
       ->capture_default_str();
-  app.add_option("--states", f.states, "states to try at most (default: 200,000; with --bug all 3,000 a case)")
+  app.add_option("--states", f.states, "states to try at most (default: 200,000; with --bug all 3,000 per case)")
       ->type_name("COUNT")
       ->check(CLI::PositiveNumber);
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");

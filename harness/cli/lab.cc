@@ -33,10 +33,10 @@ using lab::StepGrade;
 using lab::Work;
 
 constexpr int kIndent = 4;
-constexpr int kWidth = Terminal::kTextColumns + kIndent;  // of what is broken into lines already
+constexpr int kWidth = Terminal::kTextColumns + kIndent;  // wide enough for text that is wrapped already
 
-constexpr std::chrono::minutes kUsualLabTime{20};  // for a submission: ample on a busy machine, too
-constexpr std::chrono::seconds kCheckTime{18};     // and a moment to clean up: a check ends within 20 s
+constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
+constexpr std::chrono::seconds kCheckTime{18};     // with the clean-up, a check ends within 20 s
 // Gradescope allows 10 minutes, on half a processor.
 constexpr std::chrono::seconds kAutograderCheckTime{60}, kAutograderGradeTime{480};
 
@@ -59,7 +59,7 @@ struct LabFlags {
   bool csv = false;
 };
 
-// A work folder names the lab that it is from.
+// Reads the lab of --lab, or else the lab that the work folder's lab.toml names, or else the default one.
 tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& flags) {
   std::string named = flags.lab;
   const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
@@ -70,7 +70,7 @@ tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& 
   return lab::read_exercises(*lab);
 }
 
-// The one that was named, or that of the work folder.
+// The exercise named on the command line, or else the one of the work folder.
 tl::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
   const auto all = find_exercises(flags);
   if (!all) return tl::unexpected(all.error());
@@ -108,7 +108,7 @@ int list_exercises(const LabFlags& flags) {
   return 0;
 }
 
-// In a container all are root, and would all get the same task.
+// The user's name, or a random one for root: in containers everybody is root, and all would get the same task.
 std::string usual_student() {
   const char* user = std::getenv("USER");
   if (user != nullptr && *user != '\0' && std::string_view(user) != "root") return user;
@@ -118,7 +118,7 @@ std::string usual_student() {
 int start_exercise(const LabFlags& flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
-  // Where there is no choice, none is asked for.
+  // If the exercise has only one skeleton, --language is ignored.
   const std::vector<std::string> languages = exercise->languages();
   const std::string language = languages.size() == 1 ? languages.front() : flags.language;
   const std::string student = flags.student.empty() ? usual_student() : flags.student;
@@ -147,7 +147,7 @@ int show_hint(const LabFlags& flags) {
   return 0;
 }
 
-// The header of a schedule is for programs.
+// Prints the first lines of a text, indented. Comment lines, such as the header of a schedule, are left out.
 void print_text(Terminal& terminal, const std::string& text) {
   constexpr int kMostLines = 60;
   std::istringstream lines(defused(text));
@@ -167,8 +167,8 @@ void print_step(Terminal& terminal, const StepGrade& step) {
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
-// What the student needs to understand it: the few lines that show it, what happened then, and why that is wrong. Where
-// there are no such lines, why comes first.
+// Prints the small schedule, the story of its run, and why that run is wrong. Without a schedule, the reason comes
+// first.
 void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
   const bool lines = !attempt.schedule.empty();
   for (const std::string& text : {lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
@@ -178,22 +178,22 @@ void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
   }
 }
 
-// Beside the program: the schedule to be played again, and the picture.
+// Saves the failing schedule and its picture in the work folder, and prints the commands that use them.
 int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attempt) {
   const fs::path schedule = work.folder / "failure.txt", picture = work.folder / "failure.html";
   for (const auto& [file, text] : {std::pair(&schedule, &attempt.schedule), std::pair(&picture, &attempt.picture)}) {
     std::error_code ignored;
-    fs::remove(*file, ignored);  // of the time before
+    fs::remove(*file, ignored);  // left by the previous check
     if (text->empty()) continue;
     if (auto written = write_file(*file, *text); !written) return complain(kHarnessFailed, written.error());
   }
   if (attempt.schedule.empty()) return 0;
   terminal.print_line("");
-  // The schedule names the program as it is seen from its folder; and it was built elsewhere.
+  // The schedule names the program by a path relative to the work folder. It was built in the sandbox, not there.
   std::string before =
       fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
   if (!work.build.empty()) before += work.build + " && ";
-  // What these write does not belong to what is handed in.
+  // These commands write outside the work folder, so that their files are not handed in.
   terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
                                   schedule.filename().string()));
   if (!attempt.checker.empty()) {
@@ -221,7 +221,7 @@ lab::Harness this_harness() {
   };
 }
 
-// The folder that was named; or the working directory, or the one that `start` has made in it.
+// The folder of --work; or else the working directory, or the folder that `lab start` has made in it.
 tl::expected<Work, std::string> find_work(const LabFlags& flags) {
   if (!flags.work.empty()) return lab::read_work(flags.work);
   auto here = lab::read_work(".");
@@ -259,7 +259,7 @@ int check_work(LabFlags flags) {
   return last.kept ? 0 : 1;
 }
 
-// Those that were named, or the student's own folder.
+// The submissions on the command line, or else the student's own work folder.
 tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags& flags) {
   if (flags.submissions.empty()) return find_work(flags).map([](const Work& work) { return std::vector{work.folder}; });
   for (const std::string& each : flags.submissions) {
@@ -277,7 +277,7 @@ std::string line_of(const Grade& grade, const Exercise& exercise) {
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
 }
 
-// Whoever copies the answers to a personal task has to copy the name, too.
+// Reports submissions with the same student name. Copied answers to a personal task pass only under the copied name.
 void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   std::map<std::string, std::string> first;
   for (const Grade& grade : grades) {
@@ -288,7 +288,7 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   }
 }
 
-// On standard error, and returned.
+// Prints the warnings on standard error, with one more if the seed is the public one. Returns what it printed.
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
   if (seed == lab::kPublicSeed) {
     warnings.push_back(fmt::format(
@@ -303,7 +303,7 @@ std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) 
 }
 
 int grade_works(LabFlags flags) {
-  // Before what the work names: nobody chooses by whose exercises he is graded.
+  // The grader's lab overrides the one in lab.toml, so that students cannot choose the exercises that grade them.
   if (const auto usual = lab::find_lab(flags.lab)) flags.lab = *usual;
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
@@ -341,8 +341,9 @@ int grade_works(LabFlags flags) {
   return 0;
 }
 
-// A check that the student sees, and a grade that stays hidden. The seed is read between the two, so that no program
-// can find it in the check. One process at a time: a container sees all processors of its host, and gets half of one.
+// Runs a check that the student sees, then a grade that stays hidden. The hidden seed is read only after the check, so
+// that a submission cannot print it there. There is one job, because Gradescope's container sees all processors of its
+// host but gets only half of one.
 int autograde(const LabFlags& flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());
@@ -413,7 +414,9 @@ CarryOut add_lab(CLI::App& app) {
   std::vector<std::pair<const CLI::App*, int (*)(const LabFlags&)>> commands;
   const auto add = [&](const char* name, const char* what, int (*carry_out)(const LabFlags&)) {
     CLI::App* command = app.add_subcommand(name, what);
-    command->add_option("--lab", f.lab, "folder with the exercises (default: lab/ here, or of this program)")
+    command
+        ->add_option("--lab", f.lab,
+                     "folder with the exercises (default: ./lab, or the one installed with the harness)")
         ->type_name("DIR");
     commands.emplace_back(command, carry_out);
     return command;
@@ -432,14 +435,14 @@ CarryOut add_lab(CLI::App& app) {
   };
 
   CLI::App* list = add("list", "the exercises", list_exercises);
-  list->add_flag("--json", f.json, "for programs");
+  list->add_flag("--json", f.json, "the list as JSON on standard output, everything else on standard error");
 
   CLI::App* start = add("start", "begin an exercise in a new folder", start_exercise);
   number(start)->required()->description("its number");
-  start->add_option("--language", f.language, "of the skeleton: python, javascript, go or c++")
+  start->add_option("--language", f.language, "the language of the skeleton: python, javascript, go or c++")
       ->type_name("NAME")
       ->capture_default_str();
-  start->add_option("--student", f.student, "who works on it (default: the user's name; for root, a drawn one)")
+  start->add_option("--student", f.student, "who works on it (default: the user's name; for root, a random one)")
       ->type_name("NAME");
   start->add_option("--to", f.to, "where the new folder goes")->type_name("DIR")->capture_default_str();
 
@@ -459,7 +462,9 @@ CarryOut add_lab(CLI::App& app) {
   grade->add_option("--seed", f.seed, "the first seed: the same for all, and known to you alone")
       ->type_name("NUMBER")
       ->capture_default_str();
-  grade->add_option("--time", f.time, "by the clock, for each submission")->type_name("TIME")->capture_default_str();
+  grade->add_option("--time", f.time, "the wall time allowed for each submission")
+      ->type_name("TIME")
+      ->capture_default_str();
   add_jobs(grade);
   CLI::Option* json = grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
   grade->add_flag("--csv", f.csv, "grades on standard output, for a spreadsheet")->excludes(json);
@@ -468,18 +473,18 @@ CarryOut add_lab(CLI::App& app) {
   CLI::App* zip = add("gradescope", "write the zip file of an autograder for Gradescope", write_autograder);
   number(zip)->required()->description("its number");
   zip->add_option("ZIP", f.to, "the file to write")->required()->type_name("");
-  zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a drawn one)")->type_name("NUMBER");
+  zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a random one)")->type_name("NUMBER");
   add_visibility(zip);
 
   CLI::App* inside = add("autograde", "what that autograder runs: results.json on standard output", autograde);
   number(inside)->required()->description("its number");
   inside->add_option("SUBMISSION", f.submissions, "a folder or an archive")->required()->expected(1)->type_name("");
-  inside->add_option("--seed-file", f.seed_file, "holds the hidden seed")->required()->type_name("FILE");
+  inside->add_option("--seed-file", f.seed_file, "a file that holds the hidden seed")->required()->type_name("FILE");
   add_visibility(inside);
 
   CLI::App* hint = add("hint", "a hint; the last one is nearly the solution", show_hint);
   number(hint);
-  hint->add_option("HINT", f.hint, "which of them (default: the first)")->type_name("");
+  hint->add_option("HINT", f.hint, "the number of the hint (default: 1)")->type_name("");
 
   CLI::App* copy = add("export", "write the lab for students: the program, and no solutions", export_lab);
   copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");

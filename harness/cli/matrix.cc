@@ -1,4 +1,4 @@
-// harness matrix: each way of running the store, under each kind of fault, and what clients meet there.
+// harness matrix: the anomalies that clients see in each mode of the store, under each kind of fault.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -23,7 +23,7 @@ namespace {
 
 struct MatrixFlags {
   std::string workload = "all";
-  std::string nemesis = "none,partition,kill,pause,lose-disk";  // a block of lines for each
+  std::string nemesis = "none,partition,kill,pause,lose-disk";  // each nemesis gets its own table
   int seeds = 3;
   uint64_t seed = 1;
   std::string time_limit = "20s";
@@ -38,7 +38,7 @@ struct Mode {
   std::string title() const { return workload + ", " + name; }
 };
 
-// Of each workload from the weakest to the strongest.
+// The modes of each workload, from the weakest to the strongest.
 const std::vector<Mode>& modes() {
   static const std::vector<Mode> all = {
       {"cart", "last-write-wins", {"--merge", "last-write-wins"}},
@@ -69,7 +69,7 @@ std::vector<std::string> flags_of(const Mode& mode, const std::string& nemesis, 
 
 struct Cell {
   AnomalyCounts counts;
-  std::string broken;   // a promise of the mode; empty: none
+  std::string broken;   // a promise that the mode broke, or empty
   std::string refused;  // why this mode cannot have this nemesis; empty: it can
 };
 
@@ -85,7 +85,7 @@ tl::expected<RunSettings, std::string> settings_with(std::vector<std::string> ar
   return settings;
 }
 
-// All runs of one cell. The error is the harness's own.
+// Runs all seeds of one mode under one nemesis. An error is a failure of the harness.
 tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& arguments, const MatrixFlags& flags,
                                         const System& system) {
   Cell cell;
@@ -163,7 +163,7 @@ int matrix_command(const MatrixFlags& flags) {
     return complain(kBadArguments,
                     fmt::format("--workload \"{}\": there are cart, counter, register, all", flags.workload));
   const std::vector<std::string> nemeses = comma_list(flags.nemesis);
-  for (const std::string& nemesis : nemeses) {  // before any time is spent
+  for (const std::string& nemesis : nemeses) {  // checked before the first run
     const auto& known = nemesis::all_nemeses();
     if (std::none_of(known.begin(), known.end(), [&](const auto& info) { return info.name == nemesis; }))
       return complain(kBadArguments, fmt::format("unknown nemesis \"{}\"; harness list nemeses shows them", nemesis));
@@ -175,7 +175,7 @@ int matrix_command(const MatrixFlags& flags) {
   Terminal terminal(flags.json ? stderr : stdout);
   checkers::List cells;
   bool good = true;
-  terminal.print_line(fmt::format("  {} runs of {} a line in the simulated world, from seed {} on", flags.seeds,
+  terminal.print_line(fmt::format("  {} runs of {} per line in the simulated world, from seed {} on", flags.seeds,
                                   flags.time_limit, flags.seed));
   for (const std::string& nemesis : nemeses) {
     terminal.print_line("");
@@ -209,7 +209,8 @@ CarryOut add_matrix(CLI::App& app) {
   harness matrix --workload register --nemesis partition,clock --seeds 20
 
 What each way of running the store costs: the share of operations that met an anomaly, promised or not, beside the share
-that was not answered. An empty place: the workload has no such thing. Exit code 1: a mode broke what it does promise.
+that was not answered. A cell is empty if the workload cannot have that anomaly. The exit code is 1 if a mode broke a
+promise.
 )");
   app.add_option("--workload", f.workload, "cart, counter, register or all")->type_name("NAME")->capture_default_str();
   app.add_option("--nemesis", f.nemesis, "a comma list; see harness list nemeses")

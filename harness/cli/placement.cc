@@ -26,7 +26,7 @@ struct PlacementFlags {
 
 constexpr const char* kPlacementTimeIsUp = "the time is up";
 
-// Refuses to ask after the deadline.
+// Wraps `placement` so that calls after the deadline fail.
 Placement until(std::chrono::steady_clock::time_point deadline, Placement placement) {
   return [deadline, placement = std::move(placement)](const Names& members, const Names& keys) {
     return std::chrono::steady_clock::now() < deadline ? placement(members, keys)
@@ -49,7 +49,7 @@ int placement_command(const PlacementFlags& flags) {
   if (!program) return complain(kBadArguments, "--program: " + program.error());
   const PlacementSearch& search = flags.search;
   std::string wrong;
-  // One that cannot answer at all says why once, to a short question.
+  // A short request comes first, so that a program that cannot answer at all gets a short error message.
   if (const auto tried = (*program)({"n1", "n2", "n3"}, {"cart:1"}); !tried) {
     wrong = tried.error();
   } else if (const auto other = flags.pure ? make_forgetful_placement(argv) : make_program_placement(argv); !other) {
@@ -64,9 +64,9 @@ int placement_command(const PlacementFlags& flags) {
     terminal.print_line(fmt::format("  {} the time was up before all clusters were tried; none went wrong until then",
                                     terminal.paint(Colour::kYellow, "?")));
   } else if (wrong.empty()) {
-    terminal.print_line(fmt::format("  {} {} clusters of 3 to {} members, {} keys each: what moves, moves to newcomers",
-                                    terminal.paint(Colour::kGreen, "✓"), search.clusters, search.members,
-                                    with_commas(search.keys)));
+    terminal.print_line(
+        fmt::format("  {} {} clusters of 3 to {} members, {} keys each: copies move only to new members",
+                    terminal.paint(Colour::kGreen, "✓"), search.clusters, search.members, with_commas(search.keys)));
   } else {
     terminal.print_line(fmt::format("  {} {} goes wrong in this cluster", terminal.paint(Colour::kRed, "✗"), argv[0]));
     std::istringstream lines(wrong);
@@ -92,17 +92,17 @@ CarryOut add_placement(CLI::App& app) {
   harness fuzz placement --program ./homes.py --fullest 1.1 --keys 20000
 
 Clusters grow from three members on, one by one, and the program is asked which three of them keep each key. Every node must
-find the same three, and hardly any copy may move but to the newcomer. The smallest cluster that goes wrong is told in a few
-lines. Writing such a program: docs/fuzzing.md
+find the same three, and when a node joins, almost all copies that move must move to it. The smallest cluster that breaks
+a rule is printed. Writing such a program: docs/fuzzing.md
 )");
   app.add_option("--program", flags->program, "a program that speaks JSON on its standard input and output")
       ->type_name("PROGRAM")
       ->required();
-  app.add_option("--clusters", search.clusters, "clusters, each with other names and keys")
+  app.add_option("--clusters", search.clusters, "clusters, each with its own names and keys")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 10'000));
-  app.add_option("--members", search.members, "members that each has in the end")
+  app.add_option("--members", search.members, "the size to which each cluster grows")
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(4, 200));
@@ -110,10 +110,10 @@ lines. Writing such a program: docs/fuzzing.md
       ->type_name("COUNT")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000'000));
-  app.add_option("--fullest", search.fullest, "nobody keeps more than so many fair shares (default: any number)")
+  app.add_option("--fullest", search.fullest, "the most fair shares that one member may keep (default: no limit)")
       ->type_name("SHARES")
       ->check(CLI::Range(1.0, 100.0));
-  app.add_option("--seed", search.seed, "of all random choices")->type_name("NUMBER")->capture_default_str();
+  app.add_option("--seed", search.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str();
   app.add_flag("--pure", flags->pure, "compare each cluster with a new process, which remembers no earlier one");
   app.add_option("--time-limit", flags->time_limit,
                  "begin no further cluster after this time, and exit 2 (default: none)")

@@ -52,7 +52,7 @@ tl::expected<std::chrono::milliseconds, std::string> time_above_zero(const std::
   return *time;
 }
 
-// The flag that helps if a failure comes from something that the program never promised.
+// Suggests a flag if the failure may come from testing something that the program does not promise.
 std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
   constexpr int64_t kLargeAmount = 1000;
   if (report.found.passes_locally && !flags.contexts) {
@@ -94,7 +94,7 @@ class ReconcileCommand {
 
   bool stopped() const { return Signals::interrupted() || Clock::now() > deadline_; }
 
-  // Reads the times among the flags, and starts the reconciler.
+  // Parses the flags that are durations, and starts the reconciler.
   tl::expected<void, std::string> start() {
     const auto timeout = time_above_zero("--timeout", flags_.timeout);
     if (!timeout) return tl::unexpected(timeout.error());
@@ -163,7 +163,7 @@ class ReconcileCommand {
     report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
     if (!report.found.smallest.failure) return report;
     report.hint = hint_for(report, flags_);
-    // The verdict stands without the file.
+    // If the file cannot be saved, the verdict and the exit code stay the same.
     if (const auto saved = save(report); !saved) complain(0, "the history was not saved: " + saved.error());
     return report;
   }
@@ -206,8 +206,8 @@ class ReconcileCommand {
     const std::string& kind = history->rules.kind;
     const auto known = reconcile::kind_named(kind);
     if (!known) return tl::unexpected(fmt::format("kind \"{}\": {}", kind, known.error()));
-    history->rules.local |= (*known)->contexts == reconcile::KindInfo::Contexts::kNever;
-    // A command is never run because a file names it.
+    history->rules.local = reconcile::updates_are_local(**known, history->rules.local);
+    // The command in the file is never run. The user has to type it.
     if (flags_.reconciler.empty() && !history->reconciler.empty()) {
       return tl::unexpected("name the program, too; it was found with --reconciler " +
                             shell_quoted(history->reconciler));
@@ -230,8 +230,8 @@ class ReconcileCommand {
   const Signals signals_;
   Terminal terminal_;
   std::chrono::milliseconds shrink_time_{};
-  Clock::time_point end_;       // of all searches
-  Clock::time_point deadline_;  // of the one that runs
+  Clock::time_point end_;       // when the time for all kinds is up
+  Clock::time_point deadline_;  // when the time for the current kind is up
   std::unique_ptr<reconcile::Reconciler> reconciler_;
   std::filesystem::path directory_;  // made at the first failure
 };
@@ -265,7 +265,7 @@ CarryOut add_reconcile(CLI::App& app) {
       ->type_name("PROGRAM");
   CLI::Option* local =
       app.add_flag("--local", f.local, "an update sees what its replica holds, as in most CRDT libraries");
-  // A saved history has all of these in it.
+  // A saved history contains these settings, so --replay excludes them.
   const std::vector<CLI::Option*> of_a_search = {
       local,
       app.add_flag("--contexts", f.contexts, "an update carries what its client read (default for values, cart)")
@@ -279,17 +279,17 @@ CarryOut add_reconcile(CLI::App& app) {
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, 10'000'000)),
-      app.add_option("--replicas", f.replicas, "replicas of the key; one is asked for no merge")
+      app.add_option("--replicas", f.replicas, "replicas of the key; with 1, nothing is merged")
           ->type_name("COUNT")
           ->capture_default_str()
           ->check(CLI::Range(1, reconcile::kMostReplicas)),
-      app.add_option("--seed", f.seed, "of all random choices")->type_name("NUMBER")->capture_default_str(),
+      app.add_option("--seed", f.seed, "the seed of all random choices")->type_name("NUMBER")->capture_default_str(),
       app.add_option("--amounts", f.amounts, "the only amounts of increments, for example 1,-1")
           ->delimiter(',')
           ->type_name("NUMBER,…"),
       app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
       app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
-      app.add_option("--state-limit", f.state_limit, "at most so much is left once all is removed or replaced")
+      app.add_option("--state-limit", f.state_limit, "the largest state allowed once everything is removed or replaced")
           ->type_name("BYTES")
           ->check(CLI::Range(1, 1 << 20))};
   CLI::Option* replay =
@@ -300,9 +300,12 @@ CarryOut add_reconcile(CLI::App& app) {
     });
   }
   app.add_flag("--pure", f.pure, "use several processes, so that only states carry information");
-  app.add_option("--timeout", f.timeout, "for each answer of the program")->type_name("TIME")->capture_default_str();
-  app.add_option("--time-limit", f.time_limit, "for everything, shrinking included (default: none)")->type_name("TIME");
-  app.add_option("--shrink-time", f.shrink_time, "for shrinking each failure")
+  app.add_option("--timeout", f.timeout, "how long to wait for each answer of the program")
+      ->type_name("TIME")
+      ->capture_default_str();
+  app.add_option("--time-limit", f.time_limit, "how long to search and shrink in all (default: no limit)")
+      ->type_name("TIME");
+  app.add_option("--shrink-time", f.shrink_time, "how long to shrink each failure")
       ->type_name("TIME")
       ->capture_default_str();
   app.add_option("--store", f.store, "folder for the histories that fail")->type_name("DIR")->capture_default_str();

@@ -49,13 +49,11 @@ void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
     const std::string line = fmt::format("{:{}}{} {}", "", kStoryIndent + 6, label, defused(json.substr(0, 1000)));
     terminal.print_line(terminal.paint(Colour::kDim, clip(line, terminal.columns())));
   };
-  if (!outcome.failure || outcome.failure->cause != Failure::Cause::kTooLarge) {
-    for (const reconcile::TakenStep& taken : outcome.steps) {
-      print_wrapped(terminal, fmt::format("{:<3} {}", std::to_string(taken.step.number) + ".", taken.text),
-                    Colour::kNone, 4);
-      print_json_text("state", taken.state);
-      print_json_text("delta", taken.delta);
-    }
+  for (const reconcile::TakenStep& taken : reconcile::steps_to_print(outcome)) {
+    print_wrapped(terminal, fmt::format("{:<3} {}", std::to_string(taken.step.number) + ".", taken.text), Colour::kNone,
+                  4);
+    print_json_text("state", taken.state);
+    print_json_text("delta", taken.delta);
   }
   if (!outcome.failure) return;
   const Failure& failure = *outcome.failure;
@@ -66,7 +64,7 @@ void print_story(Terminal& terminal, const reconcile::Outcome& outcome) {
   }
 }
 
-// A line breaks between two figures only.
+// Lines are broken between the figures, never within one.
 std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered, int width) {
   std::vector<std::string> updates;
   for (const int64_t count : covered.updates)
@@ -149,7 +147,7 @@ void print_search(Terminal& terminal, const KindReport& report) {
                             counted(static_cast<int64_t>(found.steps_before_shrinking), "step"),
                             found.shrinking_unfinished ? " Shrinking was cut short: a smaller one may fail too." : ""),
                 Colour::kDim);
-  // On one line, so that it can be pasted.
+  // The command is not wrapped, so that it can be pasted.
   if (!report.again.empty())
     terminal.print_line(fmt::format("{:{}}again: {}", "", kStoryIndent, defused(report.again)));
 }

@@ -8,15 +8,15 @@
 
 namespace harness {
 
-// The search of one kind, or one replay.
+// The result of searching one kind, or of one replay.
 struct KindReport {
   reconcile::Rules rules;
   reconcile::Findings found;
-  std::string reconciler;    // its command; empty: the node's own code
-  int wanted = 0;            // histories
-  std::string stopped = {};  // why there were fewer: "the time limit was reached"
+  std::string reconciler;    // the program's command; empty: the node's own code
+  int wanted = 0;            // how many histories were asked for
+  std::string stopped = {};  // why fewer were tried: "interrupted" or "out of time"
   std::string file = {};     // where the smallest history was saved
-  std::string again = {};    // the command that replays it
+  std::string again = {};    // the command that replays that file
   std::string hint = {};
 
   // 0, 1 or 2: right, wrong or unknown.

@@ -36,8 +36,8 @@ struct ShrinkFlags {
   std::string what;     // a schedule, or the directory of a run
   std::string failure;  // CHECKER or CHECKER:ANOMALY; empty: the first that fails
   std::string time;     // empty: 30s, or 10m if real
-  bool real = false;    // against processes
-  int repeats = 3;      // of each candidate, if real
+  bool real = false;    // run against real processes, not in the simulated world
+  int repeats = 3;      // runs of each candidate, with --real
   std::string out;      // empty: beside what is shrunk
   std::string bug;
   bool json = false;
@@ -45,7 +45,7 @@ struct ShrinkFlags {
 
 namespace fs = std::filesystem;
 
-// What is to be shrunk, how, and where to.
+// The run to shrink, the time for it, and the folder for the result.
 struct Task {
   const ShrinkFlags& flags;
   const System& system;
@@ -90,9 +90,9 @@ int shrink_simulated(const Task& task, Terminal& terminal) {
   if (!first->said.empty()) {
     const std::string difference = first_difference(task.settings, task.system, first->said, std::chrono::minutes(10));
     if (!difference.empty()) {
-      return complain(checkers::exit_code(checkers::Verdict::kUnknown),
-                      fmt::format("the same run is another one the next time, so it cannot be shrunk: {}. {}",
-                                  difference, kHowToRepeat));
+      return complain(
+          checkers::exit_code(checkers::Verdict::kUnknown),
+          fmt::format("the run differs when it is repeated, so it cannot be shrunk: {}. {}", difference, kHowToRepeat));
     }
   }
   const auto result =
@@ -123,12 +123,12 @@ nemesis::Schedule with_header(const RunSettings& settings) {
   return schedule;
 }
 
-// Runs against real processes, each by a harness of its own, which leaves nothing behind whatever happens to it.
+// Runs schedules against real processes. Each run is a separate `harness run`, which cleans up even if it is killed.
 class RealRuns {
  public:
   explicit RealRuns(fs::path folder) : folder_(std::move(folder)) {}
 
-  // The classes in which the run failed; none also if it could not be carried out, and then problem() says why.
+  // Returns the classes in which the run failed. If the run could not be made, returns none, and problem() says why.
   std::vector<FailureClass> play(const RunSettings& settings) {
     std::error_code ignored;
     fs::remove_all(folder_, ignored);
@@ -177,7 +177,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   settings.schedule->header.clear();
   RealRuns runs(task.out / "plays");
   const int times = task.flags.repeats;
-  // Which class, and how often?
+  // First finds out in which classes the original fails, and how often.
   std::map<FailureClass, int> shown_in;
   for (int i = 0; i < times && !Signals::interrupted(); ++i) {
     for (const FailureClass& each : runs.play(settings)) ++shown_in[each];
@@ -195,7 +195,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   terminal.print_line(fmt::format("  {}: {} lines, shown by {} plays", to_text(*failure), lines_of(*settings.schedule),
                                   to_text(before)));
 
-  const fs::path kept = task.out / "run";  // the last play that failed: always one of the smallest schedule
+  const fs::path kept = task.out / "run";  // the latest run that failed, which always has the smallest schedule so far
   const Repeated::PlayOnce play_once = [&](const RunSettings& candidate) {
     std::vector<FailureClass> classes = runs.play(candidate);
     if (std::find(classes.begin(), classes.end(), *failure) == classes.end()) return classes;
@@ -288,8 +288,8 @@ CarryOut add_shrink(CLI::App& app) {
   harness shrink store/latest --real --repeats 5 --time 30m       against real processes
 
 Lines are taken away and what is left is made simpler, as long as the run still fails in the same class. A run against
-real processes is not the same twice: with --real each candidate is played up to so many times, and fails as soon as one
-play shows the class. At the end the smallest is played so many times, and k/n tells how many showed it.
+real processes is not the same twice: with --real each candidate runs up to --repeats times, and counts as failing as
+soon as one run fails in that class. At the end the smallest schedule runs --repeats times, and k/n says how many failed.
 )");
   app.add_option("RUN", f.what, "a schedule, or the directory of a run that left one")->required()->type_name("");
   app.add_option("--failure", f.failure, "CHECKER or CHECKER:ANOMALY to keep (default: the first that is found)")

@@ -17,7 +17,7 @@ namespace {
 
 constexpr const char* kAnswers = "answers.toml";
 
-// Without the quotes that a text may have there.
+// Removes spaces and quotes at both ends.
 std::string trimmed(const std::string& text) {
   const size_t begin = text.find_first_not_of(" \t\r\""), end = text.find_last_not_of(" \t\r\"");
   return begin == std::string::npos ? "" : text.substr(begin, end - begin + 1);
@@ -35,12 +35,12 @@ std::string answer_to(const std::string& question) {
   return "";
 }
 
-// The items that this run has lost, each with the event that added it. Nothing: the run failed.
-std::optional<checkers::List> lost_items(const Trial& trial, const std::vector<std::string>& flags) {
-  std::vector<std::string> words{"run",     "--sim",     "--seed", std::to_string(seed_of(trial.work.student)),
-                                 "--store", trial.store, "--json"};
+// The items that this run has lost, each with the event that added it. Returns nothing if the run could not be made.
+std::optional<checkers::List> lost_items(const StepContext& context, const std::vector<std::string>& flags) {
+  std::vector<std::string> words{"run",     "--sim",       "--seed", std::to_string(seed_of(context.work.student)),
+                                 "--store", context.store, "--json"};
   words.insert(words.end(), flags.begin(), flags.end());
-  const Finished finished = run_apart([&] { return trial.harness(words); });
+  const Finished finished = run_apart([&] { return context.harness(words); });
   if (finished.exit_code >= kBadArguments) return std::nullopt;
   const Value run = read_json(finished.output);
   for (const Value& result : run["results"].list()) {
@@ -49,7 +49,7 @@ std::optional<checkers::List> lost_items(const Trial& trial, const std::vector<s
   return std::nullopt;
 }
 
-// The last moment of a kind.
+// The last moment of this kind in a story, or null.
 const Value* last_of(const checkers::List& moments, std::string_view kind) {
   const Value* last = nullptr;
   for (const Value& moment : moments) {
@@ -58,11 +58,12 @@ const Value* last_of(const checkers::List& moments, std::string_view kind) {
   return last;
 }
 
-// What became of the item that the student has named: on which node was it last, and what was written in its place?
-Attempt check_fate(const Trial& trial, const std::string& question, const std::string& answer, const Value& item) {
+// Checks an answer about the lost item that the student has named: which node had it last, or what replaced it.
+Attempt check_fate(const StepContext& context, const std::string& question, const std::string& answer,
+                   const Value& item) {
   const std::string event = std::to_string(item["event"].integer());
   const Finished story = run_apart([&] {
-    return trial.harness({"story", trial.store / "latest", "--op", event, "--json"});
+    return context.harness({"story", context.store / "latest", "--op", event, "--json"});
   });
   const Value told = read_json(story.output);
   const checkers::List& moments = told["moments"].list();
@@ -72,7 +73,8 @@ Attempt check_fate(const Trial& trial, const std::string& question, const std::s
     const bool right = (*gone)["node"].string() == answer;
     return {right, right ? "" : fmt::format("{} was not the last to have it", answer), "", "", ""};
   }
-  // "n4 gets process 1's 1 x soap, and process 0's 1 x bread is no longer there"; after a removal "another version"
+  // The story says "n4 gets process 1's 1 x soap, and process 0's 1 x bread is no longer there". If a removal replaced
+  // the item, it says "gets another version".
   const std::string& text = (*gone)["text"].string();
   const std::string came = text.substr(0, text.find(", and ")) + " ";
   const std::string sought = answer == "removal" ? " another version " : fmt::format(" x {} ", answer);
@@ -89,11 +91,11 @@ uint64_t seed_of(const std::string& student) {
   return hash % kSeeds;
 }
 
-Attempt check_answer(const Trial& trial, const Step& step) {
+Attempt check_answer(const StepContext& context, const Step& step) {
   const std::string& question = step.flags.front();
   const std::string answer = answer_to(question);
   if (answer.empty()) return {false, fmt::format("{} has no line \"{} = …\" yet", kAnswers, question), "", "", ""};
-  const auto lost = lost_items(trial, {step.flags.begin() + 1, step.flags.end()});
+  const auto lost = lost_items(context, {step.flags.begin() + 1, step.flags.end()});
   if (!lost) return {false, "the run of this exercise failed", "", "", ""};
   if (question == "without_cut") {
     const bool right = answer == std::to_string(lost->size());
@@ -104,7 +106,7 @@ Attempt check_answer(const Trial& trial, const Step& step) {
     return fmt::format("{} {}", each["key"].string(), each["item"].string()) == named;
   });
   if (item == lost->end()) return {false, fmt::format("\"{}\" was not lost in your run", named), "", "", ""};
-  return question == "lost" ? Attempt{true, "", "", "", ""} : check_fate(trial, question, answer, *item);
+  return question == "lost" ? Attempt{true, "", "", "", ""} : check_fate(context, question, answer, *item);
 }
 
 }  // namespace harness::lab

@@ -1,4 +1,4 @@
-// How a step of an exercise is tried: by commands of this program, on the work that was handed in.
+// Tests a submission against one step of an exercise, by running commands of the harness on it.
 #pragma once
 
 #include <cstdint>
@@ -15,36 +15,37 @@ namespace harness::lab {
 // Carries out a command of `harness`; returns its exit code.
 using Harness = std::function<int(const std::vector<std::string>& arguments)>;
 
-struct Trial {
+// What is needed to test one step.
+struct StepContext {
   const Exercise& exercise;
   const Work& work;
   Harness harness;
-  uint64_t seed = 1;      // the first of each step
-  bool practice = false;  // fewer runs: an answer within seconds
+  uint64_t seed = 1;      // the first seed of each step
+  bool practice = false;  // fewer runs, so that the student gets an answer within seconds
   int jobs = 1;
-  std::filesystem::path store;  // for runs; out of the work's reach
-  Deadline deadline;            // of the step
+  std::filesystem::path store;  // where runs are stored; the submission cannot write there
+  Deadline deadline;            // when the time for this step is up
 };
 
 struct Attempt {
-  bool kept = false;
-  std::string why;           // not: in the words of the checker, or of whatever went wrong
-  std::string schedule;      // the smallest that shows it
-  std::string story;         // what happened, for the terminal …
-  std::string picture;       // … and as a page
-  bool unfinished = false;   // the schedule may get smaller: the time for that was up
-  std::string cost = {};     // what was counted, if it is within its limit: "12 ms until …"
-  std::string checker = {};  // that found it, if a run of the schedule does not ask that one by itself
+  bool kept = false;         // the submission keeps the promise of the step
+  std::string why;           // if not kept: the checker's explanation, or another error
+  std::string schedule;      // the smallest schedule that shows the failure
+  std::string story;         // what happened in that run, as text
+  std::string picture;       // the same as an HTML page
+  bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
+  std::string cost = {};     // the measured cost, if it is within its limit: "12 ms until …"
+  std::string checker = {};  // the checker that found the failure, if `harness run` does not use it
 };
 
-// Runs in a sandbox (sandbox.h), and returns by the trial's deadline with the smallest failure found until then.
-Attempt attempt(const Trial& trial, const Step& step);
+// Runs in a sandbox (sandbox.h), and returns by the deadline with the smallest failure found until then.
+Attempt attempt(const StepContext& context, const Step& step);
 
-// Builds the work in its folder. Empty, or what the compiler says, or why a part does not fit the exercise.
+// Builds the work in its folder. Returns "", or the compiler's errors, or why a part does not fit the exercise.
 std::string build(const Exercise& exercise, const Work& work);
 
-// A part that does nothing breaks few promises, and earns nothing by that. So in the scene of the exercise's cost it
-// must get at least half of the way from an empty part to the limit. Kept: it does, or this is no exercise with a cost.
-Attempt check_effect(const Trial& trial);
+// A part that does nothing breaks few promises, but must not earn points for that. So its cost (costs.h) must be at
+// least halfway from the cost of an empty part to the limit. An exercise without a cost always passes.
+Attempt check_effect(const StepContext& context);
 
 }  // namespace harness::lab

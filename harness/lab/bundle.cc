@@ -33,7 +33,7 @@ exec "$program/loader" --argv0 "$name" --library-path "$program/lib:$program/sys
 
 bool is_executable(const std::string& bytes) { return bytes.starts_with("#!") || bytes.starts_with(ELFMAG); }
 
-// Cuts off what no loader reads: symbols for debuggers are five sixths of the program.
+// Removes the sections that the loader does not read. Debug symbols are most of the file.
 void strip(std::string& elf) {
   ElfW(Ehdr) header;
   std::memcpy(&header, elf.data(), sizeof header);
@@ -107,7 +107,7 @@ tl::expected<void, std::string> add_this_program(Bundle& bundle) {
   bundle["bin/harness"] = kLauncher;
   std::error_code ignored;
   fs::path program = fs::read_symlink("/proc/self/exe", ignored);
-  if (program.filename() == "loader") program.replace_filename("harness");  // it is part of a bundle itself
+  if (program.filename() == "loader") program.replace_filename("harness");  // this harness runs from a bundle
   if (auto added = add_file(bundle, "program/harness", program); !added) return added;
   strip(bundle["program/harness"]);
   // Only runs of real processes need the node.
@@ -123,7 +123,7 @@ tl::expected<void, std::string> write_folder(const Bundle& bundle, const fs::pat
   constexpr auto kExecute = fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec;
   for (const auto& [name, bytes] : bundle) {
     const fs::path file = folder / name;
-    std::error_code ignored;  // writing the file will tell
+    std::error_code ignored;  // an error shows when the file is written
     fs::create_directories(file.parent_path(), ignored);
     if (auto written = write_bytes(file, bytes); !written) return written;
     if (is_executable(bytes)) fs::permissions(file, kExecute, fs::perm_options::add, ignored);

@@ -1,4 +1,4 @@
-// Files on their way to another machine.
+// A set of files in memory, to be written as a folder or a zip archive for another machine.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +8,8 @@
 
 namespace harness::lab {
 
-// Contents by relative paths. Programs, and scripts that begin with "#!", are written as executable.
+// The contents of each file by its relative path. Programs, and scripts that begin with "#!", are written as
+// executable.
 using Bundle = std::map<std::string, std::string>;
 
 tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const std::filesystem::path& file);

@@ -35,7 +35,7 @@ std::string word_after(const fs::path& file, const std::string& name) {
   return "";
 }
 
-// The kernel lets a group go when the last of its processes has ended, and version 1 tells nobody when that is.
+// A group can be removed only after its last process has exited. Version 1 has no notification for that, so this polls.
 void end_group(const fs::path& group) {
   const auto given_up = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   while (::rmdir(group.c_str()) != 0 && errno == EBUSY && std::chrono::steady_clock::now() < given_up) {
@@ -97,7 +97,7 @@ void Cgroups::enter(const std::string& group, uint64_t bytes) const {
   if (!available() || !fs::create_directory(folder, error)) return;
   const std::string most = std::to_string(bytes);
   set_control(folder / (unified_ ? "memory.max" : "memory.limit_in_bytes"), most);
-  // Without swap, where there is any.
+  // Forbids swapping, if the machine has swap.
   set_control(folder / (unified_ ? "memory.swap.max" : "memory.memsw.limit_in_bytes"), unified_ ? "0" : most);
   move_into(folder);
 }

@@ -1,8 +1,8 @@
 // A limit on the memory of many processes together, by control groups of version 1 or 2. The groups lie below the one
 // that this process is in, so that its own limits hold for them, too.
 //
-// There are none where this process may not write to its group; with version 2 also where it shares that with others.
-// Then nothing is limited here, and no call fails.
+// No groups can be made if this process may not write to its own group or, with version 2, if it shares that group with
+// other processes. Then nothing is limited, and no call fails.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@ namespace harness::lab {
 class Cgroups {
  public:
   Cgroups();
-  ~Cgroups();  // kills whoever is left in the groups, and removes them
+  ~Cgroups();  // kills the processes that are left in the groups, and removes the groups
   Cgroups(const Cgroups&) = delete;
   Cgroups& operator=(const Cgroups&) = delete;
 
-  // In a child: it enters a new group, with all that it starts from now on.
+  // Called in a child process: moves it, and all that it starts later, into a new group with this memory limit.
   void enter(const std::string& group, uint64_t bytes) const;
   // Was a process of the group killed for lack of memory?
   bool ran_out(const std::string& group) const;
@@ -28,8 +28,8 @@ class Cgroups {
   bool hand_down_memory();
   void remove();
 
-  std::filesystem::path own_;  // where this process was found
-  std::filesystem::path top_;  // holds the groups; empty: there are none
+  std::filesystem::path own_;  // the group that this process was in at first
+  std::filesystem::path top_;  // the parent of the new groups; empty if none can be made
   bool unified_ = false;       // version 2
   bool enabled_ = false;       // we have switched on the controller for the children of `own_`
 };

@@ -15,8 +15,8 @@ using namespace std::chrono_literals;
 using node::Table;
 using sim::World;
 
-// Nodes with three copies of each key. A message takes 1 ms, a sync 5 ms. They start with their own parts, and set the
-// scene with them.
+// Nodes with three copies of each key. A message takes 1 ms, a sync 5 ms. The nodes start with their built-in
+// parts, which prepare the data; restart() then switches to the student's part.
 class Scene {
  public:
   Scene(int members, int spares, const node::Options& common)
@@ -27,7 +27,7 @@ class Scene {
 
   World& world() { return world_; }
 
-  // All members; spares get the part, too, and wait to be started.
+  // Restarts all members with `part` (null: the built-in parts). Spare nodes get it too, but are not started.
   void restart(const mend::Plug* part) {
     for (int node = 0; node < world_.size(); ++node) {
       node::Options options = nodes_[static_cast<size_t>(node)];
@@ -38,7 +38,7 @@ class Scene {
     for (int node = 0; node < members_; ++node) world_.start(node);
   }
 
-  // Through one node, all at once, each by a client of its own. False: not all were answered without an error.
+  // Sends all requests at once to node `via`, each from its own client. Returns true if all succeed within 2 s.
   bool ask(const std::vector<node::Words>& requests, int via = 0) {
     good_ = 0;
     for (const node::Words& words : requests) {
@@ -67,7 +67,7 @@ class Scene {
     return record == nullptr ? "" : *record;
   }
 
-  // Of a node that is down. An empty record is none.
+  // Replaces a record on the disk of a node that is down. An empty `record` erases it.
   void put_on_disk(int node, int number, const std::string& record) {
     const std::string stored_key = node::StoredKey::of(key(number)).bytes;
     std::vector<node::StoredItem> image = world_.disk(node).image();
@@ -92,9 +92,9 @@ class Scene {
     return lacked;
   }
 
-  size_t answered() const { return good_; }  // of the last requests
+  size_t answered() const { return good_; }  // how many requests of the last ask() succeeded
 
-  // On all disks.
+  // Counts the entries of a table on all disks together.
   int64_t items(Table table) const {
     int64_t count = 0;
     for (int node = 0; node < world_.size(); ++node) {
@@ -200,7 +200,7 @@ Cost::Count notes_left(const mend::Plug* part) {
   return scene.items(Table::kHints);
 }
 
-// One difference lies in one branch. A comparison must find those in all others, too.
+// sync_bytes() tests one difference, in one branch of the Merkle tree. This checks that all branches are compared.
 bool finds_all_differences(const mend::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(kSceneKeys);
@@ -269,7 +269,7 @@ const char* join_that_one_misses(const mend::Plug* part) {
   scene.world().start(3);
   scene.world().run_for(10s);
   scene.world().heal();
-  scene.world().cut(3, 2);  // n3 does not know n4, and so is silent for it
+  scene.world().cut(3, 2);  // n3 does not know n4, so n4 would take it for silent and send it the table
   scene.world().run_for(3s);
   if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
   return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";

@@ -1,6 +1,6 @@
-// What a mended part costs, or leaves undone. A part that does nothing loses no data, and one that sends everything
-// finds every difference: no history tells them from a good one. So each cost is counted in a small simulated cluster
-// of its own, in which nothing is left to chance.
+// Measures what a student's part of the node costs: time, bytes, or records left behind. A part that does nothing loses
+// no data, and one that sends everything finds every difference, so no history tells them from a good part. Each cost
+// is measured in a scene of its own: a small simulated cluster with a fixed script and fixed latencies.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,15 @@
 namespace harness::lab {
 
 struct Cost {
-  using Count = tl::expected<int64_t, std::string>;  // the error: what did not happen, so that nothing can be counted
+  using Count = tl::expected<int64_t, std::string>;  // the error says why nothing could be measured
 
-  std::string_view name;   // in exercise.toml
-  std::string_view scene;  // for the student: what happens
-  std::string_view unit;   // and what is counted
+  std::string_view name;   // as exercise.toml names it
+  std::string_view scene;  // describes the scene to the student
+  std::string_view unit;   // describes what is counted
   Count (*count)(const mend::Plug* part);
 };
 
 const std::vector<Cost>& all_costs();
-const Cost* find_cost(std::string_view name);  // null: there is none
+const Cost* find_cost(std::string_view name);  // null if there is no such cost
 
 }  // namespace harness::lab

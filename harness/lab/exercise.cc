@@ -39,7 +39,7 @@ std::string read(const toml::table& table, Exercise& exercise) {
   fields.one_of("kind", {"node", "merge", "placement", "mend", "schedules", "answers"}, exercise.kind);
   if (exercise.kind == "mend") fields.one_of("role", kRoles, exercise.role);
   fields.words("hints", exercise.hints);
-  fields.section("solutions");  // what its tests expect of them
+  fields.section("solutions");  // only the project's tests read this section
   std::vector<std::string> costs;
   for (const Cost& cost : all_costs()) costs.emplace_back(cost.name);
   for (const toml::table* each : fields.sections("step")) {
@@ -91,7 +91,7 @@ tl::expected<fs::path, std::string> find_lab(const std::string& given) {
   }
   std::error_code ignored;
   const fs::path program = fs::read_symlink("/proc/self/exe", ignored).parent_path();
-  // Where people are, where this is installed or exported, and the sources that it was built from.
+  // In this order: the working directory, an installed lab, an exported lab, the source tree.
   for (const fs::path& folder : {fs::path("."), fs::path("lab"), program / "../share/dynamocs/lab", program / "../lab",
                                  program / "../../../lab"}) {
     if (is_lab(folder)) return fs::canonical(folder);

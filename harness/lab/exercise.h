@@ -13,13 +13,13 @@ namespace harness::lab {
 struct Step {
   std::string promise;
   int points = 0;
-  int runs = 1;                    // seeds, or histories
-  std::vector<std::string> flags;  // of the command that tries it
-  // Of a node or a part: played before the search. They show the mistakes that a drawn run seldom meets.
+  int runs = 1;                    // how many seeds, histories or clusters are tried
+  std::vector<std::string> flags;  // further flags of the harness command that tests the step
+  // For a node or a part: fixed schedules that run before the search. They show mistakes that random runs seldom find.
   std::vector<std::string> schedules;
-  std::string checker;  // judges these, beside the checkers of their workloads
-  std::string cost;     // of a part, in place of the search: one of all_costs(), and its limit
-  int at_most = 0;
+  std::string checker;  // an additional checker for these schedules
+  std::string cost;     // for a part: one of all_costs(), which is measured instead of a search
+  int at_most = 0;      // the limit of that cost
 };
 
 // In the order of mend::Role.
@@ -32,19 +32,20 @@ struct Exercise {
   std::string promise;
   std::string paper;  // section of the Dynamo paper
   std::string hours;
-  std::string kind;  // what is handed in, and so how a step is tried (attempts.h)
-  std::string role;  // of a part: one of kRoles; empty: any
+  std::string kind;  // what students hand in, which decides how a step is tested (attempt.h)
+  std::string role;  // the role that a student's part must have: one of kRoles; empty: any
   std::string predict;
   std::vector<std::string> hints;
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }
-  bool personal() const { return kind == "answers" || kind == "schedules"; }  // another task for each student
-  int points() const;                          // of all steps, and one for the prediction
-  std::vector<std::string> languages() const;  // in which there is a skeleton
+  bool personal() const { return kind == "answers" || kind == "schedules"; }  // each student has another task
+  int points() const;                          // the points of all steps, plus one for the prediction
+  std::vector<std::string> languages() const;  // the languages that have a skeleton
 };
 
-// The folder with the exercises: `given`; or the working directory or lab/ in it; or what belongs to this program.
+// Finds the folder with the exercises: `given`; if that is empty, the working directory, lab/ in it, or the lab that
+// was installed with this program.
 tl::expected<std::filesystem::path, std::string> find_lab(const std::string& given);
 
 // All exercises of a lab, by number. The error names the file and the line.

@@ -65,7 +65,7 @@ Value to_value(const Grade& grade, const Exercise& exercise, const std::string& 
   Value value = Map{{"submission", grade.name}, {"score", grade.earned()}, {"max_score", exercise.points()}};
   if (!grade.student.empty()) value.set("student", grade.student);
   if (!grade.problem.empty()) value.set("output", grade.problem);
-  value.set("output_format", "text");  // else Gradescope takes a compiler's words for HTML
+  value.set("output_format", "text");  // otherwise Gradescope renders compiler output as HTML
   value.set("tests", tests_of(grade, visibility));
   return value;
 }
@@ -106,7 +106,7 @@ std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, u
     const std::string problem = clip(grade.problem.substr(0, grade.problem.find('\n')), kLongestProblem);
     csv += fmt::format(",{},{}\r\n", seed, text_cell(problem));
   }
-  // Excel reads UTF-8 only behind this mark.
+  // Excel reads a file as UTF-8 only if it begins with a byte order mark.
   const bool ascii = std::all_of(csv.begin(), csv.end(), [](char c) { return static_cast<unsigned char>(c) < 0x80; });
   return ascii ? csv : "\xEF\xBB\xBF" + csv;
 }

@@ -9,11 +9,11 @@
 
 namespace harness::lab {
 
-// As Gradescope reads results.json. `visibility` says when students see the tests.
+// A grade in the format of Gradescope's results.json. `visibility` says when students see the tests.
 checkers::Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility);
 
-// The same of a grade by a hidden seed. Students see at once what a check with the public seed has found, which has no
-// points. Only the teacher sees the warnings.
+// The same for an autograder. `grade` comes from the hidden seed and gives the points. `check` comes from the public
+// seed, and students see it at once. Only the teacher sees the warnings.
 checkers::Value to_autograder_results(const Grade& check, const Grade& grade, const Exercise& exercise,
                                       const std::string& visibility, const std::vector<std::string>& warnings);
 

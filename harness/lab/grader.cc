@@ -31,17 +31,17 @@ namespace {
 
 constexpr std::chrono::milliseconds kPollInterval{100};
 constexpr std::chrono::milliseconds kTimeToAnswer{500};
-constexpr uint64_t kGibibytes = 2;  // of memory for all processes and files of a submission, for each processor
+constexpr uint64_t kGibibytes = 2;  // the memory of a submission, files included, per processor that it uses
 constexpr const char* kPartHeader = "part.h";
 
-// What a child says: a line of JSON for each step, or of what keeps it from trying any.
-Value said(const Attempt& attempt) {
+// A child reports to the grader in lines of JSON: one for each step, or one with the problem that stopped it.
+Value attempt_to_value(const Attempt& attempt) {
   return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
              {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
              {"cost", attempt.cost},   {"checker", attempt.checker}};
 }
 
-Attempt heard(const Value& value) {
+Attempt attempt_from_value(const Value& value) {
   return {value["kept"].boolean(), value["why"].string(),     value["schedule"].string(),
           value["story"].string(), value["picture"].string(), value["unfinished"].boolean(),
           value["cost"].string(),  value["checker"].string()};
@@ -68,7 +68,7 @@ class Grader {
       const fs::path name = submissions_[i].filename();
       grades_.emplace_back().name = names.count(name) == 1 ? name : submissions[i];
     }
-    // Programs run as somebody else, who has to get through to his own folder.
+    // Submissions run as another user, who must be able to reach a folder below this one.
     fs::permissions(scratch_.path(), fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
   }
 
@@ -76,7 +76,7 @@ class Grader {
     const auto at_once = static_cast<size_t>(std::max(1, settings_.jobs));
     while ((begun_ < submissions_.size() || children_.any_running()) && error_.empty() && !Signals::interrupted()) {
       while (begun_ < submissions_.size() && under_way_ < at_once) begin();
-      for (const Children::Event& event : children_.poll(kPollInterval)) take(event);
+      for (const Children::Event& event : children_.poll(kPollInterval)) handle(event);
     }
     children_.kill_all();
     if (!error_.empty()) return tl::unexpected(error_);
@@ -96,15 +96,16 @@ class Grader {
 
   uint64_t gibibytes() const { return kGibibytes * static_cast<uint64_t>(jobs_); }
 
-  // Shortly before the sandbox is killed. In a grade, a step that hangs must leave time for those after it.
+  // A step must end shortly before the sandbox is killed. When grading, a step that hangs must also leave time for the
+  // steps after it.
   Deadline deadline_of(const Step& step, Deadline began) const {
     const Deadline now = std::chrono::steady_clock::now(), end = began + settings_.time - kTimeToAnswer;
     const auto steps_left = settings_.practice ? 1 : &exercise_.steps.back() - &step + 1;
     return now + (end - now) * 2 / (steps_left + 1);
   }
 
-  // In a child. Nothing of a submission is read before it is in the sandbox.
-  void try_all(size_t number, const std::function<void(const char*, Value)>& say) const {
+  // Runs in a child process. It reads nothing of the submission before it has entered the sandbox.
+  void try_all(size_t number, const std::function<void(const char*, Value)>& report) const {
     const auto began = std::chrono::steady_clock::now();
     const fs::path& original = submissions_[number];
     const fs::path room = fs::canonical(scratch_.path()) / std::to_string(number);
@@ -115,47 +116,48 @@ class Grader {
     limits.processes *= static_cast<uint64_t>(jobs_);  // each runs a cluster of its own
     cgroups_.enter(std::to_string(number), gibibytes() << 30);
     const auto sandbox = enter_sandbox(original, room, hidden_, limits, namespaces_);
-    if (!sandbox) return say("error", sandbox.error());
-    if (!sandbox->problem.empty()) return say("problem", sandbox->problem);
+    if (!sandbox) return report("error", sandbox.error());
+    if (!sandbox->problem.empty()) return report("problem", sandbox->problem);
     const auto as_handed_in = [&](const std::string& text) {
       return replaced(text, sandbox->copy.string(), original.string());
     };
 
     const auto work = open_submission(sandbox->copy, exercise_.number);
-    if (!work) return say("problem", as_handed_in(work.error()));
-    say("work",
-        Map{{"prediction", read_prediction(work->folder)}, {"student", exercise_.personal() ? work->student : ""}});
-    std::error_code ignored;  // it shows when the work is built
+    if (!work) return report("problem", as_handed_in(work.error()));
+    report("work",
+           Map{{"prediction", read_prediction(work->folder)}, {"student", exercise_.personal() ? work->student : ""}});
+    std::error_code ignored;  // an error shows when the work is built
     fs::current_path(work->folder, ignored);
-    if (!header.empty()) {  // with any other one a part would not fit the node
+    if (!header.empty()) {  // a part fits the node only if it is built with the original header
       fs::remove(kPartHeader, ignored);
       std::ofstream(kPartHeader) << header;
     }
     if (const std::string problem = build(exercise_, *work); !problem.empty())
-      return say("problem", as_handed_in(problem));
+      return report("problem", as_handed_in(problem));
 
     const Scratch store("runs");  // made after the build, which could have prepared results in it
-    if (store.path().empty()) return say("problem", "its build has left no room for the runs");
-    Trial trial{exercise_, *work, settings_.harness, settings_.seed, settings_.practice, jobs_, store.path(), {}};
+    if (store.path().empty()) return report("problem", "its build has left no room for the runs");
+    StepContext context{exercise_,          *work, settings_.harness, settings_.seed,
+                        settings_.practice, jobs_, store.path(),      {}};
     const Attempt not_counted{false, "This is counted once the promises before it are kept.", "", "", ""};
-    bool right = true;  // a wrong part is easily cheap
+    bool right = true;  // costs count only while all steps pass, because a wrong part is easily cheap
     std::optional<Attempt> effect;
     for (const Step& step : exercise_.steps) {
-      trial.deadline = deadline_of(step, began);
-      Attempt attempt = right || step.cost.empty() ? lab::attempt(trial, step) : not_counted;
+      context.deadline = deadline_of(step, began);
+      Attempt attempt = right || step.cost.empty() ? lab::attempt(context, step) : not_counted;
       if (attempt.kept && step.cost.empty()) {
-        if (!effect) effect = check_effect(trial);
+        if (!effect) effect = check_effect(context);
         if (!effect->kept) attempt = *effect;
       }
       right = right && attempt.kept;
       for (std::string* text : {&attempt.why, &attempt.schedule, &attempt.story, &attempt.picture})
         *text = as_handed_in(*text);
-      say("step", said(attempt));
+      report("step", attempt_to_value(attempt));
       if (settings_.practice && !attempt.kept) return;
     }
   }
 
-  // What there is to say of a child that has ended; mostly nothing.
+  // The problem to report for a child that has exited. Empty if it ended normally.
   std::string problem_at_end(const Children::Event& event) const {
     const Grade& grade = grades_[event.worker];
     if (cgroups_.ran_out(std::to_string(event.worker))) {
@@ -164,8 +166,8 @@ class Grader {
     if (!grade.problem.empty() || grade.steps.size() == exercise_.steps.size()) return grade.problem;
     if (settings_.practice && !grade.steps.empty() && !grade.steps.back().attempt.kept) return "";
     if (event.signal == SIGALRM) return fmt::format("it was not done after {}", to_flag(settings_.time));
-    if (event.signal != 0) return "it ended its own trial, by " + signal_name(event.signal);
-    return grade.steps.empty() ? "it ended its own trial" : "";
+    if (event.signal != 0) return "it killed the process that tested it, by " + signal_name(event.signal);
+    return grade.steps.empty() ? "it ended the process that tested it" : "";
   }
 
   void add_step(Grade& grade, Attempt attempt) {
@@ -174,7 +176,7 @@ class Grader {
     progress_(grade, &grade.steps.back());
   }
 
-  // The steps that the sandbox did not live to answer.
+  // Fails the steps that had no result yet when the time was up.
   void add_late_steps(Grade& grade) {
     const std::string why =
         fmt::format("It ran out of time: the build and all steps together have {}.", to_flag(settings_.time));
@@ -184,7 +186,7 @@ class Grader {
     }
   }
 
-  void take(const Children::Event& event) {
+  void handle(const Children::Event& event) {
     Grade& grade = grades_[event.worker];
     if (event.ended) {
       --under_way_;
@@ -199,17 +201,18 @@ class Grader {
       grade.prediction = work["prediction"].string();
       grade.student = work["student"].string();
     }
-    if (value["step"].is_map() && grade.steps.size() < exercise_.steps.size()) add_step(grade, heard(value["step"]));
+    if (value["step"].is_map() && grade.steps.size() < exercise_.steps.size())
+      add_step(grade, attempt_from_value(value["step"]));
   }
 
   const Exercise& exercise_;
   const GradeSettings& settings_;
   const GradeProgress& progress_;
-  const int jobs_;                     // for each submission
-  std::vector<fs::path> hidden_;       // solutions, and the work of others
-  std::vector<fs::path> submissions_;  // by the numbers of the children
-  std::vector<Grade> grades_;          // likewise
-  Scratch scratch_{"lab"};             // outlives them
+  const int jobs_;                     // processes for each submission
+  std::vector<fs::path> hidden_;       // folders that submissions must not see: solutions, other submissions
+  std::vector<fs::path> submissions_;  // indexed by the number of the child
+  std::vector<Grade> grades_;          // indexed in the same way
+  Scratch scratch_{"lab"};             // declared before children_, so that it outlives them
   const bool namespaces_ = can_use_namespaces(scratch_.path());
   Cgroups cgroups_;
   Children children_;

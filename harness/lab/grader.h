@@ -1,4 +1,4 @@
-// Grades what was handed in: each folder in a sandbox of its own, some side by side, all by the same seeds.
+// Grades submissions, several at a time. Each runs in its own sandbox, and all get the same seeds.
 #pragma once
 
 #include <chrono>
@@ -14,14 +14,14 @@ namespace harness::lab {
 
 struct StepGrade {
   std::string promise;
-  int points = 0;  // that can be had
+  int points = 0;  // what the step is worth
   Attempt attempt;
   int earned() const { return attempt.kept ? points : 0; }
 };
 
 struct Grade {
-  std::string name;     // of the folder or archive; with its path where others have the same
-  std::string problem;  // why not all could be tried: it does not compile, …
+  std::string name;     // of the folder or archive; the whole path if two submissions have one name
+  std::string problem;  // why not all steps could be tested, for example a compiler error
   std::string student;  // whose task it solves, if the exercise is personal
   std::string prediction;
   std::vector<StepGrade> steps;  // those that were tried, or ran out of time
@@ -34,15 +34,15 @@ struct GradeSettings {
   uint64_t seed = kPublicSeed;
   bool practice = false;              // few runs, and no further than the first step that fails
   int jobs = 1;                       // processors to be used
-  std::chrono::milliseconds time{0};  // for each submission, by the clock
+  std::chrono::milliseconds time{0};  // wall time for each submission
   Harness harness;
 };
 
-// What has happened since the last call: a step of a folder was tried, or (null) nothing.
+// Called after each step of a submission, and with a null `step` when the submission is finished.
 using GradeProgress = std::function<void(const Grade& grade, const StepGrade* step)>;
 
-// In the order of `submissions` (submission.h), which must exist. Whatever is wrong with one costs its own points
-// alone. Error: there can be no sandbox.
+// Returns the grades in the order of `submissions` (submission.h), which must exist. A broken submission affects only
+// its own grade. The error says why no sandbox can be made.
 tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
                                                     const std::vector<std::filesystem::path>& submissions,
                                                     const GradeSettings& settings, const GradeProgress& progress);

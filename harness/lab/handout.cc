@@ -60,7 +60,7 @@ timeout --kill-after 10 570 source/bin/harness lab autograde {exercise} submissi
 exit 0
 )";
 
-// Everything in `folder` that students may see, under the name `place`.
+// Adds everything in `folder` that students may see to the bundle, under the path `place`.
 tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path& place, const fs::path& folder) {
   std::error_code error;
   for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
@@ -81,7 +81,7 @@ bool has_file_or_folder(const Bundle& bundle, const fs::path& path) {
   return bundle.contains(path) || (inside != bundle.end() && inside->first.starts_with(folder));
 }
 
-// Links to what only the repository has become plain text.
+// Turns links to files that are not in the bundle into plain text.
 std::string without_dead_links(std::string page, const fs::path& folder, const Bundle& bundle) {
   for (size_t middle = page.find("]("); middle != std::string::npos; middle = page.find("](", middle + 1)) {
     const size_t begin = page.rfind('[', middle), end = page.find(')', middle);
@@ -108,7 +108,7 @@ tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& 
   }
   Bundle bundle;
   if (auto added = add_for_students(bundle, "lab", lab); !added) return added;
-  for (const char* manual : kManuals) {  // a lab of the teacher's own may have none beside it
+  for (const char* manual : kManuals) {  // they may be missing beside a teacher's own lab
     (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
   }
   for (auto& [name, text] : bundle) {

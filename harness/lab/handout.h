@@ -1,5 +1,5 @@
-// What a teacher hands on: the lab to students, and an autograder to Gradescope. Both carry this very program, so that
-// nobody has to build or install it.
+// What a teacher distributes: the lab for students, and an autograder for Gradescope. Both contain this program, so
+// that nobody has to build or install it.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ tl::expected<void, std::string> export_lab(const std::filesystem::path& lab, con
 
 struct Autograder {
   uint64_t seed = 0;
-  std::string visibility;  // of the results of that seed, in Gradescope's words
+  std::string visibility;  // when students see the results of that seed: a value of Gradescope
 };
 
 // Writes the zip file that Gradescope builds an autograder from.

@@ -25,20 +25,20 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// Seconds. What counts is a processor's time: on a busy machine the same program must get the same grade.
-constexpr rlim_t kMostWork = 120;  // of each process that takes part
+// Seconds of processor time, not of wall time, so that a program gets the same grade on a busy machine.
+constexpr rlim_t kMostWork = 120;  // per process
 
-// A pipe from the copy. Programs that inherit it can write to it, and can in no way read what another one wrote.
+// A pipe that collects the child's output. Programs that inherit it can write to it, but not read from it.
 class Capture {
  public:
   Capture() : pipe_(open_pipe().value_or(PipeEnds())) {
     ::fcntl(reader(), F_SETFL, O_NONBLOCK);
-    ::fchmod(writer(), S_IWUSR);  // or it could be opened again in /proc
+    ::fchmod(writer(), S_IWUSR);  // otherwise it could be opened for reading through /proc
   }
   int reader() const { return pipe_.reader.get(); }
   int writer() const { return pipe_.writer.get(); }
 
-  // Takes all that the pipe holds. Of a long text the beginning and the end are kept.
+  // Reads all that the pipe holds. If the text gets too long, its middle is dropped.
   void drain() {
     std::string chunk(size_t{1} << 16, '\0');  // as much as a pipe holds
     const ssize_t got = ::read(reader(), chunk.data(), chunk.size());
@@ -52,11 +52,11 @@ class Capture {
   PipeEnds pipe_;
 };
 
-// In the copy of this process.
+// Runs in the child.
 int act_with_limits(const std::function<int()>& act) {
   const rlimit work{kMostWork, kMostWork + 1};
   ::setrlimit(RLIMIT_CPU, &work);
-  ::closefrom(STDERR_FILENO + 1);  // among them the pipe on which grades are told
+  ::closefrom(STDERR_FILENO + 1);  // above all the pipe on which grades are reported
   int code = kHarnessFailed;
   try {
     code = act();

@@ -28,7 +28,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// Nobody's, and another one for each sandbox: limits on processes count per user.
+// A user id that nobody has. Each sandbox gets a different one, because the limit on processes counts per user.
 uid_t unused_user() {
   uint64_t inside = 0, outside = 0, users = UINT32_MAX;
   std::ifstream("/proc/self/uid_map") >> inside >> outside >> users;
@@ -47,7 +47,7 @@ bool unshare_namespaces(bool root) {
          write_proc("/proc/self/gid_map", fmt::format("{} {} 1", group, group));
 }
 
-// Everything can be read and nothing written but `room`, which is new and has a size.
+// Makes all mounts read-only, and mounts a writable tmpfs of limited size on `room`.
 Status arrange_files(const fs::path& room, const Limits& limits) {
   if (::unshare(CLONE_NEWNS) != 0) return errno_error("mounts of its own");
   if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return errno_error("private mounts");
@@ -66,8 +66,9 @@ Status arrange_files(const fs::path& room, const Limits& limits) {
 
 Status hide(const std::vector<fs::path>& folders, const fs::path& room) {
   for (const fs::path& folder : folders) {
-    if (room.string().starts_with((folder / "").string())) continue;            // it would hide that, too
-    if (std::error_code ignored; !fs::is_directory(folder, ignored)) continue;  // it lies in one that is hidden
+    if (room.string().starts_with((folder / "").string())) continue;  // hiding it would hide `room`
+    if (std::error_code ignored; !fs::is_directory(folder, ignored))
+      continue;  // inside a folder that is hidden already
     if (::mount("tmpfs", folder.c_str(), "tmpfs", MS_RDONLY, "size=4k") != 0) return errno_error(folder.string());
   }
   return {};
@@ -78,8 +79,8 @@ void limit(int resource, uint64_t most) {
   ::setrlimit(static_cast<__rlimit_resource>(resource), &both);
 }
 
-// Waits for the process in the sandbox, and ends as it did, or by SIGALRM. From here, where no program can stop the
-// clock.
+// Waits for the process in the sandbox and exits the same way, or dies by SIGALRM when the time is up. The timer runs
+// outside the sandbox, where no submission can stop it.
 [[noreturn]] void stand_by(pid_t inside, std::chrono::milliseconds time) {
   sigset_t awaited;
   sigemptyset(&awaited);
@@ -100,7 +101,7 @@ void limit(int resource, uint64_t most) {
   ::_exit(WIFEXITED(status) ? WEXITSTATUS(status) : 1);
 }
 
-// Links are copied as links: here we can still read what programs must not.
+// Symbolic links are not followed, because this process can still read files that the submission must not see.
 Sandbox copy_of(const fs::path& original, const fs::path& room, const Limits& limits) {
   Sandbox sandbox{room / "work", ""};
   std::error_code error;
@@ -113,7 +114,7 @@ Sandbox copy_of(const fs::path& original, const fs::path& room, const Limits& li
   return sandbox;
 }
 
-// A user namespace gives them to its first process.
+// The first process in a user namespace has all capabilities there.
 Status drop_capabilities() {
   __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
   __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {};
@@ -121,7 +122,7 @@ Status drop_capabilities() {
   return {};
 }
 
-// The grader's may hold secrets, and must not change what a program does.
+// The grader's environment may hold secrets, and must not influence what a submission does.
 void replace_environment(const fs::path& room) {
   const char* found = std::getenv("PATH");
   const std::string path = found != nullptr ? found : "/usr/bin:/bin";
@@ -143,7 +144,7 @@ Status become(uid_t user, const fs::path& room) {
 }  // namespace
 
 bool can_use_namespaces(const fs::path& any_folder) {
-  auto trial = Subprocess::start_copy(
+  auto probe = Subprocess::start_copy(
       [&any_folder] {
         if (!unshare_namespaces(::geteuid() == 0)) return 1;
         const pid_t inside = ::fork();
@@ -152,7 +153,7 @@ bool can_use_namespaces(const fs::path& any_folder) {
         return inside > 0 && ::waitpid(inside, &status, 0) == inside && status == 0 ? 0 : 1;
       },
       {});
-  const Subprocess::End end = trial ? trial->wait() : Subprocess::End{.code = 1};
+  const Subprocess::End end = probe ? probe->wait() : Subprocess::End{.code = 1};
   return end.code == 0 && end.signal == 0;
 }
 
@@ -177,7 +178,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   }
   if (root) {
     if (auto done = become(user, room); !done) return tl::unexpected(done.error());
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // which setuid has undone
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // set again, because setuid() clears it
   }
   if (auto done = drop_capabilities(); !done) return tl::unexpected(done.error());
   limit(RLIMIT_DATA, limits.memory);  // not RLIMIT_AS: Node.js and Go reserve much more than they use
@@ -185,10 +186,10 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   limit(RLIMIT_FSIZE, limits.disk);
   limit(RLIMIT_CORE, 0);
   ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-  ::prctl(PR_SET_DUMPABLE, 0);  // what it starts cannot change what it finds
+  ::prctl(PR_SET_DUMPABLE, 0);  // submissions cannot trace this process and alter its results
   Confinement confinement{hidden, sandbox.copy};
   std::erase(confinement.hidden, "/");
-  confinement.hidden.push_back(room.parent_path());  // the rooms of others, and the judge's files
+  confinement.hidden.push_back(room.parent_path());  // other submissions, and the grader's own files
   confinement_of_programs() = std::move(confinement);
   replace_environment(room);
   std::error_code error;

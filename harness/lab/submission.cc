@@ -18,11 +18,11 @@ namespace {
 bool is_archive(const fs::path& file) {
   const std::string name = file.filename().string();
   constexpr const char* kEndings[] = {".zip", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz"};
-  return !name.starts_with("._") &&  // what macOS notes about the file of that name
+  return !name.starts_with("._") &&  // such files hold metadata of macOS
          std::any_of(std::begin(kEndings), std::end(kEndings), [&](const char* end) { return name.ends_with(end); });
 }
 
-// Sorted, so that the same submission gets the same words.
+// The result is sorted, so that the same submission always gets the same messages.
 std::vector<fs::path> files_in(const fs::path& folder, bool (*wanted)(const fs::path&)) {
   std::vector<fs::path> files;
   std::error_code error;
@@ -38,7 +38,7 @@ std::vector<fs::path> descriptions_in(const fs::path& folder) {
   return files_in(folder, [](const fs::path& file) { return file.filename() == Work::kFile; });
 }
 
-// Beside the archive. Empty, or why not.
+// Unpacks the archive into the folder that it is in. Returns an error, or "".
 std::string unpack(const fs::path& archive) {
   const std::string file = shell_quoted(archive), to = shell_quoted(archive.parent_path());
   const std::string why = run_in_shell(archive.extension() == ".zip" ? fmt::format("unzip -qo {} -d {}", file, to)
@@ -62,7 +62,7 @@ tl::expected<Work, std::string> open_submission(const fs::path& folder, int exer
   for (const fs::path& description : descriptions) {
     auto work = read_work(description.parent_path());
     if (work && work->exercise == exercise) {
-      if (description.parent_path() == folder) return work;  // those below it are old copies
+      if (description.parent_path() == folder) return work;  // work folders further down are old copies
       places.push_back(description.parent_path().lexically_relative(folder));
       works.push_back(std::move(*work));
     } else if (why.empty()) {

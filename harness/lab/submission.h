@@ -1,4 +1,4 @@
-// What was handed in, as people pack it: a work folder, a folder with one somewhere inside, or an archive of either.
+// Finds the student's work in a submission: a work folder, a folder that contains one, or an archive of either.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace harness::lab {
 
-// The work on this exercise in `folder`, whose archives are unpacked if there is none without them. Only for a copy in
-// a sandbox: nothing in it can be trusted. Error: what the student has to do otherwise.
+// Finds the work on this exercise in `folder`. If the folder has no lab.toml, its archives are unpacked first. Call
+// this only on a copy in a sandbox, because nothing in it can be trusted. The error tells the student what to change.
 tl::expected<Work, std::string> open_submission(const std::filesystem::path& folder, int exercise);
 
 }  // namespace harness::lab

@@ -30,7 +30,7 @@ std::string read(const toml::table& table, Work& work) {
   fields.text("lab", work.lab);
   fields.text("student", work.student);
   int seed = 0;
-  fields.number("seed", 0, INT32_MAX, seed);  // for the student: it follows from the name
+  fields.number("seed", 0, INT32_MAX, seed);  // only informs the student; grading derives it from the name
   return fields.error();
 }
 
@@ -38,7 +38,7 @@ tl::unexpected<std::string> failed(const fs::path& path, const std::error_code& 
   return tl::unexpected(fmt::format("{}: {}", path.string(), error.message()));
 }
 
-// As comments, with room for an answer.
+// The text of prediction.txt: the question as comment lines, and room for an answer.
 std::string question(const std::string& predict) {
   std::string text = "# ";
   for (const char c : wrap(predict, 0, Terminal::kTextColumns - 2)) text += c == '\n' ? "\n# " : std::string(1, c);

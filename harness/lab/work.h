@@ -1,4 +1,4 @@
-// What a student works in, and hands in: a folder with his program, and lab.toml that says how it is built and run.
+// A student's work folder: the program, and a file lab.toml that says how to build and run it.
 #pragma once
 
 #include <filesystem>
@@ -16,20 +16,20 @@ struct Work {
   int exercise = 0;
   std::string build;    // a command for the shell, run in the folder; empty: nothing is built
   std::string program;  // relative to the folder
-  std::string lab;      // where the exercise is described
-  std::string student;  // whose: some exercises are different for each
+  std::string lab;      // the folder of the lab that the exercise comes from
+  std::string student;  // the student's name; some exercises differ from student to student
 };
 
-// Error: there is no lab.toml, or what is wrong with it, by line.
+// The error says that lab.toml is missing, or which of its lines is wrong.
 tl::expected<Work, std::string> read_work(const std::filesystem::path& folder);
 
-// A new work folder, `folder`/NN-name: the skeleton, the student's page, a file for the prediction. Never one that is
-// there. Error: why not, with the languages that there are.
+// Makes the work folder `folder`/NN-name, with the skeleton, the student's page and a file for the prediction. It is an
+// error if that folder exists, or if there is no skeleton in that language.
 tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, const std::string& language,
                                                             const std::string& student,
                                                             const std::filesystem::path& folder);
 
-// What the student expected before he began; empty: nothing yet.
+// The student's answer in prediction.txt, or "".
 std::string read_prediction(const std::filesystem::path& folder);
 
 }  // namespace harness::lab

@@ -70,7 +70,7 @@ void Channel::send(Op op, const Fields& fields) {
 void Channel::flush() {
   for (std::string_view rest = unsent_; !rest.empty();) {
     const ssize_t sent = ::send(out_.get(), rest.data(), rest.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno != EINTR) break;  // receive() will tell
+    if (sent < 0 && errno != EINTR) break;  // the next receive() reports the failure
     if (sent > 0) rest.remove_prefix(static_cast<size_t>(sent));
   }
   unsent_.clear();

@@ -1,5 +1,5 @@
-// What a node and its isolated part say to each other, over two stream sockets. The node sends an event, and serves the
-// part's calls until the part says kDone.
+// The protocol between a node and its isolated part (isolated_part.h), over two stream sockets. The node sends an
+// event, then serves the part's calls until the part sends kDone.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ enum class Op : uint8_t {
   // Questions about keys: a node's name and any number of keys, with one field of the answer for each key.
   kHomes, kNextHomes, kIsHome, kStoredState, kLatestState, kLatestNote,
   kAnswer,
-  kDone,    // with the part's role after loading, and with the result of kHears
+  kDone,    // its field is the part's role after loading, or the result of kHears
   kFailed,  // with the reason
 };
 // clang-format on
@@ -35,22 +35,23 @@ struct Frame {
   Fields fields = {};
 };
 
-// A list as one field, and back. Bytes that are no list give a shorter one.
+// pack() encodes a list as one field, and unpack() decodes it. Truncated input gives a shorter list, not an error.
 std::string pack(const Fields& fields);
 Fields unpack(std::string_view bytes);
 
-uint64_t number_in(const std::string& field);  // 0 if it is none
+uint64_t number_in(const std::string& field);  // 0 if the field is not a number
 Fields fields_of(const mend::Message& message);
 mend::Message message_in(const std::string& packed);
 
 class Channel {
  public:
-  // A socket for each direction: with one, a reader would also be woken whenever its own frames are read.
+  // One socket per direction. With a single socket, the kernel would wake a waiting reader whenever the other side
+  // reads.
   Channel(Fd in, Fd out) : in_(std::move(in)), out_(std::move(out)) {}
 
-  // Frames are sent when the sender waits for one itself, or has gathered many.
+  // Buffers the frame. The buffer is sent by receive() and flush(), or when it is full.
   void send(Op op, const Fields& fields = {});
-  // Nothing: the other side has ended, has sent no frame, or the socket's time limit has passed.
+  // Returns nothing if the other side has exited or sent an invalid frame, or if the socket's timeout has passed.
   std::optional<Frame> receive();
   void flush();
 
@@ -61,8 +62,8 @@ class Channel {
   Fd out_;
   std::string unsent_;
   std::string received_;
-  size_t taken_ = 0;   // of received_
-  std::string chunk_;  // room for one read
+  size_t taken_ = 0;   // how many bytes of received_ have been consumed
+  std::string chunk_;  // the buffer for one recv()
 };
 
 }  // namespace harness::isolated

@@ -23,7 +23,8 @@ using isolated::pack;
 
 constexpr std::chrono::seconds kLongestCall{10};
 
-// Passes the part's calls to `serve` until the part is done, and returns its result. Error: why it never was.
+// Passes the part's calls to `serve` until the part is done, and returns its result. The error says why it did not
+// finish.
 tl::expected<std::string, std::string> await_done(
     isolated::Channel& channel, const std::function<void(const Frame&)>& serve = [](const Frame&) {}) {
   const auto deadline = std::chrono::steady_clock::now() + kLongestCall;
@@ -48,8 +49,8 @@ std::string& loaded_library() {
   return path;
 }
 
-// Each process has a starter of its own for each library. It is never destroyed: copies of this process have no right
-// to, and it ends with its owner anyway.
+// There is one PartStarter per process and library. Starters are never destroyed, because a forked copy of this process
+// must not kill its parent's starter. A starter exits with its owner anyway.
 tl::expected<isolated::Channel, std::string> start_part(const mend::Node& functions) {
   static auto& starters = *new std::map<std::pair<pid_t, std::string>, isolated::PartStarter>;
   const std::pair key(::getpid(), loaded_library());
@@ -63,60 +64,60 @@ tl::expected<isolated::Channel, std::string> start_part(const mend::Node& functi
 
 class IsolatedPart : public mend::Part {
  public:
-  explicit IsolatedPart(mend::Node& own) : Part(own), channel_(or_end(start_part(own))) {
-    or_end(await_done(channel_));
-    tell(Op::kMake);
+  explicit IsolatedPart(mend::Node& own) : Part(own), channel_(value_or_exit(start_part(own))) {
+    value_or_exit(await_done(channel_));
+    send_event(Op::kMake);
   }
 
-  void on_tick() override { tell(Op::kTick); }
+  void on_tick() override { send_event(Op::kTick); }
   void on_message(const mend::Name& from, const mend::Message& message) override {
-    tell(Op::kMessage, {from, pack(isolated::fields_of(message))});
+    send_event(Op::kMessage, {from, pack(isolated::fields_of(message))});
   }
   void on_read(const mend::Key& key, const std::vector<mend::Answer>& answers, const mend::Action& reply) override {
     Fields fields;
     for (const mend::Answer& each : answers) fields.insert(fields.end(), {each.node, each.state, flag(each.home)});
-    tell(Op::kRead, {key, pack(fields), lend(reply)});
+    send_event(Op::kRead, {key, pack(fields), register_action(reply)});
   }
-  void on_change(uint64_t number) override { tell(Op::kChange, {std::to_string(number)}); }
+  void on_change(uint64_t number) override { send_event(Op::kChange, {std::to_string(number)}); }
   void on_promise(uint64_t number, const mend::Action& action) override {
-    tell(Op::kPromise, {std::to_string(number), lend(action)});
+    send_event(Op::kPromise, {std::to_string(number), register_action(action)});
   }
-  void on_synced(uint64_t through) override { tell(Op::kSynced, {std::to_string(through)}); }
+  void on_synced(uint64_t through) override { send_event(Op::kSynced, {std::to_string(through)}); }
   void on_other_table(const mend::Name& other, uint64_t theirs, uint64_t ours) override {
-    tell(Op::kOtherTable, {other, std::to_string(theirs), std::to_string(ours)});
+    send_event(Op::kOtherTable, {other, std::to_string(theirs), std::to_string(ours)});
   }
   bool hears(const mend::Letter& letter) override {
-    return tell(Op::kHears,
-                {std::to_string(letter.their_table), std::to_string(letter.our_table), flag(letter.request)});
+    return send_event(Op::kHears,
+                      {std::to_string(letter.their_table), std::to_string(letter.our_table), flag(letter.request)});
   }
 
  private:
   static std::string flag(bool value) { return value ? "1" : ""; }
 
   template <typename T>
-  T or_end(tl::expected<T, std::string> result) const {
+  T value_or_exit(tl::expected<T, std::string> result) const {
     if (result) return std::move(*result);
     fmt::print(stderr, "harness: the part failed in {} at {} ms: {}\n", node.name(), node.now_ms(), result.error());
     constexpr int kFailed = 255;
     ::_exit(kFailed);
   }
 
-  // The number by which the part calls the action.
-  std::string lend(const mend::Action& action) {
+  // Keeps the action, and returns the number by which the part can call it.
+  std::string register_action(const mend::Action& action) {
     actions_.push_back(action);
     return std::to_string(actions_.size() - 1);
   }
 
-  bool tell(Op event, Fields fields = {}) {
+  bool send_event(Op event, Fields fields = {}) {
     fields.insert(fields.begin(), std::to_string(node.now_ms()));
     channel_.send(event, fields);
     const auto serve = [this](const Frame& call) {
       if (!carry_out(call)) channel_.send(Op::kAnswer, answer(call));
     };
-    return !or_end(await_done(channel_, serve)).empty();
+    return !value_or_exit(await_done(channel_, serve)).empty();
   }
 
-  // False: the call is a question.
+  // Carries out a call that needs no answer. Returns false for any other call.
   bool carry_out(const Frame& call) {
     const Fields& fields = call.fields;
     switch (call.op) {
@@ -133,7 +134,7 @@ class IsolatedPart : public mend::Part {
         node.erase(fields.at(0));
         return true;
       case Op::kWhenStored:
-        node.when_stored([this, number = fields.at(0)] { tell(Op::kStored, {number}); });
+        node.when_stored([this, number = fields.at(0)] { send_event(Op::kStored, {number}); });
         return true;
       case Op::kEraseNote:
         node.erase_note(fields.at(0), fields.at(1));

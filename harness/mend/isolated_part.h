@@ -1,6 +1,6 @@
-// A part of the node that somebody else has written (node/mend/part.h), kept out of the process that simulates and
-// judges it. Each life of each node loads the library in a confined process of its own (base/confinement.h). So parts
-// share no variables, and can do to the run only what mend::Node offers.
+// Runs a part of the node that a student has written (node/mend/part.h) outside the process that simulates and checks
+// the run. Each time a node starts, a new confined process (base/confinement.h) loads the student's library. So the
+// parts of different nodes share no variables, and can affect the run only through mend::Node.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace harness {
 
-// A plug whose parts stand for those of the library. One library at a time: the next one replaces it. The error names
-// the file and the reason.
+// Returns a plug whose parts are proxies for the parts of the library in `file`. Only one library is loaded at a time:
+// the next call replaces it. The error names the file and the reason.
 //
 // A part that crashes, throws, or does not return from a call within 10 s ends this process, too, with a message on
 // standard error and exit code 255.

@@ -31,7 +31,7 @@ class RemoteNode : public mend::Node {
     while (const auto event = channel_.receive()) {
       now_ms_ = std::stoll(event->fields.at(0));
       forget_keys();
-      const bool result = tell_part(plug, *event);
+      const bool result = dispatch(plug, *event);
       channel_.send(Op::kDone, {result ? "1" : ""});
     }
   }
@@ -81,8 +81,8 @@ class RemoteNode : public mend::Node {
   uint64_t hash(const std::string& text) const override { return functions_.hash(text); }
 
  private:
-  // Returns the result of kHears.
-  bool tell_part(const mend::Plug& plug, const Frame& event) {
+  // Calls the part's function for the event. Returns the result of hears() for kHears, and false otherwise.
+  bool dispatch(const mend::Plug& plug, const Frame& event) {
     const Fields& fields = event.fields;
     const auto number = [&fields](size_t place) { return number_in(fields.at(place)); };
     switch (event.op) {
@@ -164,11 +164,12 @@ class RemoteNode : public mend::Node {
   const mend::Node& functions_;
   Name name_;
   int64_t now_ms_ = 0;
-  std::map<uint64_t, mend::Action> waiting_;  // for the disk
+  std::map<uint64_t, mend::Action> waiting_;  // the callbacks of when_stored(), by number
   uint64_t last_wait_ = 0;
-  // What the node has said about its keys since the event began, or since the part last changed something.
+  // A cache of the node's answers about its keys. Every new event, and every change by the part, clears it.
   mutable std::vector<Key> keys_;
-  mutable std::unordered_map<std::string_view, size_t> places_;  // in keys_, and in each of answers_
+  mutable std::unordered_map<std::string_view, size_t>
+      places_;  // each key's index in keys_ and in the lists of answers_
   mutable std::map<std::pair<Op, Name>, Fields> answers_;
   std::unique_ptr<mend::Part> part_;
 };
@@ -188,7 +189,7 @@ class RemoteNode : public mend::Node {
   ::_exit(0);
 }
 
-// The order to start a part: one byte, and the part's two ends of its channel.
+// The message that asks the starter for a new part: one byte, with the part's two sockets attached (SCM_RIGHTS).
 struct Order {
   using Ends = std::array<int, 2>;
 
@@ -216,7 +217,8 @@ struct Order {
   msghdr message = {};
 };
 
-// A part keeps nothing open but its channel and standard error: standard output is where verdicts go.
+// The starter's main loop. It leaves a part only its channel and standard error, because the harness prints its
+// verdict on standard output.
 int start_parts(const std::string& library, int socket, const mend::Node* functions) {
   constexpr int kOrders = STDERR_FILENO + 1;
   ::dup2(socket, kOrders);
@@ -224,7 +226,7 @@ int start_parts(const std::string& library, int socket, const mend::Node* functi
   ::dup2(STDERR_FILENO, STDOUT_FILENO);
   ::closefrom(kOrders + 1);
   std::setvbuf(stdout, nullptr, _IONBF, 0);
-  std::signal(SIGCHLD, SIG_IGN);  // nobody waits for them
+  std::signal(SIGCHLD, SIG_IGN);  // the kernel reaps the parts
   while (true) {
     Order order;
     const ssize_t got = ::recvmsg(kOrders, &order.message, 0);
@@ -253,10 +255,10 @@ tl::expected<PartStarter, std::string> PartStarter::make(const std::string& libr
   return PartStarter(std::move(*process), std::move(orders->writer));
 }
 
-tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds patience) {
+tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds timeout) {
   auto to = open_socket_pair(), from = open_socket_pair();
   if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
-  const timeval time{patience.count(), 0};
+  const timeval time{timeout.count(), 0};
   ::setsockopt(to->writer.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
   ::setsockopt(from->reader.get(), SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
   const Order order({to->reader.get(), from->writer.get()});

@@ -21,7 +21,7 @@ TinyWorld world_after(const ExploreSettings& settings, const Path& path) {
   return world;
 }
 
-void tell(const ExploreSettings& settings, const Path& path, Explored& explored) {
+void describe_path(const ExploreSettings& settings, const Path& path, Explored& explored) {
   TinyWorld world(settings);
   for (const Choice& choice : path) {
     explored.steps.push_back(world.describe(choice));
@@ -39,7 +39,7 @@ Explored explore(const ExploreSettings& settings) {
   std::set<uint64_t> seen;
   std::deque<Path> open = {Path()};
   seen.insert(TinyWorld(settings).fingerprint());
-  // Breadth first. Nodes cannot be copied: each state is reached again from the beginning, by its path.
+  // Breadth first. Nodes cannot be copied, so each state is rebuilt by replaying its path from the start.
   for (; !open.empty(); open.pop_front()) {
     const Path& path = open.front();
     explored.depth = path.size();
@@ -52,7 +52,7 @@ Explored explore(const ExploreSettings& settings) {
       explored.states = seen.size();
       if (!explored.violation.empty()) {
         explored.depth = longer.size();
-        tell(settings, longer, explored);
+        describe_path(settings, longer, explored);
         return explored;
       }
       if (seen.size() >= settings.most_states) return explored;
@@ -153,18 +153,18 @@ std::string_view why_not_shown(node::Bug bug) {
     case Bug::kForgetHints:
     case Bug::kMisdeliverHints:
     case Bug::kCountCopies:
-      return "a hint is for a home that was silent for some time";
+      return "hints are written only after a timeout";
     case Bug::kStaleTable:
     case Bug::kJoinLosesRange:
-      return "routing tables are new when members come or go";
+      return "routing tables change only when members come or go";
     case Bug::kTrustOldDisk:
-      return "disks are lost, and no old image is put back";
+      return "no old image of a disk is put back";
     case Bug::kBeginEarly:
       return "each operation has a connection of its own";
     case Bug::kRepeatIncrement:
       return "every node is a home of the one key, and forwards nothing";
     case Bug::kServeUnsynced:
-      return "a second crash shows it, and there is one";
+      return "it takes two crashes, and only one is explored";
     case Bug::kSkipSync:
       return "only real nodes write a log";
     case Bug::kTrustAnyRedis:

@@ -1,11 +1,10 @@
-// Every order in which a few things can happen: two or three nodes, one key, at most four operations, at most one
-// fault. Deliveries of messages, syncs of disks, operations and the fault are taken in all orders, shortest first;
-// states that were seen before are not gone on from, so that the first violation has the fewest steps that any can
-// have.
+// A small model checker for the real node code: two or three nodes, one key, at most four operations, at most one
+// fault. It tries message deliveries, disk syncs, operations and the fault in every order. The search is breadth first
+// and skips states that it has seen, so the first violation that it finds has the fewest steps.
 //
-// A state is what each node has been told, in its order, with what is under way: nodes are deterministic, so that the
-// same inputs make the same node, and two orders that differ only between nodes meet. Time stands still: what only a
-// timer brings about (hints, time-outs, anti-entropy, members that come and go) is not in this space.
+// A state consists of each node's sequence of inputs and the messages in flight. Nodes are deterministic, so two orders
+// that give each node the same inputs lead to the same state. Time stands still, so nothing that needs a timer is
+// explored: hints, timeouts, anti-entropy, membership changes.
 #pragma once
 
 #include <cstddef>
@@ -21,22 +20,22 @@ namespace harness {
 
 struct TinyStep {
   enum class Kind {
-    kWrite,  // an update of its own: an increment, a value, a member, an item
-    kRetry,  // the update before it, under the same identity (counter, cart)
+    kWrite,  // a new update: an increment, a value, a set member or a cart item
+    kRetry,  // the previous update again, under the same identity (counter, cart)
     kRead,
   };
   Kind kind = Kind::kWrite;
-  int node = 0;  // that it is sent to
+  int node = 0;  // the node that gets the request, from 0
   friend bool operator==(const TinyStep&, const TinyStep&) = default;
 };
-// "w1 =2 r1": write at n1, the same again at n2, read at n1. Without numbers: one node after another.
+// "w1 =2 r1": write at n1, the same again at n2, read at n1. Steps without a number go to the nodes in turn.
 tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes);
 std::string to_text(const std::vector<TinyStep>& script);
 
 enum class TinyFault {
   kNone,
   kCrash,     // a node loses its memory, and starts again with its disk
-  kLoseDisk,  // and without
+  kLoseDisk,  // a node crashes, and starts again with an empty disk
   kClock,     // a node's clock jumps back by an hour
 };
 tl::expected<TinyFault, std::string> parse_fault(const std::string& name);
@@ -52,21 +51,21 @@ struct ExploreSettings {
 
 struct Explored {
   size_t states = 0;
-  size_t depth = 0;                // steps of the longest way that was looked at to its end, or to the violation
-  bool complete = false;           // all there are: no limit was met
-  std::vector<std::string> steps;  // to the violation; empty: none was found
-  size_t events = 0;               // of these steps that come from outside: operations and faults
+  size_t depth = 0;                // steps to the violation, or else the greatest depth that was reached
+  bool complete = false;           // every reachable state was visited
+  std::vector<std::string> steps;  // the steps that lead to the violation; empty if there is none
+  size_t events = 0;               // how many of these steps are operations or faults
   std::string violation;
 };
 
-// The workload and the script fit each other.
+// Checks that the workload exists and supports the operations of the script.
 tl::expected<void, std::string> validate(const ExploreSettings& settings);
 
 Explored explore(const ExploreSettings& settings);
 
-// Small cases, in the order of their size, in which every planted bug that one of them can show is shown.
+// Small cases, the smallest first. Together they reveal every planted bug that exploration can reveal.
 const std::vector<ExploreSettings>& tiny_cases();
-// Why no case shows a bug: what it does wrong is not done where time stands still and members stay. Empty: one does.
+// Why exploration cannot reveal a planted bug, for example because it needs a timer. Empty if some case reveals it.
 std::string_view why_not_shown(node::Bug bug);
 std::string to_text(const ExploreSettings& settings);  // "2 nodes, cart, w1 =2, crash"
 

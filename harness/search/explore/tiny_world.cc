@@ -25,8 +25,8 @@ constexpr node::Instant kNow{1'000'000'000};
 constexpr node::WallTime kWall{1'700'000'000'000};
 constexpr node::WallTime kHour{3'600'000};
 constexpr node::ClientId kObserver = 1;
-constexpr node::ClientId kFirstClient = 2;  // each operation has its own: one connection's go one after the other
-constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from here on are ours
+constexpr node::ClientId kFirstClient = 2;         // one client per operation, because a connection orders its requests
+constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from here on belong to ask()
 
 std::string name(int node) { return "n" + std::to_string(node + 1); }
 
@@ -36,7 +36,7 @@ uint64_t hash_of(const node::Words& words) {
   return hash;
 }
 
-// What clients' writes and reads bring about; heartbeats, gossip and the like are not explored.
+// True for the messages that clients' writes and reads cause. Heartbeats, gossip and the like are not explored.
 bool explored(std::string_view kind) {
   for (const char* each : {"WRITE", "WRITTEN", "READ", "HOLDS", "REPAIR", "FORWARD", "ANSWER"}) {
     if (kind == each) return true;
@@ -60,7 +60,7 @@ TinyWorld::TinyWorld(const ExploreSettings& settings)
   }
   meeting_ = true;
   for (int node = 0; node < settings_.nodes; ++node) {
-    // Its disk is not new: a new cluster's answers no strict read before some time has passed.
+    // Marks the disk as complete. A node with a new disk would refuse strict reads until some time has passed.
     Member& m = member(node);
     m.disk.write(node::Persist{1, node::Table::kState, node::Recovery::kWhole, std::string()});
     m.disk.begin_sync();
@@ -72,7 +72,7 @@ TinyWorld::TinyWorld(const ExploreSettings& settings)
   met_ = true;
 }
 
-// What nodes write down at their start is no part of the story.
+// Syncs what the nodes write when they start, so that these syncs are not steps of the exploration.
 void TinyWorld::settle() {
   for (bool written = true; written;) {
     written = false;
@@ -80,7 +80,7 @@ void TinyWorld::settle() {
       if (member(node).disk.batch() == 0) continue;
       written = true;
       meeting_ = true;
-      tell(node, node::Persisted{member(node).disk.finish_sync()}, 0);
+      feed(node, node::Persisted{member(node).disk.finish_sync()}, 0);
       meet();
     }
   }
@@ -100,7 +100,7 @@ node::Options TinyWorld::options_of(int node) const {
   options.hints = false;
   options.debug_commands = true;
   options.bug = settings_.bug;
-  options.ring = {node::RingKind::Cut::kEqual, 8};  // quickly made
+  options.ring = {node::RingKind::Cut::kEqual, 8};  // a small ring is built quickly
   return options;
 }
 
@@ -112,10 +112,10 @@ void TinyWorld::start(int node) {
   const uint64_t life = draw(static_cast<uint64_t>(node), {birth});
   std::vector<node::StoredItem> image = m.disk.image();
   for (const auto& [key, value] : m.aside) image.push_back({node::Table::kState, key, value});
-  tell(node, node::Start{{life, life + 1}, std::move(image)}, draw(m.lives, {1}));
+  feed(node, node::Start{{life, life + 1}, std::move(image)}, draw(m.lives, {1}));
 }
 
-// Delivers what nodes say to each other until nobody says anything any more: they have heard that all are there.
+// Delivers the messages that are not explored, until none is left. Every node then knows that the others are up.
 void TinyWorld::meet() {
   meeting_ = true;
   std::vector<Message> kept;
@@ -127,7 +127,7 @@ void TinyWorld::meet() {
         kept.push_back(std::move(message));
       } else {
         if (!met_) greetings_.push_back(message);
-        tell(message.to, node::PeerMessage{std::move(message.packet)}, message.hash);
+        feed(message.to, node::PeerMessage{std::move(message.packet)}, message.hash);
       }
     }
   }
@@ -205,12 +205,12 @@ void TinyWorld::take(const Choice& choice) {
     case Choice::Kind::kDeliver: {
       const Message message = under_way_[choice.which];
       under_way_.erase(under_way_.begin() + choice.which);
-      return tell(message.to, node::PeerMessage{message.packet}, message.hash);
+      return feed(message.to, node::PeerMessage{message.packet}, message.hash);
     }
     case Choice::Kind::kSync: {
       Member& m = member(choice.which);
       const uint64_t through = m.disk.finish_sync();
-      return tell(choice.which, node::Persisted{through}, draw(through, {2}));
+      return feed(choice.which, node::Persisted{through}, draw(through, {2}));
     }
     case Choice::Kind::kFault:
       return strike(choice.which);
@@ -227,7 +227,7 @@ void TinyWorld::send(size_t which) {
   tickets_[ticket] = which;
   node::Words words = words_of(operation);
   const uint64_t hash = hash_of(words);
-  tell(operation.step.node, node::ClientRequest{kFirstClient + which, ticket, std::move(words)}, hash);
+  feed(operation.step.node, node::ClientRequest{kFirstClient + which, ticket, std::move(words)}, hash);
 }
 
 void TinyWorld::strike(int node) {
@@ -245,16 +245,16 @@ void TinyWorld::strike(int node) {
   std::erase_if(under_way_, [node](const Message& m) { return m.from == node || m.to == node; });
   meeting_ = true;
   start(node);
-  // The others say all the time that they are there, and do not wait to be asked: it hears what it heard at first.
+  // In a real cluster the restarted node would soon get heartbeats. Here it gets the first greetings again instead.
   for (const Message& greeting : greetings_) {
-    if (greeting.to == node) tell(node, node::PeerMessage{greeting.packet}, greeting.hash);
+    if (greeting.to == node) feed(node, node::PeerMessage{greeting.packet}, greeting.hash);
   }
   meet();
 }
 
-void TinyWorld::tell(int node, node::Input input, uint64_t hash) {
+void TinyWorld::feed(int node, node::Input input, uint64_t hash) {
   Member& m = member(node);
-  m.told = draw(m.told, {static_cast<uint64_t>(input.index()), hash});
+  m.inputs_hash = draw(m.inputs_hash, {static_cast<uint64_t>(input.index()), hash});
   carry_out(node, m.core->step(kNow, m.clock_behind ? kWall - kHour : kWall, std::move(input)));
 }
 
@@ -273,7 +273,7 @@ void TinyWorld::carry_out(int node, node::Effects effects) {
         answered(operations_[ticket->second], reply->resp);
       }
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
-      // How old disks are is no part of the story: that is written at once, and without a step of its own.
+      // Notes on the age of disks are not explored: they are stored at once, without a sync step.
       const bool aside = persist->table == node::Table::kState && persist->key.front() == node::Journal::kAside;
       if (!aside) {
         m.disk.write(std::move(*persist));
@@ -294,12 +294,12 @@ void TinyWorld::answered(Operation& operation, const std::string& reply) {
 
 uint64_t TinyWorld::fingerprint() const {
   uint64_t hash = fault_left_;
-  for (const Member& m : members_) hash = draw(hash, {m.told, m.disk.first_pending(), uint64_t{m.clock_behind}});
+  for (const Member& m : members_) hash = draw(hash, {m.inputs_hash, m.disk.first_pending(), uint64_t{m.clock_behind}});
   uint64_t messages = 0;  // in whatever order
   for (const Message& m : under_way_) messages += draw(m.hash, {static_cast<uint64_t>(m.to)});
   hash = draw(hash, {messages});
   for (const Operation& operation : operations_) {
-    // What was over before what began is part of the state: the rules ask for it.
+    // Which operations ended before this one began is part of the state, because violation() depends on it.
     uint64_t earlier = 0;
     for (const Operation& other : operations_) {
       earlier = earlier << 1 | uint64_t{other.answered() && operation.sent() && other.answered_at < operation.sent_at};
@@ -312,9 +312,9 @@ uint64_t TinyWorld::fingerprint() const {
 
 std::optional<std::string> TinyWorld::ask(int node, const node::Words& words) {
   answer_.reset();
-  const uint64_t before = member(node).told;
-  tell(node, node::ClientRequest{kObserver, kQuestion + next_ticket_, words}, 0);
-  member(node).told = before;  // a question changes nothing
+  const uint64_t before = member(node).inputs_hash;
+  feed(node, node::ClientRequest{kObserver, kQuestion + next_ticket_, words}, 0);
+  member(node).inputs_hash = before;  // a question changes nothing
   return answer_;
 }
 
@@ -335,12 +335,12 @@ int64_t TinyWorld::total_in(const std::string& record) {
   return total;
 }
 
-// In a record or a reply. Names of updates are no beginnings of each other: there are at most four.
+// Whether a record (JSON) or a reply (RESP) contains the update.
 bool TinyWorld::shows(const std::string& text, const std::string& update) {
   return text.find("\"" + update + "\"") != std::string::npos || text.find("\n" + update + "\r") != std::string::npos;
 }
 
-// A register has one value: which are those that another one may have taken the place of?
+// Whether another write to the register may have replaced this one.
 bool TinyWorld::may_be_superseded(const Operation& write) const {
   if (settings_.workload != "register") return false;
   return std::any_of(operations_.begin(), operations_.end(), [&](const Operation& other) {
@@ -349,7 +349,7 @@ bool TinyWorld::may_be_superseded(const Operation& write) const {
   });
 }
 
-// No reply shows what no disk has, and a strict read misses nothing that was acknowledged before it began.
+// A read must show only updates that are on some disk, and all updates that were acknowledged before it began.
 std::string TinyWorld::wrong_read(const Operation& read, const std::vector<std::string>& records) const {
   const std::string where = fmt::format("the read through {}", name(read.step.node));
   const auto on_disk = [&](const std::string& update) {

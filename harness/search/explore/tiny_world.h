@@ -1,4 +1,4 @@
-// The few nodes of an exploration, and what may happen next to them. Nothing happens by itself.
+// The nodes, disks and messages of an exploration. The caller chooses every step; nothing happens by itself.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ namespace harness {
 
 struct Choice {
   enum class Kind : uint8_t { kOperation, kDeliver, kSync, kFault } kind = Kind::kDeliver;
-  uint16_t which = 0;  // the operation, the message under way, the node
+  uint16_t which = 0;  // the index of the operation, the message or the node, depending on `kind`
 };
 
 class TinyWorld {
@@ -27,9 +27,9 @@ class TinyWorld {
   std::vector<Choice> choices() const;
   std::string describe(const Choice& choice) const;
   void take(const Choice& choice);
-  // Equal for equal states; different, but for the collisions of 64 bits, for others.
+  // A 64-bit hash of the state.
   uint64_t fingerprint() const;
-  // What is wrong in this state; empty: nothing.
+  // The rule that this state breaks, in words, or "".
   std::string violation();
 
  private:
@@ -37,8 +37,8 @@ class TinyWorld {
     std::unique_ptr<node::Node> core;
     uint64_t lives = 0;
     sim::Disk disk;
-    std::map<std::string, std::string> aside;  // what it has noted about disks
-    uint64_t told = 0;                         // rolling hash of its inputs
+    std::map<std::string, std::string> aside;  // the node's notes on the age of disks, which bypass `disk`
+    uint64_t inputs_hash = 0;                  // a rolling hash of all inputs of the node
     bool clock_behind = false;
   };
   struct Message {
@@ -49,8 +49,8 @@ class TinyWorld {
   };
   struct Operation {
     TinyStep step;
-    std::string name;      // of the update, "u1"; a retry has the name of what it repeats
-    int64_t sent_at = -1;  // step
+    std::string name;      // of the update, such as "u1"; a retry has the name of the original
+    int64_t sent_at = -1;  // the number of the step, or -1
     int64_t answered_at = -1;
     std::string reply;
     bool refused = false;
@@ -69,12 +69,12 @@ class TinyWorld {
   void settle();
   void send(size_t which);
   void strike(int node);
-  void tell(int node, node::Input input, uint64_t hash);
+  void feed(int node, node::Input input, uint64_t hash);
   void carry_out(int node, node::Effects effects);
   void answered(Operation& operation, const std::string& reply);
   std::optional<std::string> ask(int node, const node::Words& words);
-  std::string record(int node);                        // as JSON; empty: none
-  static int64_t total_in(const std::string& record);  // of a counter
+  std::string record(int node);                        // the node's record of the key as JSON, or ""
+  static int64_t total_in(const std::string& record);  // the value of a counter's record
   static bool shows(const std::string& text, const std::string& update);
   bool may_be_superseded(const Operation& write) const;
   std::string wrong_read(const Operation& read, const std::vector<std::string>& records) const;
@@ -82,17 +82,17 @@ class TinyWorld {
   const ExploreSettings settings_;
   std::vector<Member> members_;
   std::vector<Message> under_way_;
-  std::vector<Message> greetings_;  // by which the nodes met
+  std::vector<Message> greetings_;  // the messages by which the nodes first found each other
   std::vector<Operation> operations_;
-  std::map<uint64_t, size_t> tickets_;  // of operations
-  std::optional<std::string> answer_;   // to ask()
+  std::map<uint64_t, size_t> tickets_;  // the index of the operation that each ticket belongs to
+  std::optional<std::string> answer_;   // the reply to the latest ask()
   std::vector<size_t> just_read_;       // reads that the last step answered
   uint64_t next_ticket_ = 0;
   int64_t steps_ = 0;
   bool meeting_ = false;
   bool met_ = false;
   bool fault_left_ = false;
-  int64_t disk_lost_at_ = -1;  // step
+  int64_t disk_lost_at_ = -1;  // the number of the step, or -1
 };
 
 }  // namespace harness

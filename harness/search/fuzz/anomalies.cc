@@ -52,8 +52,8 @@ const std::vector<AnomalyInfo>& all_anomalies() {
       {Anomaly::kTwice, "twice", "values of counters above all that was ever added"},
       {Anomaly::kStale, "stale", "reads that miss a write which was acknowledged before they began"},
       {Anomaly::kSession, "session", "reads that are older than what their own client had written or read"},
-      {Anomaly::kNoOrder, "no order", "keys whose operations no single register could have answered so"},
-      {Anomaly::kUnanswered, "unanswered", "operations that failed, or whose outcome nobody knows"},
+      {Anomaly::kNoOrder, "no order", "keys that are not linearizable"},
+      {Anomaly::kUnanswered, "unanswered", "operations that failed, or whose outcome is unknown"},
   };
   return anomalies;
 }
@@ -69,7 +69,7 @@ AnomalyCounts& AnomalyCounts::operator+=(const AnomalyCounts& other) {
 AnomalyCounts count_anomalies(const Played& played, const RunSettings& settings) {
   AnomalyCounts counts;
   for (const Result& result : played.judgement.results) count_in(result, counts);
-  // Siblings are no single register, by intention. Of the others it is looked at even where nobody promises it.
+  // Linearizability is measured even in modes that do not promise it, except where a key may hold siblings.
   if (data_of(settings) == "register" && settings.cluster.one_value()) {
     checkers::Judging how;
     how.only = {"linearizable"};

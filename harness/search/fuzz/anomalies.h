@@ -1,5 +1,5 @@
-// The anomalies that clients met in a run, promised or not. What a mode does not promise is no violation, and yet what
-// somebody who chooses the mode wants to know.
+// Counts the anomalies that clients saw in a run, including those that the mode allows. An allowed anomaly is not a
+// violation, but somebody who chooses a mode wants to know how often it happens.
 #pragma once
 
 #include <array>
@@ -20,7 +20,7 @@ struct AnomalyInfo {
 };
 const std::vector<AnomalyInfo>& all_anomalies();
 
-// How many of those that were looked at; of 0: nothing was, or the workload has no such thing.
+// `count` anomalies among `of` cases. `of` is 0 if nothing was checked, or if the workload cannot have this anomaly.
 struct Tally {
   int64_t count = 0;
   int64_t of = 0;
@@ -37,7 +37,7 @@ class AnomalyCounts {
   std::array<Tally, 7> tallies_{};
 };
 
-// Of a run under these settings.
+// `settings` are those with which the run was played.
 AnomalyCounts count_anomalies(const Played& played, const RunSettings& settings);
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// A run against real processes is not twice the same: a schedule that shows a failure may show it one time in three.
-// Such a schedule is played several times, fails if one of them does, and has a rate.
+// Runs against real processes are not deterministic: a schedule may fail only one time in three. So a schedule is run
+// several times. It counts as failing if one run fails, and its reproduction rate is the share of runs that fail.
 #pragma once
 
 #include <functional>
@@ -10,24 +10,24 @@
 namespace harness {
 
 struct Rate {
-  int shown = 0;  // plays that failed in the class
+  int shown = 0;  // how many of the `plays` failed in the wanted class
   int plays = 0;
 };
 std::string to_text(const Rate& rate);  // "2/3"
 
 class Repeated {
  public:
-  // Plays once, and says in which classes the run failed.
+  // Runs the settings once, and returns the classes in which the run failed.
   using PlayOnce = std::function<std::vector<FailureClass>(const RunSettings&)>;
   Repeated(FailureClass failure, int most_plays, PlayOnce play_once)
       : failure_(std::move(failure)), most_plays_(most_plays), play_once_(std::move(play_once)) {}
 
-  // Ends with the first play that fails in the class; what that took is in last().
+  // Runs up to `most_plays` times, and stops at the first run that fails in the wanted class.
   bool fails(const RunSettings& settings);
-  // All the plays, whatever they show.
+  // Runs `most_plays` times, and counts the failures.
   Rate rate(const RunSettings& settings);
 
-  Rate last() const { return last_; }  // of the settings that failed last
+  Rate last() const { return last_; }  // the runs of the latest call of fails() that returned true
   int plays() const { return plays_; }
 
  private:

@@ -62,17 +62,18 @@ class Shrinker {
   Shrunk shrink() {
     const RunSettings failing = settings_;
     const Lines all = lines_;
-    const bool sooner = judge_sooner();
+    const bool shortened = shorten_convergence_limit();
     make_small();
-    if (!sooner) return result();
-    RunSettings patient = settings_;
-    patient.convergence_limit = failing.convergence_limit;
+    if (!shortened) return result();
+    RunSettings full_limit = settings_;
+    full_limit.convergence_limit = failing.convergence_limit;
     ++so_far_.runs;
-    if (still_fails_(patient)) {
-      settings_ = std::move(patient);
+    if (still_fails_(full_limit)) {
+      settings_ = std::move(full_limit);
       return result();
     }
-    // Replicas that took long, not ones that stay apart: then with all the patience that it takes.
+    // The small run fails only under the short limit: its replicas converge, but slowly. Start again with the full
+    // limit.
     settings_ = failing;
     lines_ = all;
     make_small();
@@ -80,11 +81,11 @@ class Shrinker {
   }
 
  private:
-  static constexpr size_t kFew = 6;  // lines that nobody minds
+  static constexpr size_t kFew = 6;  // a schedule of this many lines is short enough to read
 
-  // Replicas that differ for good do so after a few seconds, and the rest of the time that they have to become equal is
-  // most of what a failing run takes.
-  bool judge_sooner() {
+  // Tries a short convergence limit. A run whose replicas never converge spends most of its time waiting for that
+  // limit, and a few seconds are usually enough to show the failure.
+  bool shorten_convergence_limit() {
     constexpr Millis kSoon{5'000};
     if (settings_.convergence_limit <= kSoon) return false;
     RunSettings settings = settings_;
@@ -96,21 +97,21 @@ class Shrinker {
     const RunSettings failing = settings_;
     const Lines all = lines_;
     make_short();
-    if (lines_.size() > kFew && hangs_on_luck()) {
-      // Luck that fits all the lines rarely fits a few of them, and what was kept for its sake hides what matters: once
-      // more from the beginning, where most of what could fail is still there.
+    if (lines_.size() > kFew && depends_on_seed()) {
+      // Many lines may have been kept only because they preserve the timing of this seed. Start again with all lines,
+      // where a failure is most likely, and allow other seeds this time.
       RunSettings short_settings = std::exchange(settings_, failing);
       Lines short_lines = std::exchange(lines_, all);
-      luck_ = Luck::kOnTrial;
+      other_seeds_ = OtherSeeds::kOnTrial;
       make_short();
-      luck_ = Luck::kDrawn;
+      other_seeds_ = OtherSeeds::kAllowed;
       if (lines_.size() >= short_lines.size()) {
         settings_ = std::move(short_settings);
         lines_ = std::move(short_lines);
       }
     }
     size_t before = 0;
-    do {  // what has become simpler may leave lines without a purpose
+    do {  // a simplification may make more lines unnecessary
       before = weight();
       simplify_settings();
       simplify_lines();
@@ -119,14 +120,14 @@ class Shrinker {
   }
 
   void make_short() {
-    if (!options_.proof.empty()) {  // mostly more was needed; where it was not, that is nearly all there is to do
+    if (!options_.proof.empty()) {  // a shortcut that sometimes works: keep only the operations that the checker named
       leave_out([this](const Line& line) {
         const auto* operation = std::get_if<OperationEvent>(&line);
         return operation != nullptr && !is_proof(*operation);
       });
     }
     keep_one_key();
-    take_chunks_away(std::max<size_t>(2, (lines_.size() + 1) / 4));  // while a run is long, few candidates
+    take_chunks_away(std::max<size_t>(2, (lines_.size() + 1) / 4));  // large chunks only, while runs are still slow
     leave_out_kinds();
     take_lines_away();
   }
@@ -153,15 +154,15 @@ class Shrinker {
   }
 
   bool spent() const { return so_far_.runs >= options_.most_runs || Clock::now() - began_ > options_.most_time; }
-  bool over() const { return luck_ == Luck::kNoHelp || spent() || Signals::interrupted(); }
+  bool over() const { return other_seeds_ == OtherSeeds::kNoHelp || spent() || Signals::interrupted(); }
 
-  // Takes the candidate if it still fails.
+  // Runs the candidate, and keeps it if it still fails.
   bool attempt(RunSettings settings, Lines lines) {
     if (over()) return false;
     settings.schedule = schedule_of(lines);
-    settings.cluster.spares = spares_needed(settings);  // as who plays the file will count them
+    settings.cluster.spares = spares_needed(settings);  // as `harness run --schedule` will compute it
     const std::string text = schedule_header(settings) + "\n" + nemesis::to_text(*settings.schedule);
-    if (!tried_.insert(text).second) return false;  // then it did not fail, or it is what we have
+    if (!tried_.insert(text).second) return false;  // tried before: it passed, or it was taken already
     ++so_far_.runs;
     if (!still_fails_(settings)) return false;
     settings_ = std::move(settings);
@@ -172,7 +173,7 @@ class Shrinker {
   bool attempt(Lines lines) { return attempt(settings_, std::move(lines)); }
   bool attempt(RunSettings settings) { return attempt(std::move(settings), lines_); }
 
-  // Keys do not know each other: mostly one alone is to blame.
+  // Keys are independent, so the operations on one key are usually enough for the failure.
   void keep_one_key() {
     std::map<std::string, size_t> uses;
     for (const OperationEvent& operation : settings_.schedule->operations) ++uses[operation.operation.key];
@@ -189,8 +190,8 @@ class Shrinker {
       if (attempt(lines)) return;
     }
     if (alone.size() < 2) return;
-    if (!options_.suspect.empty() && try_other_luck({alone.front()})) return;
-    try_other_luck(alone);
+    if (!options_.suspect.empty() && try_other_seeds({alone.front()})) return;
+    try_other_seeds(alone);
   }
 
   template <typename Unwanted>
@@ -202,7 +203,7 @@ class Shrinker {
     return lines.size() < lines_.size() && attempt(std::move(lines));
   }
 
-  // All faults of a kind, or all ends of such.
+  // Tries to remove all fault lines with one action: all kills, all restarts, and so on.
   void leave_out_kinds() {
     std::set<Action> kinds;
     for (const FaultEvent& fault : settings_.schedule->faults) kinds.insert(fault.action);
@@ -220,7 +221,7 @@ class Shrinker {
     take_pairs_away();
   }
 
-  // From the end, for what comes after a failure cannot have caused it.
+  // Starts at the end of the schedule, because lines after the failure cannot have caused it.
   void take_chunks_away(size_t smallest) {
     size_t chunk = (lines_.size() + 1) / 2;
     while (chunk >= smallest && !lines_.empty() && !over()) {
@@ -232,7 +233,7 @@ class Shrinker {
         end = begin;
       }
       if (less) continue;
-      if (take_away_under_other_luck(chunk)) {
+      if (take_away_under_other_seeds(chunk)) {
         chunk = (lines_.size() + 1) / 2;
       } else {
         chunk /= 2;
@@ -240,47 +241,47 @@ class Shrinker {
     }
   }
 
-  bool take_away_under_other_luck(size_t chunk) {
+  bool take_away_under_other_seeds(size_t chunk) {
     if (lines_.size() <= kFew || chunk == lines_.size()) return false;
     std::vector<Lines> candidates;
     for (size_t end = lines_.size(); end > 0; end -= std::min(end, chunk)) {
       candidates.push_back(without(end > chunk ? end - chunk : 0, end));
     }
-    return try_other_luck(candidates);
+    return try_other_seeds(candidates);
   }
 
-  // How long a message takes and which rare path a node goes is drawn, and a run that hangs on such luck loses it with
-  // every line: what is left seems to be needed. With luck of its own, less may be.
-  bool try_other_luck(const std::vector<Lines>& candidates) {
+  // The seed decides latencies and the nodes' rare paths. If a failure depends on these, removing any line may hide it,
+  // so that every line seems necessary. Under another seed, a shorter candidate may fail.
+  bool try_other_seeds(const std::vector<Lines>& candidates) {
     constexpr size_t kRuns = 40;
-    if (luck_ == Luck::kOwn) return false;
+    if (other_seeds_ == OtherSeeds::kNotTried) return false;
     for (size_t runs = 0; runs < kRuns && !over(); runs += candidates.size()) {
-      const RunSettings settings = under_other_luck();
+      const RunSettings settings = with_next_seed();
       for (const Lines& lines : candidates) {
         if (!attempt(settings, lines)) continue;
-        luck_ = Luck::kDrawn;
+        other_seeds_ = OtherSeeds::kAllowed;
         return true;
       }
     }
-    if (luck_ == Luck::kOnTrial && --trials_ == 0) luck_ = Luck::kNoHelp;
+    if (other_seeds_ == OtherSeeds::kOnTrial && --trials_ == 0) other_seeds_ = OtherSeeds::kNoHelp;
     return false;
   }
 
-  // A schedule that fails whatever the luck needs the lines that it seems to need.
-  bool hangs_on_luck() {
+  // True if the schedule passes under some other seed. If it fails under every seed, its lines are really necessary.
+  bool depends_on_seed() {
     constexpr int kDraws = 4;
     if (!settings_.sim) return false;
     for (int i = 0; i < kDraws && !over(); ++i) {
       ++so_far_.runs;
-      if (!still_fails_(under_other_luck())) return true;
+      if (!still_fails_(with_next_seed())) return true;
     }
     return false;
   }
 
-  RunSettings under_other_luck() {
+  RunSettings with_next_seed() {
     RunSettings settings = settings_;
-    settings.cluster.seed = ++lucks_;
-    if (dynamo_of(settings.cluster).rare_paths != 0) dynamo_of(settings.cluster).rare_paths = lucks_;
+    settings.cluster.seed = ++last_other_seed_;
+    if (dynamo_of(settings.cluster).rare_paths != 0) dynamo_of(settings.cluster).rare_paths = last_other_seed_;
     return settings;
   }
 
@@ -290,7 +291,7 @@ class Shrinker {
     return lines;
   }
 
-  // A fault and its end: each alone may be needed by the other.
+  // Tries to remove two fault lines at once. Often a fault and its end can only be removed together.
   void take_pairs_away() {
     for (size_t i = lines_.size(); i-- > 0;) {
       for (size_t j = i; j-- > 0;) {
@@ -314,7 +315,7 @@ class Shrinker {
   }
 
   void simplify_settings() {
-    // A main phase no longer than its lines, in whole seconds.
+    // Ends the main phase at the first whole second after the last line.
     const Millis last = lines_.empty() ? Millis(0) : at(lines_.back());
     const auto seconds = [](Millis time) { return std::chrono::ceil<std::chrono::seconds>(time + Millis(1)); };
     if (seconds(last) < settings_.time_limit) {
@@ -337,7 +338,7 @@ class Shrinker {
     fewer_drawn_times();
   }
 
-  // Messages and syncs that have a latency of their own: all others take the shortest.
+  // Reduces the share of messages and syncs that get a random latency. All others get the shortest latency.
   void fewer_drawn_times() {
     constexpr uint32_t kMostParts = 4096;
     try_settings([](RunSettings& s) { s.world.longest_latency = s.world.shortest_latency; });
@@ -345,13 +346,13 @@ class Shrinker {
     const auto leave = [this](uint32_t part, uint32_t of) {
       return try_settings([&](RunSettings& s) { s.world.drawn = {part, of}; });
     };
-    for (uint32_t half = settings_.world.drawn.of; 2 * half <= kMostParts; half *= 2) {  // of which it is a part
+    for (uint32_t half = settings_.world.drawn.of; 2 * half <= kMostParts; half *= 2) {  // halves the share each time
       const uint32_t part = settings_.world.drawn.part;
       if (!leave(part, 2 * half) && !leave(part + half, 2 * half)) return;
     }
   }
 
-  // The schedule says what goes wrong; the names of nemeses only tell what is promised.
+  // Removing a nemesis changes no fault, because the schedule lists them. The names only decide what is promised.
   void fewer_nemeses() {
     for (size_t i = settings_.nemeses.size(); i-- > 0;) {
       try_settings([&](RunSettings& s) {
@@ -363,7 +364,7 @@ class Shrinker {
     }
   }
 
-  // Nodes that no line names any more.
+  // Tries to remove the last node, from the cluster and from every line, until the run no longer fails.
   void fewer_nodes() {
     while (settings_.nodes > 2) {
       const std::string last = node_names(settings_.nodes, settings_.programs.first_node).back();
@@ -423,7 +424,7 @@ class Shrinker {
     return attempt(std::move(lines));
   }
 
-  // Fewer nodes, cuts in fewer directions.
+  // Tries the fault with fewer nodes, and a partition with fewer cuts.
   void simplify_fault(size_t i, FaultEvent fault) {
     for (size_t n = fault.nodes.size(); n-- > 0 && fault.nodes.size() > 1;) {
       FaultEvent fewer = fault;
@@ -434,7 +435,7 @@ class Shrinker {
     for (size_t n = fault.cuts.size(); n-- > 0 && fault.cuts.size() > 1;) {
       FaultEvent fewer = fault;
       fewer.cuts.erase(fewer.cuts.begin() + static_cast<std::ptrdiff_t>(n));
-      fewer.sides.clear();  // they no longer are what talks among itself
+      fewer.sides.clear();  // the sides no longer describe the cuts
       fewer.shape = "some";
       if (replace(i, fewer)) fault = fewer;
     }
@@ -455,7 +456,7 @@ class Shrinker {
     }
   }
 
-  // Times that a person can read: whole seconds, tenths, hundredths.
+  // Rounds times down to seconds, tenths or hundredths, which are easier to read.
   void round_times() {
     for (const Millis unit : {Millis(1000), Millis(100), Millis(10)}) {
       for (size_t i = 0; i < lines_.size() && !over(); ++i) {
@@ -476,15 +477,16 @@ class Shrinker {
   RunSettings settings_;
   Lines lines_;
   std::unordered_set<std::string> tried_;
-  enum class Luck {
-    kOwn,      // that of the failing run
-    kOnTrial,  // another is drawn where that does not help, but no other has helped yet
-    kDrawn,
-    kNoHelp,  // none has in some trials
+  // Whether candidates are also tried under other seeds.
+  enum class OtherSeeds {
+    kNotTried,
+    kOnTrial,  // they are tried, but none has helped yet
+    kAllowed,
+    kNoHelp,  // none helped in `trials_` attempts, so the second start is given up
   };
-  Luck luck_ = Luck::kOwn;
+  OtherSeeds other_seeds_ = OtherSeeds::kNotTried;
   int trials_ = 2;
-  uint64_t lucks_ = 0;  // that were drawn
+  uint64_t last_other_seed_ = 0;
   Shrunk so_far_;
 };
 

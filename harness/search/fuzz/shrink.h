@@ -1,9 +1,9 @@
-// Makes a failing schedule small: takes lines away, then makes what is left simpler, as long as the run still fails in
+// Shrinks a failing schedule: removes lines, then simplifies the remaining ones, as long as the run still fails in
 // the same class (Zeller, Hildebrandt: Simplifying and Isolating Failure-Inducing Input, TSE 2002).
 //
-// What helps most is that lines do not depend on each other's numbers: a message's latency is its own (sim/world.h),
-// and contexts bind when an operation is executed. So a line that is taken away mostly leaves the rest of the run as it
-// was.
+// This works well because lines are nearly independent. The latency of a message is a hash of that message
+// (sim/world.h), and an operation gets its context only when it is executed. So removing a line mostly leaves the rest
+// of the run unchanged.
 #pragma once
 
 #include <chrono>
@@ -24,20 +24,20 @@ struct Shrunk {
   RunSettings settings;  // with the small schedule
   size_t lines_before = 0;
   size_t lines_after = 0;
-  int runs = 0;  // that were not answered from the cache
+  int runs = 0;  // how many candidates were run
   std::chrono::nanoseconds time{0};
-  bool unfinished = false;  // its time or its runs were up while it was still long
+  bool unfinished = false;  // shrinking reached its limit of time or runs while the schedule was still long
 };
 
 struct ShrinkOptions {
   int most_runs = 20'000;
   std::chrono::milliseconds most_time{30'000};
-  std::string suspect = {};                         // the key that the judge named; empty: none
+  std::string suspect = {};                         // the key that the checker named, or empty
   std::vector<nemesis::OperationEvent> proof = {};  // the operations that contradict each other
-  RunSettings usual = {};                           // of the target: what needs no reason
+  RunSettings usual = {};                           // the target's defaults, which the shrinker tries to return to
 };
 
-// `failing` has a schedule, and fails. `progress`: told after every success.
+// `failing` has a schedule, and fails. `progress` is called whenever a smaller run is found.
 Shrunk shrink(const RunSettings& failing, const StillFails& still_fails, const ShrinkOptions& options,
               const std::function<void(const Shrunk& so_far)>& progress);
 

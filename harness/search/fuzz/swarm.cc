@@ -20,7 +20,7 @@ const T& one_of(const std::vector<T>& choices, Random& random) {
 std::string any_workload(const System& system, Random& random) {
   std::vector<std::string> names;
   for (const auto& info : workloads::all_workloads()) {
-    if (info.name != workloads::name_of(info.data)) continue;  // it draws from another
+    if (info.name != workloads::name_of(info.data)) continue;  // a variant of another workload
     const std::string name(info.name);
     if (system.check(system.traits().settings, name, system.traits().nodes)) names.push_back(name);
   }
@@ -37,15 +37,15 @@ void draw_latencies(RunSettings& s, Random& random) {
   if (world == 3 || world == 4) s.world.longest_sync = std::chrono::milliseconds(300);
 }
 
-// What a program does with its data is its own affair: there are only nodes to be counted.
+// A user's program decides by itself how it replicates, so only the number of nodes and the latencies are drawn.
 void draw_programs(RunSettings& s, const SwarmFrame& frame, Random& random) {
   s.cluster.program = frame.program;
   s.nodes = static_cast<int>(2 + random.below(4));
   if (const std::string_view mode = mode_of_workload(s); !mode.empty()) {
     s.cluster.mode = mode;
-    s.nodes = std::max(s.nodes, 3);  // of two nodes a majority is both
+    s.nodes = std::max(s.nodes, 3);  // a majority of two nodes survives no fault
   }
-  s.convergence_limit = std::chrono::seconds(5);  // nobody sees their replicas, so that nobody waits for them
+  s.convergence_limit = std::chrono::seconds(5);  // the harness cannot see a program's replicas
   count_replicas(s);
   draw_latencies(s, random);
 }
@@ -54,7 +54,7 @@ void draw_cluster(RunSettings& s, const SwarmFrame& frame, Random& random) {
   ClusterSettings& c = s.cluster;
   s.nodes = static_cast<int>(3 + random.below(4));
   const uint64_t most_replicas = std::min<uint64_t>(5, static_cast<uint64_t>(s.nodes));
-  // Three copies is what people run. With one or two there is nobody else to have what a node forgot.
+  // Three copies is what people run. With one or two, no other replica hides that a node has lost data.
   const uint64_t copies = random.below(10);
   c.replicas = copies < 4   ? 3
                : copies < 7 ? static_cast<int>(1 + copies % 2)
@@ -82,26 +82,26 @@ int between(int least, int most, Random& random) {
   return least + static_cast<int>(random.below(static_cast<uint64_t>(most - least) + 1));
 }
 
-// What clients do to how many keys.
+// Draws how many keys there are, and how clients use them.
 void draw_keys(RunSettings& s, const SwarmFrame& frame, Random& random) {
   const bool bags = data_of(s) == "cart" || data_of(s) == "set";
-  const uint64_t crowd = random.below(10);
-  if (crowd < 4) {  // few, that are read while a write of theirs is under way or tried again
+  const uint64_t key_mix = random.below(10);
+  if (key_mix < 4) {  // few keys, so that reads overlap with writes and their retries
     s.keys = between(1, 4, random);
-    if (crowd == 0) {
+    if (key_mix == 0) {
       s.rate = 100 * between(4, 10, random);
       s.concurrency = between(10, 20, random);
       s.time_limit = frame.time_limit.value_or(Millis(1'500));
     }
-  } else if (crowd < 6) {  // many that live briefly: the records of some are equal, and lie in one slot
+  } else if (key_mix < 6) {  // many short-lived keys, so that one slot holds several equal records
     s.shape.key_life = between(1, 4, random);
     s.shape.keys_a_slot = between(2, 4, random);
-  } else if (crowd == 6 && !frame.time_limit) {  // some rest until their tombstones are reaped, and come back
+  } else if (key_mix == 6 && !frame.time_limit) {  // rarely used keys, written again after being reaped
     s.keys = between(20, 80, random);
     s.time_limit = Millis(1'000 * between(8, 15, random));
     s.rate = 10 * between(3, 6, random);
   }
-  if (bags && (crowd == 6 || random.chance(25))) s.shape.items = between(1, 2, random);
+  if (bags && (key_mix == 6 || random.chance(25))) s.shape.items = between(1, 2, random);
   if (data_of(s) == "counter" && random.chance(40)) s.shape.unidentified_percent = between(10, 100, random);
 }
 
@@ -110,7 +110,7 @@ void draw_load(RunSettings& s, const SwarmFrame& frame, Random& random) {
   s.concurrency = static_cast<int>(2 + random.below(9));
   s.rate = static_cast<double>(40 + 20 * random.below(9));
   draw_keys(s, frame, random);
-  // One fault while another lasts, or several lives of a node in a second.
+  // Short intervals make faults overlap, and restart a node several times a second.
   s.nemesis_interval = random.chance(25) ? kShortestInterval + Millis(50 * static_cast<int64_t>(random.below(8)))
                                          : Millis(500 + 250 * static_cast<int64_t>(random.below(7)));
 }
@@ -187,10 +187,10 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     draw_nemeses(s, frame, system, random);
     (void)read_flags(frame.flags, s);
     s.cluster.spares = spares_needed(s);
-    // Some draws contradict each other, or leave no time for a fault: then again.
+    // Draws again if the settings contradict each other or leave no time for a fault.
     if (!is_possible(s, system)) continue;
     if (!frame.program.empty()) return s;
-    // The last draws of all: what came before them is as it was before there was a choice.
+    // New random choices belong here at the end, so that they do not change the earlier choices of a seed.
     if (random.chance(25)) {
       s.coordination = "client";
     } else if (random.chance(25)) {

@@ -1,7 +1,7 @@
-// What each seed of a fuzzing campaign tries: the shape of the cluster, the load, the faults.
+// Draws the settings of each seed of a fuzzing campaign: the cluster, the load and the faults.
 //
-// Swarm testing (Groce et al., ISSTA 2012): which kinds of faults there are at all is drawn first. A seed without some
-// of them gets further with the others, and a cluster of three nodes or quorums of one fail in ways of their own.
+// Swarm testing (Groce et al., ISSTA 2012): each seed uses only some kinds of faults, because one kind can hide the
+// bugs that another would reach. Clusters vary too: three nodes, or quorums of one, fail in ways of their own.
 #pragma once
 
 #include <cstdint>
@@ -14,26 +14,26 @@
 
 namespace harness {
 
-// What is not drawn. Everything empty: all is.
+// The settings that are the same for all seeds. Whatever is left empty is drawn.
 struct SwarmFrame {
   std::string workload;              // empty: any
-  std::vector<std::string> nemeses;  // each seed has some of these; empty: of all that can be simulated
+  std::vector<std::string> nemeses;  // each seed uses some of these; empty: any that can be simulated
   std::string bug;
   std::string mend;
-  std::string mode;                  // empty: any
-  std::vector<std::string> program;  // of the user's own, where the system runs one; then there is a workload, too
-  std::optional<Millis> time_limit;  // of the main phase
+  std::string mode;                            // empty: any
+  std::vector<std::string> program;            // the user's program (--bin); it requires a `workload`
+  std::optional<Millis> time_limit;            // the length of the main phase
   std::optional<double> require_availability;  // least share of operations that is answered in every run
-  TypedFlags flags;                            // further flags of `harness run` that every seed has; they can be read
+  TypedFlags flags;                            // further flags of `harness run` for every seed, already validated
 };
 
-// Faults of one kind follow each other no faster than this, as a mean.
+// The shortest mean time between two faults of one kind that is drawn.
 inline constexpr Millis kShortestInterval{100};
 
 // The settings of a seed, valid for `system`.
 RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t seed);
 
-// Where the nemeses need a storage server under each node, the nodes get one.
+// Makes the nodes store in Redis if one of the nemeses needs a storage server.
 void provide_storage(RunSettings& settings);
 
 // Nemeses that a simulated run of the built-in store can have on plain disks.

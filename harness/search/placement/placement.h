@@ -1,5 +1,5 @@
-// Where a function puts the copies of keys while a cluster grows: the same three homes for everybody, a fair share for
-// each member, and hardly a copy that moves but to the newcomer.
+// Tests a function that places the three copies of each key while a cluster grows. All nodes must compute the same
+// homes, each member must get a fair share, and when a node joins, almost all copies that move must move to it.
 #pragma once
 
 #include <chrono>
@@ -13,26 +13,26 @@ namespace harness {
 
 using Names = std::vector<std::string>;
 
-// The homes of each key among these members. The error says what is wrong with whoever was asked.
+// Returns the homes of each key among these members. The error says what the program under test did wrong.
 using Placement = std::function<tl::expected<std::vector<Names>, std::string>(const Names& members, const Names& keys)>;
 
-// Asks a program (docs/fuzzing.md), which runs as long as the function lives.
+// A Placement that asks a program (docs/fuzzing.md). The program runs until the last copy of the result is destroyed.
 tl::expected<Placement, std::string> make_program_placement(
-    const Names& argv, std::chrono::milliseconds patience = std::chrono::seconds(10));
+    const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
-// Starts the program anew for each question, so that it cannot remember the ones before.
-Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds patience = std::chrono::seconds(10));
+// The same, but each call starts a new process, so that the program cannot remember earlier calls.
+Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
 struct PlacementSearch {
-  int clusters = 5;  // each with other names and other keys
-  int members = 10;  // of the largest; they grow from three on, one by one
+  int clusters = 5;  // each has its own node names and keys
+  int members = 10;  // each cluster grows from three members to this many, one at a time
   int keys = 1000;
-  double fullest = 0;  // nobody keeps more than so many times the mean; 0: any
+  double fullest = 0;  // no member may keep more than this multiple of the mean; 0: no limit
   uint64_t seed = 1;
 };
 
-// Empty: all was as it should be. Else the smallest cluster in which it was not, and one of its keys, in a few lines.
-// `other` is the same function, asked by another node.
+// Returns "" if all rules hold. Otherwise returns a few lines about the smallest cluster that breaks a rule. `other` is
+// a second instance of the same function, and stands for another node.
 std::string search_placement(const Placement& placement, const Placement& other, const PlacementSearch& search);
 
 }  // namespace harness

@@ -9,12 +9,12 @@ using nlohmann::json;
 
 namespace {
 
-constexpr size_t kKeysAtOnce = 100;  // a request fits into a pipe, and is soon answered by slow programs, too
+constexpr size_t kKeysAtOnce = 100;  // few enough to fit into a pipe, and for a slow program to answer in time
 
 }  // namespace
 
-tl::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds patience) {
-  auto started = JsonProgram::start(argv, patience);
+tl::expected<Placement, std::string> make_program_placement(const Names& argv, std::chrono::milliseconds timeout) {
+  auto started = JsonProgram::start(argv, timeout);
   if (!started) return tl::unexpected(started.error());
   const std::shared_ptr<JsonProgram> program = std::move(*started);
   return [program](const Names& members, const Names& keys) -> tl::expected<std::vector<Names>, std::string> {
@@ -41,11 +41,9 @@ tl::expected<Placement, std::string> make_program_placement(const Names& argv, s
   };
 }
 
-Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds patience) {
-  return [argv, patience](const Names& members, const Names& keys) {
-    return make_program_placement(argv, patience).and_then([&](const Placement& fresh) {
-      return fresh(members, keys);
-    });
+Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds timeout) {
+  return [argv, timeout](const Names& members, const Names& keys) {
+    return make_program_placement(argv, timeout).and_then([&](const Placement& fresh) { return fresh(members, keys); });
   };
 }
 

@@ -13,7 +13,8 @@ namespace harness {
 namespace {
 
 constexpr size_t kCopies = 3;
-constexpr size_t kMovedBesides = 20;    // one of so many: rings with few places move some when two nodes want the same
+// Up to 1/20 of a fair share may move between old members. That happens on small rings when two nodes collide.
+constexpr size_t kNeedlessMovesDivisor = 20;
 constexpr uint64_t kCustomers = 10000;  // a key is a customer's cart
 
 Names sorted(Names names) {
@@ -27,7 +28,7 @@ std::string listed(const Names& names) {
   return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
 }
 
-// One that grows, and what the function said of it last.
+// A growing cluster, with the homes that the function last returned for it.
 class Cluster {
  public:
   Cluster(const PlacementSearch& search, uint64_t number) : search_(search), random_(search.seed * 1'000'003 + number) {
@@ -37,7 +38,7 @@ class Cluster {
     while (members_.size() < kCopies) members_.push_back(another_name());
   }
 
-  // Empty, or what is wrong.
+  // Returns the first rule that is broken, in words, or "".
   std::string check(const Placement& placement, const Placement& other) {
     auto homes = placement(members_, keys_);
     if (!homes) return homes.error();
@@ -70,12 +71,12 @@ class Cluster {
                        listed(sorted(members_)), key, kCopies, homes.empty() ? "none" : listed(homes));
   }
 
-  // Every node finds the homes by itself, whichever keys it was asked before. All keys would tell no more than some do.
+  // A second node must find the same homes, although it gets members and keys in reverse order. A sample is enough.
   std::string check_agreement(const std::vector<Names>& homes, const Placement& other) const {
     constexpr size_t kAsked = 100;
-    const Names turned(members_.rbegin(), members_.rend());
+    const Names reversed(members_.rbegin(), members_.rend());
     const Names some(keys_.rbegin(), keys_.rbegin() + static_cast<std::ptrdiff_t>(std::min(kAsked, keys_.size())));
-    const auto again = other(turned, some);
+    const auto again = other(reversed, some);
     if (!again) return again.error();
     for (size_t key = 0; key < some.size(); ++key) {
       const Names& first = homes[keys_.size() - 1 - key];
@@ -84,7 +85,7 @@ class Cluster {
           "one node, which knows the members {}, says that {} is at {}\n"
           "another one, which knows them as {}, says {}\n"
           "all must find the same homes, in another process, too\n",
-          listed(members_), some[key], listed(first), listed(turned), listed((*again)[key]));
+          listed(members_), some[key], listed(first), listed(reversed), listed((*again)[key]));
     }
     return "";
   }
@@ -106,7 +107,7 @@ class Cluster {
                         newcomer, listed(sorted(before)), keys_[key], listed(had), listed(homes[key]), home, newcomer);
       }
     }
-    if (needless * kMovedBesides <= fair_share()) return "";
+    if (needless * kNeedlessMovesDivisor <= fair_share()) return "";
     return wrong + fmt::format("in all, {} of {} copies move, and a fair share is {}\n", moved, copies(), fair_share());
   }
 
@@ -132,7 +133,7 @@ class Cluster {
   std::mt19937_64 random_;
   Names members_;
   Names keys_;
-  std::vector<Names> homes_;  // of each key, before the last member came; empty: nobody has been asked
+  std::vector<Names> homes_;  // of each key, as the previous check() found them; empty before the first one
 };
 
 }  // namespace
@@ -140,7 +141,7 @@ class Cluster {
 std::string search_placement(const Placement& placement, const Placement& other, const PlacementSearch& search) {
   std::vector<Cluster> clusters;
   for (int i = 0; i < search.clusters; ++i) clusters.emplace_back(search, static_cast<uint64_t>(i));
-  // All of one size before the next: what is found first is the smallest.
+  // All clusters are checked at one size before any grows further, so the first failure is the smallest.
   for (int size = kCopies; size <= search.members; ++size) {
     for (Cluster& cluster : clusters) {
       if (std::string wrong = cluster.check(placement, other); !wrong.empty()) return wrong;

@@ -8,12 +8,12 @@ namespace harness::reconcile {
 
 namespace {
 
-constexpr int kSteps = 36;           // of the longest ordinary history
-constexpr int kStepsPerReplica = 4;  // where that is more
-constexpr int kStepsToHoard = 300;   // of a history that tells whether a state grows for ever
-constexpr int kLengthsRepeat = 50;   // histories, from the shortest to the longest
+constexpr int kSteps = 36;                // the length of the longest ordinary history
+constexpr int kStepsPerReplica = 4;       // with many replicas, histories are longer than kSteps
+constexpr int kStepsForStateLimit = 300;  // long enough to show whether a state grows without bound
+constexpr int kLengthsRepeat = 50;        // lengths rise from the shortest to the longest within this many histories
 constexpr int kOneInSoManyIsWide = 50;
-constexpr int kMostActors = 40;  // of a wide history
+constexpr int kMostActors = 40;  // in a history of wide_history()
 constexpr uint32_t kAnyChoice = 1 << 20;
 
 // From 0 to `end` - 1. Without the resize, RapidCheck would draw from a part of the range that grows with its size.
@@ -54,14 +54,14 @@ std::vector<Step> mixed_history(const Rules& rules, const Drawing& drawing, int 
     const Step::Do next = *what;
     const bool updates = next == kUpdate || next == kRemove;
     const Step step = a_step(next, rules, updates ? choices : kAnyChoice);
-    // Other clients act on what they read long ago, or on nothing.
+    // Half of the clients read just before they update. The others act on an old read, or on none.
     if (updates && !rules.local && below(2) == 0) steps.push_back({.what = kRead, .replica = step.other});
     steps.push_back(step);
   }
   return steps;
 }
 
-// Dozens of actors make an update each, and most of them have heard of the others.
+// A history in which dozens of actors make one update each, most of them after merging the updates of others.
 std::vector<Step> wide_history(const Rules& rules, const Drawing& drawing) {
   using enum Step::Do;
   std::vector<Step> steps;
@@ -83,7 +83,7 @@ std::vector<Step> wide_history(const Rules& rules, const Drawing& drawing) {
 }  // namespace
 
 std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index) {
-  const int longest = rules.state_limit > 0 ? kStepsToHoard : std::max(kSteps, kStepsPerReplica * rules.replicas);
+  const int longest = rules.state_limit > 0 ? kStepsForStateLimit : std::max(kSteps, kStepsPerReplica * rules.replicas);
   const int period = std::min(drawing.histories, kLengthsRepeat);
   const int size = 1 + (longest - 1) * (index % period + 1) / period;
   const bool wide = drawing.crashes && rules.state_limit == 0 && index % kOneInSoManyIsWide == kOneInSoManyIsWide - 1;

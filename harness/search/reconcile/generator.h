@@ -12,7 +12,7 @@ struct Drawing {
   int histories = 1000;
   uint64_t seed = 1;
   bool removals = true;
-  bool crashes = true;  // and restarts
+  bool crashes = true;  // whether there are crashes and restarts
 };
 
 // History number `index` of a search; it depends on nothing but the arguments. The first ones are short.

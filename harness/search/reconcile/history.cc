@@ -11,15 +11,15 @@ namespace {
 
 constexpr const char* kFormat = "reconcile-history";
 constexpr int kVersion = 1;
-constexpr int kDeepestFile = 1010;                    // an operation is as deep as an answer may be
-constexpr size_t kMostUpdatesInFile = 400;            // the rest is for clearing a state away
-constexpr int64_t kLargestAmount = int64_t{1} << 44;  // kMostUpdates of them are exact in a double
+constexpr int kDeepestFile = 1010;                    // an operation may be nested as deeply as an answer (1000)
+constexpr size_t kMostUpdatesInFile = 400;            // the rest of kMostUpdates is kept for --state-limit
+constexpr int64_t kLargestAmount = int64_t{1} << 44;  // a sum of kMostUpdates such amounts is exact in a double
 constexpr const char* kStepNames[] = {"update",  "remove",  "read",  "merge",
                                       "deliver", "persist", "crash", "restart"};  // in the order of Step::Do
 
 bool is_update(const Step& step) { return step.what == Step::Do::kUpdate || step.what == Step::Do::kRemove; }
 
-// The functions below throw what is wrong; parse_history() returns it.
+// The functions below throw their errors. parse_history() catches and returns them.
 int integer_in(const Json& object, const char* field, int least, int most) {
   const Json& value = object.contains(field) ? object[field] : Json();
   if (!value.is_number_integer() || value.get<int64_t>() < least || value.get<int64_t>() > most) {
@@ -87,7 +87,7 @@ Json to_json(const Step& step) {
   return json;
 }
 
-// A step a line, for people who read and edit it.
+// Writes one step per line, so that people can read and edit the file.
 std::string to_file(const History& history) {
   const Rules& rules = history.rules;
   const auto text = [](const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); };

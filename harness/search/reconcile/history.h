@@ -18,7 +18,7 @@ using Updates = std::bitset<kMostUpdates>;   // a set of updates, by their numbe
 // How the deltas that updates return are delivered.
 enum class Deltas {
   kNone,
-  kCausal,  // once, after all that the update had seen
+  kCausal,  // exactly once, and after the deltas of all updates that this one had seen
   kAny,     // also late, twice, and out of order
 };
 inline constexpr const char* kDeltasNames[] = {"none", "causal", "any"};
@@ -31,8 +31,8 @@ struct Rules {
   bool local = false;
   Deltas deltas = Deltas::kNone;
   bool merges = true;                 // false: replicas exchange deltas only
-  std::vector<int64_t> amounts = {};  // of increments; empty: small and large ones
-  size_t state_limit = 0;             // bytes that may be left when all was removed or replaced; 0: any
+  std::vector<int64_t> amounts = {};  // the amounts of increments; empty: a mix of small and large ones
+  size_t state_limit = 0;             // largest state in bytes once everything is removed or replaced; 0: none
 };
 
 struct Step {
@@ -43,18 +43,18 @@ struct Step {
     kMerge,    // `replica` merges the state of `other`, or an earlier one that arrives late
     kDeliver,  // `replica` applies a delta
     kPersist,  // what `replica` holds survives its next crash
-    kCrash,    // `replica` comes back with what it persisted, as a new actor
+    kCrash,    // `replica` restarts with what it persisted, as a new actor
     kRestart,  // `replica` becomes a new actor, and loses nothing
     kCatchUp,  // `replica` applies all deltas that it lacks; a replay records these one by one
   };
   Do what = Do::kUpdate;
   int replica = 0;
   int other = 0;
-  // A step that was drawn has a `choice` among the operations or deltas that will be possible. A replay adds what was
-  // chosen, so that the step keeps its meaning when other steps are taken out.
+  // The generator cannot know which operations or deltas will be possible, so it draws a number, `choice`. A replay
+  // turns that number into `operation` or `source`, so that the step keeps its meaning when other steps are removed.
   uint32_t choice = 0;
   Json operation = {};
-  // The `number` of the step whose delta is delivered, or after which the late state was held. 0: as `choice` says.
+  // The `number` of the step that produced the delta to deliver, or the earlier state to merge. 0: `choice` decides.
   int source = 0;
   int number = 0;  // from 1, in the replay that recorded this step
 };
@@ -62,7 +62,7 @@ struct Step {
 struct History {
   Rules rules;
   std::vector<Step> steps;
-  std::string reconciler = {};  // the command that it was found with, for people; empty: the node's own code
+  std::string reconciler = {};  // the command under test, as a remark; empty: the node's own code
 };
 
 // The format is in docs/files.md. The error says what is wrong, and in which step.
@@ -70,7 +70,7 @@ Json to_json(const Step& step);
 std::string to_file(const History& history);
 tl::expected<History, std::string> parse_history(const std::string& text);
 
-// Why the amounts cannot be used, or empty.
+// Returns an error if an amount is too large, or "".
 std::string check_amounts(const std::vector<int64_t>& amounts);
 
 }  // namespace harness::reconcile

@@ -34,16 +34,16 @@ bool is_nested_too_deep(const std::string& text) {
 
 }  // namespace
 
-std::string excerpt(const std::string& text, size_t bytes) {
+std::string abbreviated(const std::string& text, size_t bytes) {
   if (text.size() <= bytes) return text;
-  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // not within a character
+  while (bytes > 0 && (text[bytes] & 0xC0) == 0x80) --bytes;  // do not cut a UTF-8 character
   return text.substr(0, bytes) + "…";
 }
 
 tl::expected<std::unique_ptr<JsonProgram>, std::string> JsonProgram::start(const std::vector<std::string>& argv,
-                                                                           std::chrono::milliseconds patience,
+                                                                           std::chrono::milliseconds timeout,
                                                                            Options options) {
-  signal(SIGPIPE, SIG_IGN);  // a program that has ended is an error of its own, not our end
+  signal(SIGPIPE, SIG_IGN);  // writing to a program that has exited must not kill this process
   const auto failed = [&argv](const std::string& why) {
     return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
   };
@@ -52,7 +52,7 @@ tl::expected<std::unique_ptr<JsonProgram>, std::string> JsonProgram::start(const
   auto from = open_pipe();
   if (!from) return failed(from.error());
   const Fd errors = options.quiet ? open_to_append("/dev/null") : Fd();
-  // Not Options::search_path: that would hand a script without a first line "#!" to the shell.
+  // PATH is searched here and not by Subprocess, whose execvpe() would run a script without "#!" in the shell.
   std::vector<std::string> command = argv;
   if (argv[0].find('/') == std::string::npos) command[0] = find_program(argv[0]);
   auto program =
@@ -62,50 +62,50 @@ tl::expected<std::unique_ptr<JsonProgram>, std::string> JsonProgram::start(const
   fcntl(to->writer.get(), F_SETFL, O_NONBLOCK);  // a program that does not read must not block us
   std::string name = options.name.empty() ? argv[0] : options.name;
   return std::unique_ptr<JsonProgram>(new JsonProgram(std::move(name), std::move(*program), std::move(to->writer),
-                                                      std::move(from->reader), patience, std::move(options)));
+                                                      std::move(from->reader), timeout, std::move(options)));
 }
 
-JsonProgram::JsonProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds patience,
+JsonProgram::JsonProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds timeout,
                          Options options)
     : name_(std::move(name)),
       program_(std::move(program)),
       in_(std::move(in)),
       out_(std::move(out)),
-      patience_(patience),
+      timeout_(timeout),
       options_(std::move(options)) {}
 
 std::string JsonProgram::complaint(const json& answer, const json& request, const std::string& why) const {
-  return fmt::format("{} answered {} to {}: {}", name_, excerpt(answer.dump()), excerpt(request.dump()), why);
+  return fmt::format("{} answered {} to {}: {}", name_, abbreviated(answer.dump()), abbreviated(request.dump()), why);
 }
 
-// After this there is no use in asking it anything more: a search would wait for each case that it tries.
-tl::unexpected<std::string> JsonProgram::given_up(const std::string& why) {
+// Makes all later requests fail at once. Otherwise a search would wait for the timeout in every case that it tries.
+tl::unexpected<std::string> JsonProgram::give_up(const std::string& why) {
   given_up_ = name_ + " " + why;
   return tl::unexpected(given_up_);
 }
 
-// Writes the request and reads one line, both within the patience.
+// Writes the request and reads one line, both within the timeout.
 tl::expected<std::string, std::string> JsonProgram::exchange(const std::string& request, bool last) {
-  const auto deadline = std::chrono::steady_clock::now() + patience_;
+  const auto deadline = std::chrono::steady_clock::now() + timeout_;
   const std::string line = request + "\n";
   std::string_view unsent = line;
   while (true) {
     if (!unsent.empty()) {
       const ssize_t written = ::write(in_.get(), unsent.data(), unsent.size());
       if (written > 0) unsent.remove_prefix(static_cast<size_t>(written));
-      if (written < 0 && errno == EPIPE) unsent = {};  // it has ended; what it wrote before is still read
+      if (written < 0 && errno == EPIPE) unsent = {};  // the program has exited; its output is still read
       if (unsent.empty() && last) in_.close();
     }
     if (unsent.empty() && !lines_.empty()) break;
-    if (out_.closed()) return given_up("ended instead of answering " + excerpt(request));
+    if (out_.closed()) return give_up("ended instead of answering " + abbreviated(request));
     if (out_.unfinished() > kLongestAnswerMb << 20) {
-      return given_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, excerpt(request)));
+      return give_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, abbreviated(request)));
     }
-    if (options_.cancelled && options_.cancelled()) return given_up("was stopped");
+    if (options_.cancelled && options_.cancelled()) return give_up("was stopped");
     if (std::chrono::steady_clock::now() > deadline) {
       timed_out_ = true;
-      return given_up(fmt::format("did not answer within {} s; does it flush what it writes? It was asked {}",
-                                  static_cast<double>(patience_.count()) / 1000, excerpt(request)));
+      return give_up(fmt::format("did not answer within {} s; does it flush what it writes? It was asked {}",
+                                 static_cast<double>(timeout_.count()) / 1000, abbreviated(request)));
     }
     std::array<pollfd, 2> waited{
         {{lines_.empty() ? out_.fd() : -1, POLLIN, 0}, {unsent.empty() ? -1 : in_.get(), POLLOUT, 0}}};
@@ -124,7 +124,8 @@ tl::expected<json, std::string> JsonProgram::ask_line(const std::string& request
   const auto text = exchange(request, last);
   if (!text) return tl::unexpected(text.error());
   const auto refused = [&](const std::string& why) {
-    return tl::unexpected(fmt::format("{} answered \"{}\" to {}: {}", name_, excerpt(*text), excerpt(request), why));
+    return tl::unexpected(
+        fmt::format("{} answered \"{}\" to {}: {}", name_, abbreviated(*text), abbreviated(request), why));
   };
   if (is_nested_too_deep(*text)) return refused(fmt::format("that is nested more than {} deep", kDeepestAnswer));
   json answer = json::parse(*text, nullptr, false);

@@ -1,4 +1,5 @@
-// A program that is asked in JSON: one line to its standard input, one line back from its standard output.
+// A child program that answers requests: one line of JSON to its standard input, one line back from its standard
+// output.
 #pragma once
 
 #include <chrono>
@@ -17,45 +18,45 @@ namespace harness {
 class JsonProgram {
  public:
   struct Options {
-    std::string name = {};                 // in errors; empty: argv[0]
+    std::string name = {};                 // the program's name in error messages; empty: argv[0]
     bool quiet = false;                    // its standard error is discarded
     std::function<bool()> cancelled = {};  // polled while waiting; true ends the wait with an error
   };
-  // argv[0] is searched on PATH. The program and its descendants end with the object. One that leaves a request without
-  // an answer for longer than `patience` is not asked again.
+  // argv[0] is searched on PATH. The program and its descendants are killed by the destructor. If an answer takes
+  // longer than `timeout`, that request and all later ones fail.
   static tl::expected<std::unique_ptr<JsonProgram>, std::string> start(const std::vector<std::string>& argv,
-                                                                       std::chrono::milliseconds patience,
+                                                                       std::chrono::milliseconds timeout,
                                                                        Options options);
   static tl::expected<std::unique_ptr<JsonProgram>, std::string> start(const std::vector<std::string>& argv,
-                                                                       std::chrono::milliseconds patience) {
-    return start(argv, patience, {});
+                                                                       std::chrono::milliseconds timeout) {
+    return start(argv, timeout, {});
   }
 
-  // The answer is an object. Its error names the program, and what it did wrong.
+  // The answer is a JSON object. The error names the program and what it did wrong.
   tl::expected<nlohmann::json, std::string> ask(const nlohmann::json& request);
-  // The same for a request that is JSON text already. After the `last` one, the program reads the end of its input.
+  // The same for a request that is JSON text already. With `last`, the program's input is closed after it.
   tl::expected<nlohmann::json, std::string> ask_line(const std::string& request, bool last = false);
-  // "PROGRAM answered ANSWER to REQUEST: why", for an object that does not say what was asked for.
+  // The error for an answer with the wrong content: "PROGRAM answered ANSWER to REQUEST: why".
   std::string complaint(const nlohmann::json& answer, const nlohmann::json& request, const std::string& why) const;
   bool timed_out() const { return timed_out_; }
 
  private:
-  JsonProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds patience, Options options);
+  JsonProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds timeout, Options options);
   tl::expected<std::string, std::string> exchange(const std::string& request, bool last);
-  tl::unexpected<std::string> given_up(const std::string& why);
+  tl::unexpected<std::string> give_up(const std::string& why);
 
   const std::string name_;
   Subprocess program_;
   Fd in_;
   LineReader out_;
-  const std::chrono::milliseconds patience_;
+  const std::chrono::milliseconds timeout_;
   const Options options_;
   std::vector<std::string> lines_;  // read, and not yet taken as answers
-  std::string given_up_;            // why; empty: it has not been
+  std::string given_up_;            // why the program is no longer asked, or empty
   bool timed_out_ = false;
 };
 
 // The beginning of a long request, answer or state, for a message.
-std::string excerpt(const std::string& text, size_t bytes = 400);
+std::string abbreviated(const std::string& text, size_t bytes = 400);
 
 }  // namespace harness

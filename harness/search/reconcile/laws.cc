@@ -23,7 +23,7 @@ void check_merging(States& states, const std::vector<State>& held) {
     states.check_equal(kAssociativity, all, states.merge(a, states.merge(b, c)));
   }
   for (size_t i = 3; i < held.size(); ++i) all = states.merge(held[i], all);
-  // An old state that arrives again finds what a merge has dropped too early.
+  // Merging an old state again reveals whether a merge has dropped a tombstone too early.
   states.check(all);
   states.check(states.merge(all, b));
   states.check(states.merge(a, all));

@@ -15,13 +15,13 @@ inline constexpr const char* kAssociativity = "associativity";
 inline constexpr const char* kGrowth = "growth";
 inline constexpr const char* kConvergence = "convergence";
 
-// "merging must commute: …"
+// The law as a sentence, for example "merge(a, b) must equal merge(b, a)".
 std::string statement_of(const std::string& law);
 
 // Merges what two or more replicas hold, in several orders.
 void check_merging(States& states, const std::vector<State>& held);
 // Two replicas have each sent their state to the other, and made an update while it was under way. Few random histories
-// have this, and it finds merges that keep whatever both sides show.
+// contain such a crossing. It catches merge functions that keep an item just because both sides show it.
 void check_crossing(States& states, const State& a, const State& a_sent, const State& b, const State& b_sent);
 // An update led from `before` to `after`: merging both must give `after`.
 void check_growth(States& states, const State& before, const State& after);

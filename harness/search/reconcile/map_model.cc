@@ -31,7 +31,8 @@ class MapModel : public Model {
     return map;
   }
 
-  // Libraries differ on a key that holds an empty value: it may be shown as long as an update below it is live.
+  // Some libraries show a key whose value is empty, and some do not. Both are allowed while an update under the key is
+  // live.
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
     Json map = Json::object();
     for (const char* key : kKeys) {

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::array<const char*, 3> kItems = {"milk", "tea", "soap"};
 constexpr const char* kRepeatedValue = "v0";  // every other value is written once
-// Past 16 and 32 bits, and past what a float holds exactly.
+// Some amounts exceed 16 bits, 32 bits, or what a float holds exactly.
 constexpr std::array<int64_t, 12> kAmounts = {
     1, 2, -1, 3, -2, 5, -100, 1, 70'001, 2147483649LL, -4294967299LL, 1'000'000'000'001LL};
 constexpr std::string_view kMapPrefix = "map:";
@@ -38,7 +38,7 @@ class CounterModel : public Model {
   }
   Json empty() const override { return 0; }
   std::string shape() const override { return "a number"; }
-  // 2.0 is 2. A number that no total can be stays a double: as unsigned, 2^64 - 1 would compare equal to -1.
+  // 2.0 becomes 2. Fractions and huge numbers stay doubles: as an unsigned integer, 2^64 - 1 would compare equal to -1.
   std::optional<Json> normalise(const Json& value) const override {
     if (!value.is_number()) return std::nullopt;
     const double number = value;
@@ -60,7 +60,7 @@ class CounterModel : public Model {
   std::vector<int64_t> amounts_;
 };
 
-// What decides between an addition and a removal of one item. A flag is a set with one item.
+// Which wins when an item is both added and removed. A flag is a set with one item.
 enum class Bias { kGrowOnly, kAddWins, kRemoveWins, kRemovedForEver };
 
 bool is_addition(const Json& operation) { return operation["op"] == "add" || operation["op"] == "enable"; }
@@ -105,7 +105,7 @@ class SetModel : public Model {
     }
     return *sorted_strings(items);
   }
-  // Only what is shown is removed: some libraries refuse anything else.
+  // Only items that the replica shows are removed, because some libraries refuse to remove others.
   Operations operations(const Json& shown) const override {
     Operations all;
     for (const char* item : kItems) {
@@ -137,7 +137,7 @@ Json tags_by_item(const std::vector<Known>& known) {
   return cart;
 }
 
-// An add-wins set that shows the tags of its additions. A removal names the tags that it takes.
+// An add-wins set that shows the tags of its additions. A removal names the tags that it removes.
 class CartModel : public SetModel {
  public:
   CartModel() : SetModel(Bias::kAddWins) {}
@@ -169,6 +169,7 @@ class CartModel : public SetModel {
   bool supersedes(const Json& later, const Json& earlier) const override {
     return !is_addition(later) && is_addition(earlier) && holds(later["observed"], earlier["tag"]);
   }
+  bool removes_by_tags() const override { return true; }
 };
 
 // A cart under local rules: only its items are compared, so a program may show tags of its own, or none.
@@ -249,7 +250,13 @@ class MultiValueModel : public WritesModel {
   }
 };
 
-// Keeps one of the live writes: any, or if they are `timed`, any of those with the latest time.
+// The node's plain values: a multi-value register whose reads return a causal context.
+class SiblingsModel : public MultiValueModel {
+ public:
+  bool has_causal_context() const override { return true; }
+};
+
+// A register that shows one of the live writes. If it is `timed`, that must be a write with the latest time.
 class OneValueModel : public WritesModel {
  public:
   explicit OneValueModel(bool timed) : timed_(timed) {}
@@ -326,7 +333,7 @@ const std::vector<KindInfo>& kinds() {
   using enum KindInfo::Contexts;
   static const std::vector<KindInfo> all = {
       {"values", "Dynamo's siblings: a write replaces what its client had read", "values", kDefault, false,
-       make<MultiValueModel>},
+       make<SiblingsModel>},
       {"cart", "Dynamo's cart: a removal names the additions that its client had read", "items", kDefault, false,
        make_cart},
       {"counter", "the sum of all increments", "total", kOptional, true, make_counter<false>},
@@ -348,6 +355,10 @@ const std::vector<KindInfo>& kinds() {
       {"laws", "any type: merging commutes, associates and is idempotent", "value", kNever, false, make<NoModel>},
   };
   return all;
+}
+
+bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted) {
+  return kind.contexts == KindInfo::Contexts::kNever || wanted.value_or(kind.contexts != KindInfo::Contexts::kDefault);
 }
 
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name) {

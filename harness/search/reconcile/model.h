@@ -1,4 +1,4 @@
-// What a replica must show, computed from all the updates that it knows. A model forgets nothing and merges nothing,
+// A model computes what a replica must show from all the updates that the replica knows. It forgets and merges nothing,
 // so it shares no mistake with the code under test. There is one model for each kind (docs/reconcile.md).
 #pragma once
 
@@ -13,7 +13,7 @@ namespace harness::reconcile {
 
 struct Update {
   Json operation;      // the fields of its request: "op", "item", "path" …
-  Updates saw;         // what its author had been shown
+  Updates saw;         // the updates that its author had seen
   Updates supersedes;  // those of `saw` that no longer count wherever this update is known
 };
 
@@ -24,13 +24,13 @@ struct Known {
   bool live;  // no known update supersedes it
 };
 
-// Who makes an update.
+// The client that makes an update, and what it has seen.
 struct Author {
   const std::string& actor;
-  int& additions;                 // by this actor so far
-  const Json& answer;             // to the read that the author saw; null: none
-  const std::vector<Known>& saw;  // the updates behind that answer
-  size_t number;                  // of the new update
+  int& additions;                 // how many additions this actor has made; tags are numbered by it
+  const Json& answer;             // the answer to the author's last read, or null
+  const std::vector<Known>& saw;  // the updates that the replica knew when it gave that answer
+  size_t number;                  // the number of the new update
 };
 
 // What a client can do in some state, the simplest operation first. An operation that is listed twice is drawn twice as
@@ -49,35 +49,47 @@ class Model {
   // The normal form of a value that was read; none if it does not have the shape().
   virtual std::optional<Json> normalise(const Json& value) const = 0;
   virtual std::string shape() const = 0;  // "a list of strings"
-  // The right value. Where several are right and `shown` is one of them, that one.
+  // The value that the replica must show. If several values are allowed and `shown` is one of them, returns `shown`.
   virtual Json expected(const std::vector<Known>& known, const Json& shown) const = 0;
   virtual std::string text(const Json& value) const;
 
   virtual Operations operations(const Json& shown) const = 0;
   // Adds what depends on the history to one of the operations(): tags, values, times.
   virtual void complete(Json& /*operation*/, const Author& /*author*/) const {}
-  // Whether `later` supersedes `earlier`, given that its author saw that one. Both are completed operations.
+  // Whether `later` supersedes `earlier`, given that the author of `later` saw `earlier`. complete() has been called
+  // on both.
   virtual bool supersedes(const Json& /*later*/, const Json& /*earlier*/) const { return false; }
+
+  // True if reads return tags, and a removal names the tags that its author saw. Updates then need no context.
+  virtual bool removes_by_tags() const { return false; }
+  // True if reads return Dynamo's causal context. Every update carries it, even under local rules. It also covers the
+  // writes that the values it came with have replaced, and it has at most one entry per actor.
+  virtual bool has_causal_context() const { return false; }
 };
 
 struct KindInfo {
   const char* name;
   const char* summary;
-  const char* field;  // of the answer to a read, beside "value"
-  // An update may see what a client read elsewhere: never, on request, or unless it is asked to be local.
+  const char* field;  // the answer to a read may use this field instead of "value"
+  // Whether an update carries what its client read at another replica: never, with --contexts, or unless --local.
   enum class Contexts { kNever, kOptional, kDefault } contexts;
-  bool in_maps;
+  bool in_maps;  // a map may hold values of this kind
   std::unique_ptr<Model> (*make)(const Rules&);
 };
 const std::vector<KindInfo>& kinds();
 
-// Of "counter", of the values of "map:map:counter", of "laws:text". The error lists the kinds.
+// The value of Rules::local for a kind. `wanted` is what the user, the program or a saved history asks for, if
+// anything.
+bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
+
+// Looks up a kind. For "map:map:counter" it returns the kind "counter", and for "laws:text" the kind "laws". The error
+// lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
 
 // The kind of the rules must exist.
 std::unique_ptr<Model> make_model(const Rules& rules);
-// A map whose keys hold `values`. It lies below `depth` other maps.
+// A map whose keys hold `values`. It is nested in `depth` other maps.
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);
 
 }  // namespace harness::reconcile

@@ -27,7 +27,8 @@ Record record_of(const Json& state) {
 
 Json state_of(const Record& record) { return node::to_hex(record.encode()); }
 
-// A list of runs [actor, first, last] instead of the node's token, so that their number is checked.
+// A context is returned as a list of runs [actor, first, last], not as the node's opaque token, so that the search can
+// check how many entries it has.
 Json runs_of(const Context& context) {
   Json runs = Json::array();
   for (const Context::Run& run : context.runs()) runs.push_back({run.actor.to_string(), run.first, run.last});
@@ -43,7 +44,7 @@ Context context_of(const Json& runs) {
   return context;
 }
 
-// What an update adds to `record`. Without a context or observed tags it supersedes what the record holds.
+// The delta of an update to `record`. An update without a context or observed tags supersedes what the record holds.
 Record delta_of(const Record& record, const Actor& self, const Json& update) {
   const std::string op = update.at("op");
   const Dot next{self, record.context.last(self) + 1};
@@ -92,7 +93,7 @@ Json read_record(const std::string& kind, const Record& record) {
   return {{"value", values}, {"context", runs_of(record.context)}};
 }
 
-// For the laws: updates of every type, on one record.
+// The operations of the kind "laws": updates of every data type, all on one record.
 Json all_operations(const Record& record) {
   return {
       {{"op", "write"}, {"value", "v"}},    {{"op", "add"}, {"item", "milk"}},
@@ -103,7 +104,7 @@ Json all_operations(const Record& record) {
 
 class NodeReconciler : public Reconciler {
  public:
-  // These are tried unless others are asked for.
+  // These kinds are searched unless --kind names others.
   Json describe() override { return {{"kinds", {"values", "cart", "counter"}}, {"deltas", "any"}}; }
 
   tl::expected<Json, NoAnswer> ask(const std::string& text) override {

@@ -1,4 +1,4 @@
-// What came of replaying a history.
+// The result of replaying a history.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@ struct Failure {
   enum class Cause {
     kWrongValue,  // a read differs from the model
     kLaw,         // two reads differ that must be equal
-    kBadAnswer,   // the program ended, or answered in another form
+    kBadAnswer,   // the program exited, or its answer has the wrong form
     kTimeout,
     kTooLarge,    // a state is above the limit of the rules
     kImpossible,  // a saved step cannot be taken; this says nothing against the reconciler
@@ -27,26 +27,26 @@ struct Failure {
 };
 
 struct TakenStep {
-  Step step;  // with what was chosen, and its number
+  Step step;  // with its number, and with the operation or delta that was chosen
   std::string text;
   std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
   std::string delta = {};
 };
 
-// What histories had in them.
+// Counts of what happened in the histories that were tried.
 struct Coverage {
-  std::vector<int64_t> updates;  // at each replica
+  std::vector<int64_t> updates;  // how many updates each replica made
   int64_t changes = 0;           // updates after which their replica showed another value
   int64_t removals = 0;
-  int64_t concurrent_pairs = 0;  // of updates
-  int64_t equal_writes = 0;      // of a value that was written before
+  int64_t concurrent_pairs = 0;  // pairs of updates of which neither saw the other
+  int64_t equal_writes = 0;      // writes of a value that was written before
   int64_t merges = 0;
   int64_t deltas = 0;
   int64_t deltas_out_of_order = 0;
   int64_t deltas_repeated = 0;
   int64_t crashes = 0;
-  int64_t most_actors = 0;                             // that made an update in one history
-  std::optional<std::pair<int64_t, int64_t>> amounts;  // the least and the greatest
+  int64_t most_actors = 0;                             // the most actors that made updates in one history
+  std::optional<std::pair<int64_t, int64_t>> amounts;  // the smallest and the largest increment
 };
 
 struct Outcome {

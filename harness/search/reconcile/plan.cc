@@ -24,7 +24,7 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
   Description description;
   if (json.is_null()) return description;
   const auto wrong = [&json](const std::string& why) {
-    return tl::unexpected(fmt::format("the program describes itself as {}: {}", excerpt(json.dump()), why));
+    return tl::unexpected(fmt::format("the program describes itself as {}: {}", abbreviated(json.dump()), why));
   };
   const auto is_list_of = [](const Json& list, bool (Json::*is)() const noexcept) {
     return list.is_array() && !list.empty() &&
@@ -47,22 +47,20 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
       return wrong(
           fmt::format("\"{}\" is not understood. There are \"kinds\" (a list of names), \"local\" and \"merge\" (true "
                       "or false), \"deltas\" (\"causal\" or \"any\") and \"amounts\" (a list of integers)",
-                      excerpt(field)));
+                      abbreviated(field)));
     }
   }
   for (const std::string& kind : description.kinds) {
     if (const auto known = kind_named(kind); !known)
-      return wrong(fmt::format("kind \"{}\": {}", excerpt(kind), known.error()));
+      return wrong(fmt::format("kind \"{}\": {}", abbreviated(kind), known.error()));
   }
   return description;
 }
 
 tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes& wishes, const Description& program) {
-  using enum KindInfo::Contexts;
-  const auto contexts = kind_named(kind).value()->contexts;
   const Rules rules{.kind = kind,
                     .replicas = wishes.replicas,
-                    .local = contexts == kNever || wishes.local.value_or(program.local.value_or(contexts != kDefault)),
+                    .local = updates_are_local(*kind_named(kind).value(), wishes.local ? wishes.local : program.local),
                     .deltas = wishes.deltas.value_or(program.deltas),
                     .merges = program.merges,
                     .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
@@ -75,16 +73,16 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
     return tl::unexpected<std::string>("--kind laws needs two replicas or more");
   if (is_laws(kind) && rules.state_limit > 0) {
     return tl::unexpected<std::string>(
-        "--state-limit needs a kind with a model: with laws nobody knows how to remove everything");
+        "--state-limit needs a kind with a model: with laws the harness cannot know which operations remove "
+        "everything");
   }
   return rules;
 }
 
-// Whether the reconciler can read an empty state of the kind, or update one. One that can do either has the kind, and
-// is judged.
+// A reconciler supports a kind if it can read an empty state of that kind, or update one.
 bool has_kind(Reconciler& reconciler, Rules rules) {
   rules.deltas = Deltas::kNone;
-  rules.local = true;  // which allows more forms of answers
+  rules.local = true;  // local rules accept more forms of answers
   States states(reconciler, rules);
   const auto succeeds = [](const auto& ask) {
     try {
@@ -124,7 +122,7 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
   for (const std::string& kind : wishes.kinds) {
     const auto known = kind_named(kind);
     if (!known) return tl::unexpected(fmt::format("--kind \"{}\": {}, all", kind, known.error()));
-    if (wishes.local == false && (*known)->contexts == KindInfo::Contexts::kNever) {
+    if (wishes.local == false && updates_are_local(**known, false)) {
       return tl::unexpected(fmt::format("--contexts: updates of {} are always local", kind));
     }
   }
@@ -151,7 +149,7 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
     }
   }
   reconciler.expect_failures(false);
-  // A program that has no kind at all is broken, and a search shows how.
+  // A program that supports no kind is broken. All kinds are searched then, so that the user sees the failures.
   return plan.searches.empty() ? Plan{all, {}} : plan;
 }
 

@@ -1,4 +1,4 @@
-// Which kinds are searched, and under which rules: from the command line, and from what the program says about itself.
+// Decides which kinds are searched and under which rules, from the command line and the program's own description.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,8 @@
 
 namespace harness::reconcile {
 
-// What is not set here is as the program describes it, or else as is usual for the kind.
+// What the command line asks for. A field that is not set comes from the program's description, or else from the
+// default of the kind.
 struct Wishes {
   std::vector<std::string> kinds = {};  // empty: all that the program has
   int replicas = 3;

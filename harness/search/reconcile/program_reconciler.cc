@@ -21,7 +21,8 @@ class ProgramReconciler : public Reconciler {
   ProgramReconciler(std::vector<std::string> argv, ProgramOptions options)
       : argv_(std::move(argv)), options_(std::move(options)) {}
 
-  // In a process of its own, with no input after the request: a program that does not know it may fail in any way.
+  // Sends "describe" to a separate process and then closes its input, because a program that does not know this request
+  // may crash or hang.
   tl::expected<void, std::string> fetch_description() {
     const auto program = JsonProgram::start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
     if (!program) return tl::unexpected(program.error());
@@ -72,7 +73,7 @@ class ProgramReconciler : public Reconciler {
   Json description_;
   std::array<Process, 2> processes_;
   std::mt19937 random_;
-  milliseconds slowest_{0};  // of the answers so far, the start of a process included
+  milliseconds slowest_{0};  // the longest time for an answer so far, including the start of a process
   bool failures_expected_ = false;
 };
 

@@ -26,8 +26,8 @@ class Reconciler {
   virtual tl::expected<Json, NoAnswer> ask(const std::string& request) = 0;
   // The answer to {"op":"describe"}, or null from a program that does not know this request.
   virtual Json describe() = 0;
-  // While many failures are expected, as in shrinking, a program's standard error is discarded, and a request times out
-  // soon after the slowest answer so far would have come.
+  // Call this with true while many failures are expected, as in shrinking. A program's standard error is then
+  // discarded, and the timeout is cut to a few times the slowest answer so far.
   virtual void expect_failures(bool /*expected*/) {}
 };
 
@@ -35,7 +35,8 @@ std::unique_ptr<Reconciler> make_node_reconciler();
 
 struct ProgramOptions {
   std::chrono::milliseconds timeout = std::chrono::seconds(10);  // of one request
-  // Requests are spread over two processes, which are replaced now and then: only what is in the states survives.
+  // Requests are spread over two processes, which are replaced now and then: a program then cannot remember
+  // anything outside the states.
   bool pure = false;
   std::function<bool()> cancelled = {};  // polled while waiting for an answer
 };

@@ -37,7 +37,7 @@ class Replay {
         given_number_ = step.number;
         if (!take(step) && exact_) {
           throw Failure{Failure::Cause::kImpossible,
-                        fmt::format("step {} is not possible: {}", step.number, excerpt(to_json(step).dump()))};
+                        fmt::format("step {} is not possible: {}", step.number, abbreviated(to_json(step).dump()))};
         }
       }
       if (can_merge()) merge_in_many_orders();
@@ -54,21 +54,21 @@ class Replay {
     Reading reading;
     Updates known;
   };
-  // What a step has left: a state, or a delta.
+  // A state or a delta, with the step that produced it.
   template <typename T>
-  struct Left {
+  struct Produced {
     T what;
-    int given_number;  // that the step came with; other steps refer to it by this one
-    int number;        // that it has in the outcome
+    int given_number;  // the step's number in the input, by which other steps refer to it
+    int number;        // the step's number in the outcome
   };
   struct Replica {
-    State state;  // its name is the actor's
+    State state;  // its name is the name of the replica's current actor
     State disk;
-    View client;                         // of the last read here
-    std::vector<Left<State>> past;       // the last one is `state`
-    std::optional<State> before_update;  // its last one
+    View client;                         // what the last read at this replica returned
+    std::vector<Produced<State>> past;   // every state that the replica has held; the last one is `state`
+    std::optional<State> before_update;  // the state before the replica's latest update
     int lives = 0;
-    int additions = 0;  // in this life
+    int additions = 0;  // since the last restart
   };
 
   bool can_merge() const { return rules_.merges && replicas_.size() > 1; }
@@ -91,7 +91,7 @@ class Replay {
     states_.count_actor();
   }
 
-  // A step is recorded before the reconciler is asked, so that the story has it if there is no answer.
+  // A step is recorded before the reconciler is asked, so that the report shows the step even if no answer comes.
   TakenStep& record(Step step, std::string text) {
     step.number = static_cast<int>(outcome_.steps.size()) + 1;
     if (step.what != Do::kMerge && (rules_.local || step.operation.is_null())) step.other = step.replica;
@@ -118,7 +118,7 @@ class Replay {
         if (rules_.local) return false;
         record(step, "a client is shown by " + actor + ": ");
         replica.client = {states_.read(replica.state), replica.state.known};
-        outcome_.steps.back().text += excerpt(states_.model().text(replica.client.reading.value));
+        outcome_.steps.back().text += abbreviated(states_.model().text(replica.client.reading.value));
         return true;
       case Do::kMerge:
         return merge(step);
@@ -139,12 +139,12 @@ class Replay {
     return false;
   }
 
-  // Of the states that `other` has held, the one that the step asks for; null for the one that it holds now.
-  const Left<State>* late_state(const Step& step) {
-    const std::vector<Left<State>>& past = at(step.other).past;
+  // The earlier state of `step.other` that the step merges, or null if it merges that replica's current state.
+  const Produced<State>* late_state(const Step& step) {
+    const std::vector<Produced<State>>& past = at(step.other).past;
     if (past.empty() || (step.source == 0 && step.choice % 2 == 0)) return nullptr;
-    const Left<State>* late = &past[step.choice / 2 % past.size()];
-    for (const Left<State>& each : past) {
+    const Produced<State>* late = &past[step.choice / 2 % past.size()];
+    for (const Produced<State>& each : past) {
       if (step.source > 0 && each.given_number <= step.source) late = &each;
     }
     return late == &past.back() ? nullptr : late;
@@ -152,7 +152,7 @@ class Replay {
 
   bool merge(const Step& step) {
     Replica& replica = at(step.replica);
-    const Left<State>* late = late_state(step);
+    const Produced<State>* late = late_state(step);
     if (!can_merge() || (step.other == step.replica && late == nullptr)) return false;
     const State& sent = late != nullptr ? late->what : at(step.other).state;
     record({.what = Do::kMerge,
@@ -205,17 +205,18 @@ class Replay {
     states_.model().complete(update.operation, {actor, replica.additions, view.reading.answer, saw, states_.updates()});
     Json request = is_laws(rules_.kind) ? Json{{"op", "update"}, {"operation", update.operation}} : update.operation;
     request["actor"] = actor;
-    std::string text = sentence_of(rules_, update.operation, actor);
-    if (rules_.kind == "values" || (!rules_.local && rules_.kind != "cart")) {
+    const Model& model = states_.model();
+    std::string text = sentence_of(rules_, model, update.operation, actor);
+    if (model.has_causal_context() || (!rules_.local && !model.removes_by_tags())) {
       request["context"] = view.reading.answer.is_null() ? Json() : view.reading.answer.value("context", Json());
       const bool nothing = view.reading.value == states_.model().empty();
       if (!rules_.local) {
-        text +=
-            "; its author had been shown " + (nothing ? "nothing" : excerpt(states_.model().text(view.reading.value)));
+        text += "; its author had been shown " +
+                (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
       }
     }
     // The context of siblings also covers what their authors had read, which this replica may never have held.
-    if (rules_.kind == "values") {
+    if (model.has_causal_context()) {
       for (const Known& each : saw) update.saw |= each.update->supersedes;
     }
     count(step, update.operation, actor);
@@ -229,7 +230,7 @@ class Replay {
     deltas_.push_back({std::move(updated.delta), given_number_, taken.step.number});
     change(replica, std::move(updated.state));
     coverage_.changes += states_.read(before).value != states_.read(replica.state).value;
-    // A model notices by itself when an update is undone.
+    // Only kinds without a model need this law: a model notices by itself when a merge undoes an update.
     if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, replica.state);
     return true;
   }
@@ -247,7 +248,8 @@ class Replay {
     coverage_.amounts = {std::min(least, amount), std::max(greatest, amount)};
   }
 
-  // The updates whose deltas may reach the replica now: those that it lacks, or those that it has.
+  // The updates whose deltas may be delivered to the replica now. With `repeated`, those that it already has; otherwise
+  // those that it lacks.
   std::vector<size_t> deliverable(const Replica& replica, bool repeated) const {
     std::vector<size_t> updates;
     if (rules_.deltas == Deltas::kNone || (repeated && rules_.deltas == Deltas::kCausal)) return updates;
@@ -297,8 +299,8 @@ class Replay {
     change(replica, states_.apply(replica.state, update, deltas_[update].what));
   }
 
-  // The first replica learns everything, and a client removes or replaces all that it is shown there. The size of what
-  // is left depends on the history only if the reconciler hoards.
+  // The first replica learns everything, and a client removes or replaces all that it is shown there. The state that
+  // remains must be small, unless the reconciler keeps data that it no longer needs.
   void check_size_when_cleared() {
     constexpr size_t kQuoted = 60;
     const size_t length = outcome_.steps.size();
@@ -315,13 +317,13 @@ class Replay {
       take({.what = Do::kRead});
     }
     if (left.json.size() <= rules_.state_limit) return;
-    outcome_.steps.resize(length);  // a replay clears the state again
+    outcome_.steps.resize(length);  // the clearing steps are not saved, because every replay adds them
     throw Failure{
         .cause = Failure::Cause::kTooLarge,
         .text = fmt::format("after a history of {} steps {}, and the state that is left takes {} bytes; at most "
                             "{} are allowed. It begins with {}",
                             length, replaces ? "one value replaces all others" : "all that was added is removed",
-                            left.json.size(), rules_.state_limit, excerpt(left.json, kQuoted)),
+                            left.json.size(), rules_.state_limit, abbreviated(left.json, kQuoted)),
         .state = left.json};
   }
 
@@ -329,8 +331,8 @@ class Replay {
   const bool exact_;
   States states_;
   std::vector<Replica> replicas_;
-  int given_number_ = 0;                   // of the step that is being taken
-  std::vector<Left<std::string>> deltas_;  // of each update
+  int given_number_ = 0;                       // the input number of the current step
+  std::vector<Produced<std::string>> deltas_;  // by the number of the update
   Outcome outcome_;
   Coverage& coverage_;
   std::set<std::string> authors_;

@@ -1,4 +1,4 @@
-// Carries a history out with a reconciler. Every state is checked as it comes to be (states.h), and at the end the
+// Runs a history against a reconciler. Every new state is checked at once (states.h), and at the end the
 // replicas' states are merged in several orders (laws.h).
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace harness::reconcile {
 
-// Steps that are not possible are left out, or get another operation. `coverage` is added to.
+// Steps that are not possible are left out, or get another operation. This history's counts are added to `coverage`.
 Outcome replay(Reconciler& reconciler, const Rules& rules, const std::vector<Step>& steps,
                Coverage* coverage = nullptr);
 // For a saved history: a step that is not possible ends it, with the cause kImpossible.

@@ -11,14 +11,14 @@ namespace harness::reconcile {
 
 struct SearchLimits {
   std::chrono::milliseconds shrinking = std::chrono::seconds(10);
-  // Asked after each history. The history after which it says true does not count: its last request may have been cut
-  // off.
+  // Called after each history; true ends the search. That history is then ignored, because its last request may have
+  // been cancelled.
   std::function<bool()> stop = [] { return false; };
   std::function<void(int histories, bool shrinking)> progress = [](int, bool) {};
 };
 
 struct Findings {
-  int histories = 0;  // that were tried
+  int histories = 0;  // how many were tried
   Coverage coverage;
   Outcome smallest;  // has no failure if none was found
   size_t steps_before_shrinking = 0;

@@ -12,7 +12,8 @@ namespace {
 constexpr size_t kLongestForPairs = 14;  // trying all pairs of steps is quadratic
 constexpr uint32_t kSimplestOperations = 3;
 
-// Fewer steps first, then simpler operations and fewer late states, then lower replicas, and those early.
+// The order in which histories count as smaller: fewer steps; then simpler operations and fewer merges of earlier
+// states; then lower replica numbers in the earlier steps.
 std::tuple<size_t, uint64_t, std::vector<int>> size_of(const Outcome& outcome) {
   uint64_t choices = 0;
   std::vector<int> replicas;
@@ -87,7 +88,7 @@ class Shrinker {
     });
   }
 
-  // Lets one of the first replicas do the steps of a later one too, or lets them change places.
+  // Tries to move the steps of a replica to one with a lower number, or to swap the two.
   void rename_replicas() {
     constexpr int kFirstReplicas = 4;
     for (int high = 1; high < rules_.replicas; ++high) {
@@ -111,7 +112,7 @@ class Shrinker {
       if (was.what == Step::Do::kMerge && was.source > 0) attempt([&](auto& steps) { steps[i].source = 0; });
       if (was.operation.is_null()) continue;
       if (was.replica > 0) attempt([&](auto& steps) { steps[i].replica = 0; });
-      // One step, or all that have its operation: they may need to stay equal.
+      // Simplifies this step alone, then all steps with the same operation: the failure may need them to be equal.
       for (uint32_t choice = 0; choice < std::min(was.choice, kSimplestOperations) && i < length(); ++choice) {
         const auto simplify = [&](Step& step) {
           if (step.operation != was.operation) return;

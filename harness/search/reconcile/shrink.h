@@ -10,7 +10,7 @@
 
 namespace harness::reconcile {
 
-// `stop` is asked after each attempt; an attempt after which it says true does not count.
+// `stop` is called after each attempt. If it returns true, that attempt is ignored and shrinking ends.
 Outcome shrink(Reconciler& reconciler, const Rules& rules, Outcome failed, const std::function<bool()>& stop);
 
 }  // namespace harness::reconcile

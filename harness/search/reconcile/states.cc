@@ -13,7 +13,7 @@ using Cause = Failure::Cause;
 
 Failure bad_answer(const Json& answer, const std::string& request, const std::string& why) {
   return {Cause::kBadAnswer,
-          fmt::format("the program answered {} to {}: {}", excerpt(answer.dump()), excerpt(request), why)};
+          fmt::format("the program answered {} to {}: {}", abbreviated(answer.dump()), abbreviated(request), why)};
 }
 
 }  // namespace
@@ -51,7 +51,7 @@ std::string States::request(const Json& fields, const State& state) const {
   return fmt::format(R"({},"kind":{},"state":{}}})", text, quoted_kind_, state.json);
 }
 
-// The answer has the `field`, if one is named.
+// Throws unless the answer has `field`. A null `field` requires nothing.
 Json States::ask(const std::string& request, const char* field) {
   auto answer = reconciler_.ask(request);
   if (!answer) throw Failure{answer.error().timed_out ? Cause::kTimeout : Cause::kBadAnswer, answer.error().reason};
@@ -118,18 +118,18 @@ const Reading& States::read(const State& state) {
 
 void States::check_against_model(const State& state) {
   const Reading& reading = read(state);
-  if (has_gaps(state.known) || (state.known & uncertain_).any()) return;
+  if ((state.known & uncertain_).any()) return;
   const Json expected = model_->expected(known(state.known), reading.value);
   if (expected != reading.value) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = fmt::format("then {} must show {}, and it shows {}", state.name, model_->text(expected),
-                                      excerpt(model_->text(reading.value))),
+                                      abbreviated(model_->text(reading.value))),
                   .state = state.json,
                   .expected = expected,
                   .shown = reading.value};
   }
   const auto context = reading.answer.find("context");
-  if (rules_.kind == "values" && context != reading.answer.end() && context->is_structured() &&
+  if (model_->has_causal_context() && context != reading.answer.end() && context->is_structured() &&
       context->size() > actors_) {
     throw Failure{.cause = Cause::kWrongValue,
                   .text = fmt::format("then the context of {} has {} entries, and there were {} actors", state.name,
@@ -139,15 +139,20 @@ void States::check_against_model(const State& state) {
 }
 
 void States::check(const State& state) {
-  check_against_model(state);
+  read(state);  // even a state with gaps must be readable
   if (has_gaps(state.known)) return;
+  check_against_model(state);
+  check_convergence(state);
+}
+
+void States::check_convergence(const State& state) {
   const Reading& reading = read(state);
   const Seen& first = seen_.try_emplace(state.known, Seen{&reading, state.name}).first->second;
   if (first.reading->value == reading.value) return;
   throw Failure{.cause = Cause::kLaw,
                 .text = fmt::format("then {} shows {}, but {} showed {} with the same updates", state.name,
-                                    excerpt(model_->text(reading.value)), first.name,
-                                    excerpt(model_->text(first.reading->value))),
+                                    abbreviated(model_->text(reading.value)), first.name,
+                                    abbreviated(model_->text(first.reading->value))),
                 .law = kConvergence,
                 .state = state.json,
                 .expected = first.reading->value,
@@ -155,14 +160,19 @@ void States::check(const State& state) {
 }
 
 void States::check_equal(const char* law, const State& a, const State& b) {
+  if (has_gaps(a.known)) {
+    read(a);
+    read(b);
+    return;
+  }
   check_against_model(a);
   check_against_model(b);
   const Json& shown = read(a).value;
   const Json& expected = read(b).value;
-  if (shown == expected || has_gaps(a.known)) return check(a);
+  if (shown == expected) return check_convergence(a);
   throw Failure{.cause = Cause::kLaw,
-                .text = fmt::format("then {} shows {}, but {} shows {}", a.name, excerpt(model_->text(shown)), b.name,
-                                    excerpt(model_->text(expected))),
+                .text = fmt::format("then {} shows {}, but {} shows {}", a.name, abbreviated(model_->text(shown)),
+                                    b.name, abbreviated(model_->text(expected))),
                 .law = law,
                 .state = a.json,
                 .expected = expected,

@@ -17,7 +17,7 @@ namespace harness::reconcile {
 struct State {
   std::string json = "null";
   Updates known = {};
-  std::string name = {};  // in a story: "r1", "merge(r1, r2)"
+  std::string name = {};  // for messages: "r1", "merge(r1, r2)"
 };
 
 struct Reading {
@@ -32,7 +32,7 @@ class States {
   const Model& model() const { return *model_; }
   size_t updates() const { return updates_.size(); }
   std::vector<Known> known(const Updates& updates) const;
-  // The updates that had happened before this one at its replica.
+  // The updates that happened before `update`: those that its replica knew, and their causes.
   const Updates& causes_of(size_t update) const { return causes_[update]; }
   // Whether a delta was applied before one of its causes. Until that cause arrives, any value is right.
   bool has_gaps(const Updates& known) const;
@@ -42,7 +42,7 @@ class States {
     State state;
     std::string delta;  // JSON text; empty if the rules have no deltas
   };
-  // Makes update number updates(). `request` has the fields beside "kind" and "state".
+  // Sends a new update, which gets the number updates(). `request` has all fields except "kind" and "state".
   Updated update(const State& state, const Json& request, Update update);
   State merge(const State& a, const State& b);
   State apply(const State& state, size_t update, const std::string& delta);
@@ -51,7 +51,7 @@ class States {
   const Reading& read(const State& state);
   // The state must show what the model expects, and what other states with the same updates have shown.
   void check(const State& state);
-  // Both know the same updates. They must pass check(), and by `law` show the same.
+  // `a` and `b` know the same updates. Both must pass check(), and `law` demands that they show the same value.
   void check_equal(const char* law, const State& a, const State& b);
 
  private:
@@ -62,7 +62,9 @@ class States {
 
   Json ask(const std::string& request, const char* field);
   std::string request(const Json& fields, const State& state) const;
+  // These two are only for states without gaps.
   void check_against_model(const State& state);
+  void check_convergence(const State& state);
 
   Reconciler& reconciler_;
   const Rules& rules_;
@@ -71,7 +73,7 @@ class States {
   const std::unique_ptr<Model> model_;
   std::vector<Update> updates_;
   std::vector<Updates> causes_;
-  Updates uncertain_;  // their authors saw a state with gaps, so the model cannot know what they supersede
+  Updates uncertain_;  // updates whose authors saw a state with gaps; the model cannot know what they supersede
   size_t actors_ = 0;
   // Reconcilers keep nothing between requests, so nothing is asked twice. Keys are JSON text.
   std::unordered_map<std::string, Reading> readings_;

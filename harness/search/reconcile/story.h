@@ -1,15 +1,20 @@
-// Histories in words.
+// Describes the steps of a history in sentences.
 #pragma once
 
+#include <span>
 #include <string>
 
+#include "harness/search/reconcile/model.h"
 #include "harness/search/reconcile/outcome.h"
 
 namespace harness::reconcile {
 
-// Of a completed operation: "milk is added at r1 with tag r1:1".
-std::string sentence_of(const Rules& rules, const Json& operation, const std::string& actor);
-// A line for each step, and one for the failure.
+// For example "milk is added at r1 with tag r1:1". Model::complete() has been called on the operation.
+std::string sentence_of(const Rules& rules, const Model& model, const Json& operation, const std::string& actor);
+// The steps to print. There are none if a state was too large: such a history has hundreds of steps, and the text of
+// the failure says all that matters.
+std::span<const TakenStep> steps_to_print(const Outcome& outcome);
+// A line for each of these steps, and one for the failure.
 std::string story_of(const Outcome& outcome);
 
 }  // namespace harness::reconcile
