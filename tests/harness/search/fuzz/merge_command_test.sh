@@ -14,7 +14,7 @@ buggy=("${clean[@]}" --bug persist-late)
 harness fuzz "${clean[@]}" --seed 1 --runs 2 --store 'a b' >/dev/null
 harness fuzz "${clean[@]}" --seed 5 --runs 2 --store c >/dev/null
 expect 2 "--seed 3 --runs 2" harness fuzz merge 'a b' c
-expect 2 '"seed": "7"' harness fuzz merge 'a b' c --runs 7 --json
+expect 2 '{"seed":"7","runs":1}' harness fuzz merge 'a b' c --runs 7 --json
 expect 2 "3 seeds" harness fuzz merge 'a b' c --runs 7
 grep -o 'harness fuzz .*' <<<"$output" | bash >/dev/null
 expect 0 "7 seeds in 4 searches" harness fuzz merge . c store/latest --runs 7
@@ -36,6 +36,16 @@ await has_progress killed
 kill -KILL "$search"
 wait "$search" 2>/dev/null || search=
 expect 2 "searched  1" harness fuzz merge killed
+
+# A job runner may signal a worker before its parent. That interrupts the search, and is no crash of a seed.
+harness fuzz "${clean[@]}" --runs 1000000 --jobs 1 --store signalled >signalled.log &
+search=$!
+await has_progress signalled
+child_of() { grep -ls "^PPid:[[:space:]]$1\$" /proc/[0-9]*/status | cut -d/ -f3; }
+kill -TERM "$(child_of "$(child_of "$search")")" # a keeper process stands between the two
+await grep -q "interrupted; no failure" signalled.log
+wait "$search" || search=
+expect 2 missing harness fuzz merge signalled
 
 # A result file does not decide which program runs, nor which other flags merge uses.
 with_arguments() {

@@ -17,7 +17,7 @@ skip() {
 
 # Unpacks the given packages and their dependencies into $scratch/packages, except those that are installed.
 unpack_packages() {
-  local package folder
+  local package folder program
   mkdir -p "$scratch/debs/partial" "$scratch"/packages/usr/{bin,sbin,lib}
   for folder in bin sbin lib; do ln -s "usr/$folder" "$scratch/packages/$folder"; done
   apt-get install --download-only --yes --no-install-recommends --no-upgrade -o Debug::NoLocking=1 \
@@ -25,6 +25,10 @@ unpack_packages() {
     skip "apt-get cannot download $*: $(tail -n 1 "$scratch/apt.log")"
   for package in "$scratch"/debs/*.deb; do
     [[ ! -e $package ]] || dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$scratch/packages"
+  done
+  # Installing Slurm's packages would link slurmd to slurmd-wlm, and so on.
+  for program in "$scratch"/packages/usr/sbin/*-wlm; do
+    [[ ! -e $program ]] || ln -s "${program##*/}" "${program%-wlm}"
   done
 }
 
