@@ -7,6 +7,7 @@
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/session/run.h"
+#include "harness/systems/all.h"
 
 namespace harness {
 
@@ -23,7 +24,7 @@ double cpu_seconds_of_workers() {
 }  // namespace
 
 int bench_fuzz(const BenchFlags& flags) {
-  constexpr int kDefaultSeeds = 500;
+  constexpr int kDefaultSeeds = 300;
   auto system = make_system("dynamo", node_program());
   if (!system) return complain(kBadArguments, system.error());
   CampaignSettings settings;

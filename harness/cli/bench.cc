@@ -91,7 +91,7 @@ CarryOut add_bench(CLI::App& app) {
       ->check(CLI::Range(1, 100));
 
   add("fuzz", "seeds a second that a search runs with one worker and with two", bench_fuzz)
-      ->add_option("--seeds", f.seeds, "seeds in each search (default 500)")
+      ->add_option("--seeds", f.seeds, "seeds in each search (default 300)")
       ->type_name("COUNT")
       ->check(CLI::Range(2, 1'000'000));
 

@@ -2,34 +2,17 @@
 # Runs a recipe of docs/fuzzing.md as it stands there, and expects a planted bug to come out of `merge` shrunk.
 # Usage: recipes_test.sh HARNESS PAGE parallel|ssh|slurm
 #
-# Installing Debian's packages of sshd and Slurm would start services on this machine. So packages that are missing are
-# only downloaded, and laid over /usr in a mount namespace. The test also has its own network and PID namespaces:
-# its servers cannot be reached from outside, and they end with it.
+# The test runs in network, mount and PID namespaces of its own: its servers cannot be reached from outside, and they
+# end with it.
 set -euo pipefail
 # shellcheck source=tests/harness/search/fuzz/checks.sh
 source "$(dirname "$0")/checks.sh"
 harness=$(realpath "$1") page=$(realpath "$2") recipe=$3
+PATH=$(dirname "$harness"):$PATH:/usr/sbin
 
 skip() {
   echo "skipped: $*"
   exit 77
-}
-
-# Unpacks the given packages and their dependencies into $scratch/packages, except those that are installed.
-unpack_packages() {
-  local package folder program
-  mkdir -p "$scratch/debs/partial" "$scratch"/packages/usr/{bin,sbin,lib}
-  for folder in bin sbin lib; do ln -s "usr/$folder" "$scratch/packages/$folder"; done
-  apt-get install --download-only --yes --no-install-recommends --no-upgrade -o Debug::NoLocking=1 \
-    -o Dir::Cache::archives="$scratch/debs" "$@" >"$scratch/apt.log" 2>&1 ||
-    skip "apt-get cannot download $*: $(tail -n 1 "$scratch/apt.log")"
-  for package in "$scratch"/debs/*.deb; do
-    [[ ! -e $package ]] || dpkg-deb --fsys-tarfile "$package" | tar -x --keep-directory-symlink -C "$scratch/packages"
-  done
-  # Installing Slurm's packages would link slurmd to slurmd-wlm, and so on.
-  for program in "$scratch"/packages/usr/sbin/*-wlm; do
-    [[ ! -e $program ]] || ln -s "${program##*/}" "${program%-wlm}"
-  done
 }
 
 # Runs the block of bash below the given heading of the page. Sets $output. Tasks that find the bug exit with 1.
@@ -123,14 +106,17 @@ expect_cancelled_task_to_be_missing() {
 if [[ -z ${RECIPE_SCRATCH:-} ]]; then
   [[ $(id -u) == 0 ]] || skip "only root can run this test"
   unshare --mount --net --pid --uts --fork --mount-proc true || skip "namespaces cannot be made here"
-  scratch=$(mktemp -d)
-  trap 'rm -rf "$scratch"' EXIT
   case $recipe in
-    parallel) unpack_packages parallel ;;
-    ssh) unpack_packages parallel openssh-server rsync ;;
-    slurm) unpack_packages slurmctld slurmd slurm-client ;;
+    parallel) programs=(parallel) ;;
+    ssh) programs=(parallel sshd rsync) ;;
+    slurm) programs=(slurmctld slurmd sbatch) ;;
     *) fail "there is no recipe \"$recipe\"" ;;
   esac
+  for program in "${programs[@]}"; do
+    [[ -n $(type -P "$program") ]] || skip "$program is not installed; bin/test --long installs it"
+  done
+  scratch=$(mktemp -d)
+  trap 'rm -rf "$scratch"' EXIT
   RECIPE_SCRATCH=$scratch unshare --mount --net --pid --uts --fork --mount-proc --kill-child "$0" "$@"
   exit
 fi
@@ -138,12 +124,10 @@ fi
 # From here on the script runs inside the namespaces.
 scratch=$RECIPE_SCRATCH
 trap '(($? == 0)) || tail -n 20 "$scratch"/*.log' EXIT
-mount -t overlay overlay -o "lowerdir=/usr:$scratch/packages/usr" /usr || skip "overlay mounts are not possible here"
 mount -t tmpfs tmpfs /run
 ip link set lo up
 mkdir "$scratch/work"
 cd "$scratch/work"
-PATH=$(dirname "$harness"):$PATH
 export HOME=$scratch flags='--workload cart --nemesis kill --bug persist-late' ranges=4 size=5
 
 case $recipe in
