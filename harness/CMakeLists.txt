@@ -1,7 +1,7 @@
 # Hosts, systems under test, the runner, and the program `harness`.
 
-add_library(harness_maelstrom_process STATIC maelstrom/line_process.cc)
-target_link_libraries(harness_maelstrom_process PUBLIC harness_base PRIVATE fmt::fmt)
+add_library(harness_maelstrom_process STATIC maelstrom/line_process.cc maelstrom/rest_detector.cc)
+target_link_libraries(harness_maelstrom_process PUBLIC harness_base harness_vtime PRIVATE fmt::fmt)
 
 add_library(harness_mend STATIC mend/channel.cc mend/isolated_part.cc mend/part_process.cc)
 target_link_libraries(harness_mend PUBLIC harness_base PRIVATE node_runtime fmt::fmt)
@@ -30,7 +30,7 @@ target_link_libraries(harness_cli
   PRIVATE harness_lab_output CLI11::CLI11 fmt::fmt)
 
 # The folders, in the order of their layers. Each lists its own sources.
-foreach(folder base faults web hosts systems settings report run sim maelstrom browser session search lab bench cli)
+foreach(folder base faults vtime web hosts systems settings report run sim maelstrom browser session search lab bench cli)
   add_subdirectory(${folder})
 endforeach()
 

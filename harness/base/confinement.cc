@@ -113,6 +113,18 @@ class CallFilter {
     finish(fail_with(error));
   }
 
+  // Allows the call if its first argument is `own`, or an id above all that the kernel gives out. On virtual time a
+  // program knows itself by such an id, and the call is checked again once the supervisor has put the real one in.
+  void allow_for_process(long call, pid_t own, uint32_t error) {
+    constexpr uint32_t kNoRealIdMask = 0xffc0'0000, kNoRealId = 0x0040'0000;
+    skip_unless(call, 7);
+    load(offsetof(seccomp_data, args));
+    answer({own}, kAllow);
+    code_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, kNoRealIdMask));
+    answer({kNoRealId}, kAllow);
+    finish(fail_with(error));
+  }
+
   // Any other call does not exist: libraries know what to do then.
   tl::expected<void, std::string> install() {
     finish(fail_with(ENOSYS));
@@ -159,7 +171,7 @@ void allow_private_calls(CallFilter& filter) {
 #endif
   }, CallFilter::kAllow);
   // clang-format on
-  for (const long call : {SYS_kill, SYS_tgkill}) filter.allow_if(call, 0, {::getpid()}, EPERM);
+  for (const long call : {SYS_kill, SYS_tgkill}) filter.allow_for_process(call, ::getpid(), EPERM);
   for (const long call : {SYS_prlimit64, SYS_getpgid}) filter.allow_if(call, 0, {0}, EPERM);
   filter.allow_if(SYS_socketpair, 1, {SOCK_STREAM}, EACCES, ~uint32_t{SOCK_CLOEXEC | SOCK_NONBLOCK});
   filter.allow_if(SYS_ioctl, 1, {TCGETS, TIOCGWINSZ, FIONREAD, FIONBIO, FIOCLEX, FIONCLEX}, ENOTTY);

@@ -59,6 +59,7 @@ void confine_program(const Confinement& confinement, int failures) {
   setpgid(0, 0);
   take_place(orders.options, keeper, failures);
   reset_signals();
+  if (orders.options.before_exec && !orders.options.before_exec()) fail_to_start(failures, KeeperReport::Step::kFork);
   if (const auto& confinement = confinement_of_programs()) confine_program(*confinement, failures);
   (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
   fail_to_start(failures, KeeperReport::Step::kExec);

@@ -46,6 +46,9 @@ class Subprocess {
     // In MiB, for all its processes together (process_tree.h says what counts); 0: no limit. They are measured ten
     // times a second, and killed when they use more.
     uint64_t memory_mb = 0;
+    // Called in the program's process before it is confined and executed; false, with errno set, fails the start. It
+    // must neither allocate memory nor take locks.
+    std::function<bool()> before_exec = nullptr;
   };
   struct End {
     int code = 0;

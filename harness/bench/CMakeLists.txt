@@ -21,4 +21,5 @@ target_sources(harness_cli PRIVATE
   sla.cc
   transactions.cc
   versions.cc
+  virtual_time.cc
   reconcile.cc)

@@ -37,6 +37,7 @@ int bench_formats(const BenchFlags& flags);
 int bench_files(const BenchFlags& flags);
 int bench_checkers(const BenchFlags& flags);
 int bench_maelstrom(const BenchFlags& flags);
+int bench_virtual_time(const BenchFlags& flags);
 int bench_node(const BenchFlags& flags);
 int bench_sim(const BenchFlags& flags);
 int bench_fuzz(const BenchFlags& flags);

@@ -1,31 +1,17 @@
-// What is carried in real time for nodes that speak Maelstrom's protocol: `harness bench maelstrom`. Each message
-// counts once, when it is sent, as Maelstrom itself counts: those of clients and services, and those between nodes.
+// Messages per second in real time, for nodes that speak Maelstrom's protocol: `harness bench maelstrom`. As in
+// Maelstrom, each message counts once, when it is sent, whether by a client, a service or a node.
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/bench/bench.h"
 #include "harness/bench/cluster.h"
 #include "harness/bench/own_run.h"
+#include "harness/bench/spent.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
 
 namespace harness {
-
-namespace {
-
-// Of all processes that have ended so far, and of those that they had started.
-double seconds_of_processors() {
-  rusage used{};
-  ::getrusage(RUSAGE_CHILDREN, &used);
-  const auto seconds_in = [](const timeval& time) {
-    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
-  };
-  return seconds_in(used.ru_utime) + seconds_in(used.ru_stime);
-}
-
-}  // namespace
 
 int bench_maelstrom(const BenchFlags& flags) {
   using bench::median;
@@ -37,7 +23,7 @@ int bench_maelstrom(const BenchFlags& flags) {
   const Scratch scratch("bench-maelstrom");
   std::vector<double> messages, operations, costs;
   for (int round = 1; round <= flags.rounds.value_or(kRounds); ++round) {
-    const double before = seconds_of_processors();
+    const double before = processor_seconds_of_children();
     const auto run =
         own_run(scratch, {"--target", "maelstrom", "--bin", program, "--workload", "lin-kv", "--rate", "0",
                           "--concurrency", "50", "--time-limit", time_limit, "--seed", std::to_string(round)});
@@ -48,7 +34,7 @@ int bench_maelstrom(const BenchFlags& flags) {
     operations.push_back(facts.value("operations_per_second", 0.0));
     // The final reads send messages, too, but not in the time that is measured. An operation is two events.
     messages.push_back(operations.back() * carried / (facts.value("events", 0.0) / 2));
-    costs.push_back((seconds_of_processors() - before) / carried);
+    costs.push_back((processor_seconds_of_children() - before) / carried);
   }
   Terminal terminal(stdout);
   terminal.print_line(fmt::format("  Five nodes, {}, 50 clients as fast as they are answered; medians of {}", program,

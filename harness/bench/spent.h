@@ -1,6 +1,8 @@
 // What a piece of work costs, for benchmarks.
 #pragma once
 
+#include <sys/resource.h>
+
 #include <chrono>
 #include <ctime>
 
@@ -18,6 +20,16 @@ Spent spent_on(const Work& work) {
   work();
   return {std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count(),
           static_cast<double>(std::clock() - cpu) / CLOCKS_PER_SEC};
+}
+
+// Of all child processes that have ended so far, and of those that they had started.
+inline double processor_seconds_of_children() {
+  rusage used{};
+  ::getrusage(RUSAGE_CHILDREN, &used);
+  const auto seconds_in = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) / 1e6;
+  };
+  return seconds_in(used.ru_utime) + seconds_in(used.ru_stime);
 }
 
 }  // namespace harness

@@ -115,6 +115,12 @@ CarryOut add_bench(CLI::App& app) {
       ->check(CLI::Range(1, 100));
   maelstrom->add_option("--time-limit", f.time_limit, "length of each run (default 5s)")->type_name("TIME");
 
+  add("virtual-time", "how fast programs with timers of their own run under --sim, in four languages",
+      bench_virtual_time)
+      ->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")
+      ->type_name("COUNT")
+      ->check(CLI::Range(1, 100));
+
   add("reconcile", "histories a second that fuzz reconcile tries, for a program in each of four languages",
       bench_reconcile)
       ->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 3)")

@@ -19,6 +19,7 @@
 #include "harness/report/terminal.h"
 #include "harness/report/text.h"
 #include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/repeatable.h"
 #include "harness/search/fuzz/search_file.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
@@ -208,6 +209,9 @@ int fuzz_command(const FuzzFlags& flags) {
 
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
+  if (!settings.frame.program.empty() && !supervision_warning().empty()) {
+    terminal.print_line(wrap(supervision_warning(), 0));
+  }
   FuzzProgress progress(terminal);
   const CampaignState state =
       run_campaign(settings, *setup->system,

@@ -19,6 +19,7 @@
 #include "harness/lab/grader.h"
 #include "harness/lab/handout.h"
 #include "harness/report/terminal.h"
+#include "harness/search/fuzz/repeatable.h"
 #include "harness/session/run.h"
 #include "harness/session/store.h"
 
@@ -239,6 +240,7 @@ int check_work(LabFlags flags) {
   if (!exercise) return complain(kBadArguments, exercise.error());
   const Signals signals;
   Terminal terminal(stdout);
+  if (exercise->kind == "node" && !supervision_warning().empty()) print_text(terminal, supervision_warning());
   const auto grades =
       lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kCheckTime, this_harness()},
                  [&terminal](const Grade&, const StepGrade* step) {

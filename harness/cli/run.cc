@@ -78,17 +78,37 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 
 namespace {
 
-// Do the programs of a simulated run write the same once more? If not, says where they differ.
-bool repeats(const RunSettings& settings, const System& system, const RunResult& result, Terminal& terminal) {
-  if (result.said.empty() || Signals::interrupted()) return true;
-  constexpr std::chrono::seconds kShort{5};  // what programs do otherwise they mostly do at once
+// Plays the run again, and returns where its programs first write something else.
+std::string difference_when_repeated(const RunSettings& settings, const System& system,
+                                     const std::vector<maelstrom::Said>& said, checkers::Verdict verdict) {
+  if (said.empty() || Signals::interrupted()) return "";
+  constexpr std::chrono::seconds kShort{5};  // most programs that differ do so at once
   // A timer that is slower than the time to settle would not have helped in real time either.
   const Millis listen =
-      result.verdict == checkers::Verdict::kValid ? Millis(0) : settings.convergence_limit + std::chrono::seconds(1);
-  const std::string difference = first_difference(settings, system, result.said, kShort, listen);
-  if (difference.empty()) return true;
-  terminal.print_line("  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " + wrap(difference, 18));
-  return false;
+      verdict == checkers::Verdict::kValid ? Millis(0) : settings.convergence_limit + std::chrono::seconds(1);
+  return first_difference(settings, system, said, kShort, listen);
+}
+
+// Programs that cannot run on virtual time are run again in real time, if the settings allow that.
+tl::expected<RunResult, RunError> run_with_fallback(const RunSettings& settings, const System& system,
+                                                    Terminal& terminal, SteadyClock::time_point began) {
+  if (!settings.sim || !system.can(Capability::kStandardStreams)) return run(settings, system, terminal, began);
+  RunSettings in_real_time = settings;
+  in_real_time.sim = false;
+  const bool can_fall_back = !settings.schedule && validate(in_real_time, system);
+  const auto warn = [&terminal](const std::string& why) {
+    terminal.print_line("  " + terminal.paint(Colour::kYellow, "not repeatable") + "  " + wrap(why, 18));
+  };
+  if (const std::string warning = supervision_warning(); !warning.empty()) terminal.print_line(wrap(warning, 0));
+  auto result = run(settings, system, terminal, began, [&](const auto& said, checkers::Verdict verdict) {
+    const std::string difference = difference_when_repeated(settings, system, said, verdict);
+    if (!can_fall_back && !difference.empty()) warn(difference);
+    return can_fall_back ? difference : "";
+  });
+  if (result || !result.error().needs_real_time || !can_fall_back || Signals::interrupted()) return result;
+  warn(result.error().message);
+  terminal.print_line("\n  It runs again in real time, and that verdict counts.");
+  return run(in_real_time, system, terminal, SteadyClock::now());
 }
 
 }  // namespace
@@ -103,14 +123,7 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
   Signals signals;
   Terminal terminal(settings->json ? stderr : stdout);
   try {
-    auto result = run(*settings, **system, terminal, began);
-    if (result && !repeats(*settings, **system, *result, terminal)) {
-      settings->sim = false;  // a program with timers of its own is judged unfairly on virtual time
-      if (!settings->schedule && validate(*settings, **system)) {
-        terminal.print_line("\n  It runs again in real time, and that verdict counts.");
-        result = run(*settings, **system, terminal, SteadyClock::now());
-      }
-    }
+    auto result = run_with_fallback(*settings, **system, terminal, began);
     if (!result) return complain(result.error().exit_code, result.error().message);
     if (json != nullptr) *json = result->json;
     if (settings->json) {

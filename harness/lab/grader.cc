@@ -20,6 +20,7 @@
 #include "harness/lab/submission.h"
 #include "harness/search/fuzz/children.h"
 #include "harness/systems/program/replaced.h"
+#include "harness/vtime/supervisor.h"
 
 namespace harness::lab {
 
@@ -247,6 +248,9 @@ std::vector<std::string> sandbox_warnings() {
     warnings.emplace_back(
         "this machine has no Landlock (Linux 5.13): programs still write no files and open no sockets, but can look at "
         "each other in /proc, and at the records of their runs; read the submissions for that");
+  }
+  if (const std::string& why = vtime::why_unavailable(); !why.empty()) {
+    warnings.push_back(why + ": nodes that use timers, threads or random numbers of their own lose points");
   }
   if (!Cgroups().available()) {
     warnings.emplace_back(

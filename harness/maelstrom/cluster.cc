@@ -25,12 +25,12 @@ constexpr std::chrono::seconds kLongestStep{10};
 constexpr std::chrono::microseconds kWayToService{500};
 // A node that does not answer `topology` is taken to be ready after this time, unless the rules are strict.
 constexpr std::chrono::seconds kTopologyPatience{1};
-constexpr const char* kHarness = "c0";       // as a client: who initialises nodes
+constexpr const char* kHarness = "c0";       // the client that initialises nodes
 constexpr int kInitId = 1, kTopologyId = 2;  // its msg_ids
-constexpr size_t kMostRemembered = 100'000;  // lines: those in which two runs differ come early
+constexpr size_t kMostRemembered = 100'000;  // lines; runs that differ do so early
 constexpr size_t kMostRememberedBytes = 64u << 20;
 
-// A line travels as a message of the world.
+// Wraps a line in a packet that the world can carry.
 node::Packet packet_of(const std::string& from, const std::string& line) {
   return node::encode(from, {}, 0, node::Forward{false, {line}});
 }
@@ -41,13 +41,14 @@ bool is_client_name(const std::string& name) {
   return name.size() > 1 && name[0] == 'c' && name.find_first_not_of("0123456789", 1) == std::string::npos;
 }
 
-// The line of a message as it arrives: with the `id` that the network gives it.
-std::string with_id(std::string line, Value message, int64_t id) {
+// Adds the `id` that Maelstrom's network gives each message.
+std::string with_id(std::string line, const Value& message, int64_t id) {
   if (std::none_of(message.map().begin(), message.map().end(), [](const auto& field) { return field.first == "id"; })) {
     return line.insert(line.find('{') + 1, fmt::format("\"id\":{},", id));
   }
-  message.set("id", id);
-  return checkers::to_json(message);
+  Value changed = message;
+  changed.set("id", id);
+  return checkers::to_json(changed);
 }
 
 node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) {
@@ -56,7 +57,7 @@ node::Reply reply(node::ClientId client, uint64_t ticket, const Value& outcome) 
   return {client, ticket, std::move(resp)};
 }
 
-// Real time: what is due happens when the clock says so, and programs are heard meanwhile.
+// The loop for real time: runs each event when it is due, and reads the programs' output in between.
 class PacedLoop : public sim::SimLoop {
  public:
   PacedLoop(sim::World& world, Cluster& cluster)
@@ -69,7 +70,7 @@ class PacedLoop : public sim::SimLoop {
 
   bool advance(Instant end) override {
     const Instant now = clock();
-    // The start of many programs takes its time, and does no harm.
+    // Lateness while the programs start does no harm.
     if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(world_.next(), end));
     if (world_.advance(std::min(now, end))) return true;
     if (world_.now() >= end) return false;
@@ -84,7 +85,7 @@ class PacedLoop : public sim::SimLoop {
     const auto wait = std::clamp<node::Duration>(std::min(world_.next(), end) - clock(), node::Duration(0), kTick);
     const timespec time{0, static_cast<long>(wait.count())};
     if (::ppoll(streams.data(), streams.size(), &time, nullptr) <= 0) return true;
-    while (world_.advance(clock())) {  // what was due before
+    while (world_.advance(clock())) {  // first the events that were due during the wait
     }
     for (size_t i = 0; i < streams.size(); ++i) {
       const auto node = cluster_.running().find(nodes[i]);
@@ -107,6 +108,13 @@ Cluster::Cluster(Setup setup) : setup_(std::move(setup)) {
   services_.emplace("seq-kv", Service::Kind::kSequential);
   services_.emplace("lww-kv", Service::Kind::kLastWriteWins);
   services_.emplace("lin-tso", Service::Kind::kTimestamps);
+}
+
+bool Cluster::supervises() const { return setup_.virtual_time && vtime::why_unavailable().empty(); }
+
+uint64_t Cluster::seed_of_next_life(int number) {
+  constexpr uint64_t kPurpose = 0x6c696665;
+  return sim::draw(setup_.seed, {kPurpose, static_cast<uint64_t>(number), ++lives_[number]});
 }
 
 Service* Cluster::service(const std::string& name) {
@@ -169,9 +177,9 @@ void Node::pause(bool paused) {
   if (process_ != nullptr) process_->stop(paused);
 }
 
-Effects Node::step(Instant now, node::WallTime /*wall*/, node::Input&& input) {
+Effects Node::step(Instant now, node::WallTime wall, node::Input&& input) {
   Effects effects;
-  if (!cluster_.refusal().empty()) return effects;  // nobody waits for it any more
+  if (!cluster_.refusal().empty()) return effects;  // the run is ending
   if (std::holds_alternative<node::Start>(input)) {
     start(effects);
   } else if (const auto* request = std::get_if<node::ClientRequest>(&input)) {
@@ -185,19 +193,33 @@ Effects Node::step(Instant now, node::WallTime /*wall*/, node::Input&& input) {
     std::erase_if(asked_, [gone](const auto& each) { return each.second.client == gone->client; });
   }
   if (process_ == nullptr) return effects;
-  if (cluster_.setup().virtual_time && !process_->settle(lines_, kLongestStep)) {
-    cluster_.refuse(fmt::format(
-        "{} is still busy {} s after its last input. Does a loop of it never end? Virtual time waits until a "
-        "program rests: it should answer, return, and wait for the next line",
-        name(), kLongestStep.count()));
+  const std::string refusal = cluster_.setup().virtual_time ? run_until_rest(now, wall) : "";
+  if (refusal.empty()) {
+    take_lines(now, effects);
+  } else {
+    cluster_.refuse(fmt::format("{} {}. Virtual time passes only while a program waits: for input, a timer or a lock",
+                                name(), refusal));
     give_up(effects, cluster_.refusal());
-    return effects;
   }
-  take_lines(now, effects);
   return effects;
 }
 
-// What came first is why.
+std::string Node::run_until_rest(Instant now, node::WallTime wall) {
+  if (!cluster_.supervises()) {
+    if (process_->settle(lines_, kLongestStep)) return "";
+    return fmt::format("is still busy {} s after its last input", kLongestStep.count());
+  }
+  const auto rest = process_->run_until_rest({now, wall + now % node::WallTime(1)}, lines_);
+  own_alarm_ = rest.until;
+  return rest.refusal;
+}
+
+bool Node::is_hashed(Instant now, const node::Input& input) const {
+  return !std::holds_alternative<node::Alarm>(input) || !own_alarm_ ||
+         (!later_.empty() && later_.begin()->first <= now);
+}
+
+// Only the first reason is kept.
 void Node::give_up(Effects& effects, const std::string& why, int code) {
   if (std::exchange(given_up_, true)) return;
   std::string words = process_ == nullptr ? "" : process_->last_words();
@@ -218,9 +240,12 @@ Effects Node::collect(Instant now) {
 
 void Node::start(Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
-  // The same order of sets in every run of a Python program, and a seed for whoever wants one.
-  const std::vector<std::string> environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)};
-  auto process = LineProcess::start(command_, environment, log(), setup.memory_mb);
+  // Python orders its sets the same way in every run. SEED is for programs that seed their own random numbers.
+  LineProcess::Options options{.environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)},
+                               .log = log(),
+                               .memory_mb = setup.memory_mb};
+  if (cluster_.supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
+  auto process = LineProcess::start(command_, options);
   if (!process) {
     give_up(effects, process.error());
     return;
@@ -236,7 +261,7 @@ void Node::start(Effects& effects) {
   tell(kHarness, Map{{"type", "init"}, {"msg_id", kInitId}, {"node_id", name()}, {"node_ids", std::move(all)}});
 }
 
-// `topology` comes only after `init_ok`: a node with a thread for each message would take it before it has a name.
+// `topology` is sent only after `init_ok`: a node with a thread per message might handle it before it has a name.
 void Node::go_on_starting(const Value& body, Instant now, Effects& effects) {
   const bool of_init = stage_ == Stage::kInit;
   if (stage_ == Stage::kReady || body["in_reply_to"].integer() != (of_init ? kInitId : kTopologyId)) return;
@@ -304,7 +329,9 @@ void Node::due(Instant now) {
 
 void Node::take_lines(Instant now, Effects& effects) {
   for (const std::string& line : std::exchange(lines_, {})) route(line, now, effects);
-  if (!later_.empty()) effects.push_back(node::SetAlarm{later_.begin()->first});
+  const Instant alarm =
+      std::min(own_alarm_.value_or(Instant::max()), later_.empty() ? Instant::max() : later_.begin()->first);
+  if (alarm != Instant::max()) effects.push_back(node::SetAlarm{alarm});
   if (!process_->closed()) return;
   const LineProcess::Ending ending = process_->ending();
   give_up(effects, ending.how, ending.code);
@@ -361,7 +388,7 @@ std::string Node::flaw_of_envelope(const Value& message) const {
   return "";
 }
 
-// Any node may answer a client, as a leader does to whom the request was passed on.
+// Any node may answer a client, for example the leader to which the request was forwarded.
 void Node::answer(const std::string& dest, const Value& body, Effects& effects) {
   const Dialect& dialect = cluster_.setup().dialect;
   for (const auto& [number, node] : cluster_.running()) {
@@ -385,7 +412,7 @@ void Node::serve(const std::string& service, const Value& body, Instant now) {
     tell(service, std::move(answer));
   };
   if (service == "clock") {
-    if (body["type"].string() == "error") return;  // to the answer before: a node's "I do not know sleep_ok"
+    if (body["type"].string() == "error") return;  // the node does not know sleep_ok
     const auto time = std::chrono::duration_cast<node::Duration>(std::chrono::duration<double, std::milli>(
         body["ms"].is_double() ? body["ms"].number() : static_cast<double>(body["ms"].integer())));
     later_.emplace(now + time, [reply](Instant) { reply(Map{{"type", "sleep_ok"}}); });

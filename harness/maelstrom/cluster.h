@@ -1,13 +1,13 @@
-// Nodes that speak Maelstrom's protocol, lines of JSON on their standard streams, as inhabitants of a simulated world:
-// the world carries their messages, and its network is cut, slow or lossy as any other. On virtual time one input is
-// taken in after another, and the world waits until the program has nothing left to do. In real time the programs run
-// as they like, and the world follows the clock.
+// Nodes that speak Maelstrom's protocol, lines of JSON on their standard streams, in a simulated world. The world
+// carries their messages, so all its network faults apply. On virtual time a program gets one input at a time, and runs
+// until it has nothing left to do. In real time the programs run freely, and the world follows the clock.
 #pragma once
 
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,19 +44,23 @@ class Cluster {
   sim::Inhabitants inhabitants();
 
   const Setup& setup() const { return setup_; }
+  // Whether the programs' own clocks, threads and random numbers are virtual, too (harness/vtime/supervisor.h).
+  bool supervises() const;
+  // For the random numbers of a node that is started now.
+  uint64_t seed_of_next_life(int number);
   // Null: there is no such service.
   Service* service(const std::string& name);
   void came(int number, Node* node) { running_[number] = node; }
   void went(int number) { running_.erase(number); }
-  // By their numbers.
+  // The nodes that run, by their numbers.
   const std::map<int, Node*>& running() const { return running_; }
 
-  // Messages so far, each counted once when it was sent. Those to and from the service clock are neither of servers nor
-  // of clients: Maelstrom has no such service.
+  // Messages so far, each counted once when it was sent. Messages of the service clock count neither for servers nor
+  // for clients, because Maelstrom has no such service.
   uint64_t messages() const { return messages_; }
   uint64_t server_messages() const { return server_messages_; }
   uint64_t client_messages() const { return client_messages_; }
-  // Counts one, and returns its `id`.
+  // Counts a message, and returns its `id`.
   int64_t sent(const std::string& src, const std::string& dest);
   bool is_node(const std::string& name) const;
   // Each client numbers its requests from 1.
@@ -70,21 +74,22 @@ class Cluster {
   // Called with each line that a node writes ("send") or is handed ("receive").
   std::function<void(std::string_view type, std::string_view line)> on_message = [](auto, auto) {};
 
-  // On virtual time: what nodes have written, in order; of a long run its beginning.
+  // On virtual time: what the nodes have written, in order. Only the beginning of a long run is kept.
   const std::vector<Said>& said() const { return said_; }
   void hear(node::Instant now, const std::string& node, const std::string& line);
 
-  // Why the run cannot go on: virtual time waits until programs rest, and one does not. Empty: it can.
+  // Why a program cannot run on virtual time, which ends the run; empty if all can.
   const std::string& refusal() const { return refusal_; }
   void refuse(std::string why) { refusal_ = std::move(why); }
 
-  // Of a node that ended by itself or was given up: what it did wrong, and what it wrote to its standard error at last.
+  // For a node that ended or was given up: what it did wrong, and the last lines of its standard error.
   std::string& last_words(const std::string& node) { return last_words_[node]; }
 
  private:
   const Setup setup_;
   std::map<std::string, Service> services_;
   std::map<int, Node*> running_;
+  std::map<int, uint64_t> lives_;  // by node: how often it was started
   uint64_t messages_ = 0, server_messages_ = 0, client_messages_ = 0;
   std::map<std::string, int64_t> requests_;  // by client
   uint64_t malformed_ = 0;
@@ -102,21 +107,24 @@ class Node : public sim::Program {
   ~Node() override;
 
   node::Effects step(node::Instant now, node::WallTime wall, node::Input&& input) override;
+  bool is_hashed(node::Instant now, const node::Input& input) const override;
   void pause(bool paused) override;
   uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
-  // In real time: what follows from what the program has written since.
+  // In real time: reads what the program has written since the last call, and returns its effects.
   node::Effects collect(node::Instant now);
   const LineProcess* process() const { return process_.get(); }
   LineProcess* process() { return process_.get(); }
 
  private:
-  static constexpr int kOfNode = 254;  // exit code of one that cannot go on
+  static constexpr int kOfNode = 254;  // the exit code of a node that the harness gives up
   struct Asked {
     node::ClientId client = 0;
     uint64_t ticket = 0;
     std::string type;
   };
   void start(node::Effects& effects);
+  // Returns why the program cannot run on virtual time, or nothing.
+  std::string run_until_rest(node::Instant now, node::WallTime wall);
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
   void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);
   void due(node::Instant now);
@@ -141,7 +149,8 @@ class Node : public sim::Program {
   enum class Stage { kInit, kTopology, kReady } stage_ = Stage::kInit;  // which answer is awaited
   node::Instant topology_sent_{0};
   bool given_up_ = false;
-  std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // what services do
+  std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // answers of services
+  std::optional<node::Instant> own_alarm_;                                  // when a timer of the program is due
   uint64_t served_ = 0;
   uint64_t unseen_messages_ = 0;  // to services and clients
 };

@@ -14,7 +14,7 @@ using checkers::Value;
 
 namespace {
 
-// Go writes an empty slice as null, and Maelstrom takes it.
+// Go writes an empty slice as null, and Maelstrom accepts that.
 bool is_sequence(const Value& value) { return value.is_list() || value.is_null(); }
 bool is_whole(const Value& value) { return value.is_int(); }
 
@@ -42,7 +42,7 @@ bool is_map_of(const Value& value) {
 
 }  // namespace
 
-// What an answer carries.
+// The field that an answer must have.
 struct Dialect::Field {
   std::string_view name = {};            // empty: nothing
   bool (*fits)(const Value&) = nullptr;  // null: any value does
@@ -88,7 +88,7 @@ Dialect::Dialect(std::string_view workload, bool strict)
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
       stores_(workload != "retried-counter" && workload != "quorum-kv") {}
 
-// What a schedule has named otherwise stays a text.
+// A name that is no integer, as a hand-written schedule may have, stays text.
 Value Dialect::for_node(const Value& text, std::string_view prefix) const {
   if (!numbers_ || !text.string().starts_with(prefix)) return text;
   const auto number = node::parse_integer(text.string().substr(prefix.size()));
@@ -142,7 +142,7 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
     return Map{{"type", "ok"}, {"value", empty_list ? Value(checkers::List{}) : for_client(value)}};
   }
   constexpr int64_t kKeyDoesNotExist = 20;
-  // These say that nothing happened. After any other, a node's own included, it may have.
+  // These codes say that the operation did not happen. After any other code it may have.
   constexpr int64_t kDefinite[] = {1, 10, 11, 12, 14, kKeyDoesNotExist, 21, 22, 30};
   const int64_t code = body["code"].integer();
   if (code == kKeyDoesNotExist && asked == "read" && keyed_) return Map{{"type", "ok"}, {"value", Value()}};

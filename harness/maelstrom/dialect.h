@@ -1,4 +1,5 @@
-// Translates between what clients ask and hear (systems/program/json_script.h) and the bodies of Maelstrom's messages.
+// Translates between the clients' requests and replies (harness/systems/program/json_script.h) and the bodies of
+// Maelstrom's messages.
 #pragma once
 
 #include <string>
@@ -19,8 +20,8 @@ class Dialect {
   checkers::Value outcome_of(const checkers::Value& body, const std::string& asked) const;
   // What is wrong with the form of an answer; empty if nothing is, or if it is an error.
   std::string flaw_of(const checkers::Value& body, const std::string& asked) const;
-  bool has_topology() const { return broadcast_; }  // nodes are told who is whose neighbour
-  // Nodes may use lin-kv and the other stores. Not where replication itself is the task.
+  bool has_topology() const { return broadcast_; }  // whether nodes are told their neighbours
+  // Whether nodes may use lin-kv and the other stores. They may not where replication itself is the task.
   bool has_stores() const { return stores_; }
 
  private:

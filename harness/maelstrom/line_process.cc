@@ -1,6 +1,5 @@
 #include "harness/maelstrom/line_process.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
@@ -9,17 +8,13 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <csignal>
-#include <cstdlib>
 #include <utility>
 
 namespace harness::maelstrom {
 
 namespace {
-
-constexpr size_t kKeptOpen = 16;  // threads of each program: the files of a whole cluster must not use up ours
 
 Fd open_errors(const std::filesystem::path& log) {
   if (log.empty()) return Fd(::memfd_create("errors", MFD_CLOEXEC));
@@ -29,43 +24,33 @@ Fd open_errors(const std::filesystem::path& log) {
 constexpr std::string_view kNotExecuted =
     "It cannot be executed: a script names its interpreter in its first line, as #!/usr/bin/env python3 does.\n";
 
-using ProcText = std::array<char, 4096>;
-
-// A file of /proc that may have been kept open. Empty if its thread has ended.
-std::string_view read_again(const Fd& kept, const std::string& folder, const char* name, ProcText& buffer) {
-  const Fd opened = kept ? Fd() : open_to_read((folder + name).c_str());
-  const ssize_t got = ::pread(kept ? kept.get() : opened.get(), buffer.data(), buffer.size(), 0);
-  return {buffer.data(), static_cast<size_t>(std::max<ssize_t>(got, 0))};
+tl::expected<vtime::Supervisor::Started, std::string> start_program(const std::vector<std::string>& command,
+                                                                    const Subprocess::Options& options,
+                                                                    std::optional<uint64_t> supervisor_seed) {
+  if (supervisor_seed) return vtime::Supervisor::start(command, options, *supervisor_seed);
+  auto program = Subprocess::start(command, options);
+  if (!program) return tl::make_unexpected(program.error());
+  return vtime::Supervisor::Started{std::move(*program), nullptr};
 }
 
 }  // namespace
 
-struct LineProcess::Thread {
-  std::string folder;  // in /proc, with a slash at its end
-  bool first = false;  // of its process
-  // Kept open, since they are read for each message; none: there are too many, or the thread is not the first.
-  Fd status;
-  Fd children;
-  size_t child_count = 0;
-  long counted_at = -1;  // the thread's turns on a processor by then
-};
-
-LineProcess::LineProcess(Subprocess program, uint64_t memory_mb, Fd input, Fd output, Fd errors, off_t errors_begin)
-    : program_(std::move(program)),
+LineProcess::LineProcess(vtime::Supervisor::Started started, uint64_t memory_mb, Fd input, Fd output, Fd errors,
+                         off_t errors_begin)
+    : program_(std::move(started.program)),
+      supervisor_(std::move(started.supervisor)),
       memory_mb_(memory_mb),
       input_(std::move(input)),
       output_(std::move(output)),
       errors_(std::move(errors)),
-      errors_begin_(errors_begin),
-      adopted_(open_to_read(fmt::format("/proc/{0}/task/{0}/children", program_.keeper()).c_str())) {
+      errors_begin_(errors_begin) {
   ::fcntl(input_.get(), F_SETFL, O_NONBLOCK);
 }
 
 tl::expected<std::unique_ptr<LineProcess>, std::string> LineProcess::start(const std::vector<std::string>& command,
-                                                                           const std::vector<std::string>& environment,
-                                                                           const std::filesystem::path& log,
-                                                                           int memory_mb) {
-  const uint64_t limit = node_memory_mb(memory_mb);
+                                                                           const Options& options) {
+  const std::filesystem::path& log = options.log;
+  const uint64_t limit = node_memory_mb(options.memory_mb);
   auto input = open_pipe();
   if (!input) return tl::make_unexpected(input.error());
   auto output = open_pipe();
@@ -73,11 +58,13 @@ tl::expected<std::unique_ptr<LineProcess>, std::string> LineProcess::start(const
   Fd errors = open_errors(log);
   if (!errors) return errno_error(log.empty() ? "memory for its standard error" : log.string());
   const off_t errors_begin = ::lseek(errors.get(), 0, SEEK_END);
-  auto program = Subprocess::start(command, {.input = input->reader.get(),
-                                             .output = output->writer.get(),
-                                             .errors = errors.get(),
-                                             .environment = environment,
-                                             .memory_mb = limit});
+  auto program = start_program(command,
+                               {.input = input->reader.get(),
+                                .output = output->writer.get(),
+                                .errors = errors.get(),
+                                .environment = options.environment,
+                                .memory_mb = limit},
+                               options.supervisor_seed);
   if (!program) return tl::make_unexpected(program.error());
   return std::unique_ptr<LineProcess>(new LineProcess(std::move(*program), limit, std::move(input->writer),
                                                       std::move(output->reader), std::move(errors), errors_begin));
@@ -86,14 +73,16 @@ tl::expected<std::unique_ptr<LineProcess>, std::string> LineProcess::start(const
 LineProcess::~LineProcess() = default;
 
 LineProcess::Ending LineProcess::ending() {
+  const bool was_alive = supervisor_ != nullptr && supervisor_->is_alive();
+  supervisor_.reset();
   const Subprocess::End end = program_.kill();
   if (!program_.started()) (void)!::write(errors_.get(), kNotExecuted.data(), kNotExecuted.size());
   constexpr int kSignals = 128;
   if (flooded_) return {kSignals + SIGKILL, fmt::format("it wrote more than {} MiB without a pause", kMostOutputMb)};
   if (end.signal == 0) return {end.code, ""};
-  return {kSignals + end.signal, end.used_mb > 0 ? memory_limit_text(end.used_mb, memory_mb_)
-                                 : end.killed    ? "it closed its standard output"
-                                                 : fmt::format("it was ended by signal {}", end.signal)};
+  return {kSignals + end.signal, end.used_mb > 0           ? memory_limit_text(end.used_mb, memory_mb_)
+                                 : end.killed || was_alive ? "it closed its standard output"
+                                                           : fmt::format("it was ended by signal {}", end.signal)};
 }
 
 std::string LineProcess::last_words() const {
@@ -108,6 +97,7 @@ std::string LineProcess::last_words() const {
 }
 
 void LineProcess::stop(bool stopped) {
+  if (supervisor_ != nullptr) return;  // it runs only when it is told to
   if (!stopped) return program_.resume();
   (void)program_.pause();  // a process that does not stop still gets no input, and is not heard
 }
@@ -119,111 +109,59 @@ void LineProcess::write(std::string_view line) {
   if (unsent_.size() > kMany) flush();
 }
 
-void LineProcess::flush() {
+bool LineProcess::flush() {
+  const size_t before = unsent_.size();
   while (!unsent_.empty()) {
     const ssize_t sent = ::write(input_.get(), unsent_.data(), unsent_.size());
     if (sent < 0 && errno == EINTR) continue;
-    if (sent < 0 && errno != EAGAIN) unsent_.clear();  // it is gone, as its output will tell
-    if (sent <= 0) return;
+    if (sent < 0 && errno != EAGAIN) unsent_.clear();  // the program is gone, as its output will show
+    if (sent <= 0) break;
     unsent_.erase(0, static_cast<size_t>(sent));
   }
+  return unsent_.size() < before;
 }
 
-void LineProcess::read(std::vector<std::string>& lines) {
+bool LineProcess::read(std::vector<std::string>& lines) {
   if (lines.empty()) bytes_in_lines_ = 0;
-  for (size_t counted = lines.size(); output_.read(lines);) {
+  bool any = false;
+  for (size_t counted = lines.size(); !flooded_ && output_.read(lines); any = true) {
     for (; counted < lines.size(); ++counted) bytes_in_lines_ += sizeof(std::string) + lines[counted].size();
-    if (flooded_ || bytes_in_lines_ + output_.unfinished() <= kMostOutputMb << 20) continue;
-    flooded_ = true;
-    program_.kill();
+    flooded_ = bytes_in_lines_ + output_.unfinished() > kMostOutputMb << 20;
+    if (flooded_) program_.signal(SIGKILL);
   }
   if (flooded_) lines.clear();
+  return any;
 }
 
-void LineProcess::list_threads() {
-  threads_.clear();
-  const std::vector<pid_t> processes = program_.processes();
-  processes_ = processes.size();
-  for (const pid_t process : processes) {
-    const std::string folder = fmt::format("/proc/{}/task", process);
-    DIR* tasks = ::opendir(folder.c_str());
-    if (tasks == nullptr) continue;
-    const size_t first = threads_.size();
-    for (const dirent* task = ::readdir(tasks); task != nullptr; task = ::readdir(tasks)) {
-      if (task->d_name[0] == '.') continue;
-      Thread& thread = threads_.emplace_back();
-      thread.folder = fmt::format("{}/{}/", folder, task->d_name);
-      thread.first = threads_.size() == first + 1;
-      if (threads_.size() > kKeptOpen) continue;
-      thread.status = open_to_read((thread.folder + "status").c_str());
-      if (thread.first) thread.children = open_to_read((thread.folder + "children").c_str());
-    }
-    ::closedir(tasks);
-  }
-}
-
-// Each process is a child of one thread, or of the keeper. A thread that has not run has not forked.
-bool LineProcess::has_new_processes(const std::vector<long>& turns) {
-  ProcText buffer;
-  const auto count = [](std::string_view ids) { return static_cast<size_t>(std::count(ids.begin(), ids.end(), ' ')); };
-  size_t children = adopted_ ? count(read_again(adopted_, "", "", buffer)) : 0;
-  for (size_t i = 0; i < threads_.size(); ++i) {
-    Thread& thread = threads_[i];
-    if (std::exchange(thread.counted_at, turns[i]) != turns[i]) {
-      thread.child_count = count(read_again(thread.children, thread.folder, "children", buffer));
-    }
-    children += thread.child_count;
-  }
-  return children > processes_;
-}
-
-std::vector<long> LineProcess::turns() {
-  std::vector<long> all;
-  long there = 0;
-  for (const Thread& thread : threads_) {
-    ProcText buffer;
-    const std::string_view status = read_again(thread.status, thread.folder, "status", buffer);
-    if (status.empty()) {  // this thread has ended
-      there = 0;
-      break;
-    }
-    const auto field = [&status](std::string_view name) {
-      const size_t at = status.find(name);
-      return at == std::string_view::npos ? "?" : status.data() + at + name.size();
-    };
-    // A zombie rests, too: its parent need not ever wait for it.
-    if (const char state = *field("\nState:\t"); state != 'S' && state != 'Z') return {};
-    if (thread.first) there += std::strtol(field("\nThreads:\t"), nullptr, 10);
-    all.push_back(std::strtol(field("\nvoluntary_ctxt_switches:\t"), nullptr, 10) +
-                  std::strtol(field("\nnonvoluntary_ctxt_switches:\t"), nullptr, 10));
-  }
-  if (there == static_cast<long>(threads_.size()) && there > 0) return all;
-  list_threads();
-  return {};
+vtime::Supervisor::Rest LineProcess::run_until_rest(const vtime::Clocks& clocks, std::vector<std::string>& lines) {
+  if (supervisor_ == nullptr) return {};  // after ending()
+  flush();
+  return supervisor_->run(clocks, [&] {
+    const bool sent = flush();
+    return read(lines) || sent;
+  });
 }
 
 bool LineProcess::settle(std::vector<std::string>& lines, std::chrono::milliseconds limit) {
+  using Look = RestDetector::Look;
   const auto deadline = std::chrono::steady_clock::now() + limit;
   constexpr std::chrono::microseconds kSoon{50}, kLater{800};
   std::chrono::nanoseconds patience = kSoon;
-  std::vector<long> before;
+  if (!rest_detector_) rest_detector_.emplace(program_);
+  rest_detector_->forget_last_look();
   while (!closed()) {
     flush();
     const size_t known = lines.size();
     read(lines);
     int unread = 0;
     ::ioctl(input_.get(), FIONREAD, &unread);
-    std::vector<long> now;
-    if (lines.size() == known && unsent_.empty() && unread == 0) now = turns();
-    if (!now.empty() && now == before) return true;
-    if (!now.empty() && has_new_processes(now)) {  // between two looks: a later fork shows as a turn of its parent
-      list_threads();
-      now.clear();
-    }
-    before = std::move(now);
-    if (!before.empty()) continue;
+    const bool silent = lines.size() == known && unsent_.empty() && unread == 0;
+    const Look look = silent ? rest_detector_->look() : Look::kBusy;
+    if (look == Look::kRests) return true;
+    if (look == Look::kLookAgain) continue;
+    rest_detector_->forget_last_look();
     if (std::chrono::steady_clock::now() > deadline) return false;
-    // Wakes when it writes, and looks again soon if it does not: less and less soon, for it needs the processor itself.
+    // Output ends the wait at once. Otherwise the looks get rarer, because the program needs the processor itself.
     pollfd output{output_.fd(), POLLIN, 0};
     patience = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * patience, kLater);
     const timespec time{0, patience.count()};

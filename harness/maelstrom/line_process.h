@@ -1,4 +1,4 @@
-// A program that is spoken to in lines, on its standard input and output. What it writes to its standard error is kept.
+// A program that reads lines on its standard input and writes lines to its standard output. Its standard error is kept.
 #pragma once
 
 #include <sys/types.h>
@@ -6,6 +6,7 @@
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -13,68 +14,69 @@
 
 #include "harness/base/line_reader.h"
 #include "harness/base/subprocess.h"
+#include "harness/maelstrom/rest_detector.h"
+#include "harness/vtime/supervisor.h"
 
 namespace harness::maelstrom {
 
 class LineProcess {
  public:
-  // `environment`: "NAME=value", beside our own. `log`: a file to which its standard error is added; empty: it lasts as
-  // long as this object. `memory_mb`: as in LocalHosts::Options. The error says why it could not be started.
+  struct Options {
+    std::vector<std::string> environment = {};  // "NAME=value", beside that of the harness
+    std::filesystem::path log = {};             // its standard error is appended here; empty: it is kept in memory
+    int memory_mb = 0;                          // of all its processes; 0: the default
+    // If this is set, the program runs on virtual time, and only during run_until_rest().
+    std::optional<uint64_t> supervisor_seed = {};
+  };
+  // The error says why the program could not be started.
   static tl::expected<std::unique_ptr<LineProcess>, std::string> start(const std::vector<std::string>& command,
-                                                                       const std::vector<std::string>& environment,
-                                                                       const std::filesystem::path& log,
-                                                                       int memory_mb = 0);
-  ~LineProcess();  // kills it, and what it has started
+                                                                       const Options& options);
+  ~LineProcess();  // kills the program and its descendants
   LineProcess(const LineProcess&) = delete;
   LineProcess& operator=(const LineProcess&) = delete;
 
   // Never waits: what the program does not take yet is kept. Lines wait for flush(), unless they are many: a program
   // that is woken for several at once costs less.
   void write(std::string_view line);
-  // Adds the whole lines that are there by now. A program that lets `lines` grow beyond kMostOutputMb is ended.
+  bool flush();  // whether any bytes were sent
+  // Adds the whole lines that are there by now, and returns whether any bytes were read. A program that lets `lines`
+  // grow beyond kMostOutputMb is killed.
   static constexpr size_t kMostOutputMb = 64;
-  void read(std::vector<std::string>& lines);
+  bool read(std::vector<std::string>& lines);
   void stop(bool stopped);  // with all its descendants
 
-  // Waits until it has nothing left to do: it has read all that was written, and two looks in a row found every thread
-  // of it and of its descendants asleep, with no turn on a processor in between. Adds what it writes meanwhile. False:
-  // it is still busy.
+  // For a supervised program: runs it until all its threads wait, and adds what it writes.
+  vtime::Supervisor::Rest run_until_rest(const vtime::Clocks& clocks, std::vector<std::string>& lines);
+  // For any other: waits until it has read all input and rests (rest_detector.h), and adds what it writes. False if it
+  // is still busy at the limit.
   bool settle(std::vector<std::string>& lines, std::chrono::milliseconds limit);
 
   int output() const { return output_.fd(); }
-  void flush();
-  // It has closed its standard output: then it ends, or is ended.
-  bool closed() const { return output_.closed(); }
+  // Whether nothing more will come from its standard output. Then call ending(), which kills what is left of it.
+  bool closed() const { return flooded_ || output_.closed(); }
   struct Ending {
-    int code = 0;     // its exit code; where it had none, one as shells show it
+    int code = 0;     // its exit code; 128 plus the number of a signal that ended it
     std::string how;  // if it did not exit: "it was ended by signal 11"
   };
   Ending ending();
-  // The end of what it wrote to its standard error, some lines at most.
+  // The last lines of its standard error.
   std::string last_words() const;
 
  private:
-  LineProcess(Subprocess program, uint64_t memory_mb, Fd input, Fd output, Fd errors, off_t errors_begin);
-  // Of each thread how often it was on a processor; empty: one of them is there now, or wants to be, or is new.
-  std::vector<long> turns();
-  bool has_new_processes(const std::vector<long>& turns);
-  void list_threads();
-
-  struct Thread;
+  LineProcess(vtime::Supervisor::Started started, uint64_t memory_mb, Fd input, Fd output, Fd errors,
+              off_t errors_begin);
 
   Subprocess program_;
+  std::unique_ptr<vtime::Supervisor> supervisor_;  // null in real time; ends before program_
+  std::optional<RestDetector> rest_detector_;
   const uint64_t memory_mb_;
   const Fd input_;  // our ends of its standard streams
   LineReader output_;
-  const Fd errors_;  // a file; what it wrote there begins at errors_begin_
+  const Fd errors_;  // a file; what this program wrote there begins at errors_begin_
   const off_t errors_begin_;
   std::string unsent_;
   size_t bytes_in_lines_ = 0;  // that the caller has not taken yet
   bool flooded_ = false;
-  // When they were last listed:
-  size_t processes_ = 0;
-  std::vector<Thread> threads_;
-  const Fd adopted_;  // the file of /proc that lists the children of the program's keeper
 };
 
 }  // namespace harness::maelstrom

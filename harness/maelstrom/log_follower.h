@@ -28,7 +28,7 @@ class LogFollower {
  private:
   std::filesystem::path file_;
   std::ifstream in_;
-  std::string begun_;  // a line without its end so far
+  std::string begun_;  // a line whose end has not been written yet
 };
 
 }  // namespace harness::maelstrom

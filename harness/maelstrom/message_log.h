@@ -1,4 +1,4 @@
-// messages.jsonl of a run (docs/files.md): each message as a node wrote it, and as a node was handed it.
+// messages.jsonl of a run (docs/files.md): each message when a node sends it, and when a node receives it.
 #pragma once
 
 #include <chrono>
@@ -16,7 +16,7 @@ class MessageLog {
 
   // `type`: send or receive. `message`: a line of JSON.
   void add(std::chrono::nanoseconds time, std::string_view type, std::string_view message);
-  // Empty, or why the file lacks some.
+  // An error if messages could not be written; else empty.
   std::string flush();
 
  private:

@@ -11,7 +11,7 @@ namespace harness::maelstrom {
 namespace {
 
 constexpr size_t kColumnWidth = 170, kRowHeight = 14, kTopMargin = 40;
-// So many events after the last message that is drawn, those that are still on their way count as lost.
+// A message counts as lost if it has not arrived this many events after the last one that is drawn.
 constexpr size_t kMostPassedOver = 20'000;
 
 std::string as_xml(std::string_view text) {
@@ -39,7 +39,7 @@ size_t MessagePicture::line_of(const std::string& name) {
   return lines_.size() - 1;
 }
 
-// Of clients and services the harness tells only one end of a message. The other is drawn in the same row.
+// Only one end of a client's or a service's message is recorded. The other end is drawn in the same row.
 void MessagePicture::add(std::string_view type, std::string_view line) {
   const bool full = arrows_.size() >= kMostMessages;
   checkers::Value message;

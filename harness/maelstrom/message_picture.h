@@ -18,7 +18,7 @@ class MessagePicture {
 
   explicit MessagePicture(std::vector<std::string> nodes) : nodes_(nodes.size()), lines_(std::move(nodes)) {}
 
-  // As Cluster::on_message tells it.
+  // Takes the arguments of Cluster::on_message.
   void add(std::string_view type, std::string_view line);
   std::string svg() const;
 
@@ -35,7 +35,7 @@ class MessagePicture {
   std::vector<std::string> lines_;   // the nodes first
   std::map<int64_t, Arrow> arrows_;  // by the id of their message
   size_t rows_ = 0;
-  size_t passed_over_ = 0;  // events since the picture is full
+  size_t passed_over_ = 0;  // events that came after the picture was full
 };
 
 }  // namespace harness::maelstrom

@@ -1,5 +1,5 @@
-// Virtual time fires no timer that a program keeps by itself. A program that has one is judged unfairly there: what it
-// would have gossiped or tried again is never sent.
+// On a machine without a supervisor (harness/vtime/supervisor.h), virtual time does not fire a program's own timers.
+// Such a program would be judged unfairly, because its gossip and its retries are never sent. This file detects it.
 #pragma once
 
 #include <chrono>
@@ -9,8 +9,8 @@
 
 namespace harness::maelstrom {
 
-// Lets the nodes alone for at most `time` of real time, and returns the first line that one of them writes unasked.
-// Does not wait if every process that the harness has started has one thread, which waits for input or for a child.
+// Leaves the nodes alone for at most `time` of real time, and returns the first line that one of them writes. Does not
+// wait if the nodes are supervised, or if each of their processes has one thread that waits for input or for a child.
 std::optional<Said> written_unasked(Cluster& cluster, std::chrono::milliseconds time);
 
 }  // namespace harness::maelstrom

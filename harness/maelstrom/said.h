@@ -1,5 +1,5 @@
-// What the programs of a run on virtual time have written: two runs with the same settings write the same, unless a
-// program depends on something else than its messages.
+// A line that a program wrote on virtual time. Two runs with the same settings have the same lines if the program
+// repeats.
 #pragma once
 
 #include <chrono>

@@ -10,7 +10,7 @@ using checkers::Value;
 namespace {
 
 constexpr int kNoSuchKey = 20, kOtherValue = 22;
-constexpr size_t kMostLag = 31;  // writes, of the state that a sequential store shows
+constexpr size_t kMostLag = 31;  // writes by which the sequential store may lag behind
 
 Value error(int code, const std::string& text) { return Map{{"type", "error"}, {"code", code}, {"text", text}}; }
 
@@ -19,7 +19,7 @@ struct KvStep {
   const Value* written = nullptr;  // part of the request
 };
 
-// A read, write or cas of a key that holds `held`, or nothing. `may_create`: a cas knows create_if_not_exists.
+// Carries out a read, write or cas on a key that holds `held`. `may_create`: a cas honours create_if_not_exists.
 KvStep step_of(const Value& request, const Value* held, bool may_create) {
   const std::string& type = request["type"].string();
   if (type == "write") return {Map{{"type", "write_ok"}}, &request["value"]};

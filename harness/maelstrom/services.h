@@ -34,13 +34,13 @@ class Service {
 
   checkers::Value answer_in_order(const std::string& client, const checkers::Value& request, uint64_t draw);
   checkers::Value answer_by_a_replica(const checkers::Value& request, uint64_t draw);
-  // What the key held when so many writes had been made; null: nothing.
+  // The key's value after that many writes to the store; null if it had none.
   const checkers::Value* value_at(const std::string& key, size_t writes) const;
 
   const Kind kind_;
   size_t writes_ = 0;
-  std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;  // each since which write
-  std::map<std::string, size_t> seen_;                                             // by client: so many writes
+  std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;  // with the number of the write
+  std::map<std::string, size_t> seen_;  // by client: the writes that it has seen
   std::array<Replica, 2> replicas_;
 };
 

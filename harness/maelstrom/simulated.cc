@@ -22,7 +22,7 @@ sim::WorldSetup world_setup(const RunSettings& settings) {
                                                     : distribution == "exponential" ? Distribution::kExponential
                                                                                     : Distribution::kConstant};
   setup.first_number = settings.programs.first_node;
-  setup.audited = dynamo_of(settings.cluster).mend.empty();  // what students write is judged by what clients see
+  setup.audited = dynamo_of(settings.cluster).mend.empty();  // students' parts are judged by what clients see
   return setup;
 }
 
@@ -37,7 +37,7 @@ Simulated make_simulated(const RunSettings& settings, const System& system, cons
   if (settings.sim) setup.budget = programs ? sim::BudgetSetup::of_programs() : sim::BudgetSetup{};
   if (programs) {
     const ProgramSettings& rules = settings.programs;
-    setup.audited = false;  // those rules are of the built-in store
+    setup.audited = false;  // the audit's rules are for the built-in store
     made.cluster = std::make_unique<maelstrom::Cluster>(
         maelstrom::Cluster::Setup{.names = node_names(nodes, rules.first_node),
                                   .seed = settings.cluster.seed,

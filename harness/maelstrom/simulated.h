@@ -1,4 +1,4 @@
-// The world of a simulated run, and of one whose nodes speak on their standard streams, simulated or not.
+// Builds the world for a simulated run, and for programs that speak Maelstrom's protocol also in real time.
 #pragma once
 
 #include <filesystem>
@@ -11,7 +11,7 @@
 namespace harness {
 
 struct Simulated {
-  // In order of dependence: the world goes first, and its programs with it.
+  // The simulation is destroyed first, because its programs refer to the cluster.
   std::unique_ptr<maelstrom::Cluster> cluster;  // null: nodes are cores
   std::unique_ptr<sim::Simulation> simulation;
 };

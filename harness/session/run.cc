@@ -49,14 +49,14 @@ class Run {
   Run(const System& system, Terminal& terminal, Detail detail, SteadyClock::time_point began)
       : system_(system), terminal_(terminal), detail_(detail), began_(began), progress_(terminal, detail) {}
 
-  tl::expected<RunResult, RunError> execute(const RunSettings& asked);
+  tl::expected<RunResult, RunError> execute(const RunSettings& asked, const Objection& objection);
 
  private:
   Session::Status prepare(const RunSettings& asked);
   Phases::Watcher watcher();
   Session::Status start_nodes();
   checkers::Judgement judge(const checkers::History& history);
-  tl::expected<RunResult, RunError> conclude();
+  tl::expected<RunResult, RunError> conclude(const Objection& objection);
   std::string write_report(const checkers::History& history, const checkers::Judgement& judgement,
                            const std::vector<WitnessStory>& stories) const;
   RunFacts facts(const checkers::History& history) const;
@@ -80,16 +80,14 @@ class Run {
   std::optional<ProgramOutput> program_output_;
 };
 
-tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked) {
+tl::expected<RunResult, RunError> Run::execute(const RunSettings& asked, const Objection& objection) {
   if (auto done = prepare(asked); !done) return tl::unexpected(done.error());
   if (auto done = start_nodes(); !done) return tl::unexpected(done.error());
   if (auto done = session_->run_phases(); !done) return tl::unexpected(done.error());
   const bool stay = settings().keep_running && session_->is_complete();
   if (!stay) session_->stop_nodes();
-  auto result = conclude();
+  auto result = conclude(objection);
   if (stay) keep_running();
-  // A run that exceeded its budget is not repeated: in real time nothing would end it.
-  if (result && programs() && !session_->testbed().over_budget()) result->said = programs()->said();
   return result;
 }
 
@@ -154,12 +152,17 @@ checkers::Judgement Run::judge(const checkers::History& history) {
                          }});
 }
 
-tl::expected<RunResult, RunError> Run::conclude() {
+tl::expected<RunResult, RunError> Run::conclude(const Objection& objection) {
   if (program_output_) program_output_->print_new_logs();
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
   const std::string messages = program_output_ ? program_output_->finish() : "";  // stories read that file
   checkers::Judgement judgement = judge(*history);
+  // A run that exceeded its budget is not repeated: in real time nothing would end it.
+  if (objection && programs() && !session_->testbed().over_budget()) {
+    const std::string why = objection(programs()->said(), judgement.verdict);
+    if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});
+  }
   const std::vector<WitnessStory> stories =
       tell_witnesses(*history, judgement, directory_, session_->recorder().clock_zero().time_since_epoch());
   const std::string report = write_report(*history, judgement, stories);
@@ -262,8 +265,8 @@ void Run::keep_running() {
 }  // namespace
 
 tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
-                                      SteadyClock::time_point began) {
-  return Run(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began).execute(settings);
+                                      SteadyClock::time_point began, const Objection& objection) {
+  return Run(system, terminal, settings.verbose ? Detail::kFull : Detail::kBrief, began).execute(settings, objection);
 }
 
 }  // namespace harness

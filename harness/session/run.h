@@ -2,6 +2,7 @@
 // returns, no node, namespace or firewall rule is left, whatever happened.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -18,13 +19,16 @@ namespace harness {
 
 struct RunResult {
   checkers::Verdict verdict = checkers::Verdict::kUnknown;
-  std::string json;                   // what results.json holds
-  std::vector<maelstrom::Said> said;  // what Maelstrom's nodes wrote in a simulated run
+  std::string json;  // what results.json holds
 };
+
+// Asked before the verdict is shown, if the nodes are programs, with what they wrote on virtual time. An answer says
+// why the verdict does not count, and becomes an error that `needs_real_time`.
+using Objection = std::function<std::string(const std::vector<maelstrom::Said>&, checkers::Verdict)>;
 
 // The calling process must have one thread, and Signals must be installed. `settings` are validated and have a seed.
 // `began` is when this process started; the set-up time is measured from it.
 tl::expected<RunResult, RunError> run(const RunSettings& settings, const System& system, Terminal& terminal,
-                                      SteadyClock::time_point began);
+                                      SteadyClock::time_point began, const Objection& objection = nullptr);
 
 }  // namespace harness

@@ -105,7 +105,7 @@ Phases::Watcher Session::extend(Phases::Watcher watcher) {
 // If the testbed refuses the nodes, any other failure is a consequence of that.
 RunError Session::failure(std::string message) const {
   std::string refusal = testbed_->refusal();
-  if (!refusal.empty()) return {kBadArguments, std::move(refusal)};
+  if (!refusal.empty()) return {kBadArguments, std::move(refusal), true};
   return {kHarnessFailed, std::move(message)};
 }
 

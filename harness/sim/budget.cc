@@ -26,8 +26,8 @@ constexpr double kLateMessagesPerRequestAndNode = 4;
 constexpr double kBacklogEvents = 20, kBacklogEventsPerNode = 4, kBacklogLateMessages = 10;
 constexpr double kBacklogMessageBytes = 4 << 10, kProcessBytesPerRequest = 32 << 10;
 
-// From this depth on has_long_exchange() tells of an exchange. Over a slow network one without end gets no further in a
-// short run.
+// has_long_exchange() reports exchanges of at least this depth. On a slow network an endless exchange gets no deeper in
+// a short run.
 constexpr uint32_t kFollowedToItsEnd = 100;
 
 constexpr uint64_t kBytesPerEvent = 64 << 10;   // a large message counts as several events

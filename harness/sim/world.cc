@@ -380,9 +380,12 @@ void World::input(int node, Input input, uint64_t cause) {
 void World::step(int node, Input input, uint64_t cause) {
   Machine& m = machine(node);
   ++events_done_;
-  note(kKinds[input.index()], {static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
+  const Instant shown = m.clock.monotonic(now_);
+  if (m.core->is_hashed(shown, input)) {
+    note(kKinds[input.index()], {static_cast<uint64_t>(node), static_cast<uint64_t>(now_.count())});
+  }
   if (m.changes) m.changes->before(now_, input);
-  node::Effects effects = m.core->step(m.clock.monotonic(now_), m.clock.wall(now_), std::move(input));
+  node::Effects effects = m.core->step(shown, m.clock.wall(now_), std::move(input));
   if (m.changes) {
     m.changes->after(now_, effects);
     if (!m.changes->bytes().empty()) write_changes_(node, m.changes->bytes());

@@ -7,6 +7,7 @@ add_subdirectory(maelstrom)
 add_subdirectory(search/placement)
 add_subdirectory(search/reconcile)
 add_subdirectory(systems)
+add_subdirectory(vtime)
 
 add_executable(harness_test
   session/check_flags_test.cc

@@ -28,6 +28,8 @@ def c(name, *arguments):
     if getattr(ctypes.CDLL(None), name)(*arguments) < 0:
         raise OSError()
 
+# On virtual time getppid() returns an id that no process has.
+parent = int(open("/proc/self/stat").read().rpartition(")")[2].split()[1])
 WAYS = {
     "new-file": lambda: open("db", "w"),
     "old-file": lambda: open("handed-in.db", "r+"),
@@ -43,9 +45,9 @@ WAYS = {
     "socket": lambda: socket.socket(socket.AF_UNIX),
     "shared-memory": lambda: c("shmget", 0, 4096, 0o600),
     "watch": lambda: c("inotify_init"),
-    "signal": lambda: os.kill(os.getppid(), 0),
+    "signal": lambda: os.kill(parent, 0),
     "priority": lambda: os.nice(1),
-    "proc": lambda: open(f"/proc/{os.getppid()}/cmdline"),
+    "proc": lambda: open(f"/proc/{parent}/cmdline"),
 }
 found = []
 for name, way in WAYS.items():

@@ -12,7 +12,13 @@ import struct
 import sys
 
 UNSHARE = {"x86_64": 272, "aarch64": 97}[platform.machine()]
-FAILURES = {"namespaces": (UNSHARE, errno.EPERM), "landlock": (444, errno.ENOSYS)}
+PTRACE = {"x86_64": 101, "aarch64": 117}[platform.machine()]
+FAILURES = {
+    "namespaces": (UNSHARE, errno.EPERM),
+    "landlock": (444, errno.ENOSYS),
+    "ptrace": (PTRACE, errno.EPERM),
+    "pidfd_getfd": (438, errno.EPERM),  # as under Docker's default profile
+}
 LOAD_NUMBER, JUMP_IF_EQUAL, RETURN = 0x20, 0x15, 0x06
 FAIL, ALLOW = 0x0005_0000, 0x7FFF_0000
 PR_SET_SECCOMP, FILTER, PR_SET_NO_NEW_PRIVS = 22, 2, 38

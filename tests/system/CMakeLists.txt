@@ -19,8 +19,9 @@ add_executable(system_test
   ways_out_test.cc
   bad_input_test.cc
   databases_test.cc
+  virtual_time_test.cc
   maelstrom_test.cc)
-target_link_libraries(system_test PRIVATE harness_systems harness_hosts checkers GTest::gtest_main PkgConfig::hiredis
+target_link_libraries(system_test PRIVATE harness_vtime harness_systems harness_hosts checkers GTest::gtest_main PkgConfig::hiredis
   fmt::fmt nlohmann_json::nlohmann_json)
 # An example from docs/examples that must be compiled before it can run.
 add_executable(lin_kv ${CMAKE_SOURCE_DIR}/docs/examples/maelstrom/lin_kv.cc)
@@ -28,6 +29,7 @@ target_link_libraries(lin_kv PRIVATE nlohmann_json::nlohmann_json)
 target_compile_definitions(system_test PRIVATE
   LIN_KV="$<TARGET_FILE:lin_kv>"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples"
+  RESTRICTED="${CMAKE_SOURCE_DIR}/tests/lab/restricted.py"
   SCHEDULES="${CMAKE_SOURCE_DIR}/tests/schedules"
   STORED="${CMAKE_SOURCE_DIR}/tests/stored"
   HARNESS_PROGRAM="$<TARGET_FILE:harness>" NODE_PROGRAM="$<TARGET_FILE:dynamo-node>")

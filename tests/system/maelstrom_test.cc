@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/hosts/command.h"
+#include "harness/vtime/supervisor.h"
 #include "tests/system/program.h"
 
 namespace system_test {
@@ -101,8 +102,8 @@ TEST_P(Maelstrom, MessagesThatAreLostOrDoubledShowInTheirRecord) {
 }
 
 TEST_P(Maelstrom, AProgramThatDoesNotRepeatItselfRunsInRealTime) {
-  const Ended ended =
-      run(changed("unique_ids.py", "{self.name}-", "{__import__('uuid').uuid4()}-"), {"--workload", "unique-ids"});
+  const Ended ended = run(changed("unique_ids.py", "{self.name}-", "{open('/proc/sys/kernel/random/uuid').read(36)}-"),
+                          {"--workload", "unique-ids"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
   EXPECT_EQ(ended.output.find("not repeatable") != std::string::npos, GetParam()) << ended.output;
   EXPECT_NE(ended.output.find("simulated, in real time"), std::string::npos) << ended.output;
@@ -184,14 +185,15 @@ for message in map(json.loads, sys.stdin):
   EXPECT_NE(ended.output.find("INVALID   linearizable"), std::string::npos) << ended.output << ended.errors;
 }
 
-TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedInRealTime) {
+TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedFairly) {
   const std::string timed =
       changed("broadcast.py", R"(self.send("clock", {"type": "sleep", "ms": RETRY_MS}))",
               R"(__import__("threading").Timer(1.5, self.handle, ("clock", {"type": "sleep_ok"})).start())");
   const Ended ended =
       run(timed, {"--workload", "broadcast", "--nodes", "2", "--time-limit", "200ms", "--convergence-limit", "4s"});
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_EQ(ended.output.find("not repeatable") != std::string::npos, GetParam()) << ended.output;
+  const bool falls_back = GetParam() && !harness::vtime::why_unavailable().empty();
+  EXPECT_EQ(ended.output.find("not repeatable") != std::string::npos, falls_back) << ended.output;
 }
 
 INSTANTIATE_TEST_SUITE_P(Targets, Maelstrom, testing::Bool(),

@@ -62,7 +62,7 @@ func (n *node) handle(from string, b body) {
 				n.others = append(n.others, other)
 			}
 		}
-		n.send("clock", body{Type: "sleep", MS: gossipMS}) // under --sim this is the only timer
+		n.send("clock", body{Type: "sleep", MS: gossipMS})
 	case "add":
 		n.held[string(b.Element)] = true
 	case "read":

@@ -14,14 +14,15 @@ namespace harness {
 
 namespace {
 
-// A world comes and goes a thousand times a minute: what one leaves the next one takes, without asking the kernel.
+// A search makes a thousand worlds a minute. Each reuses the memory of the last, without asking the kernel.
 bool keep_memory() {
   constexpr int kMuch = 1 << 30;
   return mallopt(M_MMAP_THRESHOLD, kMuch) == 1 && mallopt(M_TRIM_THRESHOLD, kMuch) == 1;
 }
 
-// A program that is gone answers nobody. Cores do not end: what is reported of them are rules of our own, and clients'
-// troubles say more. Who is not answered, and that replicas differ, follows from what another checker names.
+// Orders failures by how well they explain a bug. A program's crash explains everything after it. For a core, `crashes`
+// only reports rules of the simulator, which say less than what clients saw. Unanswered clients and replicas that
+// differ are usually consequences of another failure.
 int distance_from_cause(const FailureClass& failure, bool programs) {
   if (failure.checker == "crashes") return programs ? 0 : 3;
   return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence" ? 2 : 1;

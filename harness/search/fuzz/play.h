@@ -30,7 +30,7 @@ struct FailureClass {
   std::string anomaly;
   friend auto operator<=>(const FailureClass&, const FailureClass&) = default;
 };
-// Adds those of a checker that said invalid: one for each anomaly, or "violation" where it named none.
+// Adds the classes of a checker that said invalid: one per anomaly, or "violation" if it named none.
 void add_classes(std::set<FailureClass>& classes, const std::string& checker,
                  const std::vector<std::string>& anomalies);
 std::string to_text(const FailureClass& failure);    // "cart: lost addition"
@@ -40,7 +40,7 @@ struct Played {
   std::vector<FailureClass> failures;  // each once, the most telling first; empty: none found
   checkers::Judgement judgement;
   checkers::History history;
-  nemesis::Schedule schedule;  // as executed: a run of it is the same run
+  nemesis::Schedule schedule;  // as executed; running it repeats this run
   uint64_t trace_hash = 0;
   uint64_t events = 0;                       // steps of nodes
   std::chrono::nanoseconds virtual_time{0};  // of the whole run
@@ -51,14 +51,14 @@ struct Played {
 struct PlayOptions {
   std::string only = {};                 // judge by this checker alone; empty: by all that fit
   std::filesystem::path directory = {};  // keep the history there, and the logs of programs; empty: nowhere
-  // Asked after each event, where nodes are programs, with what they have written so far: true ends the play.
+  // If the nodes are programs: called after each event with what they have written so far. True ends the play.
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
-  // Called when the play is over or was ended, where nodes are programs. They still run.
+  // If the nodes are programs: called at the end of the play, while they still run.
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
 };
 
-// `settings` are valid and simulated. A run that passes its budget has failed, and is judged as far as it came. The
-// error is the harness's own, or that the run was ended early, or that a program has no place on virtual time.
+// `settings` are valid and simulated. A run that passes its budget has failed, and is judged as far as it came. An
+// error means that the harness failed, the run was ended early, or a program cannot run on virtual time.
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
                                        const PlayOptions& options = {});
 

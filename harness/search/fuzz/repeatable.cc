@@ -8,6 +8,7 @@
 #include "harness/maelstrom/own_timers.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/play.h"
+#include "harness/vtime/supervisor.h"
 
 namespace harness {
 
@@ -29,6 +30,12 @@ std::string excerpt(const std::string& line, const std::string& other) {
 double seconds(const Said& said) { return std::chrono::duration<double>(said.at).count(); }
 
 }  // namespace
+
+std::string supervision_warning() {
+  const std::string& why = vtime::why_unavailable();
+  if (why.empty()) return "";
+  return "A program's own timers, threads and random numbers cannot run on virtual time here: " + why + ".";
+}
 
 std::string difference_between(const Said* first, const Said* again) {
   if (first == nullptr && again == nullptr) return "";

@@ -1,5 +1,5 @@
-// A node's core is a function of its inputs. A program of somebody else's may look at a clock, at random numbers or at
-// the order of its threads: then the same run is another one the next time, and what is found in it cannot be replayed.
+// Checks that a run of programs repeats. A program may read what the simulation does not control, such as a file that
+// changes. Then the next run differs, and a failure cannot be replayed or shrunk.
 #pragma once
 
 #include <chrono>
@@ -12,19 +12,22 @@
 
 namespace harness {
 
-// Plays a run once more, for `most` of real time at most. `said`: what its programs wrote the first time. In words the
-// first message that is another one now; empty: none was. `listen`: for so long after it, a message that a program
-// writes by a timer of its own is a difference, too (maelstrom/own_timers.h).
+// Plays a run once more, for at most `most` of real time, and compares what its programs write with `said`. Describes
+// the first message that differs; empty if none does. Without a supervisor, the programs are then left alone for
+// `listen`, and a message from a timer of their own is a difference, too (harness/maelstrom/own_timers.h).
 std::string first_difference(const RunSettings& settings, const System& system,
                              const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most,
                              std::chrono::milliseconds listen = {});
 
-// What its author can do about it.
+// For the author of a program that does not repeat.
 inline constexpr const char* kHowToRepeat =
-    "A program does the same again if it uses no clock, no random numbers and no threads of its own. To wait, it asks "
-    "the service clock to sleep; for random numbers, the variable SEED holds a seed";
+    "On virtual time a program repeats unless it reads what changes on the real machine, such as files or "
+    "/proc/uptime (docs/maelstrom.md)";
 
-// The same of two messages; null: nothing more was written.
+// A sentence if this machine cannot put a program's own timers on virtual time; else empty.
+std::string supervision_warning();
+
+// Describes how two messages differ; null means that nothing more was written.
 std::string difference_between(const maelstrom::Said* first, const maelstrom::Said* again);
 
 }  // namespace harness

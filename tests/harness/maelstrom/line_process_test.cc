@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 
 std::unique_ptr<LineProcess> python(const std::string& program) {
-  auto started = LineProcess::start({"/usr/bin/env", "python3", "-u", "-c", program}, {}, "/dev/null");
+  auto started = LineProcess::start({"/usr/bin/env", "python3", "-u", "-c", program}, {});
   EXPECT_TRUE(started) << started.error();
   return std::move(*started);
 }
@@ -58,7 +58,7 @@ for line in sys.stdin:
 TEST(LineProcess, IsWaitedForBehindAWrapperScript) {
   const std::string program = "import sys\nfor line in sys.stdin: sum(range(100_000)); sys.stdout.write(line)";
   for (const char* script : {"python3 -u -c \"$0\"; exit", "setsid --fork python3 -u -c \"$0\""}) {
-    const auto process = LineProcess::start({"/bin/sh", "-c", script, program}, {}, "/dev/null");
+    const auto process = LineProcess::start({"/bin/sh", "-c", script, program}, {});
     expect_answers(**process, 20);
   }
 }
@@ -76,7 +76,7 @@ for line in sys.stdin:
 }
 
 TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
-  const auto process = LineProcess::start({"/bin/sh", "-c", "setsid cat; exit"}, {}, "/dev/null").value();
+  const auto process = LineProcess::start({"/bin/sh", "-c", "setsid cat; exit"}, {}).value();
   expect_answers(*process, 1);
   process->stop(true);
   process->write("later");
@@ -90,7 +90,7 @@ TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
 
 TEST(LineProcess, IsEndedWhenItWritesWithoutEnd) {
   for (const char* flood : {"yes", "cat /dev/zero"}) {
-    const auto process = LineProcess::start({"/bin/sh", "-c", flood}, {}, "/dev/null").value();
+    const auto process = LineProcess::start({"/bin/sh", "-c", flood}, {}).value();
     std::vector<std::string> lines;
     EXPECT_TRUE(process->settle(lines, 60s));
     EXPECT_TRUE(process->closed() && lines.empty());
@@ -100,7 +100,7 @@ TEST(LineProcess, IsEndedWhenItWritesWithoutEnd) {
 
 TEST(LineProcess, IsEndedWhenItPassesItsLimitOfMemory) {
   const auto process =
-      LineProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {}, "/dev/null", 20).value();
+      LineProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {.memory_mb = 20}).value();
   pollfd closed{process->output(), POLLIN, 0};
   ASSERT_EQ(poll(&closed, 1, 60'000), 1);
   const std::string how = process->ending().how;

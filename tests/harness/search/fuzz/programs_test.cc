@@ -86,10 +86,10 @@ TEST_F(Programs, ACounterThatDoesNotKnowARetriedRequestIsFoundAndMadeSmall) {
   expect_found_and_small(settings);
 }
 
-TEST_F(Programs, OneThatLooksAtAClockIsToldWhereItDiffersAndIsNotShrunk) {
+TEST_F(Programs, OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk) {
   const std::string once = forgetful();
-  const std::string stamped =
-      changed(once, "{\"type\": \"gossip\",", "{\"type\": \"gossip\", \"at\": __import__(\"time\").time(),");
+  const std::string stamped = changed(once, "{\"type\": \"gossip\",",
+                                      "{\"type\": \"gossip\", \"at\": open(\"/proc/sys/kernel/random/uuid\").read(),");
   CampaignSettings settings = search("broadcast", stamped, 50);
   settings.first_only = true;
   const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);

@@ -1,0 +1,22 @@
+# The supervisor that runs unmodified programs on virtual time (supervisor.h).
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
+  add_library(harness_vtime STATIC unavailable.cc)
+  target_link_libraries(harness_vtime PUBLIC harness_base)
+  return()
+endif()
+
+# The vDSO runs inside other programs, so it gets none of the project's flags and libraries.
+add_custom_command(
+  OUTPUT vdso_image.inc
+  COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -fPIC -fno-exceptions -fno-stack-protector -fno-asynchronous-unwind-tables
+          -I${PROJECT_SOURCE_DIR} -shared -nostdlib -s -fuse-ld=bfd -Wl,--hash-style=both,--no-undefined,--build-id=none
+          -Wl,-T,${CMAKE_CURRENT_SOURCE_DIR}/vdso.lds -o vdso.so ${CMAKE_CURRENT_SOURCE_DIR}/vdso.cc
+  COMMAND ${CMAKE_COMMAND} -D INPUT=vdso.so -D OUTPUT=vdso_image.inc -P ${CMAKE_CURRENT_SOURCE_DIR}/list_bytes.cmake
+  DEPENDS vdso.cc vdso.lds clock_page.h list_bytes.cmake
+  VERBATIM)
+
+pkg_check_modules(libseccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5.4)
+add_library(harness_vtime STATIC calls.cc descriptor_calls.cc injection.cc launch.cc process_calls.cc scheduler.cc
+  supervisor.cc thread_state.cc time_calls.cc timers.cc tracee.cc watchdog.cc vdso_image.inc)
+target_include_directories(harness_vtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+target_link_libraries(harness_vtime PUBLIC harness_base PRIVATE PkgConfig::libseccomp)

@@ -1,0 +1,22 @@
+// The memory that a supervised process shares with the harness. The vDSO (vdso.cc) reads the time from it.
+#pragma once
+
+#include <cstdint>
+
+namespace harness::vtime {
+
+struct ClockPage {
+  // Every reading of a clock takes this many nanoseconds, so a loop that waits for a time comes to its end.
+  static constexpr int64_t kReadingTime = 1'000;
+  // After this many readings without a stop, the vDSO calls sched_yield(), so that other threads get their turn.
+  static constexpr uint64_t kReadingsPerYield = 256;
+
+  int64_t monotonic;    // nanoseconds, when the thread was resumed
+  int64_t wall_offset;  // the wall clock minus the monotonic clock
+  uint64_t readings;    // since the thread was resumed; the only field that the process writes
+};
+
+// CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM and CLOCK_TAI. All other clocks show the monotonic time.
+constexpr bool is_wall_clock(int clock) { return clock == 0 || clock == 5 || clock == 8 || clock == 11; }
+
+}  // namespace harness::vtime

@@ -1,0 +1,185 @@
+// Calls that wait for descriptors. The descriptors stay in the kernel: the supervisor borrows them to see whether they
+// are ready, and passes a call on only when it will not wait.
+#include <fcntl.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysmacros.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "harness/vtime/calls.h"
+
+namespace harness::vtime {
+namespace {
+
+constexpr size_t kMostPolled = 1 << 16;
+
+// A thread whose descriptors are always ready must not keep the others from running: V8 wakes its own event loop again
+// and again until its collector's threads are done.
+Outcome pass_ready(const Call& call, Wait wait) {
+  constexpr unsigned kReadyCallsPerTurn = 32;
+  call.thread.vain_calls = 0;
+  return ++call.thread.ready_calls % kReadyCallsPerTurn == 0 ? call.park(std::move(wait)) : Outcome::kPassed;
+}
+
+Outcome pass_or_park(const Call& call, Wait wait) {
+  wait.what = Wait::For::kDescriptors;
+  return wait.has_ready_descriptor() ? pass_ready(call, std::move(wait)) : call.park(std::move(wait));
+}
+
+Nanos after_milliseconds(const Call& call, int time) {
+  return time < 0 ? kNever : call.after(std::chrono::milliseconds(time));
+}
+
+std::optional<uint64_t> signal_set_at(const Call& call, Address set) {
+  return set == 0 ? std::nullopt : std::optional(call.tracee.get<uint64_t>(set));
+}
+
+// ---- read, recv, accept
+
+bool is_random_device(const struct stat& file) {
+  return S_ISCHR(file.st_mode) && (file.st_rdev == makedev(1, 8) || file.st_rdev == makedev(1, 9));
+}
+
+Outcome on_read(const Call& call) {
+  const Tracee& tracee = call.tracee;
+  Wait wait{.what = Wait::For::kDescriptors};
+  if (!wait.add_descriptor(call.process, tracee.int_argument(0), POLLIN)) return Outcome::kPassed;
+  const int descriptor = wait.borrowed.front().get();
+  if (wait.has_ready_descriptor()) {
+    struct stat file {};
+    ::fstat(descriptor, &file);
+    if (tracee.call() == SYS_read && is_random_device(file)) {
+      return call.answer(call.scheduler.fill_randomly(tracee, tracee.argument(1), tracee.argument(2)));
+    }
+    // How many files a runtime reads differs from machine to machine, so these reads leave no trace in the schedule.
+    return S_ISREG(file.st_mode) ? Outcome::kPassed : pass_ready(call, std::move(wait));
+  }
+  const int mode = ::fcntl(descriptor, F_GETFL);
+  if ((mode & O_ACCMODE) == O_WRONLY || (tracee.call() == SYS_read && tracee.argument(2) == 0)) return Outcome::kPassed;
+  const int flags = tracee.call() == SYS_recvfrom  ? tracee.int_argument(3)
+                    : tracee.call() == SYS_recvmsg ? tracee.int_argument(2)
+                                                   : 0;
+  if ((mode & O_NONBLOCK) != 0 || (flags & MSG_DONTWAIT) != 0) return call.answer_in_vain(-EAGAIN);
+  return call.park(std::move(wait));
+}
+
+// A server outside the program answers in real time.
+Outcome on_connect(const Call& call) {
+  const auto family = call.tracee.get<sa_family_t>(call.tracee.argument(1));
+  return family == AF_INET || family == AF_INET6 ? Outcome::kUnsupported : Outcome::kPassed;
+}
+
+// ---- epoll
+
+Outcome on_epoll_wait(const Call& call) {
+  const Tracee& tracee = call.tracee;
+  Wait wait{.until = tracee.call() == SYS_epoll_pwait2 ? call.after_timespec(tracee.argument(3))
+                                                       : after_milliseconds(call, tracee.int_argument(3)),
+            .on_timeout = [](Tracee& late) { late.answer(0); }};
+  if (tracee.call() != SYS_epoll_wait) wait.blocked_signals = signal_set_at(call, tracee.argument(4));
+  if (!wait.add_descriptor(call.process, tracee.int_argument(0), POLLIN)) return Outcome::kPassed;
+  return pass_or_park(call, std::move(wait));
+}
+
+// ---- poll
+
+std::vector<pollfd> polled_by(const Tracee& tracee) {
+  std::vector<pollfd> entries(std::min<size_t>(tracee.argument(1), kMostPolled));
+  tracee.read(tracee.argument(0), entries.data(), entries.size() * sizeof(pollfd));
+  return entries;
+}
+
+void time_poll_out(Tracee& tracee) {
+  std::vector<pollfd> entries = polled_by(tracee);
+  for (pollfd& entry : entries) entry.revents = 0;
+  tracee.write(tracee.argument(0), entries.data(), entries.size() * sizeof(pollfd));
+  tracee.answer(0);
+}
+
+Outcome on_poll(const Call& call) {
+  const Tracee& tracee = call.tracee;
+  Wait wait{.on_timeout = time_poll_out};
+  if (tracee.call() == SYS_poll) {
+    wait.until = after_milliseconds(call, tracee.int_argument(2));
+  } else {
+    wait.time_left = tracee.argument(2);
+    wait.until = call.after_timespec(wait.time_left);
+    wait.blocked_signals = signal_set_at(call, tracee.argument(3));
+  }
+  for (const pollfd& entry : polled_by(tracee)) {
+    if (entry.fd >= 0 && !wait.add_descriptor(call.process, entry.fd, entry.events)) return Outcome::kPassed;
+  }
+  return pass_or_park(call, std::move(wait));
+}
+
+// ---- select
+
+constexpr short kEventsOfSets[] = {POLLIN, POLLOUT, POLLPRI};  // of its arguments 1, 2 and 3
+
+size_t selected_count(const Tracee& tracee) {
+  return std::min(static_cast<size_t>(std::max(0, tracee.int_argument(0))), kMostPolled);
+}
+
+std::vector<uint64_t> empty_set(const Tracee& tracee) {
+  return std::vector<uint64_t>((selected_count(tracee) + 63) / 64);
+}
+
+void time_select_out(Tracee& tracee) {
+  const std::vector<uint64_t> none = empty_set(tracee);
+  for (const int set : {1, 2, 3}) {
+    if (tracee.argument(set) != 0) tracee.write(tracee.argument(set), none.data(), none.size() * sizeof(uint64_t));
+  }
+  tracee.answer(0);
+}
+
+Outcome on_select(const Call& call) {
+  const Tracee& tracee = call.tracee;
+  Wait wait{.on_timeout = time_select_out,
+            .time_left = tracee.argument(4),
+            .time_left_in_microseconds = tracee.call() == SYS_select};
+  if (wait.time_left != 0) {
+    auto time = tracee.get<timespec>(wait.time_left);
+    if (wait.time_left_in_microseconds) time.tv_nsec = std::clamp(time.tv_nsec, 0L, 1'000'000L) * 1000;
+    wait.until = call.after(to_nanos(time));
+  }
+  if (tracee.call() == SYS_pselect6 && tracee.argument(5) != 0) {
+    wait.blocked_signals = signal_set_at(call, tracee.get<Address>(tracee.argument(5)));
+  }
+  for (const int set : {1, 2, 3}) {
+    if (tracee.argument(set) == 0) continue;
+    std::vector<uint64_t> bits = empty_set(tracee);
+    tracee.read(tracee.argument(set), bits.data(), bits.size() * sizeof(uint64_t));
+    for (size_t number = 0; number < selected_count(tracee); ++number) {
+      if ((bits[number / 64] >> number % 64 & 1) == 0) continue;
+      if (!wait.add_descriptor(call.process, static_cast<int>(number), kEventsOfSets[set - 1])) return Outcome::kPassed;
+    }
+  }
+  return pass_or_park(call, std::move(wait));
+}
+
+constexpr Handler kDescriptorHandlers[] = {
+    {SYS_read, on_read},
+    {SYS_readv, on_read},
+    {SYS_recvfrom, on_read},
+    {SYS_recvmsg, on_read},
+    {SYS_accept, on_read},
+    {SYS_accept4, on_read},
+    {SYS_connect, on_connect},
+    {SYS_epoll_wait, on_epoll_wait},
+    {SYS_epoll_pwait, on_epoll_wait},
+    {SYS_epoll_pwait2, on_epoll_wait},
+    {SYS_poll, on_poll},
+    {SYS_ppoll, on_poll},
+    {SYS_select, on_select},
+    {SYS_pselect6, on_select},
+};
+
+}  // namespace
+
+std::span<const Handler> descriptor_handlers() { return kDescriptorHandlers; }
+
+}  // namespace harness::vtime

@@ -1,0 +1,46 @@
+// Gives a process that has just called exec the vDSO of vdso.cc in place of the kernel's. Runtimes find the vDSO
+// through the auxiliary vector, so this reaches statically linked programs, too.
+#pragma once
+
+#include <initializer_list>
+#include <memory>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "harness/base/system_calls.h"
+#include "harness/vtime/clock_page.h"
+#include "harness/vtime/tracee.h"
+
+namespace harness::vtime {
+
+// The process has the image of the vDSO open under this number until its next exec, so that it can preload it.
+inline constexpr int kImageDescriptor = 253;
+
+// A copy of a descriptor of the process that `pidfd` names; none if that fails.
+Fd borrow_descriptor(const Fd& pidfd, int descriptor);
+
+// Makes system calls in a tracee that is stopped at PTRACE_EVENT_EXEC. When this object ends, the tracee is ready to
+// be resumed at the first instruction of its program.
+class Injection {
+ public:
+  explicit Injection(Tracee& tracee);
+  ~Injection();
+  Injection(const Injection&) = delete;
+  Injection& operator=(const Injection&) = delete;
+
+  // Returns a value, or a negative errno. No seccomp filter may stop the tracee at this call.
+  long call(long number, std::initializer_list<uint64_t> arguments);
+  // The address of a value in the auxiliary vector; 0 if it has no entry of this type.
+  Address auxiliary_value(uint64_t type) const;
+  // Returns the harness' view of the page from which the process and its later forks read the time.
+  tl::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd);
+
+ private:
+  Tracee& tracee_;
+  bool alive_;
+  user_regs_struct start_;
+  long first_instructions_ = 0;
+  uint64_t blocked_signals_ = 0;
+};
+
+}  // namespace harness::vtime

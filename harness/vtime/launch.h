@@ -1,0 +1,23 @@
+// Starts a program as a tracee of the calling thread, with a seccomp filter that stops it at the calls of calls.h.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/base/subprocess.h"
+
+namespace harness::vtime {
+
+struct Launched {
+  Subprocess program;
+  pid_t id;  // stopped before it executes the program
+};
+tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options);
+
+// "futex" for SYS_futex.
+std::string name_of_call(long number);
+
+}  // namespace harness::vtime

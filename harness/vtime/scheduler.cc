@@ -1,0 +1,266 @@
+#include "harness/vtime/scheduler.h"
+
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "harness/vtime/injection.h"
+#include "harness/vtime/thread_state.h"
+
+namespace harness::vtime {
+namespace {
+
+// While threads keep each other busy, those that wait are looked at once in so many turns.
+constexpr uint64_t kTurnsPerLook = 16;
+
+// A thread that polls in a loop would keep time from passing. So its calls take longer and longer, up to 1 ms each.
+Nanos penalty_for(int vain_calls) {
+  constexpr int kFree = 64, kMostMicroseconds = 1000;
+  return std::chrono::microseconds(std::clamp(vain_calls - kFree, 0, kMostMicroseconds));
+}
+
+bool any_ready(std::vector<pollfd>& descriptors) {
+  return !descriptors.empty() && TEMP_FAILURE_RETRY(::poll(descriptors.data(), descriptors.size(), 0)) > 0;
+}
+
+}  // namespace
+
+bool Wait::add_descriptor(const Process& process, int descriptor, short events) {
+  Fd copy = borrow_descriptor(process.pidfd, descriptor);
+  if (!copy) return false;
+  descriptors.push_back({copy.get(), events, 0});
+  borrowed.push_back(std::move(copy));
+  return true;
+}
+
+bool Wait::has_ready_descriptor() { return any_ready(descriptors); }
+
+Scheduler::Scheduler(uint64_t seed)
+    : random_(seed), next_shown_id_(static_cast<pid_t>(kFirstShownId + random_.below(kFirstShownId / 2))) {}
+
+Nanos Scheduler::read_clock(int clock) {
+  now += Nanos(ClockPage::kReadingTime);
+  return is_wall_clock(clock) ? now + wall_offset : now;
+}
+
+long Scheduler::fill_randomly(const Tracee& tracee, Address to, size_t size) {
+  constexpr size_t kMost = 32 << 20;  // as the kernel's limit used to be
+  size = std::min(size, kMost);
+  std::vector<uint64_t> numbers((size + sizeof(uint64_t) - 1) / sizeof(uint64_t));
+  for (uint64_t& number : numbers) number = random_.next();
+  return tracee.write(to, numbers.data(), size) ? static_cast<long>(size) : -EFAULT;
+}
+
+// ---- Processes and threads
+
+Process& Scheduler::add_process(pid_t id, const Process* parent) {
+  return processes_.emplace_back(Process{.id = id,
+                                         .shown_id = next_shown_id_++,
+                                         .parent = parent == nullptr ? 0 : parent->id,
+                                         .pidfd = Fd(static_cast<int>(::syscall(SYS_pidfd_open, id, 0))),
+                                         .clock = parent == nullptr ? nullptr : parent->clock});
+}
+
+void Scheduler::add_thread(pid_t id, Process& process) {
+  requeue(threads_.emplace_back(Thread{.tracee = Tracee(id), .process = &process}));
+}
+
+void Scheduler::remove_thread(Thread& thread) {
+  std::erase(ready_, &thread);
+  std::erase(waiting_, &thread);
+  threads_.remove_if([&thread](const Thread& each) { return &each == &thread; });
+}
+
+void Scheduler::reap(Process& process) {
+  for (auto next_one = threads_.begin(); next_one != threads_.end();) {
+    Thread& thread = *next_one++;
+    if (thread.process != &process) continue;
+    if (thread.tracee.id() != process.id) thread.tracee.await_end();
+    remove_thread(thread);
+  }
+  if (!process.end_is_reported) Tracee(process.id).await_end();
+  timers.remove_all_of(process.id);
+  wake_if([&process](const Thread& thread) {
+    return thread.wait.child == process.id ||
+           (thread.wait.what == Wait::For::kChild && thread.process->id == process.parent);
+  });
+  note_signal();  // SIGCHLD
+  note_changed_descriptors();
+  processes_.remove_if([&process](const Process& each) { return &each == &process; });
+}
+
+void Scheduler::reap_killed() {
+  for (auto next_one = processes_.begin(); next_one != processes_.end();) {
+    Process& process = *next_one++;
+    const auto thread = std::find_if(threads_.begin(), threads_.end(),
+                                     [&process](const Thread& each) { return each.process == &process; });
+    if (thread == threads_.end() || !thread->tracee.is_stopped()) reap(process);
+  }
+}
+
+void Scheduler::leave_alone(Thread& thread) {
+  const Process& process = *thread.process;
+  for (auto next_one = threads_.begin(); next_one != threads_.end();) {
+    Thread& other = *next_one++;
+    if (other.process != &process || &other == &thread) continue;
+    if (other.tracee.id() != process.id) other.tracee.await_end();  // the kernel reports no end of the first thread
+    remove_thread(other);
+  }
+  wake_if([&process](const Thread& each) { return each.wait.child == process.id; });
+}
+
+Process* Scheduler::find_process(pid_t id) {
+  const auto found = std::find_if(processes_.begin(), processes_.end(),
+                                  [id](const Process& each) { return each.id == id || each.shown_id == id; });
+  return found == processes_.end() ? nullptr : &*found;
+}
+
+size_t Scheduler::count_threads(const Process& process) const {
+  return static_cast<size_t>(std::count_if(threads_.begin(), threads_.end(),
+                                           [&process](const Thread& each) { return each.process == &process; }));
+}
+
+// ---- Waiting
+
+void Scheduler::park(Thread& thread, Wait wait) {
+  if (wait.until > now) {
+    thread.vain_calls = 0;
+  } else {
+    thread.vain_calls = std::min(thread.vain_calls, INT32_MAX - 1) + 1;
+    wait.until = now + penalty_for(thread.vain_calls);
+  }
+  thread.wait = std::move(wait);
+  waiting_.push_back(&thread);
+}
+
+// In the order in which they began to wait. The condition may answer the thread's call.
+template <typename Condition>
+int Scheduler::wake_if(const Condition& condition) {
+  size_t kept = 0;
+  for (Thread* thread : waiting_) {
+    if (condition(*thread)) {
+      ready_.push_back(thread);
+    } else {
+      waiting_[kept++] = thread;
+    }
+  }
+  const auto woken = static_cast<int>(waiting_.size() - kept);
+  waiting_.resize(kept);
+  return woken;
+}
+
+// Forked processes have shared memory at the same address. Should it be other memory, the wake-up is spurious, which
+// futexes allow; but it must not use up `most`.
+int Scheduler::wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits) {
+  return wake_if([&](Thread& thread) {
+    const Wait& wait = thread.wait;
+    if (wait.what != Wait::For::kFutex || wait.futex != futex || (wait.futex_bits & bits) == 0) return false;
+    if (thread.process == &process ? most-- <= 0 : !(shared && wait.futex_shared)) return false;
+    thread.tracee.answer(0);
+    return true;
+  });
+}
+
+void Scheduler::wake_joiners(const Process& process) {
+  wake_if([&process](Thread& thread) {
+    const Wait& wait = thread.wait;
+    if (thread.process != &process || !wait.futex_shared) return false;
+    if (thread.tracee.get<uint32_t>(wait.futex) == wait.futex_value) return false;
+    thread.tracee.answer(0);
+    return true;
+  });
+}
+
+void Scheduler::report_time_left(const Thread& thread) const {
+  const Wait& wait = thread.wait;
+  if (wait.time_left == 0 || wait.until == kNever) return;
+  timespec left = to_timespec(std::max(Nanos(0), wait.until - now - kTimerSlack));
+  if (wait.time_left_in_microseconds) left.tv_nsec /= 1000;
+  thread.tracee.put(wait.time_left, left);
+}
+
+void Scheduler::poll_descriptors() {
+  if (std::exchange(polled_at_change_, changes_) == changes_) return;
+  polled_.clear();
+  for (const Thread* thread : waiting_) {
+    polled_.insert(polled_.end(), thread->wait.descriptors.begin(), thread->wait.descriptors.end());
+  }
+  if (!any_ready(polled_)) return;
+  auto polled = polled_.begin();
+  wake_if([&](Thread& thread) {
+    const auto first = std::exchange(polled, polled + std::ssize(thread.wait.descriptors));
+    thread.ready_at_change = changes_;
+    return std::any_of(first, polled, [](const pollfd& each) { return each.revents != 0; });
+  });
+}
+
+void Scheduler::wake_due() {
+  if (timers.fire(now)) {
+    note_signal();
+    note_changed_descriptors();
+  }
+  poll_descriptors();
+  wake_if([this](Thread& thread) {
+    if (thread.wait.until > now) return false;
+    if (thread.wait.what == Wait::For::kDescriptors) report_time_left(thread);
+    if (thread.wait.on_timeout != nullptr) thread.wait.on_timeout(thread.tracee);
+    thread.wait = {};
+    return true;
+  });
+}
+
+// Only when no thread is ready: the thread that is woken must be the one that takes the signal. The kernel then
+// interrupts its call, or the call is answered here if the kernel would bring real time into it.
+bool Scheduler::wake_for_signal() {
+  if (!std::exchange(signals_may_be_pending_, false)) return false;
+  bool found = false;
+  wake_if([&](Thread& thread) {
+    const Wait& wait = thread.wait;
+    if (found) return false;
+    const SignalState state = signal_state_of(thread.tracee.id());
+    if (state.pending != 0) note_signal();
+    const uint64_t harmless = wait.blocked_signals.value_or(state.blocked) | state.without_effect;
+    found = wait.what != Wait::For::kExec && (state.pending & (~harmless | wait.awaited_signals)) != 0;
+    if (!found) return false;
+    report_time_left(thread);
+    if (wait.what == Wait::For::kTime || wait.what == Wait::For::kFutex) thread.tracee.answer(-EINTR);
+    thread.wait = {};
+    return true;
+  });
+  return found;
+}
+
+Thread* Scheduler::next(Nanos horizon) {
+  while (true) {
+    if (ready_.empty() || ++turns_ % kTurnsPerLook == 0) wake_due();
+    if (ready_.empty() && !wake_for_signal()) {
+      const Nanos deadline = next_deadline();
+      if (deadline > horizon) return nullptr;
+      now = deadline;
+      continue;
+    }
+    Thread* thread = ready_.front();
+    ready_.pop_front();
+    if (thread->wait.what == Wait::For::kDescriptors) {
+      if (thread->ready_at_change != changes_ && !thread->wait.has_ready_descriptor()) {
+        waiting_.push_back(thread);  // another thread has taken what was there
+        continue;
+      }
+      report_time_left(*thread);
+      thread->vain_calls = 0;
+    }
+    thread->wait = {};
+    note_changed_descriptors();
+    return thread;
+  }
+}
+
+Nanos Scheduler::next_deadline() const {
+  Nanos first = timers.next();
+  for (const Thread* thread : waiting_) first = std::min(first, thread->wait.until);
+  return first;
+}
+
+}  // namespace harness::vtime

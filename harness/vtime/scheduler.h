@@ -1,0 +1,146 @@
+// The processes and threads of one supervised program, its virtual clock, and which thread runs next.
+//
+// Every thread is stopped, except the one that next() has handed out. A thread that would wait in the kernel waits
+// here instead, at the entry of its system call. Nothing depends on real time or on the kernel's ids, so the same
+// inputs give the same order of threads.
+#pragma once
+
+#include <poll.h>
+#include <sys/types.h>
+
+#include <chrono>
+#include <deque>
+#include <list>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "harness/base/random.h"
+#include "harness/base/system_calls.h"
+#include "harness/vtime/clock_page.h"
+#include "harness/vtime/timers.h"
+#include "harness/vtime/tracee.h"
+
+namespace harness::vtime {
+
+struct Process {
+  pid_t id = 0;
+  pid_t shown_id = 0;  // what getpid() returns: the same in every run
+  pid_t parent = 0;
+  Fd pidfd;
+  std::shared_ptr<volatile ClockPage> clock;  // null until the program has been executed
+  Nanos processor_time{0};                    // when the watchdog last looked
+  bool end_is_reported = false;               // by waitpid()
+};
+
+struct Wait {
+  enum class For {
+    kTurn,         // the call has been answered
+    kTime,         // a sleep
+    kFutex,        //
+    kDescriptors,  // the kernel gets the call when one of them is ready
+    kSignal,       //
+    kChild,        // for any child to end; then the call is repeated
+    kExec,         // after vfork(), until the child executes a program or ends
+  };
+  For what = For::kTurn;
+  Nanos until = kNever;
+  void (*on_timeout)(Tracee&) = nullptr;  // answers the call
+
+  Address time_left = 0;  // where the call reports how much of its time is left: a timespec, or a timeval
+  bool time_left_in_microseconds = false;
+
+  Address futex = 0;
+  uint32_t futex_value = 0;
+  uint32_t futex_bits = 0;
+  bool futex_shared = false;  // between processes, or with the kernel
+
+  std::vector<Fd> borrowed = {};
+  std::vector<pollfd> descriptors = {};  // the borrowed ones
+
+  std::optional<uint64_t> blocked_signals = {};  // during the call, if not those of the thread
+  uint64_t awaited_signals = 0;
+  pid_t child = 0;  // of kExec
+
+  // False if the process has no such descriptor.
+  bool add_descriptor(const Process& process, int descriptor, short events);
+  bool has_ready_descriptor();
+};
+
+struct Thread {
+  Tracee tracee;
+  Process* process = nullptr;
+  Wait wait = {};
+  uint64_t ready_at_change = 0;  // when its descriptors were found ready
+  int vain_calls = 0;            // in a row: polls that found nothing, yields, sleeps of no length
+  unsigned ready_calls = 0;      // calls that found a descriptor ready
+  bool exits = false;            // it has called exit(2), which ends this thread alone
+  int processor = -1;            // to which it is bound
+};
+
+class Scheduler {
+ public:
+  // Shown ids lie above all that the kernel gives out, so they can be told from real ones.
+  static constexpr uint32_t kShownIdMask = 0xffc0'0000, kFirstShownId = 0x0040'0000;
+
+  explicit Scheduler(uint64_t seed);
+
+  // ---- Time and chance
+  Nanos now{0};          // the monotonic clock
+  Nanos wall_offset{0};  // the wall clock minus the monotonic clock
+  Nanos read_clock(int clock);
+  // Fills memory of the tracee with numbers drawn from the seed, and returns the size or a negative errno.
+  long fill_randomly(const Tracee& tracee, Address to, size_t size);
+  Timers timers;
+
+  // ---- Processes and threads, in the order of their births. A new thread is ready to run.
+  Process& add_process(pid_t id, const Process* parent);
+  void add_thread(pid_t id, Process& process);
+  void remove_thread(Thread& thread);
+  // Waits for the end of a process that is dying or whose threads have all ended, and removes it.
+  void reap(Process& process);
+  void reap_killed();
+  // After exec: the other threads of its process are gone.
+  void leave_alone(Thread& thread);
+  std::list<Process>& processes() { return processes_; }
+  Process* find_process(pid_t id);
+  size_t count_threads(const Process& process) const;
+
+  // ---- Waiting
+  // The running thread gives up its turn, and waits.
+  void park(Thread& thread, Wait wait);
+  // The same for a thread that is ready to go on.
+  void requeue(Thread& thread) { ready_.push_back(&thread); }
+  // Returns how many threads were woken.
+  int wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits);
+  // When a thread ends, the kernel clears its id and wakes that futex, which tells pthread_join() of the end.
+  void wake_joiners(const Process& process);
+  void note_signal() { signals_may_be_pending_ = true; }
+  void note_changed_descriptors() { ++changes_; }
+
+  // The next thread to run. If all wait, the clock advances up to `horizon`. Null: none can run by then.
+  Thread* next(Nanos horizon);
+  Nanos next_deadline() const;
+
+ private:
+  template <typename Condition>
+  int wake_if(const Condition& condition);
+  void wake_due();
+  void poll_descriptors();
+  bool wake_for_signal();
+  void report_time_left(const Thread& thread) const;
+
+  sim::Random random_;
+  pid_t next_shown_id_;
+  std::list<Process> processes_;
+  std::list<Thread> threads_;
+  std::deque<Thread*> ready_;
+  std::vector<Thread*> waiting_;
+  uint64_t turns_ = 0;
+  // Counts what may have made a descriptor ready or not ready: turns of threads, timers, input.
+  uint64_t changes_ = 1, polled_at_change_ = 0;
+  std::vector<pollfd> polled_;
+  bool signals_may_be_pending_ = false;
+};
+
+}  // namespace harness::vtime

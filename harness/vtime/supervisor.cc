@@ -1,0 +1,326 @@
+#include "harness/vtime/supervisor.h"
+
+#include <elf.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <thread>
+
+#include "harness/vtime/calls.h"
+#include "harness/vtime/injection.h"
+#include "harness/vtime/launch.h"
+#include "harness/vtime/thread_state.h"
+#include "harness/vtime/watchdog.h"
+
+namespace harness::vtime {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Runtimes hand work from thread to thread by very short sleeps. These are part of the same run().
+constexpr Nanos kHorizon = 1ms;
+// Readings of the clock take time. A program that gets this far ahead waits for the caller's clock to catch up.
+constexpr Nanos kMostLead = 10ms;
+constexpr int kAnswersPerTurn = 200;
+constexpr uint64_t kRunsPerCheck = 64;               // of processor time, for runs that end before the first tick
+constexpr uint64_t kMostStopsWithoutRest = 250'000;  // some seconds
+// How often a thread that has not stopped is looked at; more often once the program has filled a pipe.
+constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
+
+// Binds the calling thread to the processor that it is on. Tracer and tracee take turns, which is several times faster
+// on one processor than on two.
+class ProcessorBinding {
+ public:
+  explicit ProcessorBinding(const cpu_set_t& afterwards) : afterwards_(afterwards) { bind(0); }
+  ~ProcessorBinding() { ::sched_setaffinity(0, sizeof afterwards_, &afterwards_); }
+
+  void bring_along(Thread& thread) const {
+    if (std::exchange(thread.processor, processor_) != processor_) bind(thread.tracee.id());
+  }
+
+ private:
+  void bind(pid_t thread) const {
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET(static_cast<size_t>(processor_), &one);
+    ::sched_setaffinity(thread, sizeof one, &one);
+  }
+
+  const cpu_set_t& afterwards_;
+  const int processor_ = ::sched_getcpu();
+};
+
+bool is_writing_call(long call) {
+  return call == SYS_write || call == SYS_writev || call == SYS_sendto || call == SYS_sendmsg || call == SYS_sendfile;
+}
+
+class PtraceSupervisor final : public Supervisor {
+ public:
+  // Machines are not booted at the same nanosecond, and programs that seed random numbers with the time rely on that.
+  PtraceSupervisor(pid_t first, uint64_t seed)
+      : scheduler_(seed), first_(first), clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)) {
+    ::sched_getaffinity(0, sizeof processors_, &processors_);
+    scheduler_.add_thread(first, scheduler_.add_process(first, nullptr));
+  }
+
+  ~PtraceSupervisor() override {
+    std::list<Process>& processes = scheduler_.processes();
+    for (const Process& process : processes) {
+      // The id of a process that something else has killed may have been given out again; its pidfd has not.
+      if (process.pidfd) ::syscall(SYS_pidfd_send_signal, process.pidfd.get(), SIGKILL, nullptr, 0);
+      if (!process.pidfd) ::kill(process.id, SIGKILL);
+    }
+    while (!processes.empty()) scheduler_.reap(processes.front());
+  }
+
+  bool has_ticker() const { return static_cast<bool>(ticker_); }
+  bool is_alive() override { return scheduler_.find_process(first_) != nullptr; }
+
+  Rest run(const Clocks& clocks, const std::function<bool()>& exchange_bytes) override {
+    if (!refusal_.empty()) return {std::nullopt, refusal_};
+    const Nanos uptime = 1h + clock_error_;
+    const Nanos now = uptime + clocks.monotonic;
+    scheduler_.now = std::max(scheduler_.now, now);
+    scheduler_.wall_offset = clocks.wall + clock_error_ - now;
+    exchange_ = &exchange_bytes;
+    watchdog_.pay_for_time(clocks.monotonic - std::exchange(last_run_, clocks.monotonic));
+    ticker_.start(tick_);
+    const Nanos until = run_threads(now);
+    ticker_.stop();
+    if (++runs_ % kRunsPerCheck == 0 && refusal_.empty())
+      refusal_ = watchdog_.check_processor_time(scheduler_.processes());
+    if (until == kNever || !refusal_.empty()) return {std::nullopt, refusal_};
+    return {until - uptime, ""};
+  }
+
+ private:
+  // Returns when the program wants to run again.
+  Nanos run_threads(Nanos now) {
+    const ProcessorBinding binding(processors_);
+    do {
+      scheduler_.note_changed_descriptors();
+      while (refusal_.empty() && scheduler_.now <= now + kMostLead) {
+        Thread* thread = scheduler_.next(now + kHorizon);
+        if (thread == nullptr) break;
+        binding.bring_along(*thread);
+        take_turn(*thread);
+      }
+    } while (exchange());
+    if (scheduler_.now > now + kMostLead) return scheduler_.now;
+    stops_without_rest_ = 0;
+    return scheduler_.next_deadline();
+  }
+
+  Outcome refuse(std::string why) {
+    refusal_ = std::move(why);
+    return Outcome::kLeft;
+  }
+
+  void take_turn(Thread& thread) {
+    signal_to_deliver_ = 0;
+    for (int answers = 0; answers < kAnswersPerTurn;) {
+      if (++stops_without_rest_ > kMostStopsWithoutRest) {
+        refuse("is still busy after " + std::to_string(kMostStopsWithoutRest) + " system calls without a rest");
+        return;
+      }
+      if (thread.exits && thread.tracee.id() == thread.process->id) return end_first_thread(thread);
+      const std::optional<int> status = run_until_stop(thread);
+      const Outcome outcome = status ? on_status(thread, *status) : Outcome::kLeft;
+      if (outcome == Outcome::kUnsupported) {
+        refuse("calls " + name_of_call(thread.tracee.call()) + " in a way that virtual time does not provide");
+      }
+      if (outcome == Outcome::kAnswered) ++answers;
+      if (outcome == Outcome::kLeft || outcome == Outcome::kUnsupported) return;
+    }
+    scheduler_.requeue(thread);
+  }
+
+  // Nothing: the program is refused.
+  std::optional<int> run_until_stop(Thread& thread) {
+    volatile ClockPage* page = thread.process->clock.get();
+    if (page != nullptr) {
+      page->monotonic = scheduler_.now.count();
+      page->wall_offset = scheduler_.wall_offset.count();
+      page->readings = 0;
+    }
+    thread.tracee.resume(std::exchange(signal_to_deliver_, 0));
+    std::optional<int> status;
+    while (refusal_.empty() && !(status = thread.tracee.next_status(thread.process->id))) look_at(thread);
+    watchdog_.note_stop();
+    if (page != nullptr) {
+      const uint64_t readings = std::min(uint64_t{page->readings}, ClockPage::kReadingsPerYield);
+      scheduler_.now += Nanos(ClockPage::kReadingTime * static_cast<int64_t>(readings));
+    }
+    return status;
+  }
+
+  // Writes are not stopped at, because there are many. One that finds its pipe full sleeps in the kernel. If the reader
+  // is another thread of the program, the writer is interrupted; that is at the same byte in every run.
+  void look_at(Thread& thread) {
+    const std::optional<long> call = sleeping_call_of(thread.tracee.id());
+    if (!call) {
+      refusal_ = watchdog_.check_processor_time(scheduler_.processes());
+    } else if (!is_writing_call(*call)) {
+      refusal_ = watchdog_.check_sleep(*call);
+    } else {
+      if (std::exchange(tick_, kTickForFullPipes) != kTickForFullPipes) ticker_.start(tick_);
+      if (!exchange()) ::ptrace(PTRACE_INTERRUPT, thread.tracee.id(), 0L, 0L);
+    }
+  }
+
+  bool exchange() {
+    const bool moved = (*exchange_)();
+    if (moved) watchdog_.pay_for_output();
+    return moved;
+  }
+
+  Outcome on_status(Thread& thread, int status) {
+    if (!WIFSTOPPED(status)) return on_end(thread);
+    thread.tracee.load_registers();
+    switch (const int event = status >> 16) {
+      case PTRACE_EVENT_SECCOMP:  // before the first exec, the code that runs is the harness' own
+        return thread.process->clock == nullptr ? Outcome::kPassed : handle_call({scheduler_, thread});
+      case PTRACE_EVENT_EXEC:
+        return on_exec(thread);
+      case PTRACE_EVENT_CLONE:
+      case PTRACE_EVENT_FORK:
+      case PTRACE_EVENT_VFORK:
+        return on_birth(thread, event == PTRACE_EVENT_VFORK);
+      case PTRACE_EVENT_STOP:
+        return on_interrupt(thread);
+      default:
+        if (WSTOPSIG(status) == SIGSEGV && answer_rdtsc(thread.tracee)) return Outcome::kAnswered;
+        signal_to_deliver_ = WSTOPSIG(status);
+        return Outcome::kPassed;
+    }
+  }
+
+  Outcome on_interrupt(Thread& thread) {
+    Wait wait{.what = Wait::For::kDescriptors};
+    const bool writes = is_writing_call(thread.tracee.call());
+    if (!writes || !wait.add_descriptor(*thread.process, thread.tracee.int_argument(0), POLLOUT))
+      return Outcome::kPassed;
+    scheduler_.park(thread, std::move(wait));
+    return Outcome::kLeft;
+  }
+
+  Outcome on_exec(Thread& thread) {
+    constexpr uint64_t kSegmentOf64BitCode = 0x33;
+    constexpr size_t kRandomBytes = 16;
+    if (thread.tracee.registers.cs != kSegmentOf64BitCode) return refuse("is no 64-bit program");
+    scheduler_.leave_alone(thread);
+    Injection injection(thread.tracee);
+    auto page = injection.replace_vdso(thread.process->pidfd);
+    if (!page) return thread.tracee.is_stopped() ? refuse("cannot be supervised: " + page.error()) : Outcome::kPassed;
+    thread.process->clock = std::move(*page);
+    injection.call(SYS_prctl, {PR_SET_TSC, PR_TSC_SIGSEGV});
+    scheduler_.fill_randomly(thread.tracee, thread.tracee.get<Address>(injection.auxiliary_value(AT_RANDOM)),
+                             kRandomBytes);
+    return Outcome::kPassed;
+  }
+
+  // The processor's cycle counter is a clock, too. PR_SET_TSC makes the instructions that read it fault.
+  bool answer_rdtsc(Tracee& tracee) {
+    user_regs_struct& registers = tracee.registers;
+    const auto code = tracee.get<uint32_t>(registers.rip);
+    const bool rdtsc = (code & 0xffff) == 0x310f, rdtscp = (code & 0xffffff) == 0xf9010f;
+    if (!rdtsc && !rdtscp) return false;
+    const auto cycles = static_cast<uint64_t>(scheduler_.read_clock(CLOCK_MONOTONIC).count());
+    registers.rax = cycles & UINT32_MAX;
+    registers.rdx = cycles >> 32;
+    if (rdtscp) registers.rcx = 0;
+    registers.rip += rdtsc ? 2 : 3;
+    tracee.store_registers();
+    return true;
+  }
+
+  Outcome on_birth(Thread& parent, bool by_vfork) {
+    const auto id = static_cast<pid_t>(parent.tracee.event_message());
+    if (id == 0 || !WIFSTOPPED(Tracee(id).await_status())) return Outcome::kPassed;  // killed meanwhile
+    const bool is_thread = ::tgkill(parent.process->id, id, 0) == 0;
+    scheduler_.add_thread(id, is_thread ? *parent.process : scheduler_.add_process(id, parent.process));
+    if (!by_vfork) return Outcome::kAnswered;
+    scheduler_.park(parent, {.what = Wait::For::kExec, .child = id});
+    return Outcome::kLeft;
+  }
+
+  // The kernel reports the end of a process' first thread only when all others have ended.
+  void end_first_thread(Thread& thread) {
+    thread.tracee.resume();
+    while (!has_ended(thread.tracee.id())) std::this_thread::sleep_for(50us);
+    after_exit_of(thread);
+  }
+
+  void after_exit_of(Thread& thread) {
+    Process& process = *thread.process;
+    scheduler_.remove_thread(thread);
+    if (scheduler_.count_threads(process) == 0) return scheduler_.reap(process);
+    scheduler_.wake_joiners(process);
+  }
+
+  Outcome on_end(Thread& thread) {
+    Process& process = *thread.process;
+    if (thread.exits) {
+      after_exit_of(thread);
+    } else {
+      process.end_is_reported = thread.tracee.id() == process.id;
+      scheduler_.remove_thread(thread);
+      scheduler_.reap(process);
+    }
+    return Outcome::kLeft;
+  }
+
+  Scheduler scheduler_;
+  const pid_t first_;
+  const Nanos clock_error_;
+  cpu_set_t processors_ = {};  // on which the caller may run
+  Watchdog watchdog_;
+  Nanos last_run_{0};
+  uint64_t runs_ = 0;
+  Ticker ticker_;
+  Nanos tick_ = kTick;
+  const std::function<bool()>* exchange_ = nullptr;
+  int signal_to_deliver_ = 0;  // to the running thread
+  uint64_t stops_without_rest_ = 0;
+  std::string refusal_;
+};
+
+// What the machine refuses; empty if a program that does nothing runs to its end.
+std::string try_supervising() {
+  const Fd nothing = open_to_append("/dev/null");
+  auto started = Supervisor::start({"/bin/true"}, {.output = nothing.get(), .errors = nothing.get()}, 0);
+  if (!started) return started.error();
+  const std::string refusal = started->supervisor->run({}, [] { return false; }).refusal;
+  started->supervisor.reset();
+  if (!refusal.empty()) return "a test program " + refusal;
+  if (const auto executed = started->program.started(); !executed) return executed.error().text;
+  const Subprocess::End end = started->program.kill();
+  return end.code == 0 && end.signal == 0 ? "" : "a test program crashed";
+}
+
+}  // namespace
+
+const std::string& why_unavailable() {
+  static const std::string kWhy = [] {
+    const std::string error = try_supervising();
+    return error.empty() ? "" : "this machine does not let the harness trace programs (" + error + ")";
+  }();
+  return kWhy;
+}
+
+tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vector<std::string>& argv,
+                                                                 const Subprocess::Options& options, uint64_t seed) {
+  auto launched = launch(argv, options);
+  if (!launched) return tl::unexpected(launched.error());
+  auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, seed);
+  if (!supervisor->has_ticker()) return errno_error("timer_create");
+  return Started{std::move(launched->program), std::move(supervisor)};
+}
+
+}  // namespace harness::vtime

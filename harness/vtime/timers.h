@@ -1,0 +1,57 @@
+// The timers of a supervised program that go off without a thread waiting for them: those of alarm(2), setitimer(2),
+// timer_create(2) and timerfd_create(2).
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <ctime>
+#include <vector>
+
+#include "harness/base/system_calls.h"
+
+namespace harness::vtime {
+
+using Nanos = std::chrono::nanoseconds;
+inline constexpr Nanos kNever = Nanos::max();
+// Every wait ends this much late, as it does on Linux. Runtimes that round their timeouts down rely on that.
+inline constexpr Nanos kTimerSlack = std::chrono::microseconds(50);
+
+// Times beyond the year 2096 become kNever, and negative ones 0.
+Nanos to_nanos(const timespec& time);
+timespec to_timespec(Nanos time);
+
+struct Timer {
+  enum class Kind { kAlarm, kPosix, kDescriptor };
+  pid_t process = 0;
+  Kind kind = Kind::kAlarm;
+  int id = 0;  // the number by which the process knows it
+  bool on_wall_clock = false;
+  Nanos due = kNever;
+  Nanos interval{0};  // 0: it goes off once
+
+  Fd event = {};     // of kDescriptor: an eventfd, which reads as a timerfd does
+  int signal = 0;    // of the others; 0: none
+  pid_t thread = 0;  // that gets the signal; 0: any
+  uint64_t value = 0;
+};
+
+class Timers {
+ public:
+  Timer& add(Timer timer);  // replaces one of the same process, kind and id
+  Timer* find(pid_t process, Timer::Kind kind, int id);
+  void remove(pid_t process, Timer::Kind kind, int id);
+  void remove_all_of(pid_t process);
+  int new_id() { return ids_++; }
+
+  Nanos next() const;
+  // Sends the signals and events that are due. False if there were none.
+  bool fire(Nanos now);
+
+ private:
+  std::vector<Timer> timers_;
+  int ids_ = 0;
+};
+
+}  // namespace harness::vtime

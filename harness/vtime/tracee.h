@@ -1,0 +1,71 @@
+// One thread that the calling thread traces with ptrace(2), on x86-64.
+//
+// A tracee can be killed at any moment. Then its functions fail or do nothing, and its next status reports the death.
+#pragma once
+
+#include <sys/types.h>
+#include <sys/user.h>
+
+#include <cstdint>
+#include <optional>
+
+namespace harness::vtime {
+
+using Address = uint64_t;  // in a tracee's memory
+
+class Tracee {
+ public:
+  explicit Tracee(pid_t id) : id_(id) {}
+  pid_t id() const { return id_; }
+
+  // ---- Running
+  void resume(int signal = 0) const;
+  // Waits for its next stop or its end, and returns the status of waitpid(2). Nothing: a signal interrupted the wait.
+  // A thread that calls exec takes the id of its `process`.
+  std::optional<int> next_status(pid_t process);
+  int await_status();  // the same, but waits on after signals
+  void await_end();
+  bool is_stopped() const;  // false if it runs, or has been killed
+
+  // ---- While it is stopped
+  user_regs_struct registers = {};
+  void load_registers();
+  void store_registers() const;
+  unsigned long event_message() const;
+
+  bool read(Address from, void* to, size_t size) const;
+  bool write(Address to, const void* from, size_t size) const;
+  // Zeros if the address is bad.
+  template <typename T>
+  T get(Address from) const {
+    T value{};
+    read(from, &value, sizeof value);
+    return value;
+  }
+  // Does nothing if the address is null or bad.
+  template <typename T>
+  void put(Address to, const T& value) const {
+    if (to != 0) write(to, &value, sizeof value);
+  }
+
+  // ---- While it is stopped at the entry of a system call, with its registers loaded
+  long call() const { return static_cast<long>(registers.orig_rax); }
+  uint64_t argument(int index) const;
+  int int_argument(int index) const { return static_cast<int>(argument(index)); }
+  void set_argument(int index, uint64_t value);
+  // The kernel will skip the call, and return `result`: a value, or a negative errno.
+  void answer(long result);
+  // Runs the call that `changed` describes instead, which must not wait, and returns its result. Afterwards the thread
+  // is stopped at the exit of the call, and has its own arguments again.
+  long run_instead(const Tracee& changed);
+  // After run_instead(): the thread will make its call again.
+  void repeat_call();
+
+  // Runs to the next entry or exit of a system call, and loads the registers. False if it died.
+  bool run_to_call_boundary();
+
+ private:
+  pid_t id_;
+};
+
+}  // namespace harness::vtime

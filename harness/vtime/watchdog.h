@@ -1,0 +1,54 @@
+// Notices a program that keeps virtual time from passing.
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <ctime>
+#include <list>
+#include <optional>
+#include <string>
+
+#include "harness/vtime/scheduler.h"
+
+namespace harness::vtime {
+
+// While it is on, a signal interrupts the waits of the thread that made it, again and again.
+class Ticker {
+ public:
+  Ticker();
+  ~Ticker();
+  Ticker(const Ticker&) = delete;
+  Ticker& operator=(const Ticker&) = delete;
+
+  explicit operator bool() const { return made_; }
+  void start(std::chrono::nanoseconds interval) const;
+  void stop() const { start({}); }
+
+ private:
+  timer_t timer_ = {};
+  bool made_ = false;
+};
+
+// A program may compute for a while. One that needs far more processor time than a real machine would have given it
+// spins, and is better off in real time.
+class Watchdog {
+ public:
+  // Of processor time that nothing has paid for, and of real time for a thread that sleeps in the kernel.
+  static constexpr std::chrono::seconds kPatience{4};
+
+  void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }
+  void pay_for_output() { paid_ += std::chrono::milliseconds(500); }
+  void note_stop() { asleep_since_.reset(); }
+
+  // These return what the program does wrong, as the rest of a sentence about it, or nothing.
+  std::string check_processor_time(std::list<Process>& processes);
+  std::string check_sleep(long call);
+
+ private:
+  std::chrono::nanoseconds paid_{0};  // since the last check; what is not used by then is not saved up
+  std::chrono::nanoseconds unpaid_{0};
+  std::optional<std::chrono::steady_clock::time_point> asleep_since_;
+};
+
+}  // namespace harness::vtime

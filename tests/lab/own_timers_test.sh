@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# A confined node may use its language's timers, threads and random numbers: own_timers_test.sh HARNESS LAB
+restricted=$(readlink -f "${BASH_SOURCE[0]%/*}/restricted.py")
+# shellcheck source=tests/lab/says.sh
+. "${BASH_SOURCE[0]%/*}/says.sh"
+
+"$harness" lab start 3 --lab "$lab" --student anna --to "$scratch/handed-in" >/dev/null
+cd "$scratch"/handed-in/*
+cat >node.py <<'PYTHON'
+#!/usr/bin/env python3
+import json, random, signal, sys, threading, time
+
+sales, lock = {}, threading.Lock()
+signal.signal(signal.SIGUSR1, lambda *_: None)
+signal.raise_signal(signal.SIGUSR1)  # by the id that virtual time shows
+
+def send(source, dest, **body):
+    print(json.dumps({"src": source, "dest": dest, "body": body}), flush=True)
+
+def gossip(name, nodes):
+    while True:
+        time.sleep(random.uniform(0.5, 1.5))
+        with lock:
+            for node in set(nodes) - {name}:
+                send(name, node, type="sold", sales=sales)
+
+for message in map(json.loads, sys.stdin):
+    body, name = message["body"], message["dest"]
+    with lock:
+        if body["type"] == "init":
+            threading.Thread(target=gossip, args=(name, body["node_ids"])).start()
+        sales.update({body["request_id"]: body["delta"]} if body["type"] == "add" else body.get("sales", {}))
+        if "msg_id" in body:
+            send(name, message["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], value=sum(sales.values()))
+PYTHON
+
+check=$("$harness" lab check 2>&1) || true
+if [[ $check == *"cannot run on virtual time here"* ]]; then
+  echo "$check"
+  exit 77
+fi
+[[ $check == *"All promises kept"* ]] || fail "$check"
+says 1 "cannot run on virtual time here" "$restricted" ptrace "$harness" lab check
+
+# With a timer that is too slow, the same run fails each time, in the same way.
+sed -i 's/uniform(0.5, 1.5)/uniform(4, 9)/' node.py
+says 1 "✗ 0/2" "$harness" lab check
+first=$("$harness" lab check) || true
+says 1 "$first" "$harness" lab check
