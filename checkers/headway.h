@@ -1,4 +1,4 @@
-// A loop that may take long says how far it has come, and asks whether it shall go on.
+// Lets a long loop report its progress and notice a request to stop (ctrl-C).
 #pragma once
 
 #include <algorithm>
@@ -11,18 +11,20 @@ namespace checkers {
 
 class Headway {
  public:
-  // Told of what, how much is done, and of how much there is (0: nobody knows). Called from any thread.
+  // A callback that receives the name of the work, the amount done, and the total (0 if unknown). It may be called from
+  // any thread.
   using Progress = std::function<void(std::string_view what, size_t done, size_t of)>;
 
-  // `lender`: a Judging or a Reading, which must live as long. So much work is ahead: operations, keys, bytes.
+  // `options` is a Judging or a Reading, and must outlive the meter. `of` is the total amount of work, in any unit:
+  // operations, keys, bytes.
   template <typename Lender>
   Headway(const Lender& lender, std::string what, size_t of)
       : stop_(lender.stop), progress_(lender.progress), what_(std::move(what)), of_(of) {
     tell(0);
   }
 
-  // So much more is done, by the one thread that owns this. False: the caller wants what is known by now, and the loop
-  // should end. Cheap enough for every operation: nobody is told or asked more than a few hundred times.
+  // Records that `by` more units are done. Returns false if the loop should stop early. Only the thread that owns the
+  // meter may call this. It is cheap enough to call per operation: the callbacks run only a few hundred times in all.
   bool advance(size_t by = 1) {
     done_ += by;
     if (done_ < next_) return true;
@@ -30,7 +32,7 @@ class Headway {
     tell(done_);
     return !stopped();
   }
-  // The same for loops that several threads share: they count, and call this now and then.
+  // Reports progress directly. For loops that several threads share, which keep their own count.
   void tell(size_t done) const {
     if (progress_) progress_(what_, done, of_);
   }

@@ -1,8 +1,6 @@
-// The history of a run: all that the judge sees. The format of the files, field by field, is docs/files.md;
-// these are the same facts as structs.
+// The history of a run, which is all that the checkers see. These structs mirror the file format in docs/files.md.
 //
-// The harness appends to a History while it runs and writes it out; `harness check` reads one back. Nothing here
-// knows of nodes, sockets or clocks.
+// The harness appends to a History while it runs and writes it to a file; `harness check` reads one back.
 #pragma once
 
 #include <chrono>
@@ -23,12 +21,12 @@ using Nanos = std::chrono::nanoseconds;
 
 enum class EventType { kInvoke, kOk, kFail, kInfo };
 
-// As in every format, e.g. "invoke".
+// The name that all file formats use, for example "invoke".
 std::string_view to_string(EventType type);
 
 inline constexpr int64_t kNemesisProcess = -1;
 
-// One line about one operation: its invocation, or its completion. Faults are events too: type kInfo, process kNemesis.
+// The invocation or the completion of an operation. Faults are events too, with type kInfo and process kNemesisProcess.
 struct Event {
   int64_t index = 0;
   Nanos time{0};
@@ -37,8 +35,9 @@ struct Event {
   std::string f;
   std::string key;
   Value value;
-  // Every other field of the line under its name in the file ("session", "seq", "r", "w", "mode", "final", "node",
-  // "coordinator", "acks", "hints", "attempts", "error", "parents", "observed", "done"). A map, or null.
+  // All other fields of the event, under the names that they have in the file ("session", "seq", "r", "w", "mode",
+  // "final", "node", "coordinator", "acks", "hints", "attempts", "error", "parents", "observed", "done"). A map, or
+  // null.
   Value fields;
 };
 
@@ -53,10 +52,11 @@ struct Promise {
 // The first record of a history: the settings under which it was made.
 struct TestInfo {
   int version = 1;
-  std::string workload;  // what the keys hold, by whose rules they are judged: cart, counter, lock …
-  std::string drawn_by;  // the workload that drew the operations, where it has another name
+  std::string workload;  // the kind of data, which selects the checkers: cart, counter, lock …
+  std::string drawn_by;  // the workload that generated the operations, if its name differs from `workload`
   std::vector<std::string> nemesis;
-  std::vector<std::string> effects;  // that the nemeses might have (effects.h); empty: as their names tell
+  // The possible effects of the nemeses (common/effects.h); if empty, derived from their names.
+  std::vector<std::string> effects;
   std::string system = "dynamo";
   uint64_t seed = 0;
   std::vector<std::string> nodes;
@@ -66,15 +66,16 @@ struct TestInfo {
   std::string mode = "sloppy";            // or "strict", "lin"
   std::string merge = "observed-remove";  // or "union", "last-write-wins"
   bool segregated_carts = false;          // each item of a cart was under a key of its own
-  bool client_driven = false;             // clients sent operations to homes of their keys, not to nodes of their own
+  bool client_driven = false;  // clients sent each operation to a home node of its key, instead of to a fixed node
   std::string storage = "lmdb";           // or "memory", "redis", "redis-everysec"
-  std::string isolation;  // that transactions were promised, as in "snapshot-isolation"; empty: there are none
+  std::string isolation;  // the promised isolation level, such as "snapshot-isolation"; empty without transactions
   bool hints = true;
   bool anti_entropy = true;
   std::string
-      experiment;  // non-expanding: a request reaches R or W homes drawn at random, and no others ever; or empty
+      // Empty, or "non-expanding": each request goes to R or W home nodes chosen at random, and never to the others.
+      experiment;
   std::vector<std::string> capabilities;  // dump, siblings, contexts, … (docs/files.md)
-  std::string bug;                        // empty: none planted
+  std::string bug;  // the planted bug, or empty
   std::optional<double> require_availability;
   Nanos convergence_limit = std::chrono::seconds(30);
   std::vector<Promise> promises;
@@ -93,8 +94,8 @@ struct Poll {
   std::vector<std::string> keys;  // at most 1,000 of them
 };
 
-// What is alive under a key. Replicas hold the same in dump after dump: copies of one share what it is, and are known
-// to be equal without a look at it.
+// The live versions of a key. Copies share one list, because replicas hold the same versions in dump after dump. Two
+// copies that share their list compare equal without comparing the elements.
 class Versions {
  public:
   Versions() = default;
@@ -132,10 +133,11 @@ struct Dump {
   std::string stage;  // before-reads, after-reads, after-power-cycle
   std::vector<Record> records;
   std::vector<Record> hints;
-  std::string error;     // not empty: the node could not be dumped, and why
-  int64_t unsynced = 0;  // writes that were not on its disk yet, and therefore are not in here
-  int64_t strays = 0;    // records in here that belong to other nodes and are on their way there
-  // At each poll before it: of the keys that differed, those that it did not hold as most of their holders do now.
+  std::string error;  // why the node could not be dumped, or empty
+  int64_t unsynced = 0;  // writes that are missing from this dump because they were not on disk yet
+  int64_t strays = 0;  // records in this dump that belong to other nodes and are being moved there
+  // One count per poll before this dump: for how many of the differing keys this node's copy was not what the majority
+  // of the key's holders have now.
   std::vector<int64_t> behind = {};
 };
 
@@ -145,9 +147,9 @@ struct NodeExit {
   int code = 0;
   int signal = 0;
   bool expected = false;  // the harness killed it
-  std::string report;     // the words of a sanitizer or assertion in its log
+  std::string report;  // the sanitizer report or failed assertion in the node's log, if any
 
-  // How a history tells of a node that broke a rule of the simulated world. It has not ended.
+  // A `report` with this prefix means that the node broke a rule of the simulator. The node has not exited.
   static constexpr const char* kBrokenRule = "A rule is broken: ";
   static NodeExit broken_rule(std::string node, const std::string& words) {
     return {Nanos(0), std::move(node), 0, 0, true, kBrokenRule + words};
@@ -162,12 +164,12 @@ struct History {
   std::vector<Dump> dumps;
   std::vector<NodeExit> exits;
   Nanos lateness{0};                     // largest lateness of the harness's own timers
-  bool null_reads_tell_nothing = false;  // always: null is the initial value; checkers of others may ask
-  // How keys were written that were no strings (5, :x), by the text that an Event holds.
+  bool null_reads_tell_nothing = false;  // always false (null is the initial value); kept for third-party checkers
+  // The original form of keys that are not strings (5, :x), indexed by the text in Event::key.
   std::map<std::string, Value> keys;
-  std::vector<std::string> notes;  // what a reader noticed that forbids no judgement, in sentences
+  std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
 
-  std::optional<Nanos> phase_time(std::string_view name) const;           // of the first phase of that name
+  std::optional<Nanos> phase_time(std::string_view name) const;  // when the first such phase began
   const Dump* dump(std::string_view node, std::string_view stage) const;  // the last one, or null
 };
 

@@ -1,4 +1,5 @@
-// Reading and writing histories. Formats: docs/files.md, docs/jepsen-formats.md; which they are: history_formats().
+// Reads and writes histories. history_formats() lists the formats; docs/files.md and docs/jepsen-formats.md describe
+// them.
 #pragma once
 
 #include <functional>
@@ -23,15 +24,15 @@ struct ReadError {
 std::string to_string(const ReadError& error, std::string_view file);
 
 struct Reading {
-  std::string format = {};  // of history_formats(); empty: told by what the file begins with
-  // Values are [key value], an object of its own for each key. Without it they are taken for that where every client
-  // operation has such a value and nothing speaks against it.
+  std::string format = {};  // a name from history_formats(); if empty, detected from the start of the file
+  // Treats every value as a pair [key value], and each key as an independent object. If false, the reader still does so
+  // when every client operation has such a pair and nothing suggests otherwise.
   bool keyed = false;
-  // May parse parts of a large file at the same time (Judging::for_each). Empty: one after another.
+  // Lets the reader parse parts of a large file in parallel (see Judging::for_each). If empty, it uses one thread.
   std::function<void(size_t count, const Judging::Work& work)> for_each = {};
-  // Asked now and then: true ends reading with an error.
+  // Polled regularly. If it returns true, reading ends with an error.
   std::function<bool()> stop = {};
-  // Told now and then how many bytes are read; of how many, where that can be known.
+  // Called regularly with the number of bytes read, and with the total if that is known.
   Headway::Progress progress = {};
 };
 
@@ -41,15 +42,15 @@ struct HistoryFormat {
 };
 const std::vector<HistoryFormat>& history_formats();
 
-// Never guesses: what no run can have recorded, or cannot be understood, is an error; what is merely odd is said in
-// History::notes. Reads to the end of the stream, as it comes, and keeps none of its text.
+// Reads a history from a stream, without keeping its text in memory. Input that is malformed, or that no run could have
+// recorded, is an error. Input that is merely unusual adds a warning to History::notes.
 tl::expected<History, ReadError> read_history(std::istream& in, const Reading& how = {});
-// The same, before it is unpacked (packed_history.h).
+// Like read_history(), but returns the compact form (packed_history.h).
 struct PackedHistory;
 tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how = {});
 
-// Lines of history.jsonl, each ending in '\n'; the harness writes them as things happen, so that a run that is
-// killed leaves a readable file.
+// Each returns one line of history.jsonl, ending in '\n'. The harness writes the lines as things happen, so that a run
+// that is killed leaves a readable file.
 std::string to_line(const TestInfo& test);
 std::string to_line(const Event& event);
 std::string to_line(const Phase& phase);
@@ -58,7 +59,7 @@ std::string to_line(const Dump& dump);
 std::string to_line(const NodeExit& exit);
 std::string lateness_line(Nanos time, Nanos lateness);
 
-// history.edn, one map a line: `:value [key value]`, or the value alone where the key is "". `keys`: see History.
+// One line of history.edn. It has `:value [key value]`, or the value alone if the key is "". `keys` is History::keys.
 std::string to_edn(const Event& event, const std::map<std::string, Value>& keys = {});
 std::string to_edn(const TestInfo& test);  // test.edn
 

@@ -1,5 +1,5 @@
-// How to judge, beyond what the history itself says: the flags of `harness check`, and what the judge may use of the
-// machine. The judge itself starts no thread and reads no clock; whoever calls it lends it both.
+// Options for checking a history: the flags of `harness check`, and the resources that the checkers may use. The
+// checkers start no thread and read no clock themselves; the caller supplies both.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ struct NodeLog {
   std::string text;
 };
 
-// Of every operation of a history without a test record: strict quorums.
+// For a history without a test record: the strict quorums that all its operations used.
 struct Quorums {
   int replicas = 0;
   int read = 0;
@@ -29,31 +29,31 @@ struct Quorums {
 
 struct Judging {
   std::vector<std::string> only = {};  // names of checkers; empty: those that fit the history
-  // What the keys are, for the checkers that need to know: register, cas-register, multi-register, list-append, mutex,
-  // reentrant-mutex, kv. Empty: told by the operations seen.
+  // The data type of the keys: register, cas-register, multi-register, list-append, mutex, reentrant-mutex or kv. If
+  // empty, it is inferred from the operations.
   std::string model = {};
-  // Which isolation transactions were promised, as in "snapshot-isolation". Empty: strict-serializable.
+  // The isolation level promised to transactions, such as "snapshot-isolation". If empty, strict-serializable.
   std::string isolation = {};
   std::optional<Value> initial = {};    // value of a key before its first write; empty: that of the model
-  std::optional<Quorums> quorums = {};  // empty: nobody knows them, and no two need to meet
+  std::optional<Quorums> quorums = {};  // if empty, no read quorum is assumed to overlap a write quorum
   bool negative_balances = false;       // accounts of a bank may be overdrawn
-  // Of one search, all keys together; what is undecided then is unknown.
+  // The budgets of one search, for all keys together. What is undecided when a budget runs out is unknown.
   std::chrono::nanoseconds time_budget = std::chrono::seconds(60);
   size_t memory_budget_bytes = size_t{4} << 30;
 
-  // For the checker logs: what the nodes wrote, and what they should not have, as POSIX extended regular expressions.
+  // For the checker `logs`: the nodes' logs, and the POSIX extended regular expressions that no line may match.
   std::vector<NodeLog> logs = {};
   std::vector<std::string> log_patterns = {};
 
   // Calls work(0) … work(count - 1), each once, in any order, perhaps on several threads at once; returns when all are
-  // done. Empty: one after another.
+  // done. If `for_each` is empty, the calls are made in order on the calling thread.
   using Work = std::function<void(size_t)>;
   std::function<void(size_t count, const Work& work)> for_each = {};
-  // Time since any moment that stays the same. Empty: time stands still, and the time budget is never spent.
+  // A monotonic clock with any origin. If empty, time stands still and the time budget never runs out.
   std::function<std::chrono::nanoseconds()> clock = {};
-  // True from the moment on at which the caller wants what is known so far (ctrl-C). Asked from any thread.
+  // Returns true once the caller wants checking to end early (ctrl-C), and from then on. Called from any thread.
   std::function<bool()> stop = {};
-  // Told now and then how far a checker has come. Called from any thread.
+  // Receives the progress of each checker. Called from any thread.
   Headway::Progress progress = {};
 
   void run(size_t count, const Work& work) const {

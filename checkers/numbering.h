@@ -1,5 +1,5 @@
-// Small numbers for things in order of first sight: what is done a million times (whose process, which key, which
-// value) takes one look here, and arrays from there on. Both tables hold the numbers that their caller gives out.
+// Tables that map integers or strings to small numbers, which the caller assigns. After one lookup here, code that
+// handles millions of processes, keys or values can use arrays instead of maps.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +11,11 @@ namespace checkers {
 
 inline constexpr uint32_t kNoNumber = 0xffffffff;
 
-// Integers that are dense, as processes and counted values are, need no hash; and what was numbered of late lies close
-// together in memory.
+// Small non-negative integers, such as process numbers, index an array directly, which is fast and cache-friendly.
+// Other integers go into a hash table.
 class IntegerTable {
  public:
-  // The number of `value`; if it has none yet, from now on `fresh`.
+  // Returns the number of `value`. If the value is new, assigns it `fresh` first.
   uint32_t number(int64_t value, uint32_t fresh) {
     const auto offset = static_cast<uint64_t>(value);
     if (offset < dense_.size() && dense_[offset] != kNoNumber) return dense_[offset];
@@ -32,7 +32,7 @@ class IntegerTable {
     ++hashed_count_;
     return fresh;
   }
-  // kNoNumber: it has none.
+  // Returns the number of `value`, or kNoNumber.
   uint32_t find(int64_t value) const {
     const auto offset = static_cast<uint64_t>(value);
     if (offset < dense_.size() && dense_[offset] != kNoNumber) return dense_[offset];
@@ -45,7 +45,7 @@ class IntegerTable {
     uint32_t number = kNoNumber;
   };
 
-  // Where it is, or where it would be put.
+  // The slot that holds `value`, or the empty slot where it belongs.
   size_t slot(int64_t value) const {
     const uint64_t mixed = static_cast<uint64_t>(value) * 0x9E3779B97F4A7C15u;
     for (size_t i = mixed ^ mixed >> 32;; ++i) {
@@ -62,12 +62,12 @@ class IntegerTable {
   }
 
   std::vector<uint32_t> dense_;  // by value
-  std::vector<Entry> hashed_;    // a power of two, at most half full
+  std::vector<Entry> hashed_;  // the size is a power of two; at most half full
   size_t count_ = 0;
   size_t hashed_count_ = 0;
 };
 
-// Texts are not copied: they must live on.
+// Like IntegerTable, for strings. The strings are not copied, so they must outlive the table.
 class TextTable {
  public:
   uint32_t number(std::string_view text, uint32_t fresh) {
@@ -106,7 +106,7 @@ class TextTable {
     }
   }
 
-  std::vector<Entry> entries_;  // a power of two, at most half full
+  std::vector<Entry> entries_;  // the size is a power of two; at most half full
   size_t count_ = 0;
 };
 

@@ -1,7 +1,7 @@
-// The front end that all checkers share: events become operations, invocations paired with completions, key by key.
+// Pairs invocations with completions to form operations, and groups the operations by key. All checkers start here.
 //
-// Time, where correctness is concerned, is the event index: total, and free of clocks. `a.returned < b.invoked` means
-// that a was over before b began. Nanoseconds serve figures for people only.
+// Checkers order operations by event index, never by clock: `a.returned < b.invoked` means that a completed before b
+// began. Times in nanoseconds are only used in reports.
 #pragma once
 
 #include <limits>
@@ -25,12 +25,12 @@ struct Operation {
   const Event* invocation = nullptr;
   const Event* completion = nullptr;  // null if the history ends before it
 
-  int64_t invoked = 0;        // index
+  int64_t invoked = 0;  // index of the invocation
   int64_t returned = kNever;  // index of an ok or fail completion; kNever if it may still take effect
-  uint32_t key_number = 0;    // position of its key in by_key() …
-  uint32_t client = 0;        // … and number of its process, both in order of first use
-  uint32_t name_number = 0;   // position of its f in names()
-  int r = 0;                  // the quorums that it asked for, else those of the cluster
+  uint32_t key_number = 0;  // position of the key in Operations::by_key()
+  uint32_t client = 0;  // number of the process, counted in order of first use
+  uint32_t name_number = 0;  // position of f() in Operations::names()
+  int r = 0;  // the operation's own quorums if it names any, else the cluster's
   int w = 0;
   bool strict = false;
   Outcome outcome = Outcome::kInfo;
@@ -41,8 +41,8 @@ struct Operation {
   const std::string& f() const { return invocation->f; }
   const std::string& key() const { return invocation->key; }
   const Value& argument() const { return invocation->value; }
-  const Value& result() const;  // of an ok operation; else null
-  List values_read() const;     // of a register: all siblings, the one value, or none
+  const Value& result() const;  // the returned value; null unless the outcome is ok
+  List values_read() const;  // for a read of a register: all siblings, the one value, or none
   // A field of the completion, else of the invocation; null if neither has it.
   const Value& field(std::string_view name) const;
   std::string session() const { return field("session").string(); }
@@ -50,16 +50,16 @@ struct Operation {
   bool final() const { return field("final").boolean() || field("final?").boolean(); }
   std::string node() const { return field("node").string(); }
   std::vector<std::string> acks() const;
-  // How often it may have reached the store: attempts that did not surely fail, at least one.
+  // The number of attempts that may have reached the store, at least 1.
   int64_t attempts() const;
   Nanos start() const { return invocation->time; }
   Nanos end() const { return completion != nullptr ? completion->time : invocation->time; }
 };
 
-// The settings by which a history is judged: those of its test record; where it has none, what the caller says.
+// The settings by which a history is judged: those of its test record or, if it has none, those in `judging`.
 TestInfo settings_of(const History& history, const Judging& judging);
 
-// What an operation asks for that does not say otherwise.
+// The quorums and mode of operations that do not name their own.
 struct Defaults {
   explicit Defaults(const TestInfo& test);
   int r = 0;
@@ -67,7 +67,8 @@ struct Defaults {
   bool strict = false;
 };
 
-// Works out the rest from the invocation and, if there is one yet, the completion.
+// Fills in `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if any, its
+// completion.
 void settle(Operation& operation, const Defaults& defaults);
 
 // All operations of one key, in order of invocation.
@@ -78,30 +79,30 @@ struct KeyOperations {
 
 class Operations {
  public:
-  // Where `judging` ends it early, they are those of the first events alone.
+  // If `judging` asks to stop, the result holds only the operations read so far.
   explicit Operations(const History& history, const Judging& judging = {});
   Operations(const Operations&) = delete;  // by_key() points into all()
   Operations& operator=(const Operations&) = delete;
 
   const std::vector<Operation>& all() const { return all_; }             // in order of invocation
   const std::vector<KeyOperations>& by_key() const { return by_key_; }   // in order of first use
-  uint32_t clients() const { return clients_; }                          // processes
-  const std::vector<std::string_view>& names() const { return names_; }  // what clients did: read, write …
-  const std::vector<const Event*>& faults() const { return faults_; }    // of the nemesis
+  uint32_t clients() const { return clients_; }  // the number of processes
+  const std::vector<std::string_view>& names() const { return names_; }  // the distinct values of f: read, write …
+  const std::vector<const Event*>& faults() const { return faults_; }  // the events of the nemesis
 
  private:
   uint32_t number_of(std::string_view name);
   void group_by_key(const std::vector<std::string_view>& keys);
 
   std::vector<Operation> all_;
-  std::vector<const Operation*> grouped_;  // key by key
+  std::vector<const Operation*> grouped_;  // all operations, grouped by key
   std::vector<KeyOperations> by_key_;
   std::vector<std::string_view> names_;
   std::vector<const Event*> faults_;
   uint32_t clients_ = 0;
 };
 
-// A strict read meets a strict write where their quorums must overlap; only such pairs are judged.
+// True if both operations are strict and R + W > N, so that the read must see the write.
 inline bool quorums_overlap(const Operation& read, const Operation& write, int replicas) {
   return read.strict && write.strict && read.r + write.w > replicas;
 }

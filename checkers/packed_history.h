@@ -1,5 +1,6 @@
-// A history as the readers hold it: an operation on a register takes some 30 bytes, where its two Events take 256.
-// Checkers that look at each operation once judge it as it is (sweep.h); for the others it is unpacked.
+// A compact form of a history, which the file readers produce. An operation on a register takes about 30 bytes here,
+// against 256 bytes for its two Events. Checkers that visit each operation once use this form directly (sweep.h); for
+// the others it is unpacked.
 #pragma once
 
 #include <cstdint>
@@ -13,35 +14,34 @@
 
 namespace checkers {
 
-// The events of one client operation. Process, f and key are those of the invocation: the completion need not have
-// them.
+// The two events of one client operation. Take process, f and key from the invocation: the completion may lack them.
 struct EventPair {
   Event invocation;
   Event completion;         // means nothing unless completed()
-  size_t invoked_at = 0;    // position among all events of the history
-  size_t completed_at = 0;  // likewise; 0: the history ends before
+  size_t invoked_at = 0;  // position of the invocation among all events
+  size_t completed_at = 0;  // position of the completion; 0 if the history ends before it
 
   bool completed() const { return completed_at != 0; }
 };
 
-// Operations by position, in order of invocation. Numbers are held as varints, names and keys once each. Values other
-// than null, integers and pairs of those lie beside them as they are, so that their texts live as long as this does.
+// The client operations in order of invocation. Numbers are stored as varints, and each name and key only once. Values
+// other than null, integers and pairs of those are kept unpacked, so their strings live as long as this object.
 class PackedOperations {
  public:
   size_t size() const { return records_.size(); }
-  // Dense numbers of an operation's f and key, in no particular order.
+  // Small numbers that identify an operation's f and key. They have no gaps and no particular order.
   struct Numbers {
     uint32_t name, key;
   };
   size_t names() const { return names_.all.size(); }
   size_t keys() const { return keys_.all.size(); }
 
-  // The position of one more operation, which must be put there before it is asked for.
+  // Reserves the position of one more operation. Call put() for that position before get() or take().
   size_t make_room();
-  // May take the values of `pair`.
+  // May move the values out of `pair`.
   void put(size_t position, EventPair& pair);
   Numbers get(size_t position, EventPair& pair) const;
-  // As `get`, for the last time: moves the values out.
+  // Like get(), but moves the values out, so the position cannot be read again.
   void take(size_t position, EventPair& pair);
 
  private:
@@ -59,21 +59,21 @@ class PackedOperations {
   static Numbers read(Self& self, size_t position, EventPair& pair);
 
   std::vector<std::unique_ptr<uint8_t[]>> chunks_;
-  uint8_t *next_ = nullptr, *end_ = nullptr;  // what is free of the last chunk
+  uint8_t *next_ = nullptr, *end_ = nullptr;  // the free part of the last chunk
   std::deque<const uint8_t*> records_;        // by position
   std::deque<Value> values_;
   Texts names_, keys_;
 };
 
 struct PackedHistory {
-  History rest;  // all but what clients did: its events are those of the nemesis
+  History rest;  // everything except the client operations; its events are the nemesis's
   PackedOperations operations;
-  size_t events = 0;  // of both
+  size_t events = 0;  // the number of client and nemesis events together
 };
 
 History unpack(PackedHistory packed);
 
-// A history of the faults and of the operations that have one of these events, by index.
+// Returns a history that has all faults, but only the operations with an event among `indices`.
 History extract(const PackedHistory& packed, std::vector<int64_t> indices);
 
 }  // namespace checkers

@@ -1,5 +1,5 @@
-// The terms of a run: what its settings promise, topic by topic. derive_promises() (verdict.h) prints the same rows as
-// a table; the checkers judge by these and cite them.
+// What the settings of a run promise, one Promise per topic. The checkers judge by these rows and cite them;
+// derive_promises() (verdict.h) returns the same rows as the promise table.
 #pragma once
 
 #include <string>
@@ -13,21 +13,20 @@ struct Terms {
   explicit Terms(const TestInfo& test);
 
   int replicas = 0;     // N, or the number of nodes where that is smaller
-  bool strict = false;  // operations that do not say otherwise
+  bool strict = false;  // operations use strict quorums unless they say otherwise
   bool dumps = false;   // the target shows what each replica holds
-  // Nobody knows how the target replicates: it is judged by what its target file promises.
+  // The harness does not know how the store replicates, and judges it only by what its target file promises.
   bool black_box = false;
-  bool contexts = false;    // writes name what they supersede; else a write supersedes what was there
-  bool by_clock = false;    // of plain values that met, clocks choose: the later write may rightly be the one not shown
+  bool contexts = false;  // writes name the versions that they supersede; otherwise a write supersedes all
+  bool by_clock = false;  // timestamps resolve conflicts of plain values, so a later write may lose to an earlier one
   bool identified = false;  // a retry under the same identity counts once
   bool kill_loses_disk = false;
-  // Replicas that missed something are brought up to date whether anybody reads or not, or none can have missed any.
+  // True if replicas catch up without being read (anti-entropy), or if no replica can have missed a write.
   bool mended = true;
-  // Then, or where R+W > N, a final read shows what was acknowledged. What was not may show through one node and not
-  // through another, unless replicas are mended.
+  // True if every final read must show all acknowledged writes: when `mended` holds, or when R+W > N. Unless `mended`
+  // holds, an unacknowledged write may still show through one node and not through another.
   bool finals_complete = true;
-  // MODE lin: so many nodes may lose their disks. One that has lost it is filled again from a majority before it
-  // answers.
+  // In MODE lin: how many nodes may lose their disks. Such a node is refilled from a majority before it answers again.
   int spare_disks = 0;
 
   Promise convergence;

@@ -1,5 +1,5 @@
-// What the keys of a history are, told from the operations that clients did and from their values: which checkers fit a
-// history that comes from elsewhere and has no test record to say so.
+// Infers the data type of a history's keys (its "subject") from the operations and their values. This selects the
+// checkers for a history without a test record, such as one that Jepsen recorded.
 #pragma once
 
 #include <string>
@@ -12,33 +12,35 @@ namespace checkers {
 
 struct Subject {
   // "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv" (the models of
-  // Judging), "counter", "set", "queue", "unique-ids", "echo", "bank"; empty: nothing that is known here.
+  // Judging), "counter", "set", "queue", "unique-ids", "echo", "bank"; empty if the operations fit none of these.
   std::string name;
-  std::string why;  // "its operations are cas, read, write"; of none, also which options may help
+  // For example "its operations are cas, read, write"; if `name` is empty, also the options that may help.
+  std::string why;
 };
 
-// `model`, where it is not empty, is the answer.
+// Returns `model` if it is not empty. Otherwise picks the row that the operations fit:
 //
-//   register         read, write                  a read is asked nothing, and completes with one value
+//   register         read, write                  a read has no argument and returns one value
 //   cas-register     read, write, cas             a cas carries [expected new]
-//   multi-register   txn, or any other names      of micro-operations [read key value], [write key value] (r and w too)
-//   list-append      the same                     of [append key element] and [read key list]
-//   mutex            acquire, release             (lock and unlock too); reentrant if somebody gets one that he holds
-//   kv               get, put, append             values are strings; others, if none is appended to, are registers
-//   counter          add, read                    of integers; a read completes with one integer
-//   set              add (or broadcast), read     a read completes with the list of all
+//   multi-register   txn, or any other names      micro-operations [read key value], [write key value] (also r and w)
+//   list-append      the same                     micro-operations [append key element] and [read key list]
+//   mutex            acquire, release             also lock and unlock; reentrant if a holder acquires its lock again
+//   kv               get, put, append             string values; other values without appends count as registers
+//   counter          add, read                    integers; a read returns one integer
+//   set              add (or broadcast), read     a read returns the list of all elements
 //   queue            enqueue, dequeue, drain
 //   unique-ids       generate
-//   echo             echo                         completes with what was sent, or with a map that has it as echo
+//   echo             echo                         returns what was sent, or a map that has it under "echo"
 //   bank             transfer, read
 //
-// Some of a row's operations are enough. Others, those of two rows, and values that do not fit are no subject.
+// A history need not use all operations of its row. It has no subject if it has other operations, mixes two rows, or
+// has values that do not fit.
 Subject subject_of(const History& history, const std::string& model = {});
-// The same, where somebody has seen already what clients did: `names`.
+// The same, for a caller that already has the distinct operation names (Operations::names()).
 Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model);
 
-// Why a checker of `data` has nothing to say about a history: it is known to be of something else, which the checker
-// would take for what it knows. Empty: it may have.
+// Guards a checker for the data type `data` against misreading another type. Returns a sentence if the history is known
+// to be of another type, and otherwise an empty string.
 std::string other_than(std::string_view data, const History& history, const Subject& subject);
 
 }  // namespace checkers

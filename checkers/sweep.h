@@ -1,5 +1,5 @@
-// The operations of a history one after another, whether it is packed (packed_history.h) or not. A checker that needs
-// no more than this judges ten million of them in a fifth of the memory.
+// Iterates over the operations of a history, whether it is packed (packed_history.h) or not. A checker that uses only
+// this interface needs about a fifth of the memory, because the history need not be unpacked.
 #pragma once
 
 #include <deque>
@@ -13,19 +13,21 @@ namespace checkers {
 
 class OperationSweep {
  public:
-  // Of `packed`; where that is null, of `operations`. All must outlive it.
+  // Iterates over `packed` or, if that is null, over `operations`. All arguments but `defaults` must outlive the sweep.
   OperationSweep(const Operations& operations, const PackedOperations* packed, const Defaults& defaults,
                  const Judging& judging)
       : operations_(operations), packed_(packed), defaults_(defaults), judging_(judging) {}
 
   size_t size() const { return packed_ != nullptr ? packed_->size() : operations_.all().size(); }
 
-  // Visits them in order of invocation, and tells of its progress as `what`. An operation lasts for its visit alone,
-  // the texts in its values as long as the history. False: a visit answered so, or the judge was told to stop.
+  // each() visits the operations in order of invocation, and reports progress under the name `what`. The Operation is
+  // valid only during its visit; the strings in its values live as long as the history. each() returns false if a visit
+  // returned false or the caller asked to stop.
   using Visit = std::function<bool(uint32_t position, const Operation&)>;
   bool each(std::string what, const Visit& visit) const;
 
-  // One that lasts as long as this, for a witness; it need not have its numbers. Not for several threads at once.
+  // Returns an operation that lives as long as the sweep, for use in a witness. Its key, client and name numbers may be
+  // unset. Not thread-safe.
   const Operation& at(uint32_t position) const;
 
  private:

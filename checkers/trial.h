@@ -1,5 +1,5 @@
-// What every checker is given, worked out once: the history, its operations, the terms by which it is judged, and which
-// writes the loss of disks has excused.
+// The input of every checker, computed once per history: the operations, the promises to judge them by, and the disks
+// that were lost.
 #pragma once
 
 #include <optional>
@@ -15,30 +15,33 @@
 
 namespace checkers {
 
-// A harness whose own timers were later than this was starved, and cannot tell a slow store from a slow machine.
+// If the harness's own timers were later than this, it was short of processor time ("starved"), and cannot tell a slow
+// store from a slow machine.
 inline constexpr Nanos kStarved = std::chrono::seconds(1);
 
-// Disks lost during the run. An acknowledged write is promised to survive while fewer than W of the nodes that
-// acknowledged it lose their disks; whether a repair came in between, the history does not show, so that losses are
-// never forgiven.
+// The disks lost during the run. An acknowledged write must survive as long as fewer than W of the nodes that
+// acknowledged it lose their disks. The history does not show when a lost disk was repaired, so every loss counts until
+// the end of the run.
 class LostDisks {
  public:
   // `faults`: the events of the nemesis.
   LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas, bool kill_loses_disk);
 
-  // May `write` rightly be gone at `until`? If the reply did not say who acknowledged, every node may have.
+  // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the
+  // acknowledging nodes, any node counts as one.
   bool excuse(const Operation& write, Nanos until) const;
   bool any() const { return !losses_.empty(); }
-  // When more than so many nodes had lost theirs, if ever. A node that lost it twice counts once.
+  // The time at which more than `nodes` nodes had lost their disks, if ever. A node that lost its disk twice counts
+  // once.
   std::optional<Nanos> beyond(int nodes) const;
 
  private:
   int replicas_;
-  std::vector<std::pair<Nanos, std::string>> losses_;  // when, which node; sorted
+  std::vector<std::pair<Nanos, std::string>> losses_;  // (time, node), sorted
 };
 
 struct Trial {
-  // With `packed`, `h` holds only a few of its operations, and `sweep` alone has all (Checker::sweeps).
+  // If `packed` is given, `h` holds only a sample of the operations, and only `sweep` has all (see Checker::sweeps).
   explicit Trial(const History& h, Judging how = {}, const PackedOperations* packed = nullptr)
       : history(h),
         judging(std::move(how)),
@@ -53,13 +56,13 @@ struct Trial {
   const Terms terms;
   const Operations operations;
   const OperationSweep sweep;
-  const Subject subject;  // what the keys are: the model that the caller named, else what the operations tell
+  const Subject subject;  // the data type of the keys: the model that the caller named, else inferred
   const LostDisks lost_disks;
 
   bool starved() const { return history.lateness > kStarved; }
 };
 
-// An empty result: nothing learnt yet.
+// Returns an empty result, whose verdict is unknown.
 inline Result result_of(std::string checker, std::string promise) {
   Result result;
   result.checker = std::move(checker);

@@ -1,7 +1,7 @@
-// A value in a history: what a client sent or saw. A small JSON-like tree of our own, so that histories in JSON and
-// in EDN become the same thing, checkers need no parser, and a million operations fit in memory.
+// A value in a history: what a client sent or saw. It is a small JSON-like tree that represents both JSON and EDN, so
+// that checkers need no parser and a million operations fit in memory.
 //
-// A value is 16 bytes. Texts, lists and maps lie beside it, and copies share them.
+// A Value takes 16 bytes. Strings, lists and maps are on the heap, and copies share them.
 #pragma once
 
 #include <atomic>
@@ -25,11 +25,11 @@ struct Notation;
 
 enum class ValueKind : uint32_t { kNull, kBool, kInt, kDouble, kText, kMap, kNotation, kList };
 
-// Used as a std::vector<Value>. But copies share their elements, and still do when one of them grows: what was read of
-// a list at each of its lengths takes as much memory as the longest one.
+// A list with the interface of std::vector<Value>. Copies share their elements, even after one of them grows. So all
+// the reads of a growing list together take only as much memory as the longest one.
 //
-// Who asks for an element that can be changed gets a list of its own, and copies of that one are copied element by
-// element, since nobody knows when the change will come.
+// Non-const access to an element gives the list a buffer of its own. Later copies of that list are deep, because the
+// caller may still hold the reference and write through it.
 class List {
  public:
   using value_type = Value;
@@ -111,11 +111,11 @@ class List {
     std::swap(elements_, other.elements_);
   }
 
-  // Do both have the same elements, as far as the shorter one goes, since one grew out of the other? Looks at none.
+  // True if one list is known to be a prefix of the other because they share a buffer, or one is empty. Takes O(1).
   friend bool share_elements(const List& a, const List& b) {
     return a.elements_ == b.elements_ || a.empty() || b.empty();
   }
-  // The first elements of this one, which share them.
+  // Returns the first `count` elements, without copying them.
   List first(size_t count) const;
 
   friend bool operator==(const List& a, const List& b);
@@ -123,12 +123,12 @@ class List {
  private:
   friend class Value;
 
-  // Before the elements themselves.
+  // The header of a buffer. The elements follow it in memory.
   struct Elements {
     std::atomic<uint32_t> owners{1};
-    std::atomic<uint32_t> used{0};  // of whichever list is the longest
+    std::atomic<uint32_t> used{0};  // the length of the longest list that uses the buffer
     const uint32_t capacity;
-    bool open = false;  // somebody may still change an element; then there is one owner
+    bool open = false;  // a mutable reference was handed out, so the buffer must not be shared
 
     Value* values() { return reinterpret_cast<Value*>(this + 1); }
     bool has_one_owner() const { return owners.load(std::memory_order_acquire) == 1; }
@@ -136,11 +136,11 @@ class List {
 
   static Elements* room_for(size_t capacity);
   void release();
-  // From now on its elements are its own, with room for so many, and nothing stands behind them.
+  // Makes this list the only owner of its buffer, with room for `capacity` elements and none beyond size().
   void separate(size_t capacity);
-  Value* own();  // to be changed
+  Value* own();  // returns the elements for writing
 
-  [[maybe_unused]] ValueKind kind_ = ValueKind::kList;  // at the place where every Value has its kind
+  [[maybe_unused]] ValueKind kind_ = ValueKind::kList;  // at the same offset as Value::Plain::kind
   uint32_t size_ = 0;
   Elements* elements_ = nullptr;
 };
@@ -175,12 +175,12 @@ class Value {
   Value& operator=(Value&& other) noexcept {
     if (this == &other) return *this;
     if (plain_.kind < ValueKind::kText && other.plain_.kind < ValueKind::kText) {
-      // One by one, as they were just written: to load both at once would wait for that.
+      // Copy the two fields separately. They were probably just stored separately, and one wide load would stall.
       plain_.kind = other.plain_.kind;
       plain_.held = other.plain_.held;
       return *this;
     }
-    Value old(std::move(*this));  // which may hold the other
+    Value old(std::move(*this));  // keeps `other` alive if it is a part of this value
     new (this) Value(std::move(other));
     return *this;
   }
@@ -196,11 +196,11 @@ class Value {
   bool is_list() const { return shown().plain_.kind == ValueKind::kList; }
   bool is_map() const { return shown().plain_.kind == ValueKind::kMap; }
 
-  // Each accessor returns a neutral value (false, 0, empty) when the kind is another: readers check the kind once,
-  // where a file is parsed, and checkers need not.
+  // Each accessor returns a neutral value (false, 0, empty) if the value is of another kind. The file readers check
+  // kinds once, so that checkers need not.
   bool boolean() const { return is_bool() && shown().plain_.held.integer != 0; }
   int64_t integer() const { return is_int() ? shown().plain_.held.integer : 0; }
-  double number() const;  // integers too
+  double number() const;  // converts integers, too
   const std::string& string() const {
     const Value& value = shown();
     return value.plain_.kind == ValueKind::kText ? value.plain_.held.text->what : nothing<std::string>();
@@ -218,24 +218,24 @@ class Value {
   const Value& operator[](std::string_view field) const;
   Value& set(std::string_view field, Value value);
 
-  // How EDN wrote it, where JSON has no word for that; else null.
+  // The EDN notation of a value that JSON cannot express, such as a keyword; otherwise null.
   const Notation* notation() const;
 
-  // As Clojure's `=`: a keyword is no string and a set no list, whatever they look like to the accessors above; the
-  // order of a map's entries does not count.
+  // Compares like Clojure's `=`. A keyword differs from a string and a set from a list, although the accessors above
+  // show them alike. The order of a map's entries does not matter.
   friend bool operator==(const Value& a, const Value& b);
 
  private:
   struct Counted {
     std::atomic<uint32_t> owners{1};
-    bool open = false;  // as with lists: somebody may still change it, and copies do not share it
+    bool open = false;  // a mutable reference was handed out, so copies must not share the content
   };
   template <typename T>
   struct Shared : Counted {
     T what;
   };
   union Held {
-    int64_t integer;  // and what is true or false
+    int64_t integer;  // also holds booleans
     double real;
     Shared<std::string>* text;
     Shared<Map>* map;
@@ -249,7 +249,7 @@ class Value {
 
   Value(ValueKind kind, Held held) : plain_{kind, 0, held} {}
 
-  // What accessors see: of a notation that which it stands for.
+  // The value that the accessors see: for a Notation its plain value, otherwise this value.
   const Value& shown() const { return plain_.kind == ValueKind::kNotation ? behind_notation() : *this; }
   const Value& behind_notation() const;
   void share(const Value& other);
@@ -258,7 +258,7 @@ class Value {
   template <typename T>
   static const T& nothing();
 
-  // Both begin with the kind, so that it can be asked for whichever is there.
+  // Both members begin with the kind, so `plain_.kind` can be read whichever is active.
   union {
     Plain plain_;
     List list_;
@@ -266,7 +266,7 @@ class Value {
 };
 static_assert(sizeof(Value) == 16);
 
-// What is in a file of EDN and not in JSON. Checkers see the plain value; writers of EDN write it as it was.
+// An EDN value that JSON cannot express. Checkers see only `plain`; the EDN writer restores the original notation.
 struct Notation {
   enum class Kind {
     kKeyword,    // :read, plain: its name
@@ -276,7 +276,7 @@ struct Notation {
     kSequence,   // (1 2), plain: the list
     kSet,        // #{1 2}, plain: the list in an order that equal sets share
     kMap,        // a map whose keys are not all names: `keys`; plain: the map with each key as text
-    kTag,        // #inst "2026-01-01": `text` is the tag; plain: what it stands before
+    kTag,  // #inst "2026-01-01": `text` is the tag; plain: the tagged value
   };
   Kind kind;
   std::string text;
@@ -284,8 +284,8 @@ struct Notation {
   List keys;
 };
 
-// Compact JSON, one line, keys in their order. Always well-formed UTF-8: a byte that belongs to no character is written
-// as the code point of its number. A double that is not finite becomes null, a ratio a string.
+// Writes compact JSON on one line, with map keys in their order. The output is always valid UTF-8: an invalid byte 0xNN
+// is written as the code point U+00NN. A double that is not finite becomes null, and a ratio becomes a string.
 void append_json(std::string& out, const Value& value);
 void append_json_string(std::string& out, std::string_view text);
 void append_json_integer(std::string& out, int64_t integer);
@@ -296,7 +296,7 @@ inline const Notation* Value::notation() const {
 }
 inline const Value& Value::behind_notation() const { return plain_.held.notation->what.plain.shown(); }
 
-// Lists, which had to wait for what a Value is.
+// Members of List that need the complete type Value.
 
 inline List::List(const List& other) : size_(other.size_), elements_(other.elements_) {
   if (elements_ == nullptr) return;
@@ -339,7 +339,7 @@ inline Value& List::operator[](size_t place) {
 
 inline void List::push_back(Value value) {
   const bool full = size_ == capacity();
-  uint32_t end = size_;  // of those that share the elements, only one can go on behind them
+  uint32_t end = size_;  // only one of the lists that share a buffer can append in place
   const bool free = !full && (elements_->has_one_owner() ? elements_->used == end
                                                          : elements_->used.compare_exchange_strong(end, end + 1));
   if (!free) separate(full ? 2 * size_t{size_} + 1 : capacity());

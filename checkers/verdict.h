@@ -1,4 +1,4 @@
-// What a checker answers, and the door to all of them.
+// The results of checkers, and judge(), which runs them. This is the entry point of the library.
 #pragma once
 
 #include <cstdint>
@@ -25,11 +25,11 @@ struct Evidence {
   int64_t count = 0;
 };
 
-// An operation that must come before the next one of its cycle.
+// One step of a dependency cycle: an operation that must come before the next one in the cycle.
 struct Dependency {
-  std::string name;   // in the explanation: "A"
-  int64_t event = 0;  // its invocation
-  std::string edge;   // why: ww, wr, rw, process or realtime
+  std::string name;  // its name in the explanation, such as "A"
+  int64_t event = 0;  // the index of its invocation
+  std::string edge;  // the kind of dependency: ww, wr, rw, process or realtime
 };
 
 // One contradiction, small enough to verify by hand.
@@ -39,7 +39,7 @@ struct Witness {
   std::vector<int64_t> events;         // indices of the few events that contradict each other
   std::vector<std::string> replicas;   // nodes concerned, if any
   std::string explanation;             // "Let A = …, B = …. Then A happened before B, because …, yet …"
-  std::vector<Dependency> cycle = {};  // where the anomaly is one
+  std::vector<Dependency> cycle = {};  // empty unless the anomaly is a dependency cycle
 };
 
 struct Result {
@@ -68,16 +68,16 @@ const std::vector<CheckerInfo>& all_checkers();
 // The promise table of a run, derived from the settings alone.
 std::vector<Promise> derive_promises(const TestInfo& test);
 
-// Runs the checkers that fit the history's workload (without one: its subject), or those named. Unknown names are
-// refused by the command line first.
+// Runs the checkers named in `how.only`, or else those that fit the history's workload or subject. The caller must
+// reject unknown names.
 Judgement judge(const History& history, const Judging& how = {});
-// The same judgement in much less memory, of registers and by checkers that look at each operation once. Empty: it is
-// another history or there are other checkers, and it must be unpacked for them.
+// Like judge(), but needs much less memory. It works only for histories of registers, and for checkers that visit each
+// operation once. Otherwise it returns nullopt, and the caller must unpack the history and call judge().
 struct PackedHistory;
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how = {});
 
-// Are the dumps of one stage in agreement? The runner asks this while it waits for quiet; the convergence checker
-// judges with the same rule. Returns the keys whose holders differ.
+// Returns the keys whose replicas differ in `dumps`, which are of one stage. The runner calls this while it waits for
+// the replicas to converge; the convergence checker uses the same rule.
 std::vector<std::string> differing_keys(const History& history, const std::vector<Dump>& dumps);
 
 // results.json.

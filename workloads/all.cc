@@ -1,4 +1,4 @@
-// The table of all workloads: where each is defined, and the order of lists.
+// The table of all workloads, in the order in which they are listed.
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -32,26 +32,27 @@ const std::vector<WorkloadInfo>& all_workloads() {
       registers(),
       set(),
       broadcast(),
-      // As Maelstrom has them.
+      // Maelstrom's workloads.
       g_set(),
       g_counter(),
       pn_counter(),
       lin_kv(),
-      // The same, of what Maelstrom does not ask.
+      // More workloads for Maelstrom's nodes, for properties that Maelstrom does not test.
       retried_counter(),
       quorum_kv(),
       echo(),
       unique_ids(),
-      // Of stores that clients coordinate by.
+      // For coordination services.
       lock(),
       queue(),
-      // Of stores that take transactions; twice, as Maelstrom has them.
+      // For stores with transactions. The txn_list_append and txn_rw_register rows are Maelstrom's names for the first
+      // two.
       append(),
       txn_register(),
       txn_list_append(),
       txn_rw_register(),
       bank(),
-      // Of Maelstrom's nodes alone.
+      // Only for Maelstrom's nodes.
       kafka(),
   };
   return all;

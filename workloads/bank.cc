@@ -1,4 +1,5 @@
-// A bank: money is transferred between its accounts, and reads show all of them. Transfers make no money and lose none.
+// The workload `bank`: clients transfer money between accounts, and read all accounts at once. The total must not
+// change.
 #include "workloads/common.h"
 
 namespace workloads {
@@ -24,7 +25,7 @@ class Bank : public Workload {
   }
   Operation bind(int64_t /*process*/, Operation drawn) override { return drawn; }
 
-  // The bank as a whole, which has no name.
+  // The whole bank is one key, whose name is empty.
   std::vector<std::string> written_keys() const override { return {""}; }
   Operation final_read(const std::string& key) const override { return read_of(Operation::Kind::kBank, key, true); }
 };

@@ -1,5 +1,5 @@
-// Messages that every node has to see in the end: one set that only grows. What a store does with concurrent removals
-// does not matter here, and a store that has one set and no keys can take part.
+// The workloads `broadcast` and `g-set`: one set that only grows, whose elements every node must see in the end. They
+// need neither removals nor keys, so a store with a single set can run them.
 #include "checkers/value.h"
 #include "workloads/common.h"
 
@@ -38,7 +38,7 @@ class Broadcast : public Workload {
   std::unique_ptr<Workload> sets_;
   const std::string key_;
   const int read_percent_;
-  const int64_t first_;  // element
+  const int64_t first_;  // the first element
   int64_t drawn_ = 0;
 };
 
@@ -53,7 +53,7 @@ WorkloadInfo broadcast() {
           }};
 }
 
-// The same, as Maelstrom calls it where the elements are added to a set.
+// The same workload under the name that Maelstrom uses for a grow-only set.
 WorkloadInfo g_set() {
   return {
       .name = "g-set",

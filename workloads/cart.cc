@@ -1,6 +1,5 @@
-// Shopping carts, and sets: carts without quantities. An addition is known by its tag, session:seq; a removal names the
-// tags that its process knows to be in the cart (it read them, or added them itself), or leaves it to the node to read
-// the cart first.
+// The workloads `cart` and `set`; a set is a cart without quantities. Each addition has a tag, session:seq. A removal
+// either names the tags that its process has read or added, or lets the node read the cart first.
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -22,25 +21,25 @@ using checkers::Value;
 
 constexpr int kReadPercent = 25;
 constexpr int kRemovePercent = 20;
-// Where there are so few items: often enough for the last one to go, which leaves a tombstone.
+// With this few items, removals are frequent enough to empty the cart sometimes, which leaves a tombstone.
 constexpr int kFewItems = 3;
 constexpr int kRemovePercentOfFew = 45;
-constexpr int kObservedPercent = 65;  // of the removals of an item of which tags are known
-constexpr int kNegativePercent = 10;  // of the additions: one item less
-// Of the additions to a set without tags. There the loss of an addition shows only if nobody else adds its member.
+constexpr int kObservedPercent = 65;  // share of the removals that name tags, if the process knows any
+constexpr int kNegativePercent = 10;  // share of the additions with a quantity of -1
+// For sets without tags: the share of additions with a unique member. Only the loss of those can be detected.
 constexpr int kUniquePercent = 50;
 constexpr uint64_t kLargestQuantity = 3;
 
 struct Style {
   Operation::Kind kind;
-  const char* prefix;  // of the keys
-  const char* item;    // name of the field that names one
+  const char* prefix;  // the prefix of the keys
+  const char* item;  // the name of the field that holds an item
   bool quantities;
   std::vector<std::string_view> items;
 };
 const Style kCart = {
     Operation::Kind::kCart, "cart", "item", true, {"apples", "bread", "eggs", "milk", "rice", "salt", "soap", "tea"}};
-// More of them than a cart has: an addition of a member that is there already tells less.
+// A set has more members than a cart has items, because adding a member that is already present tests less.
 const Style kSet = {Operation::Kind::kSet, "set", "member", false, {"ada",     "alan",   "anita",  "barbara", "dennis",
                                                                     "donald",  "edsger", "fran",   "grace",   "jim",
                                                                     "john",    "ken",    "leslie", "lynn",    "nancy",
@@ -68,14 +67,14 @@ class Cart : public Workload {
     keys_.note(operation.key);
     if (segregated_ && operation.f != "read") items_.insert(operation.value[style_.item].string());
     operation = laid_out(std::move(operation));
-    View& view = views_.of(process, operation.key);  // also for a read: what it shows is remembered there
+    View& view = views_.of(process, operation.key);  // creates the view for reads too, to remember their result
     if (operation.f == "add") {
       operation.session = session_of(process);
       operation.seq = ++view.seq;
       operation.value.set("tag", operation.session + ":" + std::to_string(operation.seq));
     } else if (operation.has_observed) {
       const auto known = view.tags.find(operation.value[style_.item].string());
-      // Of a schedule of which lines were taken away: then the node has to look.
+      // In a shrunk schedule the process may know no tags. Then the node reads the cart itself.
       operation.has_observed = known != view.tags.end();
       if (operation.has_observed) operation.observed = known->second;
     }
@@ -87,7 +86,7 @@ class Cart : public Workload {
     if (outcome == EventType::kInfo) return views_.forget_process(process);
     View* view = views_.find(process, operation.key);
     if (view == nullptr) return;
-    if (outcome == EventType::kFail) return;  // its number is not used again: a tag names one addition for ever
+    if (outcome == EventType::kFail) return;  // the seq is not reused, so that a tag names only one addition
     if (operation.f == "add") {
       view->tags[operation.value[style_.item].string()].push_back(operation.value["tag"].string());
     } else if (operation.f == "remove") {
@@ -113,7 +112,7 @@ class Cart : public Workload {
   // What a process knows of a cart: its last read, with what it added and removed since.
   struct View {
     int64_t seq = 0;
-    std::map<std::string, std::vector<std::string>> tags;  // by item, none empty
+    std::map<std::string, std::vector<std::string>> tags;  // by item; no list is empty
   };
 
   static std::ptrdiff_t items_of(const Style& style, const Shape& shape) {
@@ -128,7 +127,7 @@ class Cart : public Workload {
     if (!pick.first && dice >= kReadPercent && dice < kReadPercent + remove_percent_) {
       const bool observed = random.chance(kObservedPercent) || pick.cold;
       if (observed && !view.tags.empty()) return remove_observed(pick.key, view, random);
-      // Without tags the node reads the cart, which a cold one must not see.
+      // A removal without tags makes the node read the cart, and cold carts must not be read.
       if (!pick.cold) return operation("remove", pick.key, some_item(random));
     }
     return add(pick.key, random);
@@ -180,10 +179,10 @@ class Cart : public Workload {
   const Style& style_;
   const bool segregated_;
   const bool tags_;
-  const std::vector<std::string_view> shop_;  // items that are drawn
+  const std::vector<std::string_view> shop_;  // the items that operations are drawn from
   const int remove_percent_;
   KeyPool pool_;
-  std::set<std::string> items_;  // of the shop, and what a schedule added: whatever a cart may hold
+  std::set<std::string> items_;  // all items that a cart may hold: those of shop_, and any that a schedule added
   KeyLog keys_;
   Memory<View> views_;
   int64_t unique_members_ = 0;

@@ -1,4 +1,4 @@
-// What workloads share.
+// Helpers that all workloads share.
 #pragma once
 
 #include <string>
@@ -7,10 +7,10 @@
 
 namespace workloads {
 
-// A process's one session. Process numbers are never used twice, so its name is unique in the run.
+// The name of a process's only session. It is unique in the run, because process numbers are never reused.
 std::string session_of(int64_t process);
 
-// Of a bank, numbered from 1.
+// The number of accounts in a bank. They are numbered from 1.
 inline constexpr int64_t kAccounts = 8;
 
 Operation read_of(Operation::Kind kind, const std::string& key, bool final);

@@ -1,5 +1,5 @@
-// Counters. Every increment carries its session's running totals for the key, so that a store can count it once
-// however often it arrives: the totals with the higher sequence number win.
+// The workload `counter`. Every increment carries its session's running totals for the key. So a store can count it
+// once however often it arrives, by keeping the totals with the higher sequence number.
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"
@@ -46,7 +46,7 @@ class Counter : public Workload {
     if (outcome == checkers::EventType::kInfo) {
       sessions_.forget_process(process);
     } else if (outcome == checkers::EventType::kFail && !operation.session.empty()) {
-      // It never happened: the next increment's totals do not include it.
+      // A failed increment never happened, so take it out of the session's totals.
       Session* session = sessions_.find(process, operation.key);
       if (session == nullptr) return;
       const int64_t amount = operation.value.integer();

@@ -1,4 +1,4 @@
-// Messages that come back as they were sent.
+// The workload `echo`: each message must come back unchanged.
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -7,7 +7,7 @@ namespace {
 class Echo : public Workload {
  public:
   Operation next(int64_t process, Random& /*random*/) override { return bind(process, message()); }
-  // No two are equal: the answer to another one is noticed.
+  // Every message is unique, so that an answer to the wrong message is noticed.
   Operation bind(int64_t /*process*/, Operation drawn) override {
     drawn.value = "message " + std::to_string(++sent_);
     return drawn;

@@ -1,5 +1,5 @@
-// Logs as in Kafka, and in Maelstrom's workload of that name. Producers append messages and are told their offsets.
-// Consumers are assigned to some logs, poll them from where they have got to, and commit what they have polled.
+// The workload `kafka`, as in Maelstrom. Producers append messages to logs and receive their offsets. Consumers are
+// assigned to some logs, poll them from their current offsets, and commit what they have polled.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -13,11 +13,11 @@ namespace {
 using Offsets = std::map<std::string, int64_t>;  // by key
 
 constexpr int kAssignPercent = 12;
-constexpr int kSendPercent = 50;  // of the other operations
-constexpr int kUsualSends = 16;   // to a key
+constexpr int kSendPercent = 50;  // share of sends among the operations other than assign and commit
+constexpr int kUsualSends = 16;  // sends per key before it is retired
 constexpr uint64_t kMostAssigned = 4;
-// Final polls of a key for each of its messages, through all nodes. A node that ignores offsets must not be asked for
-// ever.
+// Limits the final polls of a key, per message and over all nodes, so that a node that ignores offsets is not polled
+// for ever.
 constexpr int64_t kMostFinalPolls = 50;
 
 // The highest offset among the [offset, message] of a log; -1 if there are none.
@@ -51,7 +51,7 @@ class Kafka : public Workload {
     return bind(process, std::move(send));
   }
 
-  // The messages of a key count up from 0. Offsets are those that the process has got to.
+  // Numbers the messages of each key from 0, and fills in the process's current offsets.
   Operation bind(int64_t process, Operation drawn) override {
     if (drawn.f == "send") {
       const std::string key = drawn.value["key"].string();
@@ -95,7 +95,7 @@ class Kafka : public Workload {
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
 
-  // Each node is polled from the beginning, until it has no more or has shown the last acknowledged message.
+  // Each node is polled from offset 0, until it has no more messages or has shown the last acknowledged one.
   Operation final_read(const std::string& key) const override {
     Operation poll = operation_on("poll", {{key, std::exchange(final_offset_, 0)}});
     poll.final = true;
@@ -112,11 +112,11 @@ class Kafka : public Workload {
  private:
   struct Log {
     int64_t sent = 0;
-    int64_t end = -1;  // the highest offset that a send was told
+    int64_t end = -1;  // the highest acknowledged offset
     int64_t final_polls = 0;
   };
   struct Consumer {
-    Offsets next;  // of the keys that it is assigned to
+    Offsets next;  // the next offset to poll, for each assigned key
     Offsets uncommitted;
   };
 
@@ -136,7 +136,7 @@ class Kafka : public Workload {
   KeyLog keys_;
   std::map<std::string, Log> logs_;
   std::map<int64_t, Consumer> consumers_;  // by process
-  mutable int64_t final_offset_ = 0;       // from has_more() to the final_read() that follows it at once
+  mutable int64_t final_offset_ = 0;  // passed from has_more() to the final_read() that directly follows it
 };
 
 }  // namespace

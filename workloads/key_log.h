@@ -12,7 +12,7 @@ class KeyLog {
   void note(const std::string& key) {
     if (seen_.insert(key).second) keys_.push_back(key);
   }
-  const std::vector<std::string>& keys() const { return keys_; }  // in order of the first note
+  const std::vector<std::string>& keys() const { return keys_; }  // in order of first use
 
  private:
   std::set<std::string> seen_;

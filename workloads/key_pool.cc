@@ -47,7 +47,7 @@ std::vector<std::string> KeyPool::retire_recent() {
 
 void KeyPool::open(Slot& slot, Random& random) {
   const size_t number = keys_.size() + 1;
-  // The first key may always be read: a run of one key that nobody looks at would show nothing.
+  // The first key is never cold, because a run whose only key is never read would show nothing.
   const bool too_few_cold = number > 1 && 5 * cold_keys_ < number;
   const bool drawn_cold = random.chance(options_.cold_percent);
   slot.cold = too_few_cold || (number > 1 && drawn_cold);

@@ -1,8 +1,9 @@
-// The keys of a run: a fixed number is in use at a time, each is retired after its share of operations and a new one
-// takes its place. So a history holds many short lives of keys, each cheap to judge, at every stage of the faults.
+// Chooses the keys of a run. A fixed number of keys is in use at a time; each is retired after some operations, and a
+// new one takes its place. So a history has many short-lived keys, which are cheap to judge and cover every stage of
+// the faults.
 //
 // Some keys are cold: nothing reads them before the end. Reads repair replicas, so only a cold key shows whether
-// replicas converge by themselves. From the second key on, at least one of five is cold (PROMISES: at least 20 %).
+// replicas converge by themselves. From the second key on, at least 20 % of the keys are cold.
 #pragma once
 
 #include <string>
@@ -24,26 +25,26 @@ class KeyPool {
     std::string prefix;    // keys are named prefix:1, prefix:2, …
     int keys_at_once = 1;  // at least 1
     int cold_percent = 25;
-    Range operations{100, 500};       // of a key that may be read
-    Range cold_operations{100, 500};  // of one that may not
-    int keys_a_slot = 0;              // so many keys, one after another, have a hash tag in common; 0: none has one
+    Range operations{100, 500};  // operations in the life of a key that may be read
+    Range cold_operations{100, 500};  // operations in the life of a cold key
+    int keys_a_slot = 0;  // this many consecutive keys share a hash tag; 0 means no hash tags
     bool from_zero = false;           // the names begin with prefix:0
   };
-  // As the shape of a run has it; the ranges are those of keys that it leaves alone.
+  // Applies the run's `shape` to `options`. The ranges stay as they are unless the shape sets `key_life`.
   static Options shaped(Options options, const Shape& shape);
   struct Pick {
     std::string key;
     bool cold = false;
-    bool first = false;  // of this key: the workload writes, so that the keys handed out are the keys written
+    bool first = false;  // the key's first pick; the workload must write, so that every key gets written
     bool last = false;   // no later pick returns this key
   };
 
   explicit KeyPool(Options options);
 
   Pick pick(Random& random);
-  // A cold key for one operation, beside those in use.
+  // A new cold key for a single operation, in addition to the keys in use.
   Pick pick_once(Random& random);
-  // To be told of every operation that has ended.
+  // Must be called for every operation that ends.
   void completed(const Operation& operation, checkers::EventType outcome);
   // Retires the keys whose writes were acknowledged last (Workload::leave_recent_keys_alone), and returns them.
   std::vector<std::string> retire_recent();
@@ -54,7 +55,7 @@ class KeyPool {
   struct Slot {
     std::string key;
     bool cold = false;
-    int left = 0;  // 0: empty, the next pick of the slot opens a new key
+    int left = 0;  // picks left for this key; at 0 the next pick opens a new key
   };
   void open(Slot& slot, Random& random);
 

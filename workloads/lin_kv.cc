@@ -1,4 +1,5 @@
-// Linearizable registers, as Maelstrom has them: read, write and, where the store knows it, compare-and-set.
+// The workload `lin-kv`, as in Maelstrom: linearizable registers with read, write and, if the store has it,
+// compare-and-set.
 #include <map>
 
 #include "workloads/common.h"
@@ -6,12 +7,12 @@
 namespace workloads {
 namespace {
 
-constexpr int kCasPercent = 60;    // of the writes
-constexpr int kBlindPercent = 40;  // of these
+constexpr int kCasPercent = 60;  // share of the writes that are compare-and-sets
+constexpr int kBlindPercent = 40;  // share of the compare-and-sets that are blind
 
-// The values of a key count up from 0. A cas mostly expects the value that was acknowledged last, so that it succeeds
-// unless another one competes. A blind one expects the value before that, and one on a new key expects 0: these show a
-// store that does not compare.
+// The values of a key count up from 0. A cas usually expects the last acknowledged value, so that it succeeds unless
+// another write competes. A blind cas expects the value before that, and a cas on a new key expects 0: these two expose
+// a store that does not compare.
 class CasRegisters : public Workload {
  public:
   explicit CasRegisters(std::unique_ptr<Workload> registers) : registers_(std::move(registers)) {}
@@ -55,8 +56,8 @@ class CasRegisters : public Workload {
 
   std::unique_ptr<Workload> registers_;
   // By key.
-  std::map<std::string, int64_t> latest_;  // acknowledged value
-  std::map<std::string, int64_t> values_;  // how many were sent
+  std::map<std::string, int64_t> latest_;  // the last acknowledged value
+  std::map<std::string, int64_t> values_;  // the number of values sent
 };
 
 }  // namespace

@@ -1,8 +1,9 @@
-// Locks. A process takes one under its name, and gives it back under it. What it asked for without an answer it may
-// hold for ever, as a client that died would: so a lock is retired after seconds, and another takes its place.
+// The workload `lock`. A process acquires and releases locks under its own name. After an unanswered acquire it may
+// hold the lock for ever, like a client that died. So each lock is retired after a few seconds, and another takes its
+// place.
 //
-// At the end locks are asked for once more. A lock that is held must be refused, and a free one granted. Retired locks
-// that may be held are left out: their holders have abandoned them, and a lease may have ended long since.
+// At the end, locks are acquired once more: a held lock must be refused, and a free one granted. Retired locks that may
+// be held are skipped, because their holders have abandoned them and a lease may have expired.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -14,9 +15,9 @@
 namespace workloads {
 namespace {
 
-constexpr int kGivesBackPercent = 25;  // at each turn: most locks are held when a fault comes
+constexpr int kGivesBackPercent = 25;  // chance per operation; low, so that most locks are held when a fault comes
 constexpr KeyPool::Range kLockOperations{100, 300};
-constexpr int64_t kRecentOperations = 100;     // a lock that none of the last so many has used counts as retired
+constexpr int64_t kRecentOperations = 100;  // a lock that was not used in this many operations counts as retired
 constexpr const char* kUnusedLock = "lock:0";  // free at the end, even if all others are held
 
 class Lock : public Workload {
@@ -38,7 +39,8 @@ class Lock : public Workload {
     return bind(process, std::move(operation));
   }
 
-  // Nobody takes a lock that he holds, or gives back one that he does not: stores differ in what they make of it.
+  // A process never acquires a lock that it holds, nor releases one that it does not, because stores differ in those
+  // cases.
   Operation bind(int64_t process, Operation drawn) override {
     const std::vector<std::string>& held = held_[process];
     keys_.note(drawn.key);
@@ -72,7 +74,7 @@ class Lock : public Workload {
     });
     return keys;
   }
-  // Each has a holder of its own: a store may grant a lock again to its holder.
+  // Each final acquire uses a new holder name, because a store may grant a lock again to its holder.
   Operation final_read(const std::string& key) const override {
     Operation operation;
     operation.kind = Operation::Kind::kLock;
@@ -90,12 +92,12 @@ class Lock : public Workload {
  private:
   KeyPool pool_;
   KeyLog keys_;
-  std::map<std::string, int> holders_;       // by lock
+  std::map<std::string, int> holders_;  // per lock: acknowledged acquires minus releases
   std::set<std::string> in_doubt_;           // locks with an operation of unknown outcome
   std::map<std::string, int64_t> last_use_;  // by lock: the number of its last operation
-  int64_t bound_ = 0;                        // operations
+  int64_t bound_ = 0;  // the number of operations so far
   mutable int64_t final_holders_ = 0;
-  std::map<int64_t, std::vector<std::string>> held_;  // by process, the latest last
+  std::map<int64_t, std::vector<std::string>> held_;  // the locks that each process holds, oldest first
 };
 
 }  // namespace
@@ -107,7 +109,7 @@ WorkloadInfo lock() {
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Lock>(load); },
           .mode = "lin",
           .keys_per_client = 0.5,
-          // A store can only forget a lock that is held when the fault comes. Of several, some nearly always are.
+          // A store can only forget a lock that is held when the fault comes. With five locks, some nearly always are.
           .least_keys = 5};
 }
 

@@ -1,5 +1,5 @@
-// What each process remembers of each key that it used: sequence numbers, running totals, what it saw. Kept only as
-// long as it can matter: a retired key and a retired process are forgotten.
+// What each process remembers about each key that it used: sequence numbers, running totals, what it read. The entries
+// of retired keys and processes are dropped.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// One counter and no other key, for stores that have no keys: as Maelstrom's g-counter, which only grows, and its
-// pn-counter; and one whose clients send an increment again that nobody answered.
+// Workloads with a single counter, for stores without keys: Maelstrom's `g-counter` (only grows) and `pn-counter`, and
+// `retried-counter`, whose clients resend unanswered increments.
 #include "workloads/common.h"
 
 namespace workloads {
@@ -47,7 +47,7 @@ class OneCounter : public Workload {
   std::unique_ptr<Workload> counters_;
   const Kind kind_;
   const int read_percent_;
-  const uint64_t least_;  // amount
+  const uint64_t least_;  // the smallest amount
 };
 
 template <OneCounter::Kind kind>

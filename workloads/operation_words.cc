@@ -16,14 +16,14 @@ using Words = std::vector<std::string>;
 
 constexpr size_t kLongestKey = 500;          // bytes; the node's limit, too
 constexpr int64_t kLargest = 1'000'000'000;  // of a quantity or an amount: sums of many stay far from overflow
-constexpr size_t kMostSteps = 100;           // of a transaction
+constexpr size_t kMostSteps = 100;  // per transaction
 
 struct Form {
   Kind kind;
   std::string_view f;
   std::string_view word;
   std::string_view operands;      // after the key
-  std::string_view key = "KEY ";  // of several keys, which the operands name: empty
+  std::string_view key = "KEY ";  // empty for operations on several keys, which the operands name
 };
 constexpr Form kForms[] = {
     {Kind::kCart, "add", "cart.add", "ITEM QUANTITY"},
@@ -67,14 +67,14 @@ std::optional<int64_t> number_of(const std::string& word) {
   return number;
 }
 
-// The last word, if it is this one, is taken away.
+// Removes the last word if it equals `last`, and returns whether it did.
 bool take(Words& words, std::string_view last) {
   const bool there = !words.empty() && words.back() == last;
   if (there) words.pop_back();
   return there;
 }
 
-// "r 1 append 2": the values are bound.
+// Parses steps like "r 1 append 2". Their values are filled in later, by Workload::bind().
 std::optional<Value> steps_of(const Words& words, std::string_view write) {
   List steps;
   for (size_t i = 0; i + 1 < words.size(); i += 2) {
@@ -96,7 +96,7 @@ std::optional<Value> transfer_of(const Words& words) {
   return Map{{"from", *from}, {"to", *to}, {"amount", *amount}};
 }
 
-// Messages and offsets are bound.
+// Parses the keys of a kafka operation. Messages and offsets are filled in later, by Workload::bind().
 std::optional<Value> logs_of(const Words& keys, bool sends) {
   if (sends) return keys.size() == 1 ? std::optional<Value>(Map{{"key", keys[0]}}) : std::nullopt;
   Value offsets = Map{};
@@ -104,7 +104,7 @@ std::optional<Value> logs_of(const Words& keys, bool sends) {
   return offsets;
 }
 
-// What says itself which keys it is about.
+// Parses an operation whose operands name its keys: transactions, bank and kafka.
 tl::expected<Operation, std::string> parse_of_several_keys(const Form& form, const Words& operands) {
   Operation operation;
   operation.kind = form.kind;
@@ -155,7 +155,7 @@ std::string to_words(const Operation& operation) {
     case Kind::kRegister:
       if (operation.f == "cas") return operation.blind ? words + " blind" : words;
       return words + (operation.blind ? " blind" : "") + (operation.identified ? " identified" : "");
-    default:  // all that they say is bound
+    default:  // Workload::bind() fills in everything else
       return words;
   }
 }

@@ -1,5 +1,5 @@
-// Queues. Whatever was put in comes out once, in whatever order; at the end they are emptied. Some are only put into
-// before that.
+// The workload `queue`. Every element must come out once, in any order; at the end the queues are emptied. Cold queues
+// get no dequeues before that.
 #include <map>
 
 #include "workloads/common.h"
@@ -9,7 +9,7 @@
 namespace workloads {
 namespace {
 
-constexpr int kDequeuePercent = 48;  // so that there mostly is something
+constexpr int kDequeuePercent = 48;  // below 50, so that queues are usually not empty
 
 class Queue : public Workload {
  public:
@@ -22,7 +22,7 @@ class Queue : public Workload {
     return bind(process, operation_of(takes ? "dequeue" : "enqueue", pick.key));
   }
 
-  // Under one key no two elements are equal.
+  // Elements are unique per key.
   Operation bind(int64_t /*process*/, Operation drawn) override {
     keys_.note(drawn.key);
     if (drawn.f == "enqueue") drawn.value = "e" + std::to_string(++uses_[drawn.key].put);
@@ -35,7 +35,7 @@ class Queue : public Workload {
     operation.final = true;
     return operation;
   }
-  // A queue that gives more than was ever put in has no end, and shows enough.
+  // Stops at an empty queue, or once more came out than was ever put in, which already shows a violation.
   bool has_more(const std::string& key, const checkers::Value& value) override {
     Use& use = uses_[key];
     return !value.is_null() && use.emptied++ < use.put;

@@ -2,8 +2,8 @@
 
 namespace workloads {
 
-// Splitmix64 (Steele, Lea, Flood 2014): a Weyl sequence through a mixing function. Small enough to be the same
-// everywhere.
+// Splitmix64 (Steele, Lea, Flood 2014): a Weyl sequence through a mixing function. It gives the same numbers on every
+// platform.
 uint64_t Random::next() {
   state_ += 0x9e3779b97f4a7c15;
   uint64_t z = state_;

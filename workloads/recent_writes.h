@@ -16,13 +16,13 @@ class RecentWrites {
   void acknowledged(const Key& key) {
     std::erase(keys_, key);
     keys_.push_back(key);
-    // Half of the keys in use stay: some bugs need a key that is written on both sides of a fault. Of an odd number,
-    // one key more is taken at every second fault.
+    // Retire at most half of the keys in use, because some bugs need a key that is written both before and after a
+    // fault. With an odd number of keys, round up at every second fault.
     const size_t most = std::min(kMost, (keys_in_use_ + (round_up_ ? 1 : 0)) / 2);
     if (keys_.size() > most) keys_.erase(keys_.begin());
   }
 
-  // Those since the last call.
+  // Returns the keys collected since the last call, and forgets them.
   std::vector<Key> take() {
     round_up_ = !round_up_;
     return std::exchange(keys_, {});
@@ -33,7 +33,7 @@ class RecentWrites {
 
   const size_t keys_in_use_;
   bool round_up_ = true;
-  std::vector<Key> keys_;  // the latest last
+  std::vector<Key> keys_;  // oldest first
 };
 
 }  // namespace workloads

@@ -1,7 +1,8 @@
-// Registers. A write normally reads first and supersedes what it saw, so that the history knows every value's parents.
-// A cold register must not be read, not even by its writers: it gets a few blind writes, all of which stay siblings.
+// The workloads `register` and `quorum-kv`. With siblings, a write normally reads first and supersedes what it saw, so
+// that the history records every value's parents. A cold register must not be read, not even by its writers: it gets a
+// few blind writes, which all stay as siblings.
 //
-// Or else registers of one value: a write is a SET, a read a GET.
+// Without siblings, a register has one value: a write is a SET, and a read is a GET.
 #include <utility>
 
 #include "workloads/common.h"
@@ -14,16 +15,16 @@ namespace workloads {
 namespace {
 
 constexpr int kRegisterReadPercent = 50;
-// A cold register lives so briefly that half of all keys may be cold at the price of one operation in a hundred.
+// Cold registers get so few writes that half of all keys can be cold, at the cost of one operation in a hundred.
 constexpr int kColdPercent = 50;
-// Of writes in MODE lin. The others can go through any home of the key, and stay unknown when nobody answers.
+// The share of writes in MODE lin that have an id. The others can go through any home node, and are not retried.
 constexpr int kIdentifiedPercent = 50;
 constexpr KeyPool::Range kColdWrites{1, 3};
 constexpr KeyPool::Range kOperations{60, 300};
 
 class Register : public Workload {
  public:
-  // `stale_reads`: the store may answer with old values, so that no read before the end shows a lost write.
+  // `stale_reads` says that the store may return old values, so that only final reads can show a lost write.
   Register(const Load& load, bool stale_reads)
       : kind_(load.registers),
         stale_reads_(stale_reads),
@@ -48,8 +49,8 @@ class Register : public Workload {
     keys_.note(operation.key);
     operation.plain = kind_ != Registers::kSiblings;
     if (operation.f == "read") return operation;
-    // Under one key a value is used once, also after a failed write. Different keys do get equal values: a store must
-    // not take one for the other.
+    // Values are unique per key, even after a failed write. Different keys get equal values on purpose, to catch a
+    // store that mixes them up.
     operation.value = "v" + std::to_string(process) + "." + std::to_string(++values_.of(process, operation.key));
     if (operation.identified && kind_ == Registers::kLinear) {
       operation.session = session_of(process);
@@ -99,8 +100,8 @@ class Register : public Workload {
   WrittenOnce written_once_{3};
   KeyPool pool_;
   KeyLog keys_;
-  Memory<int64_t> values_;  // how many each process has written
-  Memory<int64_t> seqs_;    // of identified writes
+  Memory<int64_t> values_;  // the number of values that each process has written
+  Memory<int64_t> seqs_;  // the sequence numbers of identified writes
 };
 
 }  // namespace
@@ -108,15 +109,14 @@ class Register : public Workload {
 WorkloadInfo registers() {
   return {.name = "register",
           .what =
-              "plain values: read the siblings and write a unique value over them, read; with --lin or --plain one "
-              "value a key",
+              "plain values: read the siblings and write a unique value over them, read; with --lin or --plain one value per key",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             return std::make_unique<Register>(load, load.registers == Registers::kPlain);
           }};
 }
 
-// For a store that promises less than lin-kv: what quorums that overlap give.
+// For a store that promises less than lin-kv: only the regular reads that overlapping quorums give.
 WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";

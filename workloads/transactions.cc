@@ -1,6 +1,5 @@
-// Transactions of a few steps on a few keys: on lists that are appended to and read, or on registers that are written
-// and read. Keys and values are whole numbers, and a value is written to a key once, so that a read tells whose it
-// shows.
+// The transaction workloads: a few steps on a few keys, which are lists (append, read) or registers (write, read). Keys
+// and values are integers. Each value is written to a key only once, so that a read shows which write it saw.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -19,9 +18,10 @@ using checkers::Value;
 
 constexpr uint64_t kDrawnSteps = 4;
 constexpr int kTxnReadPercent = 50;
-// Of writes to registers. Who writes over what it has read shows the order of both; a blind write leaves it open.
+// The share of register writes that read the key first. That reveals the order of the two versions; a blind write does
+// not.
 constexpr int kReadsFirstPercent = 75;
-// Steps on a key before another takes its place: lists are read as a whole, and long ones cost much.
+// The number of steps on a key before it is retired. Lists are read as a whole, so long ones are expensive.
 constexpr int kLeastLife = 30, kMostLife = 90;
 
 class Transactions : public Workload {
@@ -90,7 +90,7 @@ class Transactions : public Workload {
  private:
   struct InUse {
     int64_t key = 0;
-    int left = 0;  // 0: the next pick opens a new one
+    int left = 0;  // picks left for this key; at 0 the next pick opens a new key
     int writes = 0;
   };
 
@@ -117,14 +117,14 @@ class Transactions : public Workload {
 
   const Operation::Kind kind_;
   const int least_life_, most_life_;
-  const size_t longest_;      // 0: as transactions come
-  const int writes_per_key_;  // 0: any number
+  const size_t longest_;  // the most steps per transaction; 0 means no extra limit
+  const int writes_per_key_;  // 0 means no limit
   std::vector<InUse> in_use_;
   RecentWrites<int64_t> recent_;
-  WrittenOnce written_once_{1};  // as one more step of a transaction, which competes with others as before
+  WrittenOnce written_once_{1};  // such a write is an extra step of an ordinary transaction
   int64_t last_key_;
   KeyLog keys_;
-  std::map<int64_t, int64_t> written_;  // values, by key
+  std::map<int64_t, int64_t> written_;  // the last value written to each key
 };
 
 template <Operation::Kind kind>
@@ -150,7 +150,7 @@ WorkloadInfo txn_register() {
           .keys_per_client = 1};
 }
 
-// As Maelstrom has them.
+// The same two workloads under Maelstrom's names.
 WorkloadInfo txn_list_append() {
   WorkloadInfo info = append();
   info.name = "txn-list-append";

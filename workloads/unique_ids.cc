@@ -1,4 +1,4 @@
-// A generator of ids, which never hands one out twice.
+// The workload `unique-ids`: clients ask for ids, and no id may be handed out twice.
 #include "workloads/workload.h"
 
 namespace workloads {

@@ -7,7 +7,7 @@
 
 namespace workloads {
 
-// `step` of a transaction: ["r", key, value], or the same with "w" or "append".
+// True unless `step`, which is [f, key, value], is a read.
 inline bool is_write_step(const checkers::Value& step) { return step.list()[0].string() != "r"; }
 
 inline bool writes(const Operation& operation) {

@@ -1,5 +1,5 @@
-// Where a write replaces the one before, a store can drop writes unseen: only the last one of each key is read at the
-// end. So some writes go to keys of their own, which are never written again.
+// A store can drop a write unseen if a later write replaces it, because only the last value of each key is read at the
+// end. So some writes go to fresh keys that are never written again.
 #pragma once
 
 #include <algorithm>
@@ -9,11 +9,11 @@
 
 namespace workloads {
 
-// Says which writes. Each such key costs a final read at every node, so their share shrinks as a run goes on: a short
-// run has enough of them, and a million writes have fewer than 2,000.
+// Decides which writes go to such a key. Each key costs a final read at every node, so their share shrinks as the run
+// goes on: a short run has enough of them, and a million writes have fewer than 2,000.
 class WrittenOnce {
  public:
-  // At first one write of `one_in`.
+  // At first, one write in `one_in` is chosen.
   explicit WrittenOnce(uint64_t one_in) : one_in_(one_in) {}
 
   bool is_next(Random& random) { return random.below(std::max(one_in_ * kPlenty, ++writes_)) < kPlenty; }

@@ -1,9 +1,9 @@
-// A record is these varints:
+// Each operation is stored as a record of these varints:
 //
-//     invocation   place, index - place, time, process, name, key, value, fields, distance to the completion (0: none)
+//     invocation   position, index - position, time, process, name, key, value, fields, distance to the completion
 //     completion   type, index and time as differences from the invocation's, value, fields
 //
-// Differences wrap around, so that every number comes back as it was.
+// A distance of 0 means that there is no completion. Differences wrap around, so that any number can be restored.
 #include "checkers/packed_history.h"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ constexpr size_t kChunk = size_t{64} << 10;
 constexpr size_t kLongestRecord = 512;  // ten numbers of 10 bytes at most, and four values of 47
 constexpr int kPairsDeep = 2;           // [key [old new]]
 
-// What a value begins with. kAside + n: it is the n-th of those that lie beside the records.
+// The first varint of a packed value. kAside + n refers to `values_[n]`, which is stored outside the records.
 enum PackedTag : uint64_t { kPackedNull, kPackedInteger, kPackedPair, kAside };
 
 uint64_t bits(int64_t number) { return static_cast<uint64_t>(number); }
@@ -117,7 +117,7 @@ void PackedOperations::put(size_t position, EventPair& pair) {
 
 template <typename Self>
 PackedOperations::Numbers PackedOperations::read(Self& self, size_t position, EventPair& pair) {
-  constexpr size_t kAhead = 16;  // records lie in order of completion, and are asked for in order of invocation
+  constexpr size_t kAhead = 16;  // prefetch: records are stored in order of completion, but read in order of invocation
   if (position + kAhead < self.size()) __builtin_prefetch(self.records_[position + kAhead]);
   const uint8_t* at = self.records_[position];
   assert(at != nullptr);
@@ -155,7 +155,7 @@ History unpack(PackedHistory packed) {
     if (at >= events.size()) events.resize(at + 1);
     return events[at];
   };
-  // Faults have the places that operations leave free: those where there is no f.
+  // Faults fill the positions that operations leave free, which are those with an empty f.
   auto fault = packed.rest.events.begin();
   size_t filled = 0;
   const auto fill_until = [&](size_t end) {

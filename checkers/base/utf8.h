@@ -1,4 +1,4 @@
-// UTF-8 as RFC 3629 has it: no overlong forms, no surrogates, nothing above U+10FFFF.
+// UTF-8 as defined by RFC 3629: no overlong forms, no surrogates, nothing above U+10FFFF.
 #pragma once
 
 #include <cstddef>
@@ -8,10 +8,10 @@
 
 namespace checkers {
 
-// Length of the well-formed sequence of several bytes at the start of `text`, or 0 if there is none (ASCII included).
+// The length of the valid multi-byte sequence at the start of `text`. 0 if the start is invalid or ASCII.
 size_t utf8_sequence(std::string_view text);
 
-// Where the first byte stands that belongs to no character; npos if there is none.
+// The position of the first byte that is not valid UTF-8, or npos.
 size_t find_no_utf8(std::string_view text);
 
 void append_utf8(std::string& out, uint32_t code_point);

@@ -22,7 +22,7 @@ void append_escaped_byte(std::string& out, unsigned char c) {
 bool is_plain(unsigned char c) { return c >= 0x20 && c < 0x7F && c != '"' && c != '\\'; }
 
 void append_double(std::string& out, double d) {
-  if (!std::isfinite(d)) {  // JSON has no word for these
+  if (!std::isfinite(d)) {  // JSON cannot express infinity or NaN
     out += "null";
     return;
   }
@@ -33,7 +33,7 @@ void append_double(std::string& out, double d) {
   if (digits.find_first_of(".e") == std::string_view::npos) out += ".0";  // stays a double when read back
 }
 
-// A number in a notation of its own keeps its digits.
+// Writes a non-integer number. EDN numbers such as 1.5M keep their original digits.
 void append_real(std::string& out, const Value& value) {
   if (value.notation() == nullptr) return append_double(out, value.number());
   std::string_view digits = value.notation()->text;
@@ -198,13 +198,13 @@ bool same_entries(const Map& a, const Map& b) {
   return std::equal(in_a.begin(), in_a.end(), in_b.begin(), [&](const auto* x, const auto* y) { return same(*x, *y); });
 }
 
-// Keys that look the same as text, an integer and its digits, are told apart.
+// Compares the original keys of two EDN maps, so that the keys 1 and "1" differ although their text is the same.
 bool same_keys(const Notation& a, const Notation& b) {
   return std::all_of(a.keys.begin(), a.keys.end(),
                      [&b](const Value& key) { return std::find(b.keys.begin(), b.keys.end(), key) != b.keys.end(); });
 }
 
-// Of one that says more than how a list or an integer was written; else null.
+// Returns the value's notation if it matters for equality, else null. (1 2) equals [1 2], and 3N equals 3.
 const Notation* telling(const Value& value) {
   const Notation* notation = value.notation();
   if (notation == nullptr || notation->kind == Notation::Kind::kSequence) return nullptr;
@@ -265,7 +265,7 @@ void append_json_string(std::string& out, std::string_view text) {
       if (length > 0) {
         out.append(text, i, length);
       } else {
-        append_escaped_byte(out, c);  // a byte that is no text is written as the code point of its number
+        append_escaped_byte(out, c);  // a byte 0xNN that is not valid UTF-8 becomes U+00NN
       }
       i += length > 0 ? length : 1;
       continue;

@@ -1,5 +1,5 @@
-// How many operations were answered, and on which side of a partition: reported, and judged only where it was required.
-// Once all faults are over, every node has to answer.
+// The checker `availability`. It reports the share of operations that were answered on each side of a partition, and
+// judges that share only under --require-availability. Once all faults are over, every node must answer.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,14 +25,14 @@ std::vector<std::string> strings(const Value& list) {
   return out;
 }
 
-// Follows the faults through the history, in order of index.
+// Tracks the current partition and the paused nodes while the history's events are replayed.
 class Faults {
  public:
   explicit Faults(const History& history) : nodes_(history.test.nodes) {}
 
   void apply(const Event& event) {
     const std::vector<std::string> targets = strings(event.value["nodes"]);
-    // Pauses count from the command on, and until their end is done: in between, either may be so.
+    // A node counts as paused from the command to pause until the resume is confirmed, which covers the time of doubt.
     const bool done = event.fields["done"].boolean();
     const Effect effect = effect_of(event);
     if (effect == Effect::kPaused) paused_.insert(targets.begin(), targets.end());
@@ -45,8 +45,8 @@ class Faults {
 
   bool paused(const std::string& node) const { return paused_.count(node) > 0; }
 
-  // "whole network", or e.g. "halves: side of 2 (n1, n2)"; where a shape has no sides, by how many nodes still hear the
-  // node.
+  // Names the node's place in the network: "whole network", or for example "halves: side of 2 of 5". If the partition
+  // has no sides, it says how many nodes the node still reaches. These names are keys in the result's details.
   std::string place(const std::string& node) const {
     if (partition_.is_null()) return "whole network";
     const std::string shape = partition_["shape"].is_string() ? partition_["shape"].string() : "partition";
@@ -72,7 +72,7 @@ class Faults {
   Value partition_;
 };
 
-// Operations by the second, from the first one on, in which they began.
+// Counts operations by the second in which they began, starting at the first operation.
 class Seconds {
  public:
   void count(Nanos time, bool answered) {
@@ -98,16 +98,16 @@ class Seconds {
   }
 
  private:
-  static constexpr int64_t kMost = 24 * 3600;  // times of other programs may mean anything
+  static constexpr int64_t kMost = 24 * 3600;  // limits memory: imported histories may use any unit of time
 
   Nanos first_{0};
   std::vector<Share> shares_;
 };
 
-// Nodes that did not answer when all faults were over. How many were asked.
+// Adds a finding for each node that did not answer after the last fault. Returns the number of nodes that were probed.
 int64_t judge_probes(const Trial& trial, Findings& findings) {
   int64_t probed = 0;
-  std::set<std::string> perhaps_gone;  // one node refused to let them go, another may have done it later
+  std::set<std::string> perhaps_gone;  // nodes whose leave or removal returned an error, but may still have happened
   for (const Event* event : trial.operations.faults()) {
     const Effect effect = effect_of(*event);
     if ((effect == Effect::kLeaves || effect == Effect::kRemoved) && event->fields["error"].is_string()) {
@@ -123,8 +123,7 @@ int64_t judge_probes(const Trial& trial, Findings& findings) {
       witness.events = {event->index};
       witness.replicas = {probe["node"].string()};
       witness.explanation = fmt::format(
-          "All faults were over, and every node had been asked for final reads. Then {} was asked to write and read "
-          "some keys, {} requests, each several times if need be: it answered {}, and to the next one: {}",
+          "After the last fault and the final reads, {} was sent {} requests to write and read some keys, with retries. It answered {} of them; the next one failed: {}",
           probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());
       return witness;
     });
@@ -142,7 +141,7 @@ Result check_availability(const Trial& trial) {
     const Event* invocation = nullptr;
     std::string node;
     std::string place;
-    bool paused;  // at any moment while it was open
+    bool paused;  // the node was paused at some moment during the operation
   };
   constexpr size_t kRefusedTold = 6;
   std::vector<int64_t> refused;  // events of the first operations that were not answered
@@ -178,7 +177,7 @@ Result check_availability(const Trial& trial) {
       continue;
     }
     if (event.type == EventType::kInvoke) {
-      if (event.fields["final"].boolean()) continue;  // after the faults
+      if (event.fields["final"].boolean()) continue;  // final reads come after the faults
       const std::string& node = event.fields["node"].string();
       open[event.process] = {&event, node, faults.place(node), faults.paused(node)};
     } else if (const auto found = open.find(event.process); found != open.end()) {
@@ -226,8 +225,8 @@ Result check_availability(const Trial& trial) {
       witness.explanation = fmt::format(
           "{} of {} operations were answered, {}, yet {:.4g} % were required: {}. These are {}.", all.answered, all.all,
           percent(all.answered, all.all), *history.test.require_availability * 100, join(shares, "; "),
-          all.all - all.answered > static_cast<int64_t>(kRefusedTold) ? "some of those that were not"
-                                                                      : "those that were not");
+          all.all - all.answered > static_cast<int64_t>(kRefusedTold) ? "some of the unanswered operations"
+                                                                      : "the unanswered operations");
       result.witnesses.push_back(std::move(witness));
     }
   }

@@ -1,7 +1,7 @@
-// How far each node's clock was off, as the nemesis measured it: data for a plot. Promises nothing.
+// The checker `clock`. It collects the measured offset of each node's clock for a plot, and judges nothing.
 //
-// A record of the nemesis with `clock_offsets` (Jepsen: `:clock-offsets`) holds the offset of each node's clock in
-// seconds, as it was at that moment.
+// A nemesis record with `clock_offsets` (in Jepsen `:clock-offsets`) holds each node's offset at that moment, in
+// seconds.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 namespace checkers {
 
 Result check_clock(const Trial& trial) {
-  Result result = result_of("clock", "nothing: how far each node's clock was off is told");
+  Result result = result_of("clock", "nothing is promised: the offset of each node's clock is reported");
   std::map<std::string, List> plot;  // node → [[seconds, offset in seconds], …]
   int64_t points = 0;
   double widest = 0;

@@ -1,4 +1,4 @@
-// Nodes that died by themselves, and what their logs say.
+// The checker `crashes`. It finds nodes that exited by themselves, or whose logs have a sanitizer or assertion report.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 namespace checkers {
 namespace {
 
-// A node ends so when its disk fails, is full, or memory is limited: it counts as killed.
+// A node exits with this code when its disk fails or is full, or memory runs out. That counts as a kill, not a crash.
 constexpr int kDiskFailed = 75;
 
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
@@ -42,7 +42,7 @@ Result check_crashes(const Trial& trial) {
   Result result = result_of("crashes", trial.terms.crashes.text);
   Findings findings;
   int64_t killed = 0, failed_disks = 0;
-  const NodeExit* over_limit = nullptr;  // the first
+  const NodeExit* over_limit = nullptr;  // the first node that the harness ended for exceeding a limit
   for (const NodeExit& exit : history.exits) {
     if (exit.report.starts_with(kPassedLimit)) {
       if (over_limit == nullptr) over_limit = &exit;
@@ -73,7 +73,7 @@ Result check_crashes(const Trial& trial) {
                         fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
       : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
                   : "no node was watched";
-  // The limit is the harness' own, and may be too low for a correct store.
+  // The harness chose the limit, which may be too low for a correct store. So the verdict is unknown, not invalid.
   if (over_limit != nullptr) {
     if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
     result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),

@@ -16,7 +16,7 @@ namespace {
 struct FaultMeasure {
   std::string_view field;
   std::string_view words;
-  // Of a measurement that stands in the record that ends a fault: the names of the records that begin it.
+  // For a measurement in the record that ends a fault: the names of the records that can begin that fault.
   std::array<std::string_view, 5> begun_by = {};
 
   bool comes_at_the_end() const { return !begun_by.front().empty(); }
@@ -25,7 +25,7 @@ struct FaultMeasure {
   }
 };
 
-// The first of these that a record has decides whether its fault had an effect.
+// If a record has several measurements, the first in this table decides whether the fault had an effect.
 constexpr FaultMeasure kFaultMeasures[] = {
     {kDroppedPackets, "packets dropped", {"start-partition"}},
     {kLostReplies, "replies lost", {"start-drop-acks"}},
@@ -51,10 +51,10 @@ struct FaultEffects {
     int64_t event = 0;  // index of the record with the measurement
     std::string text;   // "pause of n2 at 1.204 s: no processes stopped"
   };
-  int64_t measured = 0;                           // faults
-  int64_t unmeasured = 0;                         // faults of which the history has no measurement
+  int64_t measured = 0;  // faults with a measurement
+  int64_t unmeasured = 0;  // faults without one
   std::vector<Idle> idle;                         // the measured faults that had no effect
-  std::map<const FaultMeasure*, int64_t> totals;  // of each measurement that occurs
+  std::map<const FaultMeasure*, int64_t> totals;  // the sum of each measurement that occurs
 
   bool none_had_any() const { return measured > 0 && unmeasured == 0 && static_cast<int64_t>(idle.size()) == measured; }
 };
@@ -84,9 +84,9 @@ std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
                      nodes.empty() ? "" : " of " + join(nodes, " "), seconds(begin.time), measure.words);
 }
 
-// Takes the faults out of `open` that the record `end` ends, and returns the first of them; or null.
+// Removes from `open` the faults that the record `end` ends. Returns the first of them, or null.
 const Event* take_ended(std::vector<const Event*>& open, const Event& end, const FaultMeasure& measure) {
-  const List& healed = end.value["nodes"].list();  // none: all
+  const List& healed = end.value["nodes"].list();  // empty means all nodes
   const auto ended = [&](const Event* begin) {
     const List& struck = begin->value["nodes"].list();
     return measure.is_of(*begin) && (healed.empty() || std::find_first_of(struck.begin(), struck.end(), healed.begin(),
@@ -112,7 +112,7 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
       if (!number.is_null()) effects.totals[&measure] += number.integer();
     }
     const Event* begin = deciding->comes_at_the_end() ? take_ended(open, *event, *deciding) : event;
-    if (begin == nullptr) continue;  // such as a heal of a whole network
+    if (begin == nullptr) continue;  // the record ended no fault, like a heal of a network that was not cut
     ++effects.measured;
     if (event->value[deciding->field].integer() <= 0) {
       effects.idle.push_back({event->index, idle_fault_text(*begin, *deciding)});

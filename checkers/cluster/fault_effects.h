@@ -1,4 +1,4 @@
-// Did the faults of a run do anything? A run whose faults had no effect shows less than its command line suggests.
+// The checker `faults`. It reports whether the faults of a run had any effect: if not, the run proves little.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@ namespace checkers {
 struct Result;
 struct Trial;
 
-// Measurements, as fields of the value of a fault's `done` record.
+// The names of measurements. They are fields in the value of a fault's `done` record.
 inline constexpr std::string_view kStoppedProcesses = "stopped_processes";
 inline constexpr std::string_view kKilledProcesses = "killed_processes";
 inline constexpr std::string_view kLostBytes = "lost_bytes";
@@ -18,7 +18,7 @@ inline constexpr std::string_view kResetConnections = "reset_connections";
 inline constexpr std::string_view kCustomCommands = "custom_commands";
 inline constexpr std::string_view kChangedClocks = "changed_clocks";
 inline constexpr std::string_view kChangedMembers = "changed_members";
-// These are known only when the fault is over, and stand in the record that ends it.
+// These measurements are known only when the fault is over, so they are in the record that ends it.
 inline constexpr std::string_view kDroppedPackets = "dropped_packets";
 inline constexpr std::string_view kLostReplies = "lost_replies";
 inline constexpr std::string_view kDisturbedMessages = "disturbed_messages";
@@ -26,12 +26,12 @@ inline constexpr std::string_view kDelayedMessages = "delayed_messages";
 inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
 inline constexpr std::string_view kFailedTries = "failed_tries";
-// No record ends an eviction. This one stands in a record of its own at the heal (looks.h).
+// No record ends an eviction, so this measurement has a record of its own at the heal (common/looks.h).
 inline constexpr std::string_view kEvictions = "evictions";
 
-// A fault had an effect if what it aims at was measured above 0: a wiped disk that was empty had none, although its
-// node was killed. Faults that one record ends count as one, such as partitions that replace each other without a heal.
-// The verdict is `reported`, so it never changes that of the run.
+// A fault had an effect if its main measurement is above 0. For example, wiping an empty disk had no effect, although
+// the node was killed for it. Faults that one record ends count as one, such as partitions that replace each other
+// without a heal. The verdict is always `reported`, so it never changes the verdict of the run.
 bool has_measured_faults(const Trial& trial);
 Result check_fault_effects(const Trial& trial);
 

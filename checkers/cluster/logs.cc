@@ -1,5 +1,5 @@
-// Lines of the nodes' logs that nobody wants to see. The caller lends the logs and the patterns; the judge opens no
-// file.
+// The checker `logs`. It finds lines in the nodes' logs that match a forbidden pattern. The caller supplies the logs
+// and the patterns (Judging), because checkers open no files.
 #include <fmt/format.h>
 #include <regex.h>
 
@@ -29,7 +29,7 @@ class Pattern {
 
   bool matches(const std::string& line) const { return ::regexec(&compiled_, line.c_str(), 0, nullptr, 0) == 0; }
 
-  std::string error;  // empty: it can be used
+  std::string error;  // why the pattern does not compile, or empty
 
  private:
   regex_t compiled_{};

@@ -11,7 +11,8 @@
 namespace checkers {
 namespace {
 
-// A harness that hands messages on later than this causes latencies and retries of its own.
+// If the harness delivers messages later than this, it causes latencies and retries itself, and the figures are
+// unreliable.
 constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
 
 const Event* record_of_messages(const Trial& trial) {
@@ -31,10 +32,10 @@ bool has_counted_messages(const Trial& trial) { return record_of_messages(trial)
 
 Result check_messages(const Trial& trial) {
   Result result = result_of(
-      "messages", "messages for each operation and stable latencies stay within the limits that were required");
+      "messages", "messages per operation and stable latencies stay within the required limits");
   const Event* record = record_of_messages(trial);
   const std::vector<Operation>& all = trial.operations.all();
-  // In Maelstrom a commit is a part of its poll.
+  // Maelstrom counts a commit as a part of its poll, not as an operation.
   const int64_t operations =
       std::count_if(all.begin(), all.end(), [](const Operation& each) { return each.f() != "commit"; });
   if (record == nullptr || operations == 0) {
@@ -61,7 +62,7 @@ Result check_messages(const Trial& trial) {
   };
   const struct {
     std::string_view field;
-    Value figure;  // null: there is none
+    Value figure;  // null if it could not be measured
     const char *anomaly, *words, *unit;
   } limits[] = {
       {kMostMessagesPerOperation, per_operation, "too many messages",

@@ -1,5 +1,5 @@
-// The checker `messages`: what Maelstrom's nodes cost, in Maelstrom's figures. Messages for each operation; and of a
-// set that only grows the stable latencies, from the acknowledgement of an element to the last read that missed it.
+// The checker `messages`. It computes Maelstrom's two cost figures: messages per operation and, for a set that only
+// grows, stable latencies (the time from an element's acknowledgement to the last read that missed it).
 #pragma once
 
 #include <string_view>
@@ -10,7 +10,7 @@ namespace checkers {
 
 struct Trial;
 
-// Fields of the record kMessagesRecord (looks.h). Those that are limits are there only if the run has them.
+// The fields of the record kMessagesRecord (common/looks.h). The limits are present only if the run sets them.
 inline constexpr std::string_view kServerMessages = "servers";  // among nodes and services
 inline constexpr std::string_view kClientMessages = "clients";  // to and from clients
 inline constexpr std::string_view kMostMessagesPerOperation = "require_msgs_per_op";
@@ -20,8 +20,8 @@ inline constexpr std::string_view kMostLatency = "require_max_latency_ms";
 bool has_counted_messages(const Trial& trial);
 Result check_messages(const Trial& trial);
 
-// Quantiles (explain.h) in nanoseconds, as the checker set-full finds them; null unless the run has sets that only
-// grow.
+// The quantiles of the stable latencies in nanoseconds, as the checker set-full computes them. Null unless the run has
+// sets that only grow.
 Value stable_latencies(const Trial& trial);
 
 }  // namespace checkers

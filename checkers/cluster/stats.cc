@@ -1,7 +1,6 @@
-// Counts and latencies, by operation. Nothing here is promised; but a run in which some kind of operation never
-// succeeded has shown nothing of that kind, and is unknown.
-// Whoever asks for this checker by name on a history from elsewhere wants to know, as with Jepsen's, whether every kind
-// of operation succeeded at least once.
+// The checker `stats`. It reports counts and latencies per kind of operation, and promises nothing. If some kind of
+// operation never succeeded, a run is unknown, because that kind was not tested. On an imported history the same case
+// is invalid if the user named this checker, as in Jepsen.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,7 +15,7 @@ namespace {
 struct OutcomeCounts {
   int64_t ok = 0, fail = 0, info = 0;
   std::vector<int64_t> latencies;  // ns, of ok operations
-  uint32_t first = 0;              // position
+  uint32_t first = 0;  // the position of the first such operation
 
   int64_t all() const { return ok + fail + info; }
 };
@@ -40,7 +39,7 @@ Result check_stats(const Trial& trial) {
   const bool all_seen = trial.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
     if (operation.name_number == by_number.size()) by_number.emplace_back(&by_f[operation.f()])->first = position;
     OutcomeCounts& counts = *by_number[operation.name_number];
-    // Counted as recorded: a read without an answer is what its client saw, not what it means to the checkers.
+    // Count the recorded type, not Operation::outcome, which treats an unanswered read as failed.
     const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
     if (type == EventType::kOk) {
       ++ok;
@@ -51,7 +50,7 @@ Result check_stats(const Trial& trial) {
     }
     return true;
   });
-  Result result = result_of("stats", "counts and latencies are reported; nothing is promised of them");
+  Result result = result_of("stats", "nothing is promised: counts and latencies are reported");
   const auto all = static_cast<int64_t>(trial.sweep.size());
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};

@@ -1,5 +1,5 @@
-// Banks: accounts between which money is transferred, and reads of all of them, as in Jepsen's bank. Transfers make no
-// money and lose none: every read shows the same total.
+// The checker `bank`, as in Jepsen. Clients transfer money between accounts and read all accounts at once. Transfers
+// neither create nor destroy money, so every read must show the same total.
 #include <fmt/format.h>
 
 #include "checkers/explain.h"
@@ -18,10 +18,10 @@ class Accounts {
   }
 
   int64_t total() const { return total_; }
-  // Accounts, if there are any, without a balance, or with one below 0.
+  // The name of an account without a balance, and of one with a negative balance. Empty if there is none.
   const std::string& empty() const { return empty_; }
   const std::string& negative() const { return negative_; }
-  const std::string& unfit() const { return unfit_; }  // why these are no accounts; or empty
+  const std::string& unfit() const { return unfit_; }  // why the value is not a set of accounts, or empty
 
  private:
   void add(const std::string& account, const Value& balance) {
@@ -43,8 +43,7 @@ class Banks {
   explicit Banks(const Trial& trial)
       : trial_(trial),
         result_(result_of("bank",
-                          "all accounts together hold the same in every read, and none is "
-                          "overdrawn")) {}
+                          "every read shows the same total of all accounts, and no account is overdrawn")) {}
 
   Result check() {
     Headway headway(trial_.judging, "bank", trial_.operations.all().size());
@@ -69,12 +68,12 @@ class Banks {
   Result result_;
   Findings findings_;
   std::string unfit_;
-  const Operation* first_ = nullptr;  // of the key at hand: the first read, where nobody gave the total
+  const Operation* first_ = nullptr;  // the current key's first read, which sets the total unless --initial does
   std::optional<int64_t> total_;
   int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0;
 };
 
-// `--initial`: the total, or the accounts with their balances.
+// The total that `--initial` gives, either directly or as accounts with their balances.
 std::optional<int64_t> Banks::given_total() {
   const std::optional<Value>& initial = trial_.judging.initial;
   if (!initial || initial->is_int()) return initial ? std::optional(initial->integer()) : std::nullopt;
@@ -83,11 +82,11 @@ std::optional<int64_t> Banks::given_total() {
   return accounts.total();
 }
 
-// False if these are no accounts.
+// Judges the reads of one key. Returns false if its operations are not those of a bank.
 bool Banks::judge(const KeyOperations& key) {
   first_ = nullptr;
   total_ = given_total();
-  bool moved = false;  // so far some transfer may have taken effect
+  bool moved = false;  // whether any transfer so far may have taken effect
   for (const Operation* operation : key.operations) {
     if (!unfit_.empty()) return false;
     if (operation->f() == "transfer") {
@@ -119,8 +118,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     total_ = accounts.total();
     first_ = &read;
   } else if (accounts.total() != *total_ && first_ == nullptr) {
-    found("wrong total", fmt::format("All accounts together held {} at first, and transfers change no total, yet those "
-                                     "of A hold {}.",
+    found("wrong total", fmt::format("The total of all accounts was {} at first, and transfers do not change it, yet A shows a total of {}.",
                                      *total_, accounts.total()));
   } else if (accounts.total() != *total_) {
     findings_.add([&] {

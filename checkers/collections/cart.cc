@@ -1,8 +1,8 @@
-// Shopping carts and sets: what clients put in must be there at the end, what they took out must not, and nothing else
-// may ever show.
+// The checkers `cart` and `set`. Added items must be there at the end, removed items must be gone, and no read may show
+// anything that was not added.
 //
-// An addition is known by its tag. Removals hide additions: those that they name for certain, others perhaps. In a set
-// an addition is there as long as its member is, whoever added it.
+// Each addition has a unique tag. A removal certainly hides the additions that it names, and may hide others. In a set,
+// an addition counts as present as long as its member is present, whoever added that member.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,7 +38,7 @@ class CartChecker {
   std::string expected_of(std::string_view merge) const;
   void name(List& list, const Addition& addition) const;
   void summarize();
-  // "2 x milk"; of a set, the member.
+  // Formats an item: "2 x milk" for a cart, the member alone for a set.
   std::string goods(std::string_view item, int64_t quantity) const {
     return collection_ == Collection::kSet ? std::string(item) : fmt::format("{} x {}", quantity, item);
   }
@@ -47,9 +47,9 @@ class CartChecker {
   const Collection collection_;
   Result result_;
   Findings violations_;
-  Findings dishonest_;  // what no merge mode excuses: from nowhere, doubled, wrong quantity
+  Findings dishonest_;  // violations in every merge mode: invented or doubled items, wrong quantities
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, removals_ = 0, lost_ = 0, returned_ = 0;
-  List lost_names_, returned_names_;  // the first of them
+  List lost_names_, returned_names_;  // the first few lost and returned additions
   struct FinalRead {
     const Operation* read = nullptr;
     std::unordered_set<std::string_view> tags, items;
@@ -59,18 +59,20 @@ class CartChecker {
              ((collection == Collection::kSet || tags.empty()) && items.count(addition.item) > 0);
     }
   };
-  std::vector<FinalRead> finals_;  // of the cart at hand
-  // Tags that are in order, as some read of that cart showed them. What others showed just so lies at the same place.
+  std::vector<FinalRead> finals_;  // the final reads of the current cart
+  // A map of tags that has already passed is_in_order(). Reads that show the same tags share one Map, so the cache is
+  // keyed by its address.
   struct Shown {
     std::string_view item;
     int64_t sum = 0;
-    int64_t returned = kNever;  // the read
+    int64_t returned = kNever;  // when the read returned that the map was checked for
   };
   std::unordered_map<const Map*, Shown> in_order_;
 };
 
-// Nearly every read is, and shows for the most part what others showed. Each tag belongs to one item, so that none can
-// be there twice but under that one.
+// A fast check that a read has none of the violations that check_contents() reports. Nearly every read passes, and most
+// of its entries are cached from earlier reads. A tag belongs to one item, so it suffices to look for duplicate tags
+// within each item.
 bool CartChecker::is_in_order(const CartHistory& cart, const Operation& read) {
   std::unordered_set<std::string_view> items;
   for (const Value& entry : read.result().list()) {
@@ -96,7 +98,7 @@ bool CartChecker::is_in_order(const CartHistory& cart, const Operation& read) {
   return true;
 }
 
-// Every read, whenever: only additions that were attempted, each once, of the right item and quantity.
+// Any read may show only additions that were attempted, each once, with the right item and quantity.
 void CartChecker::check_contents(const CartHistory& cart, const Operation& read) {
   if (is_in_order(cart, read)) return;
   const auto violation = [&](std::string anomaly, const Addition* addition, const std::string& why) {
@@ -179,7 +181,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   }
   judged_ += judged;
   if (missed == nullptr) return;
-  // A starved harness may have read too early through some node.
+  // If the harness was starved, it may have read through some node before that node had caught up.
   if (without.size() < finals_.size() && trial_.starved()) return;
   ++lost_;
   name(lost_names_, addition);
@@ -220,11 +222,11 @@ void CartChecker::check_returned(const Addition& addition) {
   }
 }
 
-// A store without tags does not say which additions a removal found. It must have found those that were acknowledged
-// before it began, if the store is linearizable or the same node acknowledged them.
+// Checks removals of a store without tags, which does not say which additions a removal found. A removal must have
+// found the additions acknowledged before it began, if the store is linearizable or the same node acknowledged them.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
-    std::vector<const Operation*> additions;  // that may have taken effect
+    std::vector<const Operation*> additions;  // those that may have taken effect
     std::vector<const Operation*> removals;   // acknowledged
   };
   std::map<std::string_view, Member> members;
@@ -297,7 +299,7 @@ Result CartChecker::check() {
   return std::move(result_);
 }
 
-// Why it need not be: how carts are merged, or else how replicas are not mended.
+// Names why an anomaly is expected in this run: the merge mode, or else replicas that are never repaired.
 std::string CartChecker::expected_of(std::string_view merge) const {
   const std::string& used = trial_.history.test.merge;
   return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";
@@ -314,13 +316,13 @@ void CartChecker::name(List& list, const Addition& addition) const {
   list.push_back(std::move(named));
 }
 
-// ", for one 2 x milk in …": where losses are expected no witness names any.
+// Returns ", for example 2 x milk in …". Expected losses have no witness, so the summary gives an example.
 std::string example(const List& named) {
   if (named.empty()) return "";
   const Value& first = named.front();
   const std::string& member = first["member"].string();
   return fmt::format(
-      ", for one {} in \"{}\" (event {})",
+      ", for example {} in \"{}\" (event {})",
       member.empty() ? fmt::format("{} x {}", first["quantity"].integer(), first["item"].string()) : member,
       first["key"].string(), first["event"].integer());
 }

@@ -51,12 +51,13 @@ void CartHistory::note_removal(const Operation& operation) {
     if (by == nullptr || operation.returned < by->returned) by = &operation;
   }
   const Value& observed = operation.field("observed");
-  if (observed.is_list()) {  // it carried a context, and can hide nothing else
+  if (observed.is_list()) {  // a removal with a context can hide only the tags in that context
     for (const Value& tag : observed.list()) hide(tag.string(), operation.invoked);
     return;
   }
-  // It looked for itself. One acknowledged at its only attempt has named all that it hid, if its reply names anything;
-  // else it, or an attempt that nobody heard of, may have hidden whatever it found, until the removal was over.
+  // The removal had no context, so the node read the cart first. If it was acknowledged at its only attempt, its reply
+  // names all that it hid, provided that the reply has such a list. Otherwise some attempt may have hidden any addition
+  // that began before the removal returned.
   const bool names = operation.result()["removed"].is_list();
   if (operation.ok() && !names) silent_removals_.push_back(&operation);
   if (operation.ok() && names && operation.attempts() <= 1) {
@@ -66,7 +67,7 @@ void CartHistory::note_removal(const Operation& operation) {
   blind_removals_[item].emplace_back(operation.returned, operation.invoked);
 }
 
-// An addition may be hidden by every blind removal that was not over when it began; the first to begin counts.
+// A blind removal may hide every addition that began before it returned. `hidden_from` is the earliest such removal.
 void CartHistory::hide_by_blind_removals() {
   for (auto& entry : blind_removals_) {
     auto& removals = entry.second;
@@ -84,14 +85,13 @@ void CartHistory::hide_by_blind_removals() {
   }
 }
 
-// A set keeps one addition of a member: a new one supersedes those that its coordinator holds, and what removes it
-// removes them with it. So an addition may be gone with any of the same member that was not over before it began, and
-// that may be gone itself: with all that came later, and with those before between which and it there was no moment at
-// which no addition was under way. The first removal that may have hidden any of these counts.
+// A set keeps one addition per member. A new addition supersedes those that its coordinator holds, so removing it
+// removes them too. Hence an addition may be gone if a later addition of the same member may be gone, or an earlier one
+// that is linked to it by overlapping additions. `hidden_from` becomes the earliest removal of any of these.
 void CartHistory::hide_with_those_that_superseded() {
   struct Member {
-    std::vector<std::vector<Addition*>> stretches;  // without such a moment
-    int64_t until = -1;                             // the last return of an addition
+    std::vector<std::vector<Addition*>> stretches;  // groups of additions that overlap in time
+    int64_t until = -1;  // the latest return of any addition so far
   };
   std::unordered_map<std::string_view, Member> members;
   for (Addition& addition : additions_) {  // in order of invocation

@@ -1,5 +1,5 @@
-// One cart or set as its clients saw it: additions by tag, and what may have hidden each of them. Shared by the
-// checkers cart and set and by quorum-reads.
+// The history of one cart or set: its additions by tag, and the removals that may have hidden each. The checkers cart,
+// set and quorum-reads share it.
 #pragma once
 
 #include <map>
@@ -20,7 +20,7 @@ struct Addition {
   std::string_view item;
   int64_t quantity = 0;                   // 1 in a set
   const Operation* removed_by = nullptr;  // the first acknowledged removal that named it
-  int64_t hidden_from = kNever;           // when the first removal began that may have hidden it
+  int64_t hidden_from = kNever;  // the invocation of the first removal that may have hidden it
 
   bool may_be_hidden() const { return hidden_from != kNever; }
 };
@@ -33,20 +33,20 @@ class CartHistory {
 
   const std::vector<Addition>& additions() const { return additions_; }  // in order of invocation
   const std::vector<const Operation*>& reads() const { return reads_; }  // answered ones
-  // Acknowledged removals that looked for themselves, and hence name all that they found.
+  // Acknowledged removals without a context whose reply names all the additions that they removed.
   const std::vector<const Operation*>& looking_removals() const { return looking_removals_; }
-  // Acknowledged removals that looked for themselves and told nobody what they found.
+  // Acknowledged removals without a context whose reply does not name what they removed.
   const std::vector<const Operation*>& silent_removals() const { return silent_removals_; }
-  // Was another removal of its item under way at the same time? Then what this one did not find may be gone by the
-  // other, which not every replica has heard of yet.
+  // True if another removal of the same item was concurrent with `removal`. An addition that `removal` did not find may
+  // then have been removed by the other one, which not every replica has seen yet.
   bool beside_another(const Operation& removal) const;
   int64_t acknowledged_removals() const { return acknowledged_removals_; }
-  int64_t removals_of(std::string_view item) const;  // that may have taken effect
+  int64_t removals_of(std::string_view item) const;  // counts those that may have taken effect
 
   const Addition* find(std::string_view tag) const;
-  // Did an addition without a tag of its own, whose outcome is unknown, add this?
+  // True if an addition of this item and quantity may have taken effect whose tag is not known.
   bool has_untagged(std::string_view item, int64_t quantity) const;
-  // When the first addition of the item began that may have taken effect.
+  // The invocation of the item's first addition that may have taken effect, or kNever.
   int64_t first_attempt(std::string_view item) const;
 
  private:
@@ -62,9 +62,9 @@ class CartHistory {
   std::vector<const Operation*> reads_;
   std::vector<const Operation*> looking_removals_;
   std::vector<const Operation*> silent_removals_;
-  std::unordered_map<std::string_view, std::vector<const Operation*>> removals_;  // that may have taken effect
+  std::unordered_map<std::string_view, std::vector<const Operation*>> removals_;  // per item, those that did not fail
   std::unordered_map<std::string_view, int64_t> first_attempts_;
-  // Per item, removals that may have hidden whatever they found: (when over, when begun).
+  // Per item, the "blind" removals, which may have hidden any addition that they found: (returned, invoked).
   std::unordered_map<std::string_view, std::vector<std::pair<int64_t, int64_t>>> blind_removals_;
   std::map<std::pair<std::string_view, int64_t>, int64_t> untagged_;
   int64_t acknowledged_removals_ = 0;

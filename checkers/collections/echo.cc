@@ -1,4 +1,4 @@
-// Requests that are answered with themselves: who gets another answer got that of somebody else, or a damaged one.
+// The checker `echo`. Each reply must equal its request; a different reply was damaged, or meant for another client.
 #include <fmt/format.h>
 
 #include "checkers/explain.h"

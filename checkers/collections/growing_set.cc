@@ -47,9 +47,9 @@ void note_known(const GrowingSet& set, std::vector<Fate>& fates) {
   }
 }
 
-// From the last read backwards: the first that says something of an element is the last that does.
+// Sets `last_present` and `last_absent`. It goes through the reads backwards, so the first match is the last read.
 void note_last(const GrowingSet& set, std::vector<Fate>& fates) {
-  Bitmap present(set.adds.size()), absent(set.adds.size());  // found already
+  Bitmap present(set.adds.size()), absent(set.adds.size());  // elements whose last such read has been found
   for (size_t r = set.reads.size(); r-- > 0;) {
     const GrowingSet::Read& read = set.reads[r];
     const size_t begun = begun_before(set.adds, read.returned);
@@ -63,7 +63,8 @@ void note_last(const GrowingSet& set, std::vector<Fate>& fates) {
   }
 }
 
-// visit(read, i, word): the elements of the i-th word that reads had shown which were over before this one began.
+// For each read and each word i, calls visit(read, i, word). `word` holds the elements shown by reads that returned
+// before this read began.
 template <typename Visit>
 void for_each_read_after_others(const GrowingSet& set, Visit visit) {
   const std::vector<size_t> over = by_return(set.reads);
@@ -92,7 +93,7 @@ class Strong {
   }
 
  private:
-  // The youngest element that a read shows; kNone if it shows none.
+  // The element of read `r` whose addition began last; kNone if the read is empty.
   size_t youngest(size_t r) const {
     const Bitmap& shown = set_.reads[r].shown;
     for (size_t i = shown.words(); i-- > 0;) {
@@ -101,10 +102,12 @@ class Strong {
     return Fate::kNone;
   }
 
-  // Elements acknowledged before the read began; or before the youngest that it shows was added.
+  // Finds reads that miss an element that was acknowledged before the read began (kMissesKnown), or before the addition
+  // of the read's youngest element began (kOutOfOrder).
   void find_acknowledged_but_missing(NotStrong::Reason reason) {
     const bool out_of_order = reason == NotStrong::Reason::kOutOfOrder;
-    std::vector<std::pair<int64_t, size_t>> reads;  // when all that must be shown was acknowledged, which
+    // (the read must show all that was acknowledged before this event, read).
+    std::vector<std::pair<int64_t, size_t>> reads;
     for (size_t r = 0; r < set_.reads.size(); ++r) {
       const size_t last = out_of_order ? youngest(r) : 0;
       if (last == Fate::kNone) continue;
@@ -141,7 +144,7 @@ class Strong {
     });
   }
 
-  // Neighbours in order of size: inclusion is transitive.
+  // Sorts the reads by size and compares only neighbours, which suffices because inclusion is transitive.
   void find_incomparable() {
     std::vector<size_t> sizes;
     for (const GrowingSet::Read& read : set_.reads) sizes.push_back(read.shown.count());

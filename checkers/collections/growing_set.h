@@ -1,8 +1,8 @@
-// Sets that only grow, as numbers: elements in order of their additions' invocation, reads as bitmaps over them, times
-// as event indices. The core of the checkers set-full and strong-set, which translate a history into it; whoever has
-// bitmaps already (bin/bench checkers) needs no history.
+// The core of the checkers set-full and strong-set, for sets that only grow. It works on numbers alone: elements are
+// numbered in the order in which their additions began, reads are bitmaps of elements, and times are event indices. It
+// needs no History, so benchmarks can call it directly.
 //
-// The work is words, not elements: O(reads x elements / 64), beside one look at each element.
+// The cost is O(reads x elements / 64 + elements).
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ class Bitmap {
   std::vector<uint64_t> words_;
 };
 
-// visit(bit) for every bit of a word, which is the i-th of its bitmap.
+// Calls visit(bit) for every set bit of `word`, which is word `i` of its bitmap.
 template <typename Visit>
 void for_each_bit(uint64_t word, size_t i, Visit visit) {
   for (; word != 0; word &= word - 1) visit(i * 64 + static_cast<size_t>(__builtin_ctzll(word)));
@@ -43,46 +43,49 @@ struct GrowingSet {
   struct Read {
     int64_t invoked = 0;
     int64_t returned = 0;
-    Bitmap shown;  // of adds.size() bits; elements whose addition began after the read returned are not among them
+    Bitmap shown;  // has adds.size() bits; omits elements whose addition began after the read returned
   };
   std::vector<Add> adds;    // in order of invocation
   std::vector<Read> reads;  // in order of invocation
 };
 
-// What became of one element. An element is known from the moment on at which its addition was acknowledged, or a read
-// that showed it returned.
+// What became of one element. An element is "known" once its addition was acknowledged, or a read that showed it
+// returned.
 //
-//   stable      the last read to begin, of those that tell, showed it
-//   lost        it was known, and then a read began that did not show it, as did no later one
-//   never read  neither: no read told anything
+//   stable      the last read that could have shown the element did show it
+//   lost        a read began after the element was known, and neither it nor any later read showed the element
+//   never read  neither of the two
 struct Fate {
   enum class Outcome { kNeverRead, kStable, kLost } outcome = Outcome::kNeverRead;
   int64_t known = kNever;
-  size_t last_present = kNone;  // the last read, by invocation, that showed it …
-  size_t last_absent = kNone;   // … and that did not, though its addition had begun before that read returned
-  // A read that began after another had shown it did not show it.
+  size_t last_present = kNone;  // the last read, by invocation, that showed the element
+  size_t last_absent = kNone;  // the last read that missed it although its addition had begun
+  // Some read missed the element after an earlier read had shown it.
   bool flickered = false;
 
   static constexpr size_t kNone = std::numeric_limits<size_t>::max();
 };
 std::vector<Fate> fates(const GrowingSet& set);
 
-// Why the reads of a set are not linearizable; reads and elements are positions.
+// One reason why the reads of a set are not linearizable. Reads and elements are given by their positions.
 struct NotStrong {
   enum class Reason {
-    kMissesKnown,   // `read` does not show `element`, which was acknowledged before it began
-    kGoesBack,      // `read` does not show `element`, which `other`, a read that was over before it began, had shown
-    kIncomparable,  // `read` and `other` each show what the other does not: `element` and `other_element`
-    kOutOfOrder,    // `read` shows `other_element`, but not `element`, which was acknowledged before that was added
+    kMissesKnown,  // `read` misses `element`, which was acknowledged before the read began
+    kGoesBack,  // `read` misses `element`, which the earlier read `other` showed
+    kIncomparable,  // only `read` shows `element`, and only `other` shows `other_element`
+    // `read` shows `other_element` but misses `element`, which was acknowledged before that addition began.
+    kOutOfOrder,
   } reason;
   size_t read = 0;
   size_t element = 0;
   size_t other = 0;
   size_t other_element = 0;
 };
-// At most one a read and reason. Empty: there is a linearization, given that every shown element's addition began
-// before the read returned. Exact: the order of reads by inclusion is forced, and then that of additions; an order is a
-// linearization if no pair in it contradicts real time, and the four reasons are all the pairs that can.
+// Returns at most one violation per read and reason. An empty result means that the set is linearizable, provided that
+// every shown element's addition began before the read returned.
+//
+// The test is exact. Inclusion forces the order of the reads, and that forces the order of the additions. This order is
+// a linearization unless some pair in it contradicts real time, and the four reasons cover all such pairs.
 std::vector<NotStrong> not_strong(const GrowingSet& set);
 
 }  // namespace checkers

@@ -14,7 +14,7 @@
 namespace checkers {
 namespace {
 
-// The answered polls and assignments of one key, and all its sends and commits; each in order of invocation.
+// The operations on one log, in order of invocation: all sends and commits, and the answered polls and assignments.
 struct LogOperations {
   std::vector<const Operation*> sends, polls, commits, assignments;
 };
@@ -37,7 +37,7 @@ class LogJudge {
   int64_t unjudged() const { return unjudged_; }
 
  private:
-  // A message at an offset, and the first operation that said so.
+  // A message at an offset, and the first operation that reported it there.
   struct Placed {
     int64_t offset = 0;
     std::string message;  // as JSON
@@ -64,7 +64,7 @@ class LogJudge {
   void place(const Placed& now) {
     const Placed& there = by_offset_.try_emplace(now.offset, now).first->second;
     const Placed& same = by_message_.try_emplace(now.message, now).first->second;
-    if (!seen_.emplace(now.offset, now.message).second) return;  // each contradiction is told once
+    if (!seen_.emplace(now.offset, now.message).second) return;  // report each contradiction once
     if (there.message != now.message) {
       report("two messages at one offset", {there.by, now.by}, [&] {
         return fmt::format("A has the message {} at offset {}, and B has {} there", there.message, now.offset,
@@ -111,7 +111,8 @@ class LogJudge {
     }
   }
 
-  // A log may drop what was committed. So a poll from offset 0 may begin later, but one that continues another may not.
+  // Checks that a poll neither goes back nor skips a message. A log may drop committed messages, so a poll from offset
+  // 0 may begin later; a poll that continues an earlier one may not.
   void judge_order(const Operation& poll) {
     const int64_t from = poll.argument()[key_].integer();
     std::optional<int64_t> last;
@@ -138,7 +139,8 @@ class LogJudge {
   void judge_survival(const Operation& send) {
     if (!is_acknowledged(send)) return;
     const int64_t offset = send.result()["offset"].integer();
-    // A final poll that had to show it: it began at or before the message, and was not cut short before it.
+    // Look for a final poll that had to show the message: one that began at or before its offset and did not end before
+    // it.
     const auto passes = std::find_if(operations_.polls.begin(), operations_.polls.end(), [&](const Operation* poll) {
       if (!poll->final() || poll->argument()[key_].integer() > offset) return false;
       const List& shown = poll->result()[key_].list();
@@ -188,7 +190,8 @@ class LogJudge {
   int64_t had_to_be_polled_ = 0, lost_ = 0, unjudged_ = 0;
 };
 
-// What was over by `until`. A send or commit that was not may have taken effect, but its answer counts for nothing.
+// Groups the operations that began before `until` by log. A send or commit that returned later may have taken effect,
+// but its answer is ignored.
 std::map<std::string, LogOperations> logs_in(const Trial& trial, Nanos until) {
   std::map<std::string, LogOperations> logs;
   for (const Operation& operation : trial.operations.all()) {

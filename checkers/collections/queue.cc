@@ -1,5 +1,5 @@
-// Queues without an order: what comes out was put in, no more often and not earlier (queue), and all that was
-// acknowledged comes out (total-queue).
+// The checkers `queue` and `total-queue`, which demand no order. `queue`: an element comes out only after it was put
+// in, and no more often. `total-queue`: every acknowledged element comes out.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -41,12 +41,12 @@ class Queues {
   void report_early(const Element& element, size_t k, size_t before);
   void judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied);
   void summarize();
-  // The disks that knew of it may be lost.
+  // True if lost disks may have undone the operation.
   bool may_be_undone(const Operation& operation) const { return trial_.lost_disks.excuse(operation, Nanos::max()); }
 
   const Trial& trial_;
   const bool total_;
-  int64_t emptied_ = 0;  // queues
+  int64_t emptied_ = 0;  // the number of queues that were emptied
   Result result_;
   Findings findings_;
   int64_t attempted_ = 0, acknowledged_ = 0, taken_ = 0, lost_ = 0, left_ = 0, excused_ = 0, unexpected_ = 0,
@@ -67,10 +67,10 @@ void Queues::check(const KeyOperations& key) {
     return elements[id];
   };
   int64_t open = 0;  // dequeues that may have taken something that nobody saw
-  // Who names the checker says that the queue was emptied.
+  // A user who names this checker thereby states that the queue was emptied.
   const auto& only = trial_.judging.only;
   bool emptied = std::find(only.begin(), only.end(), result_.checker) != only.end();
-  const Operation* last = nullptr;  // of those that emptied it one by one
+  const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
   for (const Operation* operation : key.operations) {
     if (operation->f() == "enqueue") {
       Element& element = element_of(operation->argument());
@@ -83,7 +83,7 @@ void Queues::check(const KeyOperations& key) {
         element.in.push_back(operation);
       }
     } else if (operation->f() == "dequeue") {
-      // Null is what an empty queue has to give.
+      // A dequeue of an empty queue returns null.
       if (!operation->result().is_null()) element_of(operation->result()).out.push_back(operation);
       open += !operation->ok() && !operation->failed();
       if (operation->ok() && operation->final() && (last == nullptr || last->returned < operation->returned))
@@ -93,7 +93,7 @@ void Queues::check(const KeyOperations& key) {
       if (operation->ok()) {
         for (const Value& value : operation->result().list()) element_of(value).out.push_back(operation);
       } else if (!operation->failed()) {
-        open = kNever;  // it may have taken them all
+        open = kNever;  // a drain of unknown outcome may have taken any number of elements
       }
     }
   }
@@ -107,7 +107,7 @@ void Queues::check(const KeyOperations& key) {
   judge_lost(lost, open, emptied || (last != nullptr && last->result().is_null()));
 }
 
-// In order of return, the k-th to come out needs k that may have gone in before it was over.
+// The k-th dequeue of an element, in order of return, needs k enqueues that began before it returned.
 void Queues::judge(Element& element) {
   std::stable_sort(element.out.begin(), element.out.end(),
                    [](const Operation* a, const Operation* b) { return a->returned < b->returned; });
@@ -120,7 +120,7 @@ void Queues::judge(Element& element) {
   if (const auto& initial = trial_.judging.initial)
     at_first = static_cast<size_t>(std::count(initial->list().begin(), initial->list().end(), *element.value));
   bool unexpected = false, duplicated = false;
-  size_t undone = 0;  // it came out, and may be back since
+  size_t undone = 0;  // dequeues that a lost disk may have undone, so that the element is back
   for (size_t k = 0; k < element.out.size(); ++k) {
     const Operation& out = *element.out[k];
     const size_t before = at_first + begun(out) + undone;
@@ -144,7 +144,7 @@ void Queues::judge(Element& element) {
   }
 }
 
-// The element came out for the time number `k`, from 0, when it may have gone in only `before` times.
+// Reports that dequeue number `k` (from 0) of the element returned when it had been enqueued at most `before` times.
 void Queues::report_early(const Element& element, size_t k, size_t before) {
   findings_.add([&] {
     const Operation& out = *element.out[k];
@@ -170,8 +170,8 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
   });
 }
 
-// A dequeue of unknown outcome may have taken one of the missing elements; which, nobody knows. What is still in the
-// queue is not lost.
+// Reports acknowledged elements that never came out of an emptied queue. Each of the `open` dequeues of unknown outcome
+// may have taken one of them, so only a larger number is a violation.
 void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied) {
   int64_t missing = 0;
   for (const Element* element : lost) {
@@ -187,8 +187,7 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
       const Operation& in = **std::find_if(element->in.begin(), element->in.end(),
                                            [](const Operation* operation) { return operation->ok(); });
       std::string text = fmt::format(
-          "Let A = {}. Nothing that was dequeued or drained later is it, though A was "
-          "acknowledged {}.",
+          "Let A = {}. No later dequeue or drain returned this element, though A was acknowledged {}.",
           describe_with_end(in), count(element->acknowledged, "time"));
       if (open > 0)
         text += fmt::format(" {} of unknown outcome can have taken some of the {} that are missing, but not all.",
@@ -211,7 +210,7 @@ void Queues::summarize() {
   result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",
                                 count(attempted_, "element"), taken_, unexpected_, duplicated_, recovered_);
   if (unexpected_ > 0 && !trial_.judging.initial && elsewhere)
-    result_.summary += "; what was in it at first, --initial says as a list";
+    result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
     if (emptied_ == 0 || left_ > 0) result_.summary += fmt::format("; {} may still be in it: nobody drained it", left_);

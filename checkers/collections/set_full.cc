@@ -1,5 +1,5 @@
-// Sets to which unique elements are added and from which none is removed, read as a whole, as in Jepsen's set-full.
-// Two promises: that elements once known stay (set-full), and that reads are linearizable (strong-set).
+// The checkers `set-full` and `strong-set`, for sets of unique elements that only grow and are read as a whole.
+// `set-full`, as in Jepsen: an element stays once it is known. `strong-set`: reads are linearizable.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,22 +20,22 @@ class GrowingSets {
  public:
   GrowingSets(const Trial& trial, std::string name, bool strong)
       : trial_(trial), strong_(strong), result_(result_of(std::move(name), "")) {
-    result_.promise = strong ? "sets are linearizable: each read shows what was added before some instant of its own"
+    result_.promise = strong ? "sets are linearizable: each read shows exactly what was added before some moment during that read"
                              : "an element once known is in every later read, and no read shows what nobody added";
   }
 
   Result check();
-  // Elements are the members of a run's sets, whatever their tags are.
+  // Reads the history as a run of the workload `set`: an element is a member, and its tags are ignored.
   void take_members() { members_ = true; }
 
  private:
   struct Element {
     const Value* value = nullptr;
-    const Operation* add = nullptr;  // the first that may have taken effect, else the first that failed
+    const Operation* add = nullptr;  // the first addition that may have taken effect, else the first that failed
     int64_t acknowledged = kNever;
   };
 
-  // Jepsen's sets call it add, Maelstrom's broadcast; tables of all that was written are read as sets, too.
+  // Jepsen calls an addition "add", and Maelstrom "broadcast". Some tests read a table of all writes as a set.
   static bool adds(const Operation& operation) {
     const std::string& f = operation.f();
     return f == "add" || f == "broadcast" || f == "write";
@@ -58,7 +58,7 @@ class GrowingSets {
   Result result_;
   Findings findings_;
 
-  // Of the key at hand.
+  // The state of the current key.
   ValueIds ids_;
   std::vector<size_t> places_;  // id → position
   std::vector<Element> elements_;
@@ -72,7 +72,7 @@ class GrowingSets {
   std::vector<std::pair<std::string, List>> named_;
 };
 
-// Lists of elements, as far as there is room.
+// Adds `value` to the list of that name in the details, unless the list is full.
 void GrowingSets::name(std::string_view list, const Value& value) {
   auto found = std::find_if(named_.begin(), named_.end(), [&](const auto& entry) { return entry.first == list; });
   if (found == named_.end()) found = named_.insert(found, {std::string(list), {}});
@@ -80,7 +80,7 @@ void GrowingSets::name(std::string_view list, const Value& value) {
 }
 
 bool GrowingSets::fits(const KeyOperations& key) {
-  bool writes = false, lists = false;  // a register is written, too: only its reads tell them apart
+  bool writes = false, lists = false;  // registers have writes too; only a read of a list shows that this is a set
   for (const Operation* operation : key.operations) {
     if (!adds(*operation) && operation->f() != "read") {
       unfit_ = fmt::format("operations \"{}\": only add (broadcast, write) and read are judged", operation->f());
@@ -115,7 +115,7 @@ void GrowingSets::load(const KeyOperations& key) {
   }
   std::vector<size_t> order(found.size());
   for (size_t i = 0; i < order.size(); ++i) order[i] = i;
-  // An element whose every addition failed is behind all others, and outside of the set.
+  // Elements whose additions all failed sort last, and are left out of `set_`.
   const auto begun = [&](size_t id) { return found[id].add->failed() ? kNever : found[id].add->invoked; };
   std::sort(order.begin(), order.end(),
             [&](size_t a, size_t b) { return std::pair(begun(a), a) < std::pair(begun(b), b); });
@@ -177,12 +177,12 @@ void GrowingSets::load_read(const Operation& read) {
   }
 }
 
-// One nanosecond after the read that last showed the other thing began, as far as that is after it was known.
+// The nanoseconds from `known` until just after `from`, the start of a read. 0 if the read began earlier.
 int64_t since_known(Nanos from, Nanos known) { return std::max<int64_t>(0, (from - known).count() + 1); }
 
 void GrowingSets::judge_fates() {
   const std::vector<Fate> all = fates(set_);
-  std::vector<std::pair<int64_t, Nanos>> times;  // of the completions that make elements known
+  std::vector<std::pair<int64_t, Nanos>> times;  // (index, time) of the completion of each read
   for (const Operation* read : reads_) times.emplace_back(read->returned, read->end());
   std::sort(times.begin(), times.end());
   for (size_t e = 0; e < all.size(); ++e) {
@@ -316,7 +316,7 @@ void GrowingSets::summarize() {
   if (unexpected_ + duplicates_ > 0)
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
   if (unexpected_ > 0 && !trial_.judging.initial && trial_.history.test.workload.empty())
-    result_.summary += "; what was in it at first, --initial says as a list";
+    result_.summary += "; if the set was not empty at first, list its elements with --initial";
   if (strong_ && all_reads_ > 0)
     result_.summary += findings_.count() > 0
                            ? fmt::format("; not linearizable: {}", count(findings_.count(), "violation"))

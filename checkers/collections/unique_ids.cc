@@ -1,4 +1,4 @@
-// Generators of ids: no id is handed out twice.
+// The checker `unique-ids`: no id is handed out twice.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,7 +13,8 @@ Result check_unique_ids(const Trial& trial) {
   Result result = result_of("unique-ids", "no id is handed out twice");
   Findings findings;
   ValueIds ids;
-  std::vector<std::pair<const Operation*, int64_t>> first;  // who got it first, how often it was handed out
+  // Per id: the first operation that got it, and how many got it.
+  std::vector<std::pair<const Operation*, int64_t>> first;
   int64_t attempted = 0, acknowledged = 0, duplicates = 0;
   Value low, high;
   Headway headway(trial.judging, "unique-ids", trial.operations.all().size());

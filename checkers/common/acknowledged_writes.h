@@ -1,5 +1,5 @@
-// The acknowledged writes of one key: which of those that began after some event were over first, and how many of them
-// were over by then. Every question costs O(log n).
+// An index of the acknowledged writes of one key. Among the writes that began after a given event, it finds the one
+// that returned first, in O(log n).
 #pragma once
 
 #include <algorithm>
@@ -13,19 +13,19 @@ namespace checkers {
 
 class AcknowledgedWrites {
  public:
-  void add(const Operation& write) { begun_.push_back({&write, &write}); }  // in order of invocation
-  void finish() {                                                           // all are added
+  void add(const Operation& write) { begun_.push_back({&write, &write}); }  // call in order of invocation
+  void finish() {  // call after the last add()
     for (size_t i = begun_.size(); i-- > 1;) {
       if (begun_[i].first->returned < begun_[i - 1].first->returned) begun_[i - 1].first = begun_[i].first;
     }
   }
-  // How many began at `index` or before.
+  // The number of writes that began at or before event `index`.
   size_t begun_by(int64_t index) const {
     const auto after = std::partition_point(begun_.begin(), begun_.end(),
                                             [index](const Begun& each) { return each.write->invoked <= index; });
     return static_cast<size_t>(after - begun_.begin());
   }
-  // Of those that began after it; null: none did.
+  // Of the writes that began after event `index`, the one that returned first. Null if none began later.
   const Operation* first_over_after(int64_t index) const {
     const size_t position = begun_by(index);
     return position < begun_.size() ? begun_[position].first : nullptr;
@@ -41,24 +41,25 @@ class AcknowledgedWrites {
  private:
   struct Begun {
     const Operation* write = nullptr;
-    const Operation* first = nullptr;  // to be over, of this one and all after it
+    const Operation* first = nullptr;  // the first to return, among this write and all later ones
   };
   std::vector<Begun> begun_;
 };
 
-// Those of them that are over, as time goes on.
+// Counts the acknowledged writes that have returned, while a sweep moves forward through the history.
 class WritesOver {
  public:
   explicit WritesOver(const AcknowledgedWrites& writes)
       : writes_(writes), by_return_(writes.by_return()), over_(by_return_.size()) {}
 
-  void advance(int64_t index) {  // to the moment of that event; not backwards
+  void advance(int64_t index) {  // moves to event `index`, which must not decrease
     for (; count_ < by_return_.size() && by_return_[count_]->returned < index; ++count_) {
       over_.add(writes_.begun_by(by_return_[count_]->invoked - 1));
     }
   }
   size_t count() const { return count_; }
-  int64_t begun_after(int64_t index) const { return over_.from(writes_.begun_by(index)); }  // how many of them
+  // Counts returned writes that began after `index`.
+  int64_t begun_after(int64_t index) const { return over_.from(writes_.begun_by(index)); }
 
  private:
   const AcknowledgedWrites& writes_;

@@ -35,7 +35,7 @@ constexpr Named kNames[] = {
     {Effect::kDiskGood, "disk-good"},
 };
 
-// Faults of histories that do not tell their effects, as far as a checker ever asked for them.
+// The effects of faults by name, for histories without the field `effect`. Only effects that checkers use are listed.
 constexpr Named kFaults[] = {
     {Effect::kCut, "start-partition"},
     {Effect::kWhole, "stop-partition"},
@@ -51,7 +51,7 @@ constexpr Named kFaults[] = {
     {Effect::kRemoved, "remove"},
 };
 
-// Nemeses of test records that do not tell what they might do.
+// The effects of nemeses by name, for test records without the field `effects`.
 constexpr Named kNemeses[] = {
     {Effect::kDown, "kill"},           {Effect::kDown, "kill-ackers"},
     {Effect::kDiskLost, "lose-disk"},  {Effect::kDiskLost, "lose-many-disks"},

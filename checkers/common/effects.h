@@ -1,5 +1,5 @@
-// What a fault does to a cluster, whatever it is called. Checkers know faults by nothing else, so that a new fault
-// needs no checker to hear of it.
+// What a fault does to a cluster, whatever the fault is called. Checkers know faults only by their effects, so a new
+// fault needs no change in any checker.
 #pragma once
 
 #include <string_view>
@@ -10,36 +10,35 @@ namespace checkers {
 
 enum class Effect {
   kNone,
-  kCut,           // packets between some nodes get lost: `cuts`, and `sides` where there are any
-  kWhole,         // no longer
-  kDown,          // `nodes` have lost their memory …
-  kUp,            // … and run again
-  kPaused,        // `nodes` answer nothing, and lose nothing …
-  kResumed,       // … and go on
-  kDiskLost,      // `nodes` have lost all that they had
-  kStorageLost,   // the storage server under `nodes` has lost its data, which the nodes still know …
-  kStorageBack,   // … and takes it again
-  kJoins,         // `nodes` are members when it is done
-  kLeaves,        // `nodes` are members until it is done
-  kRemoved,       // `nodes` are dead for good, with all that they had
-  kRepliesLost,   // clients of `nodes` may wait in vain …
-  kRepliesHeard,  // … no longer
-  kSlow,          // something takes longer than it should, or comes in another order …
-  kFast,          // … no longer
-  kClockOff,      // clocks of `nodes` are wrong …
-  kClockTrue,     // … no longer
-  kDiskBad,       // disks of `nodes` are slow, or fail …
-  kDiskGood,      // … no longer
+  kCut,  // packets between some nodes are dropped; see the fields `cuts` and, if present, `sides`
+  kWhole,  // ends kCut
+  kDown,  // `nodes` are down, and have lost their memory
+  kUp,  // ends kDown
+  kPaused,  // `nodes` answer nothing, but keep their memory
+  kResumed,  // ends kPaused
+  kDiskLost,  // `nodes` have lost all their data
+  kStorageLost,  // the storage server of `nodes` has lost its data, but the nodes still have it in memory
+  kStorageBack,  // ends kStorageLost: the storage server accepts writes again
+  kJoins,  // `nodes` are members once the fault is done
+  kLeaves,  // `nodes` are members until the fault is done
+  kRemoved,  // `nodes` and their data are gone for good
+  kRepliesLost,  // replies of `nodes` to clients may be lost
+  kRepliesHeard,  // ends kRepliesLost
+  kSlow,  // something is delayed or reordered
+  kFast,  // ends kSlow
+  kClockOff,  // the clocks of `nodes` are wrong
+  kClockTrue,  // ends kClockOff
+  kDiskBad,  // the disks of `nodes` are slow or failing
+  kDiskGood,  // ends kDiskBad
 };
 
-// As histories have it, in the field `effect` of a fault.
+// The name that histories use in the field `effect` of a fault.
 std::string_view to_string(Effect effect);
 
-// Of a record of the nemesis. Histories without the field are known by the names that faults had then; Jepsen's faults
-// have the same.
+// The effect of a nemesis record. Without the field `effect` (older histories, and Jepsen's) the fault's name decides.
 Effect effect_of(const Event& event);
 
-// Might the faults of the run do that? The test record tells what they might; in older ones, their names.
+// True if the run's faults can have this effect. Older test records list no effects; there the nemeses' names decide.
 bool expects(const TestInfo& test, Effect effect);
 
 }  // namespace checkers

@@ -1,5 +1,5 @@
-// Carts and sets in one vocabulary: a set is a cart without quantities, whose items are called members. An entry is a
-// line of what a read showed, an operation's argument, or a replica's version (docs/files.md).
+// Lets checkers treat carts and sets alike: a set is a cart without quantities, whose items are called members. An
+// "entry" is one item in a read's result, in an operation's argument, or in a replica's dump (docs/files.md).
 #pragma once
 
 #include <string_view>
@@ -13,13 +13,13 @@ inline Collection collection_of(const TestInfo& test) {
   return test.workload == "set" ? Collection::kSet : Collection::kCart;
 }
 
-// What an entry is about; null if it is about no item.
+// The item or member that an entry names, or null.
 inline const Value& item_of(const Value& entry) {
   const Value& item = entry["item"];
   return item.is_null() ? entry["member"] : item;
 }
 
-// The additions that a shown entry consists of: visit(tag, quantity).
+// Calls visit(tag, quantity) for each addition that an entry consists of.
 template <typename Visit>
 void for_each_tag(const Value& entry, Visit visit) {
   const Value& tags = entry["tags"];

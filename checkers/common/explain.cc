@@ -36,14 +36,15 @@ std::string excerpt(std::string text) {
   constexpr size_t kLongest = 200;
   if (text.size() <= kLongest) return text;
   size_t end = kLongest;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;  // not inside a character
+  // Do not cut a UTF-8 character in two.
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
   return text.substr(0, end) + "…";
 }
 
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
   const std::string what = began.value.is_null() ? "" : fmt::format(" of {}", excerpt(to_json(began.value)));
-  // Histories from elsewhere may have no times, and no keys.
+  // Imported histories may have no times and no keys.
   const bool timed = operation.end() != Nanos{0};
   std::string when = fmt::format("event {}", began.index);
   if (timed) when += fmt::format(", from {}", seconds(began.time));

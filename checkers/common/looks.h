@@ -1,4 +1,4 @@
-// Records of the nemesis that are no faults, but looks at the nodes (docs/files.md), and who judges by them.
+// Nemesis records that are observations of the nodes, not faults (docs/files.md).
 #pragma once
 
 #include <string_view>
@@ -8,13 +8,13 @@
 namespace checkers {
 
 inline constexpr std::string_view kTableRecord = "routing-table";  // which routing table a node has
-inline constexpr std::string_view kProbeRecord = "probe";          // did a node answer when all faults were over?
+inline constexpr std::string_view kProbeRecord = "probe";  // whether a node answered after the last fault
 inline constexpr std::string_view kWriteProbeRecord =
-    "write-probe";  // did some node take a write after the final reads?
-inline constexpr std::string_view kMeasurementRecord = "measurement";  // what faults did that no record ends
-inline constexpr std::string_view kMessagesRecord = "messages";        // how many Maelstrom's nodes have sent
+    "write-probe";  // whether some node accepted a write after the final reads
+inline constexpr std::string_view kMeasurementRecord = "measurement";  // the measurements of faults that no record ends
+inline constexpr std::string_view kMessagesRecord = "messages";  // how many messages Maelstrom's nodes have sent
 
-// Is a record of the nemesis with this `f` one of these?
+// True if a nemesis record with this `f` is one of the observations above.
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
          f == kMessagesRecord;

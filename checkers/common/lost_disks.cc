@@ -8,15 +8,17 @@
 namespace checkers {
 namespace {
 
-// A node whose storage server came back empty writes its image back as soon as it notices; it has surely done so after
-// this time. If it ends before, the image is gone with it.
+// When a node's storage server comes back empty, the node writes its in-memory copy back. This is the longest that may
+// take. If the node exits earlier, its data is lost.
 constexpr Nanos kWriteBack = std::chrono::seconds(5);
-// A node that is started has read its image after this time, even if it had to wait for its predecessor to fall silent.
+// The longest time that a starting node needs to load its data, including the wait for its previous process to go
+// silent.
 constexpr Nanos kStarted = std::chrono::seconds(10);
 
-using NodeFaults = std::vector<const Event*>;  // that name one node, in order
+using NodeFaults = std::vector<const Event*>;  // the faults of one node, in order
 
-// When the node has surely done what it could begin at `from`: it does nothing while it is paused or its disk is bad.
+// The time by which the node has surely finished work that starts at `from` and needs `takes`. The node makes no
+// progress while it is paused or its disk is bad.
 Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   bool paused = false, disk_bad = false;
   Nanos done = from + takes;
@@ -30,7 +32,7 @@ Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   return paused || disk_bad ? Nanos::max() : done;
 }
 
-// The same, of what it begins at the next such effect.
+// Like surely_done(), for work that starts at the first fault with `effect` since `since`.
 Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos takes) {
   for (const Event* fault : faults) {
     const bool begins = fault->time >= since && effect_of(*fault) == effect && fault->fields["done"].boolean();
@@ -44,13 +46,13 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
                      bool kill_loses_disk)
     : replicas_(replicas) {
-  std::map<std::string, std::vector<Nanos>> ends;  // of processes, by node
+  std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which its process exited
   for (const NodeExit& exit : history.exits) {
     ends[exit.node].push_back(exit.time);
     if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
   }
   std::map<std::string, NodeFaults> faults_of;
-  std::vector<std::pair<Nanos, std::string>> emptied;  // storage servers
+  std::vector<std::pair<Nanos, std::string>> emptied;  // (time, node) for each storage server that lost its data
   for (const Event* fault : faults) {
     const Event& event = *fault;
     const Effect effect = effect_of(event);
@@ -63,10 +65,11 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
       faults_of[node].push_back(fault);
     }
   }
-  // The image is lost if the node did not have it in memory all the time until it was written back.
+  // An emptied storage server counts as a lost disk, unless the node kept its data in memory until it had written it
+  // back.
   for (const auto& [since, node] : emptied) {
     const Nanos written = done_after(faults_of[node], since, Effect::kStorageBack, kWriteBack);
-    std::optional<Nanos> before;  // the node's last end
+    std::optional<Nanos> before;  // the node's last exit before the server was emptied
     for (const Nanos end : ends[node]) {
       if (end < since) before = end;
       if (end >= since && end <= written) losses_.emplace_back(end, node);
@@ -86,9 +89,9 @@ std::optional<Nanos> LostDisks::beyond(int nodes) const {
   return std::nullopt;
 }
 
-// Of the nodes that acknowledged the write, how many have lost their disks since? W of them excuse it. A node that kept
-// it only as a hint has handed it to a home since, whichever that is: then W lost disks of any nodes do. And N lost
-// disks may have been those of all its homes.
+// A write is excused once W of the nodes that acknowledged it have lost their disks. If some of them held it only as a
+// hint, it has since moved to an unknown home node, so any W lost disks excuse it. Any N lost disks excuse it too,
+// because they may have been those of all its home nodes.
 bool LostDisks::excuse(const Operation& write, Nanos until) const {
   if (losses_.empty()) return false;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };

@@ -15,7 +15,7 @@ std::vector<std::string> members_at_end(const History& history) {
   for (const Event& event : history.events) {
     if (event.process != kNemesisProcess) continue;
     const bool done = succeeded(event);
-    // A node that is removed is dead from the command on, whatever the others make of it.
+    // A removed node is gone as soon as the command is given, even if the other nodes never confirm the removal.
     const Effect effect = effect_of(event);
     const bool joins = effect == Effect::kJoins && done;
     const bool goes = (effect == Effect::kLeaves && done) || effect == Effect::kRemoved;

@@ -1,4 +1,4 @@
-// Who takes part when a run ends: the nodes that it began with and those that joined, without those that have left or
+// The members of the cluster at the end of a run: the initial nodes and those that joined, without those that left or
 // were removed (docs/files.md, Faults).
 #pragma once
 
@@ -10,9 +10,9 @@
 namespace checkers {
 
 std::vector<std::string> members_at_end(const History& history);
-// Also those that were told to join, whatever became of it, and those that have left.
+// The initial nodes, and every node that was ever told to join.
 std::vector<std::string> members_ever(const History& history);
-// Told to join, and not seen to succeed. They may have become members all the same, and hold what others dropped.
+// Nodes that were told to join, without a confirmation. They may have joined anyway, and hold data that others dropped.
 std::vector<std::string> members_in_doubt(const History& history);
 
 }  // namespace checkers

@@ -11,18 +11,18 @@ namespace {
 
 const Value kNull;
 
-// When an operation counts as answered whose invocation the history does not have: after all others began, so that it
-// precedes none of them.
+// The value of `returned` for operations whose invocation is missing from the history. It lies after all invocations,
+// so that such an operation precedes no other.
 constexpr int64_t kAfterAllBegan = kNever / 2;
 
-bool is_strict(std::string_view mode) { return mode == "strict" || mode == "lin"; }  // only homes count in either
+bool is_strict(std::string_view mode) { return mode == "strict" || mode == "lin"; }  // both modes count only home nodes
 
 int quorum(const Value& asked, int otherwise) { return asked.is_int() ? static_cast<int>(asked.integer()) : otherwise; }
 
 Outcome outcome_of(const Operation& operation) {
   const EventType type = operation.completion != nullptr ? operation.completion->type : EventType::kInfo;
   if (type == EventType::kOk) return Outcome::kOk;
-  // A read that nobody answered has changed nothing and told nothing.
+  // An unanswered read had no effect and returned nothing, so it counts as failed.
   if (type == EventType::kFail || operation.f() == "read") return Outcome::kFail;
   return Outcome::kInfo;
 }
@@ -65,7 +65,7 @@ TestInfo settings_of(const History& history, const Judging& judging) {
     test.write_quorum = judging.quorums->write;
     test.mode = "strict";
   } else if (test.nodes.empty()) {
-    test.replicas = std::numeric_limits<int>::max();  // so that no two quorums need to meet
+    test.replicas = std::numeric_limits<int>::max();  // with this N, no two quorums are known to overlap
   }
   return test;
 }
@@ -88,15 +88,15 @@ void settle(Operation& operation, const Defaults& defaults) {
   if (const Value& mode = operation.field("mode"); mode.is_string()) operation.strict = is_strict(mode.string());
 }
 
-// One pass over the events, and nothing but the last few of them is looked at again: they are hundreds of megabytes.
+// Makes a single pass over the events, because they can take hundreds of megabytes.
 Operations::Operations(const History& history, const Judging& judging) {
   constexpr size_t kNone = static_cast<size_t>(-1);
   IntegerTable clients;
   TextTable key_numbers;
   std::vector<std::string_view> keys;
-  std::vector<size_t> open;  // by client: position in all_
+  std::vector<size_t> open;  // per client, the position of its open operation in all_
   const Defaults defaults(settings_of(history, judging));
-  // Some of the last may be open: to move a million operations for them would be a pity.
+  // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
   all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
   Headway headway(judging, "operations", history.events.size());
   for (const Event& event : history.events) {

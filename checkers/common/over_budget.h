@@ -1,14 +1,13 @@
-// How a history tells that a run or a node passed a limit of the harness.
+// The prefixes by which a NodeExit's report says that a run or a node exceeded a limit of the harness.
 #pragma once
 
 #include <string_view>
 
 namespace checkers {
 
-// A simulated run passed its budget of events or memory, and was ended there: a broken rule (NodeExit::broken_rule) has
-// words that begin like this.
+// A simulated run exceeded its budget of events or memory, and was ended. This follows NodeExit::kBrokenRule.
 inline constexpr std::string_view kOverBudget = "the run passed its budget of ";
-// How the report of a node begins that the harness ended at a limit.
+// The harness ended a node that exceeded a limit.
 inline constexpr std::string_view kPassedLimit = "The harness ended this node: ";
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// To checkers that ask only where a value came from, a compare-and-set is a write of its new value.
+// Helpers for checkers that only ask where a value came from. They treat a compare-and-set as a write of its new value.
 #pragma once
 
 #include "checkers/operations.h"

@@ -1,5 +1,4 @@
-// How many of the things seen so far lie at a position or beyond it, where both things and questions come one by one
-// (Fenwick 1994): O(log n) each.
+// A Fenwick tree (Fenwick 1994). It counts the items added so far at or after a given position, in O(log n) per call.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +14,7 @@ class RunningCounts {
     for (size_t i = position + 1; i < sums_.size(); i += i & (~i + 1)) ++sums_[i];
     ++all_;
   }
-  int64_t from(size_t position) const {  // at this position or later
+  int64_t from(size_t position) const {  // the number of items at this position or later
     int64_t before = 0;
     for (size_t i = position; i > 0; i -= i & (~i + 1)) before += sums_[i];
     return all_ - before;

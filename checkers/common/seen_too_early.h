@@ -9,8 +9,8 @@ namespace checkers {
 
 inline bool began_after(const Operation& operation, const Operation& read) { return operation.invoked > read.returned; }
 
-// `read` shows `what`, and `first`, the first operation that may have put it there, began after the read was over. The
-// read alone is the contradiction.
+// The witness for a read that shows `what`, although `first`, the earliest operation that could have written it, began
+// after the read returned. The witness names only the read.
 inline Witness seen_too_early(std::string anomaly, const Operation& read, const std::string& what,
                               const Operation& first) {
   return make_witness(std::move(anomaly), {&read},

@@ -19,7 +19,7 @@ using Names = std::set<std::string_view>;
 struct Row {
   std::string_view subject;
   std::vector<std::string_view> operations;
-  std::vector<std::string_view> one_of = {};  // at least one of these; empty: any
+  std::vector<std::string_view> one_of = {};  // at least one of these must occur, unless the list is empty
 };
 
 const Row kRows[] = {
@@ -30,7 +30,7 @@ const Row kRows[] = {
     {"queue", {"enqueue", "dequeue", "drain"}},
     {"unique-ids", {"generate"}},
     {"echo", {"echo"}},
-    {"set", {"add", "read"}, {"add"}},  // or a counter
+    {"set", {"add", "read"}, {"add"}},  // by_values() decides between set and counter
     {"set", {"broadcast", "read"}, {"broadcast"}},
     {"bank", {"transfer", "read"}, {"transfer"}},
 };
@@ -55,15 +55,15 @@ std::string_view told_by_names(const Names& seen) {
 bool is_client(const Event& event) { return event.process != kNemesisProcess; }
 
 std::vector<std::string_view> operations_seen(const History& history) {
-  std::vector<std::string_view> seen;  // a few
+  std::vector<std::string_view> seen;  // there are only a few distinct names
   for (const Event& event : history.events) {
     if (is_client(event) && !contains(seen, event.f)) seen.push_back(event.f);
   }
   return seen;
 }
 
-// In one history the values of an operation are all of a kind: the first tells it, of answers the first that is not
-// null.
+// A sample value of the operation `f`: that of its first invocation, or of its first completion that is not null. One
+// sample suffices, because all values of an operation have the same shape within a history.
 const Value& first_value(const History& history, std::string_view f, EventType type) {
   static const Value kNone;
   for (const Event& event : history.events) {
@@ -77,7 +77,7 @@ bool is_like(const Value& a, const Value& b) {
   return a.is_list() == b.is_list() && a.is_map() == b.is_map() && a.is_string() == b.is_string();
 }
 
-// [:r x 1], [:append x 2]; who asks for a read may leave out its value.
+// True for a step of a transaction, such as [:r x 1] or [:append x 2]. An invoked read may omit its value.
 bool is_step(const Value& value) {
   const List& parts = value.list();
   if (parts.size() < 2 || !parts[0].is_string() || parts[1].is_list()) return false;
@@ -88,8 +88,8 @@ bool is_transaction(const Value& value) {
   return !value.list().empty() && std::all_of(value.list().begin(), value.list().end(), is_step);
 }
 
-// A step of a transaction that neither reads nor does one of these. Null: there is none among the first; those who
-// judge transactions look at all.
+// Returns a transaction step that is neither a read nor one of `writes`, or null. It looks only at the start of the
+// history; the transaction checkers later look at all steps.
 const Value* other_step(const History& history, const std::vector<std::string_view>& writes) {
   constexpr size_t kLookedAt = 20'000;
   for (const Event& event : std::span(history.events).first(std::min(history.events.size(), kLookedAt))) {
@@ -105,7 +105,7 @@ const Value* other_step(const History& history, const std::vector<std::string_vi
   return nullptr;
 }
 
-// Are transactions on lists that are appended to? The first step that writes or shows something tells.
+// True if the transactions append to lists. The first step that writes or returns a value decides.
 bool are_on_lists(const History& history) {
   for (const Event& event : history.events) {
     if (!is_client(event) || (event.type != EventType::kInvoke && event.type != EventType::kOk)) continue;
@@ -119,7 +119,7 @@ bool are_on_lists(const History& history) {
   return false;
 }
 
-// Does somebody get a lock that he holds already?
+// True if some process acquires a lock that it already holds.
 bool taken_again_by_its_owner(const History& history) {
   std::set<std::pair<int64_t, std::string_view>> held;
   for (const Event& event : history.events) {
@@ -133,19 +133,19 @@ bool taken_again_by_its_owner(const History& history) {
 
 std::string in_words(const Value& value) { return excerpt(to_json(value)); }
 
-// The invocation of a read has nothing to say, but some programs fill it with 0, "" or [].
+// True if the invocation of a read has a real argument. Some programs put 0, "" or [] there as a placeholder.
 bool asks_for_something(const Value& asked) {
   return asked.integer() != 0 || !asked.string().empty() || !asked.list().empty() || !asked.map().empty();
 }
 
-// Are both lists, both maps, or both neither? Null stands for anything.
+// True if both are lists, both are maps, or both are scalars. Null matches anything.
 bool has_same_shape(const Value& a, const Value& b) {
   return a.is_null() || b.is_null() || (a.is_list() == b.is_list() && a.is_map() == b.is_map());
 }
 
-// Many tests use the same few names for other things: semaphores, fenced locks, versioned rows, bags. Each function of
-// this class says how the values differ from those of its subject, and what the caller can do who knows better. An
-// empty answer: they do not differ.
+// Checks that the values of a history fit the subject that the operation names suggest. Many tests use the same names
+// for other things: semaphores, fenced locks, versioned rows, bags. Each unlike_…() function returns an empty string if
+// the values fit. Otherwise it says how they differ, and which option overrides the guess.
 class Shapes {
  public:
   explicit Shapes(const History& history) : history_(history) {}
@@ -153,13 +153,13 @@ class Shapes {
   const Value& asked(std::string_view f) const { return first_value(history_, f, EventType::kInvoke); }
   const Value& answered(std::string_view f) const { return first_value(history_, f, EventType::kOk); }
 
-  // Looks at first values alone: a packed history shows no more (judge_packed).
+  // Uses only the first value of each operation, because judge_packed() supplies no others.
   std::string unlike_register(std::string_view read, std::string_view write) const {
     const Value &written = asked(write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
       return "reads return lists, and writes do not write any: --checker set-full judges a set of all writes";
     if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
-      return "reads ask for something: --per-key takes that for a key, --model register for nothing";
+      return "reads have an argument: --per-key treats it as a key, and --model register ignores it";
     if (written.is_null() && !answered(write).is_null())
       return "writes do not say what they write until they are answered";
     if (!has_same_shape(written, shown)) {
@@ -172,10 +172,10 @@ class Shapes {
     return "";
   }
 
-  // The operations of a lock carry nothing, or the name of the one process that calls them.
+  // In a plain lock, an operation's value is empty or is the name of the calling process.
   std::string unlike_mutex() const {
     constexpr std::string_view kHint = ": --model mutex judges it as a plain lock";
-    std::map<int64_t, const Value*> name_of;  // by process, until it crashes and hands its name on
+    std::map<int64_t, const Value*> name_of;  // per process; after a crash, another process may take over the name
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;
       for (const char* field : {"fence", "token", "permits"}) {
@@ -185,7 +185,8 @@ class Shapes {
       if (event.type == EventType::kInfo) name_of.erase(event.process);
       if (event.type == EventType::kInfo || event.type == EventType::kFail) continue;
       const auto [own, fresh] = name_of.emplace(event.process, &event.value);
-      if (event.value.is_null() || event.value.boolean()) continue;  // true: it got the lock
+      // The value true only says that the lock was acquired.
+      if (event.value.is_null() || event.value.boolean()) continue;
       const auto shares = [&](const auto& other) {
         return other.first != event.process && *other.second == event.value;
       };
@@ -200,7 +201,7 @@ class Shapes {
   }
 
   std::string unlike_counter() const {
-    if (asks_for_something(asked("read"))) return "reads ask for something: --checker counter takes that for nothing";
+    if (asks_for_something(asked("read"))) return "reads have an argument: --checker counter ignores it";
     for (const Event& event : history_.events) {
       const bool tells = event.type == (event.f == "add" ? EventType::kInvoke : EventType::kOk);
       if (is_client(event) && tells && !event.value.is_int() && !event.value.is_null())
@@ -217,7 +218,7 @@ class Shapes {
     if (!shown.list().empty() && !is_like(shown.list().front(), added))
       return "reads list other things than were added: --checker set-full judges them as they are";
     if (asks_for_something(asked("read")) && !(asked("read") == shown))
-      return "reads ask for something, perhaps for a part of the set: --checker set-full takes that for nothing";
+      return "reads have an argument, perhaps a part of the set: --checker set-full ignores it";
     if (const Value* twice = added_and_listed_twice(add))
       return fmt::format("{} is added twice and listed twice, as in a bag or a log", in_words(*twice));
     return "";
@@ -240,7 +241,7 @@ class Shapes {
     if (!asked("transfer").is_map() && !asked("transfer").is_list())
       return "transfers name no accounts: --checker bank judges reads alone";
     if (asks_for_something(asked("read")) && !(asked("read") == answered("read")))
-      return "reads ask for something, perhaps for some of the accounts: --checker bank takes that for nothing";
+      return "reads have an argument, perhaps some of the accounts: --checker bank ignores it";
     return "";
   }
 
@@ -275,7 +276,7 @@ class Shapes {
   const History& history_;
 };
 
-// What the names of the operations suggest, and the values may not bear out.
+// Corrects or rejects `subject`, which was guessed from the operation names, by looking at the values.
 Subject by_values(const History& history, const Names& seen, Subject subject) {
   const Shapes shapes(history);
   std::string& name = subject.name;
@@ -317,7 +318,7 @@ Subject by_values(const History& history, const Names& seen, Subject subject) {
   return subject;
 }
 
-// What a run of this harness calls otherwise than histories from elsewhere.
+// Translates the name of one of the harness's workloads to the name of its subject.
 std::string subject_of_run(const std::string& workload) {
   if (workload == "append") return "list-append";
   return workload == "txn-register" ? "multi-register" : workload;

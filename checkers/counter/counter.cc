@@ -1,5 +1,5 @@
-// Counters: at the end every acknowledged increment has counted exactly once, on every replica, and each indeterminate
-// one at most once. While the run lasts, no read may exceed what was attempted.
+// The checker `counter`. At the end, every replica must have counted each acknowledged increment exactly once, and each
+// indeterminate one at most once. During the run, no read may exceed the sum of what was attempted.
 #include "checkers/counter/counter_history.h"
 
 #include <fmt/format.h>
@@ -49,10 +49,10 @@ class CounterChecker {
   void summarize();
 
   const Trial& trial_;
-  const bool elsewhere_;        // without a test record: nothing says that it promises less than one object does
-  bool finals_marked_ = false;  // such a history promises nothing of the other reads but that they invent nothing
+  const bool elsewhere_;  // an imported history (no test record), which is judged as a linearizable counter
+  bool finals_marked_ = false;  // an imported history marks final reads; its other reads need only stay within bounds
   CounterReadsJudged judged_;
-  int64_t perhaps_at_first_ = 0;  // what a counter may have stood at before anybody said so
+  int64_t perhaps_at_first_ = 0;  // a guess of the initial value, to suggest --initial
   Result result_;
   Findings findings_;
   std::unordered_map<std::string_view, std::vector<std::pair<const Dump*, const Record*>>> dumped_;
@@ -69,7 +69,7 @@ void CounterChecker::index_dumps() {
 
 void CounterChecker::check_bounds(const CounterHistory& counter) {
   for (const Operation* read : counter.reads()) {
-    if (read->final()) continue;  // judged more sharply
+    if (read->final()) continue;  // check_finals() applies a stricter rule
     ++reads_;
     const Bounds bounds = counter.attempted(*read);
     const int64_t value = read->result().integer();
@@ -98,7 +98,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
         .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !trial_.terms.dumps && !elsewhere_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
-    if (in_dump) {  // ups and downs apart: they tell what it was
+    if (in_dump) {  // separate sums of increments and decrements narrow down the cause
       const bool more_up = in_dump->up > must.up + may.up, more_down = in_dump->down < must.down + may.down;
       const bool less_up = in_dump->up<must.up, less_down = in_dump->down> must.down;
       fault.surplus = off > 0 ? more_up : more_down;
@@ -171,7 +171,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
     if (!final->allows(value) && reported.insert(value).second) report_final(counter, *read, *final);
     if (reads.front()->result().integer() != value && differing == nullptr) differing = read;
   }
-  // Of a store that nothing is known of, one node may have heard of an indeterminate increment, and another not yet.
+  // Imported histories are exempt: one node of an unknown store may have seen an indeterminate increment and another
+  // not.
   if (differing != nullptr && !elsewhere_ && trial_.terms.mended && !trial_.starved()) {
     findings_.add([&] {
       const Operation& first = *reads.front();
@@ -184,7 +185,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
 }
 
-// Ups and downs of the counter as a replica held it before the final reads, if one held what the read shows.
+// The sums of increments and of decrements in a replica's dump before the final reads, if some replica's total equals
+// the value of `read`.
 std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   const auto dumped = dumped_.find(read.key());
   if (dumped == dumped_.end()) return {};
@@ -199,18 +201,18 @@ std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   return {};
 }
 
-// An acknowledged increment (or decrement) that no dumped replica has counted: the session's totals there end before
-// it. Null if there is none, or nothing to tell it by.
+// Returns an acknowledged increment (or decrement) that no dumped replica has counted, because its seq is beyond that
+// of its session in every dump. Null if there is none, or if the dumps cannot show it.
 const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
   const auto dumped = dumped_.find(read.key());
   if (!trial_.terms.identified || dumped == dumped_.end()) return nullptr;
   std::set<std::string> sessions;
   for (const Operation* add : counter.adds()) sessions.insert(add->session());
-  std::map<std::string, int64_t> held;  // session → the last seq that some replica has
+  std::map<std::string, int64_t> held;  // session → the highest seq that any replica has
   for (const auto& [dump, record] : dumped->second) {
     for (const Value& version : record->versions) {
       const std::string& session = version["id"].string();
-      if (sessions.count(session) == 0) return nullptr;  // who knows whose increments are in there
+      if (sessions.count(session) == 0) return nullptr;  // an unknown session may hold any of the increments
       held[session] = std::max(held[session], version["seq"].integer());
     }
   }
@@ -222,7 +224,7 @@ const Operation* CounterChecker::unheld(const CounterHistory& counter, const Ope
   return nullptr;
 }
 
-// One session's totals in one dump, against the increments that this session sent.
+// Compares one session's totals in one dump with the increments that the session sent.
 void CounterChecker::check_session(const CounterHistory& counter, const std::vector<const Operation*>& adds,
                                    const Dump& dump, const Value& version) {
   const int64_t seq = version["seq"].integer();
@@ -266,8 +268,8 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
   });
 }
 
-// With identified increments each replica tells, session by session, what it counted: exact, where the final sum leaves
-// room for indeterminate increments.
+// With identified increments, each replica's dump has its totals per session. Comparing those is exact, whereas the
+// final sum leaves room for indeterminate increments.
 void CounterChecker::check_sessions(const CounterHistory& counter, std::string_view key) {
   const auto dumped = dumped_.find(key);
   if (!trial_.terms.identified || dumped == dumped_.end()) return;
@@ -285,7 +287,8 @@ void CounterChecker::check_sessions(const CounterHistory& counter, std::string_v
   }
 }
 
-// Where it fails, perhaps the counter did not begin at 0: then the first read tells where.
+// Judges an imported history as a linearizable counter. If that fails, guesses from the first read whether the counter
+// started at a value other than 0.
 void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHistory& counter) {
   const int64_t known = findings_.count();
   check_counter_reads(counter, findings_, judged_);
@@ -343,12 +346,12 @@ void CounterChecker::summarize() {
     result_.summary = numbers_ == 0 ? "no read returned a number"
                       : judged == 0 ? "no final read succeeded"
                       : findings_.count() == 0
-                          ? fmt::format("{} as the increments allow", count(judged, "read"))
+                          ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
     if (reads_ > 0)
       result_.summary += fmt::format("; {} before the final ones, which may miss some", count(reads_, "read"));
     if (perhaps_at_first_ != 0)
-      result_.summary += fmt::format("; if it stood at {0} at first, --initial {0} says so", perhaps_at_first_);
+      result_.summary += fmt::format("; if the counter started at {0}, pass --initial {0}", perhaps_at_first_);
     findings_.move_into(result_);
     return;
   }

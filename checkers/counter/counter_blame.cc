@@ -11,8 +11,8 @@ namespace {
 
 constexpr size_t kMostNamed = 3;
 
-// One way in which the value may have come about, and whose operations would have done it. If one of them alone
-// explains how far it is off, the others are left out.
+// One possible cause of the wrong value, with the operations that it would involve. If some operation alone explains
+// the exact error, only such operations are kept.
 struct Cause {
   std::string anomaly;
   std::string words;
@@ -59,7 +59,8 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
     const bool first = blame.words.empty();
     blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";
     blame.words += (first ? " Perhaps " : "; or ") + cause->words;
-    if (cause == &lost && lost.suspects.size() > kMostNamed) continue;  // any of them: the value does not tell which
+    // Too many candidates to name: any of them may be the lost one.
+    if (cause == &lost && lost.suspects.size() > kMostNamed) continue;
     if (cause != &lost) blame.words += ": " + named(cause->suspects);
     for (const Operation* suspect : cause->suspects) {
       if (blame.suspects.size() < kMostNamed) blame.suspects.push_back(suspect);

@@ -1,6 +1,6 @@
-// What is told of a counter whose value no sum explains. The value says how far it is off, and not what did it: too
-// little may be a lost increment, or a decrement that counted twice. Nobody is named who cannot have done it, and one
-// kind of fault only where no other fits.
+// Explains a counter value that no sum of increments allows. The value shows how far off it is, but not why: a value
+// that is too low may mean a lost increment or a doubled decrement. So only operations that can be the cause are named,
+// and a specific anomaly is named only if no other one fits.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,21 @@
 namespace checkers {
 
 struct CounterFault {
-  int64_t off = 0;          // above (> 0) or below (< 0) all that was possible
-  int64_t began = 0;        // adds that were over by then had to count …
-  int64_t ended = 0;        // … and those that began later did not
-  bool surplus = true;      // may something have counted that should not have?
-  bool shortage = true;     // may something not have counted that should have?
-  bool may_repeat = false;  // may the store apply an operation twice that was sent once? Nobody knows how it works
+  int64_t off = 0;  // how far the value is above (> 0) or below (< 0) the possible range
+  int64_t began = 0;  // adds that returned before this event had to count
+  int64_t ended = 0;  // adds that began after this event cannot have counted
+  bool surplus = true;  // whether an add may have counted that should not have
+  bool shortage = true;  // whether an add that had to count may be missing
+  bool may_repeat = false;  // whether the store may apply an add twice although it was sent once
 };
 
 struct CounterBlame {
   std::string anomaly;                     // "lost increment", "decrement counted twice", "sum too low" …
-  std::vector<const Operation*> suspects;  // a few
-  std::string words;                       // sentences that name them, with a space before each; or none
+  std::vector<const Operation*> suspects;  // a few operations that may be the cause
+  std::string words;  // sentences about the suspects, each with a leading space; may be empty
 };
 
-// O(adds).
+// Takes O(adds).
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault);
 
 }  // namespace checkers

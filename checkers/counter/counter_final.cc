@@ -3,8 +3,8 @@
 namespace checkers {
 namespace {
 
-// All sums that a subset of `optional` can add; nullopt if there are too many to list. Bounds alone would let a value
-// pass that no subset reaches: with +10 and +20 open, 15 is wrong.
+// All subset sums of `optional`, or nullopt if there are too many. Bounds alone would accept a value that no subset
+// reaches: if +10 and +20 are indeterminate, 15 is wrong.
 std::optional<std::set<int64_t>> subset_sums(const std::vector<int64_t>& optional) {
   constexpr size_t kMost = 100'000;
   std::set<int64_t> sums = {0};

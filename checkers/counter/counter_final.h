@@ -1,4 +1,5 @@
-// What a counter may show at the end: the sum of all that must count, and of some of what may.
+// The values that a counter may have at the end: the sum of all adds that must count, plus any subset of those that
+// may.
 #pragma once
 
 #include <algorithm>
@@ -14,21 +15,21 @@
 namespace checkers {
 
 struct CounterFinal {
-  CounterSums definite;           // what must count
-  CounterSums possible;           // and what may
-  std::vector<int64_t> optional;  // deltas of the latter
+  CounterSums definite;  // the sums of the adds that must count
+  CounterSums possible;  // the sums of the adds that may count
+  std::vector<int64_t> optional;  // the deltas of the adds that may count
   int64_t definite_adds = 0;
-  std::optional<std::set<int64_t>> sums;  // of some of them; null: too many to list
+  std::optional<std::set<int64_t>> sums;  // all subset sums of `optional`; empty if there are too many to list
 
   int64_t low() const { return definite.total() + possible.down; }
   int64_t high() const { return definite.total() + possible.up; }
-  // How far a value is above (> 0) or below (< 0) all that it may be.
+  // How far `value` is above (> 0) or below (< 0) the range from low() to high(); 0 if it is inside.
   int64_t off(int64_t value) const { return value < low() ? value - low() : std::max<int64_t>(0, value - high()); }
   bool allows(int64_t value) const { return off(value) == 0 && (!sums || sums->count(value - definite.total()) > 0); }
 };
 
-// The reads are judged together: what was over before the first of them began must count, if it is promised to last;
-// what began after the last was over does not.
+// Computes what the final `reads` may show. An add must count if it was acknowledged before the first of them began and
+// `lasts(add)` is true. An add that began after the last of them returned cannot count.
 CounterFinal final_of(const CounterHistory& counter, const std::vector<const Operation*>& reads,
                       const std::function<bool(const Operation& add)>& lasts);
 

@@ -1,8 +1,8 @@
-// One counter as its clients saw it, and the bounds that its increments put on what a read may return. Shared by the
-// counter checker and by quorum-reads.
+// The history of one counter, and the bounds that its increments put on a read. The checkers counter and quorum-reads
+// share it.
 //
-// An add counts from its invocation on for what a read may show, and from its return on for what a strict read must
-// show. Ups and downs are summed apart, because a read may have missed all of the one and seen all of the other.
+// A read may show an add once the add has begun; a strict read must show it once it has returned. Increments and
+// decrements are summed separately, because a read may have seen all of one kind and none of the other.
 #pragma once
 
 #include <cstdint>
@@ -13,16 +13,16 @@
 
 namespace checkers {
 
-// Sum of increments at each of some moments, by prefix sums; asked by binary search.
+// Prefix sums of deltas over event indices. A query is a binary search.
 class RunningTotal {
  public:
   void add(int64_t when, int64_t delta);  // in any order
-  void finish();                          // before the first question
+  void finish();  // call once, before the first before()
   int64_t before(int64_t when) const;     // sum of what was added at indices < when
   bool empty() const { return points_.empty(); }
 
  private:
-  std::vector<std::pair<int64_t, int64_t>> points_;  // index, sum up to and including it
+  std::vector<std::pair<int64_t, int64_t>> points_;  // (index, the sum up to and including that index)
 };
 
 struct Bounds {
@@ -32,18 +32,18 @@ struct Bounds {
 
 class CounterHistory {
  public:
-  // `identified`: a retry counts once. Else an add may count once for each attempt that did not surely fail.
-  // `initial`: what the counter stood at before the first of them.
+  // If `identified`, a retried add counts once; otherwise it may count once per attempt that did not surely fail.
+  // `initial` is the counter's value before the first add.
   CounterHistory(const KeyOperations& key, bool identified, int64_t initial = 0);
 
   int64_t initial() const { return initial_; }
   const std::vector<const Operation*>& adds() const { return adds_; }  // ok and info, in order of invocation
   const std::vector<const Operation*>& failed() const { return failed_; }
   const std::vector<const Operation*>& reads() const { return reads_; }  // answered ones
-  // What the add may have counted at most, in its own direction.
+  // The largest total that `add` may have contributed, with the sign of its delta.
   int64_t most(const Operation& add) const;
 
-  // What any read may return at all: nothing beyond what was attempted before it returned.
+  // The bounds for any read: it cannot show more increments or decrements than had begun before it returned.
   Bounds attempted(const Operation& read) const;
 
  private:

@@ -12,8 +12,8 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kMostOpen = 24;   // adds whose subsets are listed
-constexpr int64_t kWidest = 4096;  // of the interval in which they are listed
+constexpr size_t kMostOpen = 24;  // the exact test is skipped with more concurrent adds than this
+constexpr int64_t kWidest = 4096;  // the exact test is skipped if the interval is this wide
 
 // A sweep over the moments at which operations begin and end.
 class Sweep {
@@ -27,14 +27,14 @@ class Sweep {
   void run();
 
  private:
-  // A read under way: what is known from its beginning.
+  // What was known when a read began.
   struct Under {
-    CounterSums must;                    // acknowledged before it began
-    std::vector<const Operation*> open;  // adds that were open then, if they are few
+    CounterSums must;  // the adds acknowledged before the read began
+    std::vector<const Operation*> open;  // the adds that were open when the read began, if `few`
     bool few = true;
-    size_t begun = 0;                    // adds begun before it
-    const Operation* earlier = nullptr;  // a read over before it began …
-    int64_t at_least = 0;                // … and what follows from it
+    size_t begun = 0;  // the number of adds that began before the read
+    const Operation* earlier = nullptr;  // the completed read that gives the highest lower bound
+    int64_t at_least = 0;  // that lower bound
   };
 
   void begin(const Operation& operation);
@@ -50,14 +50,15 @@ class Sweep {
 
   CounterSums acknowledged_, attempted_;
   std::vector<const Operation*> begun_;  // adds, in order of invocation
-  std::vector<const Operation*> open_;   // adds that will be acknowledged
-  std::vector<const Operation*> never_;  // and those that will not
+  std::vector<const Operation*> open_;  // open adds that will be acknowledged
+  std::vector<const Operation*> never_;  // open adds that will never be acknowledged
   std::unordered_map<const Operation*, Under> under_way_;
-  // Answered reads by which others may be measured, the earlier ones first: those that come later show more, unless
-  // increments that are open are added to the earlier ones alone. No more than there are clients, and one.
+  // Completed reads that give lower bounds for later reads, oldest first. A newer read has the higher bound; an older
+  // one is kept only while open increments could still raise its bound above that. So there is at most one per client,
+  // plus one.
   struct Earlier {
     const Operation* read = nullptr;
-    int64_t at_least = 0;  // its value, and the increments wholly after it
+    int64_t at_least = 0;  // the read's value, plus the acknowledged increments that began after it returned
   };
   void measure_by(const Operation& read);
   std::vector<Earlier> earlier_;
@@ -118,7 +119,7 @@ void Sweep::measure_by(const Operation& read) {
   earlier_.push_back({&read, read.result().integer()});
   std::vector<Earlier> kept;
   for (const Earlier& next : earlier_) {
-    // What is added to the one before alone, from now on.
+    // The open increments that will raise the bound of `kept.back()`, but not that of `next`.
     const auto still_to_come = [&] {
       int64_t sum = 0;
       for (const Operation* add : open_) {
@@ -154,17 +155,18 @@ void Sweep::judge(const Operation& read, const Under& under) {
   });
 }
 
-// Is `rest`, what the read shows beyond what must count, the sum of some adds that were open while it ran?
+// True if `rest`, the part of the read's value beyond the adds that must count, is the sum of some concurrent adds.
 bool Sweep::reachable(int64_t rest, const CounterInterval& interval, const Under& under) const {
   const size_t during = begun_.size() - under.begun;
   if (!under.few || under.open.size() + during > kMostOpen || interval.high - interval.low >= kWidest) return true;
   ++judged_.exactly;
-  const int64_t lowest = interval.low - under.must.total();  // of all sums: bit 0
+  const int64_t lowest = interval.low - under.must.total();  // the lowest possible sum, which is bit 0 of `sums`
   std::bitset<kWidest> sums;
   sums.set(static_cast<size_t>(-lowest));
   const auto take = [&sums, this](const Operation* add) {
     const int64_t delta = add->argument().integer();
-    for (int64_t left = counter_.most(*add); left != 0; left -= delta)  // several times where nothing identifies it
+    // An add without an id may count once per attempt.
+    for (int64_t left = counter_.most(*add); left != 0; left -= delta)
       sums |= delta > 0 ? sums << static_cast<size_t>(delta) : sums >> static_cast<size_t>(-delta);
   };
   std::for_each(under.open.begin(), under.open.end(), take);
@@ -200,8 +202,8 @@ void Sweep::report(const Operation& read, const Under& under, const CounterInter
             "Let A = {}. What was acknowledged before A began (event {}) adds up to {}. {} So A must be {} {} and "
             "{}, yet it is {}.{}",
             describe_with_end(read), read.invoked, must,
-            open.empty() ? "Nothing else was under way while A was."
-                         : "Under way while A was, and perhaps counted, were " + open + ".",
+            open.empty() ? "No add was concurrent with A."
+                         : "These adds were concurrent with A and may have counted: " + open + ".",
             outside ? "between" : "the sum of that and of some of these, between", interval.low, interval.high, value,
             guess.words));
   });

@@ -1,15 +1,12 @@
-// A counter as one object: what a linearizable one may show. For histories from elsewhere, which promise nothing less;
-// what the store of this harness promises of its counters is in counter.cc and quorum_counter.cc.
+// Checks the reads of a counter that is assumed to be linearizable, as in imported histories. The weaker promises of
+// the harness's own runs are in counter.cc and quorum/quorum_counter.cc.
 //
-// Three levels, each sharper than the one before:
-//   interval   a read is at least the sum of what was acknowledged before it began, with all decrements that may have
-//              happened, and at most that with all increments that may have (the rule of Jepsen, extended to
-//              decrements)
-//   exact      it is that sum and some subset of what was open while it ran: with +5 open, 3 is wrong. Where the
-//   subsets
-//              are too many to list, the interval stands
-//   monotone   without decrements: it is no less than a read that was over before it began, and all increments that lie
-//              wholly between the two
+// There are three tests, each stricter than the one before:
+// - interval: a read lies between the acknowledged sum plus all possible decrements, and that sum plus all possible
+//   increments. This is Jepsen's rule, extended to decrements.
+// - exact: a read is the acknowledged sum plus some subset of the concurrent adds. With only +5 open, 3 is wrong. The
+//   test is skipped if there are too many subsets.
+// - monotone: without decrements, a read is at least an earlier read plus all increments wholly between the two.
 #pragma once
 
 #include "checkers/counter/counter_history.h"

@@ -1,8 +1,7 @@
-// The interval that a read of a counter must lie in, swept along with the operations: a few sums, no history.
+// The interval that a read of a counter must lie in. It needs only a few running sums, not the history.
 //
-//   what had to count when it began, and every decrement that may have counted when it returned
-//     <= value <=
-//   every increment that may have counted when it returned, and what had to count when it began of the decrements
+//   low    increments that had to count when the read began + decrements that may have counted when it returned
+//   high   increments that may have counted when the read returned + decrements that had to count when it began
 //
 // Without decrements this is the rule of Jepsen's counter.
 #pragma once
@@ -27,8 +26,8 @@ struct CounterInterval {
   bool contains(int64_t value) const { return low <= value && value <= high; }
 };
 
-// `must`: sums of what had to count when the read began. `attempted`: of all that was begun by its return and did not
-// fail.
+// `must` sums the adds that had to count when the read began. `attempted` sums all adds that began before the read
+// returned and did not fail.
 inline CounterInterval interval_of(const CounterSums& must, const CounterSums& attempted) {
   return {must.up + attempted.down, attempted.up + must.down};
 }

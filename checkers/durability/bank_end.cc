@@ -1,5 +1,5 @@
-// The accounts of a bank end with what the acknowledged transfers make of them, and some of the transfers of unknown
-// outcome. The total says nothing of that: a transfer that is lost as a whole leaves it as it was.
+// Durability for banks: the final balances must result from all acknowledged transfers, plus some of those of unknown
+// outcome. The checker `bank` cannot see this, because losing a whole transfer does not change the total.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,9 +15,9 @@ namespace {
 // The bank of a run (docs/targets.md): accounts 1 to 8, each with 100 at first.
 constexpr size_t kBankAccounts = 8;
 constexpr int64_t kOpeningBalance = 100;
-constexpr int64_t kLargestSum = int64_t{1} << 40;  // of what is looked at: sums of such numbers do not overflow
-// Transfers of unknown outcome are tried in all combinations while these give no more different balances. Beyond that
-// each account is judged by itself.
+constexpr int64_t kLargestSum = int64_t{1} << 40;  // larger balances are rejected, so that sums cannot overflow
+// All combinations of the transfers of unknown outcome are tried, as long as they give at most this many different
+// results. Beyond that, each account is judged by itself.
 constexpr size_t kMostCombinations = 100'000;
 
 using Balances = std::array<int64_t, kBankAccounts>;
@@ -28,7 +28,7 @@ Balances plus(Balances balances, const Balances& change, int64_t times = 1) {
   return balances;
 }
 
-// Nothing: it is no transfer between two accounts of this bank.
+// The change that a transfer makes to the balances; nullopt if it is not a valid transfer within this bank.
 std::optional<Balances> change_of(const Operation& transfer) {
   const Value& moved = transfer.argument();
   const auto from = static_cast<size_t>(moved["from"].integer()) - 1,
@@ -51,7 +51,7 @@ std::optional<Balances> balances_of(const Operation& read) {
   return balances;
 }
 
-// What some of the transfers can change together, as `part` sees it. Empty if there are too many combinations.
+// The total changes of all subsets of `transfers`, after `part` has projected each change. Empty if there are too many.
 template <typename Part>
 std::set<Balances> combinations(const Transfers& transfers, Part part) {
   std::set<Balances> sums = {Balances{}};
@@ -64,13 +64,13 @@ std::set<Balances> combinations(const Transfers& transfers, Part part) {
   return sums;
 }
 
-// Transfers in a row, the first and the last of which are named.
+// A run of consecutive transfers.
 struct TransferRun {
   const Operation *first = nullptr, *last = nullptr;
   int64_t length = 0;
 };
 
-// A run of the transfers that changes the accounts by `change`; the one that ends first.
+// Finds the earliest run of consecutive transfers that changes the accounts by exactly `change`.
 std::optional<TransferRun> run_that_makes(const Transfers& transfers, const Balances& change) {
   std::map<Balances, size_t> begins = {{Balances{}, 0}};
   Balances sum{};
@@ -85,7 +85,7 @@ std::optional<TransferRun> run_that_makes(const Transfers& transfers, const Bala
 
 class BankEnd {
  public:
-  // Sorts the transfers by what this final read has to show of them.
+  // Sorts the transfers into those that the final `read` must show, may show, and must not show.
   BankEnd(const Transfers& transfers, const Operation& read, const DurabilityTally& tally, int64_t opening) {
     expected_.fill(opening);
     for (const Operation* transfer : transfers) {
@@ -101,7 +101,7 @@ class BankEnd {
 
   int64_t judged() const { return static_cast<int64_t>(acknowledged_.size()); }
 
-  // Why no transfers explain the balances; empty if some do.
+  // Explains why no choice of transfers gives the balances `shown`. Empty if some choice does.
   std::string contradiction(const Balances& shown) const {
     const Balances off = plus(shown, expected_, -1);
     if (together_.contains(off)) return "";
@@ -122,7 +122,8 @@ class BankEnd {
         count(judged(), "transfer"), to_json(List(expected_.begin(), expected_.end())), others);
   }
 
-  // Balances do not say what went wrong. A cause is named where it explains them exactly, and no other one does.
+  // Adds to the witness each cause that explains the balances exactly. The anomaly is named after a cause only if no
+  // other cause fits.
   void name_cause(const Balances& shown, Witness& witness) const {
     constexpr size_t kMostTried = 256;
     struct Cause {
@@ -155,15 +156,15 @@ class BankEnd {
 
  private:
   Transfers acknowledged_, optional_, failed_;
-  Balances expected_{};          // by the acknowledged ones
-  std::set<Balances> together_;  // what optional ones can add
+  Balances expected_{};  // the balances after the acknowledged transfers alone
+  std::set<Balances> together_;  // the total change of each subset of `optional_`
 };
 
 }  // namespace
 
 void judge_bank_end(DurabilityTally& tally) {
   Transfers transfers, reads;
-  std::optional<Balances> first;  // that any read showed
+  std::optional<Balances> first;  // the balances in the first read
   for (const Operation& operation : tally.trial.operations.all()) {
     const bool answered = operation.f() == "read" && operation.ok();
     if (answered && !first) first = balances_of(operation);
@@ -179,7 +180,7 @@ void judge_bank_end(DurabilityTally& tally) {
     tally.unfit = fmt::format("not judged: this is no bank of the accounts 1 to {}", kBankAccounts);
     return;
   }
-  // A store may open its accounts with another sum than it should. If they are equal, its balances fit all the same.
+  // Take the opening balance from the first read: a store may open all its accounts with a sum other than 100.
   const int64_t opening = std::accumulate(first->begin(), first->end(), int64_t{0}) / int64_t{kBankAccounts};
   const BankEnd end(transfers, *reads.back(), tally, opening);
   tally.judged = end.judged();

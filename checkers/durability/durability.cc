@@ -10,18 +10,18 @@
 namespace checkers {
 namespace {
 
-// Empty where durability is the business of another checker.
+// The promise for a workload. Empty if another checker judges its durability.
 std::string_view durability_rule(const std::string& workload, const Terms& terms) {
   if (workload == "append")
     return "final reads show every element that a committed transaction appended, once, and none of a failed one";
   if (workload == "bank")
-    return "each account ends with what the acknowledged transfers make of it, and some of those of unknown outcome";
+    return "the final balances result from all acknowledged transfers, plus some of those of unknown outcome";
   if (workload == "txn-register" || (workload == "register" && !terms.contexts))
     return "final reads show the last acknowledged write of each register, or one that overlaps or follows it";
   return "";
 }
 
-// Maelstrom's workloads of transactions promise a model of isolation, and not that nodes ever agree.
+// Maelstrom's transaction workloads promise an isolation level, but not that the nodes ever converge.
 bool some_nodes_may_miss(const TestInfo& test) {
   return test.has("standard-streams") && (test.workload == "append" || test.workload == "txn-register");
 }
@@ -155,7 +155,7 @@ Result check_durability(const Trial& trial) {
       tally.final_reads += static_cast<int64_t>(end.reads.size());
       tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
                                           [](const KeyEnd::Access& write) { return write.operation->ok(); });
-      if (end.reads.empty()) continue;  // recovery names it
+      if (end.reads.empty()) continue;  // the checker `recovery` reports such keys
       workload == "append" ? judge_list_end(key, end, tally) : judge_register_end(key, end, tally);
     }
   }

@@ -1,8 +1,8 @@
-// The checker `durability`: when all faults are over, final reads show what was acknowledged, and nothing that failed.
-// No model of isolation or order demands that: a store that keeps nothing is serializable.
+// The checker `durability`: after the last fault, final reads show everything that was acknowledged and nothing that
+// failed. No isolation or consistency model demands this: a store that keeps nothing is serializable.
 //
-// It judges registers of one value, transactions and banks. Carts, sets, counters, queues and registers with siblings
-// have checkers of their own for the same promise.
+// It judges single-valued registers, transactions and banks. Carts, sets, counters, queues and registers with siblings
+// have their own checkers for the same promise.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@
 
 namespace checkers {
 
-// The rows of the promise table; none where another checker has them.
+// This checker's rows of the promise table. Empty if another checker judges the workload's durability.
 std::vector<Promise> durability_promises(const TestInfo& test, const Terms& terms);
 bool has_durability_to_judge(const Trial& trial);
 Result check_durability(const Trial& trial);

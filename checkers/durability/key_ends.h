@@ -1,5 +1,5 @@
-// What durability is judged on, key by key: everything that was written, and the final reads. Single operations and the
-// steps of transactions look the same here.
+// Collects, per key, all writes and the final reads: the input of the checker `durability`. Single operations and the
+// steps of transactions are treated alike.
 #pragma once
 
 #include <map>
@@ -14,9 +14,9 @@ namespace checkers {
 struct KeyStep {
   std::string key;
   bool writes = false;
-  const Value* value = nullptr;  // written; or read, if the transaction committed
+  const Value* value = nullptr;  // the value written or, if the transaction committed, the value read
 };
-// Of a transaction; of any other operation, none.
+// The steps of a transaction. Empty for any other operation.
 std::vector<KeyStep> steps_of(const Operation& operation);
 
 struct KeyEnd {
@@ -25,13 +25,13 @@ struct KeyEnd {
     const Value* value = nullptr;  // written, or shown
   };
   std::vector<Access> writes;  // in order of invocation and of steps, failed ones too
-  std::vector<Access> reads;   // final ones that were answered
+  std::vector<Access> reads;  // the final reads that succeeded
 };
-// Of registers and transactions. Empty if the caller asks to stop.
+// The writes and final reads of each key, for registers and transactions. Empty if the caller asks to stop.
 std::map<std::string, KeyEnd> key_ends(const Trial& trial);
 
-// True if the history has final reads, or its promise table a row of this checker. A history that somebody wrote by
-// hand may have neither.
+// True if the history has final reads, or its promise table has a row for `checker`. A hand-written history may have
+// neither.
 bool has_final_reads_or_row(const Trial& trial, std::string_view checker);
 
 }  // namespace checkers

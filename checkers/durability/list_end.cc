@@ -1,4 +1,4 @@
-// A list ends with every element that a committed transaction appended, once, and with none of a failed one.
+// Durability for lists: a list ends with each element of a committed transaction once, and with none of a failed one.
 #include <fmt/format.h>
 
 #include "checkers/durability/tally.h"
@@ -10,11 +10,11 @@ namespace {
 // What is known of one value under one key.
 struct ListElement {
   const Value* value = nullptr;
-  const Operation* append = nullptr;  // the first; one that failed only if all have
-  int64_t may_show = 0;               // times
+  const Operation* append = nullptr;  // the first append that did not fail, if there is one
+  int64_t may_show = 0;  // how many times the list may contain the element
   bool must_show = false;
-  std::vector<const Operation*> missed;  // final reads without it
-  bool reported = false;                 // as shown too often
+  std::vector<const Operation*> missed;  // the final reads that lack the element
+  bool reported = false;  // already reported as appearing too often
 };
 
 void report_surplus(const std::string& key, const ListElement& element, int64_t times, const Operation& read,

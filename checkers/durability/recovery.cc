@@ -15,7 +15,7 @@
 namespace checkers {
 namespace {
 
-// What the final reads of one key came to.
+// Tracks whether the final reads of one key were answered.
 class KeyRecovery {
  public:
   void note(const Operation& operation) {
@@ -30,14 +30,15 @@ class KeyRecovery {
     }
   }
 
-  // A queue has answered when it says that it is empty.
+  // True if some final read succeeded. A queue counts as answered only once it reported that it is empty.
   bool answered() const {
     return std::any_of(finals_.begin(), finals_.end(), [](const Operation* read) {
       return read->ok() && (read->f() != "dequeue" || read->result().is_null());
     });
   }
 
-  // A lock that may be held is rightly refused. A final request of unknown outcome may have taken it, too.
+  // True if some node must answer for this key. A lock that may still be held need not be granted, and a final acquire
+  // of unknown outcome may have taken it.
   bool needs_answer() const {
     if (finals_.empty()) return written_;
     if (finals_.front()->f() != "acquire") return true;
@@ -46,7 +47,7 @@ class KeyRecovery {
     return holders_ == 0 && !in_doubt_ && !taken;
   }
 
-  // The last failure at each of the nodes. Empty unless all of them were asked after `limit`.
+  // The last failed final read at each node. Empty unless every node failed one that began after `limit`.
   std::vector<const Operation*> failures(const std::vector<std::string>& nodes, Nanos limit) const {
     std::vector<const Operation*> found;
     for (const std::string& node : nodes) {
@@ -63,7 +64,7 @@ class KeyRecovery {
  private:
   std::vector<const Operation*> finals_;
   bool written_ = false;
-  // Of a lock.
+  // For locks only.
   int holders_ = 0;
   bool in_doubt_ = false;
   const Operation* last_release_ = nullptr;
@@ -108,7 +109,7 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
   return witness;
 }
 
-// The record of a write after the final reads that no node acknowledged; or null.
+// The record of the write probe after the final reads, if no node acknowledged that write. Otherwise null.
 const Event* refused_write(const Trial& trial) {
   const std::vector<const Event*>& records = trial.operations.faults();
   const auto probe =
@@ -116,7 +117,7 @@ const Event* refused_write(const Trial& trial) {
   return probe != records.rend() && (*probe)->value["node"].is_null() ? *probe : nullptr;
 }
 
-// Why keys without an answer are no violation; empty if they are one.
+// The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
 std::string excuse_for_silence(const Trial& trial, Nanos limit) {
   if (trial.starved())
     return fmt::format("the harness was starved: its timers were {} late", duration(trial.history.lateness));
@@ -128,8 +129,7 @@ std::string excuse_for_silence(const Trial& trial, Nanos limit) {
 
 Promise recovery_promise() {
   return {"recovery", Promise::Status::kPromised,
-          "after the last fault, within the time that nodes have to start, some node answers for every key and writes "
-          "are taken"};
+          "after the last fault, within the nodes' time to start, some node answers for every key and some node accepts writes"};
 }
 
 bool has_recovery_to_judge(const Trial& trial) { return has_final_reads_or_row(trial, "recovery"); }
@@ -141,12 +141,12 @@ Result check_recovery(const Trial& trial) {
     return result;
   }
   std::map<std::string, KeyRecovery> keys;
-  std::set<std::string> answering;  // nodes
+  std::set<std::string> answering;  // the nodes that answered a final read
   Headway headway(trial.judging, "recovery", trial.operations.all().size());
   for (const Operation& operation : trial.operations.all()) {
     if (!headway.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
-    if (trial.history.test.workload == "kafka") {  // its values name the keys
+    if (trial.history.test.workload == "kafka") {  // in this workload the keys are inside the values
       if (operation.f() == "send") keys[operation.argument()["key"].string()].note(operation);
       for (const auto& [key, offset] : operation.argument().map()) {
         if (operation.final()) keys[key].note(operation);
@@ -198,7 +198,7 @@ Result check_recovery(const Trial& trial) {
     std::vector<std::string> idle;
     std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),
                  [&answering](const std::string& node) { return !answering.contains(node); });
-    // A lock is granted once, by whichever node is asked first.
+    // Idle nodes are normal for locks: only the first node that is asked can grant one.
     if (!idle.empty() && trial.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
   }
   result.details.set("unanswered", std::move(named));

@@ -1,4 +1,4 @@
-// The checker `recovery`: when all faults are over, some node answers for every key, and some node takes writes.
+// The checker `recovery`: when all faults are over, some node answers for every key, and some node accepts writes.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,8 @@
 
 namespace checkers {
 
-// The phase of a run that begins when the store's time to recover is over. Runs whose keys are all answered have none.
+// The name of the phase that begins when the store's time to recover runs out. A run in which all keys were answered in
+// time has no such phase.
 inline constexpr std::string_view kRecoveryLimit = "recovery-limit";
 
 struct Trial;

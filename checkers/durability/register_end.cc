@@ -1,4 +1,4 @@
-// A register ends with the value of a write that no acknowledged write began after.
+// Durability for registers: the final value must come from a write that no acknowledged write began after.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,21 +10,21 @@ namespace {
 
 using Access = KeyEnd::Access;
 
-// Clocks of last-write-wins commonly count milliseconds: two nodes may give writes this close the same time.
+// Last-write-wins timestamps are often in milliseconds, so two nodes may give the same timestamp to writes this close.
 constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
-// Null: the register's initial value. A run records the read of a register as the list of its siblings.
+// The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
 const Value* value_shown(const Access& read) {
   const Value& shown = *read.value;
   if (!shown.is_list()) return shown.is_null() ? nullptr : &shown;
   return shown.list().empty() ? nullptr : &shown.list().front();
 }
 
-// Had `last` to replace what `write` left? Both are among the writes of one key.
+// True if `last` must have overwritten `write`. Both are writes of the same key.
 bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
   if (&later == &earlier) return &last != &write;  // a transaction that wrote the key twice
-  // An attempt that nobody answered may arrive at any time. A write that lost disks have taken may surface again.
+  // An unanswered attempt of a retried write may arrive at any later time. A write excused by lost disks may reappear.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
   const bool same_time =
       tally.trial.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
@@ -42,11 +42,11 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   tally.judged += any_must_last;
 
   std::vector<const Operation*> missed;
-  const Operation* older = nullptr;  // whose value the first of them shows
+  const Operation* older = nullptr;  // the write whose value the first read in `missed` shows
   bool phantom = false, by_wrong_clock = false;
   for (const Access& read : end.reads) {
     const Value* shown = value_shown(read);
-    const Access* source = nullptr;  // the latest write of that value; one that failed only if all have
+    const Access* source = nullptr;  // the latest write of the shown value, preferring one that did not fail
     for (const Access& write : end.writes) {
       if (shown == nullptr || !(*write.value == *shown) || write.operation->invoked > read.operation->returned)
         continue;

@@ -1,4 +1,5 @@
-// What the rules of durability share: which writes must last, and the count of what became of them.
+// The state that the durability rules for registers, lists and banks share: which writes must survive, and how many
+// did.
 #pragma once
 
 #include <set>
@@ -13,26 +14,27 @@ namespace checkers {
 struct DurabilityTally {
   explicit DurabilityTally(const Trial& t) : trial(t) {}
 
-  // Acknowledged before the read began, and not excused by a lost disk.
+  // True if `write` was acknowledged before `read` began, and no lost disk excuses its loss.
   bool must_last(const Operation& write, const Operation& read) const {
     return write.ok() && write.returned < read.invoked && !trial.lost_disks.excuse(write, read.end());
   }
 
-  // `missed`: those of a key's `reads` final reads that do not show the write; at least one. `what_it_did` continues
-  // "A …" in the proof, `older` is the write whose value is shown instead, if any.
+  // Records a lost write. Of the key's `reads` final reads, `missed` (not empty) do not show it. `what_it_did`
+  // completes the sentence "A …" in the explanation. `older` is the write whose value is shown instead, if any.
   void add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                 const std::vector<const Operation*>& missed, size_t reads, const Operation* older = nullptr);
-  // A final read shows `value`, which `write` had failed to write. Null: nobody had tried.
+  // Records that a final read shows `value`, although `write` failed. `write` is null if nobody tried to write that
+  // value.
   void add_phantom(const std::string& key, const Operation* write, const Value& value, const Operation& read);
-  // False if fewer than all final reads are wrong and the harness was starved: it may have read too early.
+  // False if only some of the final reads are wrong and the harness was starved, so that it may have read too early.
   bool is_certain(size_t wrong, size_t reads);
 
   const Trial& trial;
   Findings findings;
   int64_t acknowledged = 0, judged = 0, lost = 0, final_reads = 0;
-  int64_t lost_as_expected = 0;  // the promise table allows it
+  int64_t lost_as_expected = 0;  // losses that the promise table allows
   bool in_doubt = false;
-  std::set<const Operation*> losers;  // operations of which a write is lost
+  std::set<const Operation*> losers;  // the operations that had a write lost
   std::string unfit;                  // why nothing can be judged; or empty
 };
 
@@ -40,7 +42,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
 void judge_list_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);
 void judge_bank_end(DurabilityTally& tally);
 
-// True if the store lets clocks choose between writes, and the run makes its clocks wrong.
+// True if the store resolves conflicts by timestamps, and the run has clock faults.
 bool wrong_clocks_choose(const TestInfo& test, const Terms& terms);
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// Kinds of ASCII characters, whatever the locale.
+// Classifies ASCII characters, independently of the locale.
 #pragma once
 
 #include <string_view>

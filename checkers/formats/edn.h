@@ -1,8 +1,7 @@
-// EDN, the notation of Clojure's data, as far as Jepsen's histories use it: to Value and back. Used by the readers and
-// writers of histories.
+// Converts between Value and EDN, Clojure's data notation, as far as Jepsen's histories use it.
 //
-// Nothing is lost on the way: what is neither JSON nor a map of names is a Value with a Notation (value.h). Read as
-// well: comments, `#_ discarded`, ^{:meta "data"} (dropped), ##Inf, #:ns{:maps "of a namespace"}.
+// The conversion loses nothing: what JSON cannot express becomes a Value with a Notation (value.h). The reader also
+// accepts comments, `#_ discarded`, ^{:meta "data"} (which it drops), ##Inf, and #:ns{:namespaced "maps"}.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +18,8 @@ namespace checkers {
 
 class EdnReader {
  public:
-  // UTF-8. `first_line`: number of the text's first line, where it is a part of a file. Reading begins at `offset` in
-  // that line. `repeats`: what was read of the file before, or null.
+  // `text` is UTF-8. If it is a part of a file, `first_line` is the number of its first line. Reading begins at
+  // `offset` in that line. `repeats` is an optional cache of values read earlier from the file.
   explicit EdnReader(std::string_view text, int64_t first_line = 1, size_t offset = 0, Repeats* repeats = nullptr)
       : text_(text), next_(offset), line_(first_line), repeats_(repeats) {}
 
@@ -33,17 +32,17 @@ class EdnReader {
   // Consumes `c` if it is next.
   bool skip(char c);
   tl::expected<Value, ReadError> read();
-  // The way of nearly all values: integers, nil, true, false, and vectors of these. False if the next one is anything
-  // else; then nothing is consumed.
+  // The fast path for integers, nil, true, false, and vectors of these. If the next value is anything else, returns
+  // false and consumes nothing.
   bool read_plain(Value& out);
   bool at_end() const { return next_ >= text_.size(); }
-  // If a well-formed keyword is next: its name, a part of the text. Else null, and it stays where it is.
+  // If a well-formed keyword is next, consumes it and returns its name, which points into the text. Otherwise nullopt.
   std::optional<std::string_view> keyword();
   // Consumes a tag (`#jepsen.history.Op`) if it is next.
   void skip_tag();
-  // Where the next character stands, counted from 1.
+  // The line number of the next character, counted from 1.
   int64_t line() const { return line_; }
-  // In the text: where the line begins, and the next character.
+  // The offsets in the text of the current line's start, and of the next character.
   size_t line_start() const { return line_start_; }
   size_t offset() const { return next_; }
   ReadError error(std::string reason) const;
@@ -73,23 +72,24 @@ class EdnReader {
   int64_t line_ = 1;
   size_t line_start_ = 0;
   Repeats* repeats_;
-  int depth_ = 0;  // of the forms being read, those that are discarded among them
-  // The last `#_` whose form is malformed, and why: every peek() comes to it again, and it must not be read each time.
+  int depth_ = 0;  // the nesting depth, counting discarded forms too
+  // The offset of the last `#_` whose form is malformed, and its error. Caching them keeps each peek() from parsing it
+  // again.
   size_t broken_discard_ = std::string_view::npos;
   ReadError why_broken_;
 };
 
-// A number as EDN writes it ("-1", "2.5e3", "1/3", "7N"), or null if `text` is none. Ratios are reduced.
+// Parses an EDN number ("-1", "2.5e3", "1/3", "7N"). Returns null if `text` is not one. Ratios are reduced.
 Value edn_number(std::string_view text);
 
-// On one line. Keys of maps are written as keywords where they can be (`:item`), else as strings.
+// Writes a value on one line. Map keys become keywords (`:item`) where possible, and strings otherwise.
 void append_edn(std::string& out, const Value& value);
 void append_edn_keyword(std::string& out, std::string_view name);
 
-// The same text for values that are equal, and for no others.
+// A text that two values share if and only if they are equal.
 std::string canonical_text(const Value& value);
 
-// Can `name` be a keyword that reads back as itself?
+// True if `name` can be written as a keyword and read back unchanged.
 bool is_edn_name(std::string_view name);
 
 }  // namespace checkers

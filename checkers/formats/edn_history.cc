@@ -1,9 +1,9 @@
-// Jepsen's histories: operation maps one after another, or in one enclosing vector, with or without a tag, keys in any
-// order. With `:key` in every operation: the form of Porcupine's tests of a key-value store.
+// Reads Jepsen's EDN histories: operation maps in sequence or in one enclosing vector, with or without a tag.
+// Porcupine's key-value tests use the same form, with `:key` in every operation.
 //
-// Nearly always each operation is a line, a map whose keys are different keywords. Such lines are read piece by piece,
-// on many threads where the caller lends them. From the first operation on that is anything else, the rest of the text
-// is read one operation after another, which knows everything and tells what is wrong.
+// Nearly all operations are "plain": a map on one line whose keys are distinct keywords. If the caller supplies
+// threads, plain lines are parsed in parallel, in pieces. From the first other operation on, the rest of the file goes
+// through the sequential reader, which handles all of EDN and reports errors.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,12 +19,12 @@ namespace {
 
 using Reason = std::string;
 
-// Where the line begins on which `offset` stands.
+// The offset of the start of the line that contains `offset`.
 size_t line_start(std::string_view text, size_t offset) {
   return offset == 0 ? 0 : text.rfind('\n', offset - 1) + 1;  // npos + 1 is 0
 }
 
-// Whole lines of a text, and the operations on them up to the first that is not plain, or has a key apart.
+// Some whole lines of the file, and their operations up to the first one that is not plain or has `:key`.
 struct EdnPiece {
   struct Place {  // counted from 1
     int64_t line = 1;
@@ -32,11 +32,11 @@ struct EdnPiece {
   };
 
   std::string_view text;
-  Repeats repeats;  // of those that had this place before
+  Repeats repeats;  // kept from the previous block, as pieces are reused
   std::vector<Event> events;
-  std::vector<Place> places;  // of each event
-  size_t until = 0;           // so far the text was read
-  int64_t line = 1;           // the one that goes on there
+  std::vector<Place> places;  // the place of each event
+  size_t until = 0;  // the offset at which reading stopped
+  int64_t line = 1;  // the line number at `until`
 
   void read();
 };
@@ -75,23 +75,23 @@ class EdnHistory {
   tl::expected<PackedHistory, ReadError> read(TextInput& in);
 
  private:
-  // What stands around operations.
+  // Where the reader is: before the history, among bare operations, in an enclosing vector or list, or after it.
   enum class Around { kBegin, kOperations, kVector, kList, kEnd };
 
-  // All that is whole in the text, from the reader's place on; where it stops, the reader stays. `last`: no more text
-  // follows, and `ends_line` tells whether it ends in a newline.
+  // Reads all complete operations, and leaves `reader` at the first incomplete one. `last` says that no more text
+  // follows, and `ends_line` that the text ends in a newline.
   tl::expected<void, ReadError> read_text(EdnReader& reader, bool last, bool ends_line);
-  // Into what stands around operations, if it is not entered yet; true: operations may follow.
+  // Consumes the opening bracket of the history, if there is one. Returns true if operations may follow.
   bool enter(EdnReader& reader);
-  // What is next: an operation, or where such begin or end. True: that was all of the text.
+  // Reads the next operation, or the bracket that opens or closes the history. Returns true at the end of the text.
   tl::expected<bool, ReadError> read_next(EdnReader& reader);
   // Reads one operation and adds it.
   tl::expected<void, ReadError> read_operation(EdnReader& reader);
   tl::expected<void, Reason> read_form(const Value& form, Event& event);
   tl::expected<void, Reason> set(Event& event, std::string_view name, Value value);
   tl::expected<void, Reason> add(Event&& event, int64_t line);
-  // Reads the plain operations with which the text goes on after `offset`; false if something else ended them. Where it
-  // goes on after that: `offset` and `line`.
+  // Reads plain operations in parallel from `offset` on, and advances `offset` and `line` past them. Returns false if
+  // it stopped at something that is not a plain operation.
   tl::expected<bool, ReadError> read_pieces(std::string_view text, size_t& offset, int64_t& line);
 
   const Reading& how_;
@@ -99,13 +99,13 @@ class EdnHistory {
   Around around_ = Around::kBegin;
   bool keys_apart_ = false;         // an operation had `:key`
   bool without_processes_ = false;  // the first operation had no `:process`
-  Event event_;                     // the one that is being read
-  unsigned has_ = 0;                // Fields of it that were read
-  bool malformed_ = false;          // what was read last is no EDN
+  Event event_;  // the event that is being read
+  unsigned has_ = 0;  // the EdnField bits of the fields of `event_` read so far
+  bool malformed_ = false;  // the last form was not valid EDN
   PlainOperation operation_;
-  bool plain_;  // so far all operations were, and there are threads to read them
+  bool plain_;  // parallel reading is still possible: there are threads, and all operations were plain
   std::vector<EdnPiece> pieces_;
-  Repeats repeats_;  // of what is read one after another
+  Repeats repeats_;  // for the sequential reader
 };
 
 tl::expected<void, Reason> EdnHistory::set(Event& event, std::string_view name, Value value) {
@@ -128,7 +128,7 @@ tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event
 }
 
 tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
-  // The examples of Elle's paper name no process: transactions follow one another, as if they were those of one.
+  // The examples in Elle's paper name no process. Their transactions are sequential, so they are read as one process's.
   if ((has_ & EdnField::kProcess) == 0 && is_list_of_steps(event.value)) {
     without_processes_ = without_processes_ || (builder_.events() == 0 && event.type == EventType::kInvoke);
     if (without_processes_) has_ |= EdnField::kProcess;
@@ -164,7 +164,7 @@ tl::expected<void, ReadError> EdnHistory::read_operation(EdnReader& reader) {
   return {};
 }
 
-// Where the byte at `offset` stands in a text that begins with line `first_line`.
+// An error at the byte `offset` of a text that begins with line `first_line`.
 ReadError place(std::string_view text, int64_t first_line, size_t offset, std::string reason) {
   ReadError error{first_line, 1, std::move(reason)};
   for (size_t i = 0; i < offset; ++i) {
@@ -210,7 +210,7 @@ tl::expected<void, ReadError> EdnHistory::read_text(EdnReader& reader, bool last
       return {};
     }
     if (!all && (last || !reader.at_end())) return tl::unexpected(all.error());
-    if (!all) reader = before;  // it goes on in what follows
+    if (!all) reader = before;  // the operation continues in the next block
     if (!all || *all) return {};
   }
 }
@@ -244,7 +244,7 @@ tl::expected<bool, ReadError> EdnHistory::read_pieces(std::string_view text, siz
   return true;
 }
 
-// Block by block, so that no more of the text is in memory than one block, or one operation where that is longer.
+// Reads block by block, so that memory holds only one block of text, or one operation if that is longer.
 tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
   std::string text, block;
   Headway headway(how_, "bytes read", in.size());
@@ -278,7 +278,7 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
     }
     if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return tl::unexpected(done.error());
     const size_t read = builder_.events();
-    wanted = read == known ? text.size() : 1;  // one that is longer than a block
+    wanted = read == known ? text.size() : 1;  // no progress: an operation is longer than the text, so double the text
   }
   if (around_ == Around::kVector || around_ == Around::kList) {
     return tl::unexpected(

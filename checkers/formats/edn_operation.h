@@ -19,19 +19,19 @@ struct EdnField {
   static Name of(std::string_view name);
 };
 
-// An event that nothing was read into yet.
+// Resets `event` before an operation is read into it.
 void begin(Event& event);
-// Any field but the key; or why that is no value of it.
+// Sets any field except the key. Returns an error if `value` is not valid for that field.
 tl::expected<void, std::string> set_field(Event& event, EdnField::Name field, std::string_view name, Value&& value);
 
-// The way of nearly all operations: a map whose keys are different keywords.
+// The fast path for nearly all operations: a map whose keys are distinct keywords.
 class PlainOperation {
  public:
-  // False where it is anything else; then the reader stands anywhere.
+  // Returns false if the next form is not such a map. The reader's position is then unspecified.
   bool read(EdnReader& reader, Event& event);
 
-  unsigned has = 0;  // the fields that were read
-  Value key;         // if it has one
+  unsigned has = 0;  // the EdnField bits of the fields that were read
+  Value key;  // the value of `:key`, if present
 
  private:
   std::vector<std::string_view> others_;  // the names of its other fields

@@ -1,4 +1,4 @@
-// Strict: what Clojure's reader refuses is refused, or no such value was ever written down.
+// The EDN parser. It is strict: it rejects what Clojure's reader rejects, because Clojure cannot have written it.
 #include "checkers/formats/edn.h"
 
 #include <fmt/format.h>
@@ -21,9 +21,9 @@ namespace {
 
 // Deeper than any history; keeps a hostile file from exhausting the stack.
 constexpr int kMaxFormDepth = 128;
-constexpr int kPlainLevels = 3;  // of vectors in vectors that are read the short way: [key [old new]]
+constexpr int kPlainLevels = 3;  // the fast path handles vectors nested this deep: [key [old new]]
 
-// What each byte may be. Bytes of other scripts' letters may stand in symbols.
+// The roles that a byte can have. Bytes of non-ASCII characters are allowed in symbols.
 enum Role : uint8_t { kBlank = 1, kEnd = 2, kSymbol = 4 };
 constexpr std::array<uint8_t, 256> kRoles = [] {
   std::array<uint8_t, 256> roles{};
@@ -50,7 +50,7 @@ std::string shown(char c) {
   return fmt::format("'{}'", c);
 }
 
-// A map's key as text: strings and names as they are, everything else as it is written.
+// A map's key as text: strings and keywords by their content, everything else in EDN.
 std::string key_text(const Value& key) {
   if (key.is_string()) return key.string();
   std::string text;
@@ -62,13 +62,13 @@ bool is_keyword(const Value& value) {
   return value.notation() != nullptr && value.notation()->kind == Notation::Kind::kKeyword;
 }
 
-// Would the writer write the key of this text as this key?
+// True if the writer would reproduce this map key from its text alone, so that no Notation is needed.
 bool is_plain_key(const Value& key) {
   if (is_keyword(key)) return is_edn_name(key.string());
   return key.notation() == nullptr && key.is_string() && !is_edn_name(key.string());
 }
 
-// The first of `values` that stands there twice, or null.
+// Returns a value that occurs twice in `values`, or null.
 const Value* find_twice(const List& values) {
   if (values.size() <= 8) {  // most maps
     for (size_t i = 1; i < values.size(); ++i) {
@@ -92,7 +92,7 @@ std::string shown(const Value& value) {
   return text;
 }
 
-// Of `#:space{…}`: a name that can stand before each key.
+// True if `space` is a valid namespace for `#:space{…}`.
 bool is_namespace(std::string_view space) {
   return !space.empty() && space[0] != ':' && space.find('/') == std::string_view::npos &&
          std::all_of(space.begin(), space.end(), is_symbol_char);
@@ -117,10 +117,10 @@ Value number(std::string text, Value plain) {
   return Value(Notation{Notation::Kind::kNumber, std::move(text), std::move(plain), {}});
 }
 
-// A decimal number of any length, in the one way that equal ones share: 1.50 and 15e-1 are 1.5.
+// The canonical text of a decimal number of any length: 1.50 and 15e-1 both become 1.5.
 std::string shortest_decimal(const std::string& written) {
   std::string_view text = written;
-  constexpr int64_t kMostZeros = 18;  // that are written out
+  constexpr int64_t kMostZeros = 18;  // with more zeros than this, an exponent is used
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
   std::string digits(take_digits(text));
@@ -154,7 +154,7 @@ std::string shortest_decimal(const std::string& written) {
   return negative ? '-' + digits : digits;
 }
 
-// 0xFF, 017 and 2r1010, as Clojure reads them; null if it is none of these, or beyond 64 bits.
+// Parses 0xFF, 017 and 2r1010 as Clojure does. Null if the text is none of these, or exceeds 64 bits.
 Value integer_of_a_base(std::string_view text) {
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
@@ -306,7 +306,7 @@ bool EdnReader::read_plain_atom(Value& out) {
     next_ += word.size();
     return true;
   }
-  constexpr size_t kMostDigits = 18;  // so many always fit
+  constexpr size_t kMostDigits = 18;  // this many digits always fit into 64 bits
   const size_t start = first == '-' ? 1 : 0;
   size_t end = start;
   int64_t number = 0;
@@ -529,7 +529,7 @@ EdnReader::Read EdnReader::read_string() {
 EdnReader::Read EdnReader::read_character() {
   const ReadError start = error("");
   std::string written;
-  if (next_ < text_.size()) {  // the first character belongs to it whatever it is: `\(`
+  if (next_ < text_.size()) {  // the first character counts even if it is a delimiter, as in `\(`
     written += at();
     advance();
   }
@@ -551,7 +551,7 @@ EdnReader::Read EdnReader::read_character() {
     return tl::unexpected(ReadError{start.line, start.column,
                                     fmt::format("expected a character after the backslash, found {}", written)});
   }
-  // Equal ones are written alike: a code instead of a letter says nothing.
+  // Use one spelling per character, so that `\u0061` equals `\a`.
   std::string shortest = character;
   const auto named = std::find_if(std::begin(kNamed), std::end(kNamed),
                                   [&](const auto& one) { return character == std::string_view(&one.second, 1); });
@@ -579,7 +579,7 @@ EdnReader::Read EdnReader::read_dispatch() {
     if (word == "NaN") return Value(std::numeric_limits<double>::quiet_NaN());
     return tl::unexpected(error(fmt::format("expected ##Inf, ##-Inf or ##NaN, found ##{}", word)));
   }
-  if (at() == '_') return tl::unexpected(why_broken_);  // else peek() had passed it
+  if (at() == '_') return tl::unexpected(why_broken_);  // peek() skips every `#_` unless its form is malformed
   if (at() == ':') {                                    // #:ns{:a 1} is {:ns/a 1}
     advance();
     const std::string_view space = token();

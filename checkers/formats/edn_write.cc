@@ -11,7 +11,7 @@ bool is_inside(char c) {
   return is_letter(c) || is_digit(c) || std::string_view("-_.?!*+<>=&").find(c) != std::string_view::npos;
 }
 
-// (1 2) equals [1 2], and 7N equals 7.
+// True if the notation does not matter for equality: (1 2) equals [1 2], and 7N equals 7.
 bool is_only_a_manner(const Notation& notation) {
   return notation.kind == Notation::Kind::kSequence ||
          (notation.kind == Notation::Kind::kNumber && notation.plain.is_int());
@@ -44,9 +44,9 @@ class EdnWriter {
     } else if (value.is_int()) {
       append_json_integer(out_, value.integer());
     } else if (canonical_ && value.is_double() && value.number() == 0) {
-      out_ += "0.0";  // -0.0 equals it
+      out_ += "0.0";  // -0.0 equals 0.0
     } else {
-      append_json(out_, value);  // strings, booleans and reals look the same in both
+      append_json(out_, value);  // strings, booleans and reals look the same in EDN and JSON
     }
   }
 
@@ -125,7 +125,7 @@ class EdnWriter {
 }  // namespace
 
 bool is_edn_name(std::string_view name) {
-  const size_t slash = name.find('/');  // of a namespace
+  const size_t slash = name.find('/');  // a slash ends the namespace
   if (slash != std::string_view::npos)
     return name.find('/', slash + 1) == std::string_view::npos && is_edn_name(name.substr(0, slash)) &&
            is_edn_name(name.substr(slash + 1));

@@ -37,7 +37,7 @@ EventPair first_operation(const PackedHistory& packed) {
   return pair;
 }
 
-// The field :test of the first line, which is that of a fault or of an operation; null if it is not ours.
+// The field :test of the first line, which may be a fault or an operation. Null unless this harness wrote that field.
 Value exported_test(const PackedHistory& packed) {
   const std::vector<Event>& faults = packed.rest.events;
   for (const Value& fields : {first_operation(packed).invocation.fields, faults.empty() ? Value() : faults[0].fields}) {
@@ -79,7 +79,7 @@ void change_events(PackedHistory& packed, Event (*change)(Event, std::string_vie
   packed.operations = std::move(operations);
 }
 
-// "register" or "set" if the operations are those of one: earlier versions exported these in a form of their own.
+// Returns "register" or "set" if the operations are of that type. Earlier versions exported those two in another form.
 std::string_view workload_told_by_writes(const PackedOperations& operations) {
   EventPair pair;
   for (size_t position = 0; position < operations.size(); ++position) {
@@ -116,7 +116,7 @@ std::string test_edn(const History& history) {
 bool is_exported_run(const PackedHistory& packed) {
   if (!packed.rest.test.workload.empty()) return false;
   if (!exported_test(packed).is_null()) return true;
-  const Value fields = first_operation(packed).invocation.fields;  // every version wrote these
+  const Value fields = first_operation(packed).invocation.fields;  // every version exported the fields checked below
   const std::string& mode = fields["mode"].string();
   return fields["r"].is_int() && fields["w"].is_int() && fields["node"].is_string() &&
          (mode == "sloppy" || mode == "strict" || mode == "lin");
@@ -135,7 +135,7 @@ tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_vi
     auto beside = records_of(*written);
     if (!beside) return tl::unexpected(ReadError{1, 1, clipped(beside.error())});
     const bool has_records = (*written)["records"].is_list();
-    // The history.edn of one run may have been put into the folder of another.
+    // Ignore a test.edn that belongs to another run than history.edn does.
     if (!run || (has_records && to_line(run->test) == to_line(beside->test))) {
       run = std::move(*beside);
       lacks = has_records ? Lacks::kNothing : Lacks::kRecords;

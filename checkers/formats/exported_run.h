@@ -1,7 +1,7 @@
-// A run as history.edn and test.edn, and back (docs/jepsen-formats.md).
+// Exports a run as history.edn and test.edn, and imports it again (docs/jepsen-formats.md).
 //
-// history.edn has the operations in Jepsen's form, and in the field :test of its first line the settings, phases and
-// ends of nodes. test.edn has the same and the dumps and polls, which are too large to burden Jepsen's tools with.
+// history.edn has the operations in Jepsen's form. The field :test of its first line holds the settings, the phases and
+// the nodes' exits. test.edn has those too, plus the dumps and polls, which are too large to pass to Jepsen's tools.
 #pragma once
 
 #include <functional>
@@ -15,26 +15,26 @@
 
 namespace checkers {
 
-// Line by line. Takes any history: one from elsewhere gets no :test.
+// Calls `write` for each line of history.edn. A history without a test record gets no :test field.
 void write_history_edn(const History& history, const std::function<void(std::string_view line)>& write);
 std::string test_edn(const History& history);
 
-// Was this history, which has no test record, exported from a run, by this version or an earlier one?
+// True if this history has no test record but was exported from a run, by this or an earlier version of the harness.
 bool is_exported_run(const PackedHistory& packed);
 
-// What an exported run does not have of its history.jsonl. Each includes those before it.
+// What an exported run lacks compared with its history.jsonl. Each level also lacks what the levels before it lack.
 enum class Lacks {
   kNothing,
-  kDumps,     // and polls: there is no test.edn
-  kRecords,   // phases and ends of nodes too: an earlier version wrote history.edn and test.edn
-  kSettings,  // an earlier version wrote history.edn, and there is no test.edn
+  kDumps,  // no dumps or polls, because test.edn is missing
+  kRecords,  // no phases or exits either, because an earlier version wrote both files
+  kSettings,  // no settings either: an earlier version wrote history.edn, and test.edn is missing
 };
 
-// Makes an exported run what its history.jsonl was, as far as that goes. `test_edn`: the text of the file beside it, or
-// empty. Without settings it becomes a history like any of Jepsen's. An error is one in test.edn.
+// Turns an exported run back into its original history, as far as possible. `test_edn` is the text of test.edn, or
+// empty. If no settings are found, the result is a plain Jepsen history. An error always refers to test.edn.
 tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_view test_edn);
 
-// Makes an exported run a history like any of Jepsen's, which promises nothing by itself.
+// Turns an exported run into a plain Jepsen history, without settings or promises.
 void forget_run(PackedHistory& packed);
 
 }  // namespace checkers

@@ -80,7 +80,8 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   return std::nullopt;
 }
 
-// The first operation of a client decides whether the history is one of completions alone.
+// Makes up the invocation of `event` if the history has only completions. The first client event decides whether it
+// has.
 std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event) {
   if (operations_.size() == 0 && event.type != EventType::kInvoke && clock_ != Clock::kOne &&
       (event.f == "txn" || (event.key.empty() && is_list_of_steps(event.value)))) {
@@ -115,7 +116,7 @@ std::optional<std::string> HistoryBuilder::split(Event& event) {
     event.value = without_key(list);
     return std::nullopt;
   }
-  // What failed often has the reason in the place of its value.
+  // A failed operation often has its error in place of its value.
   const bool told_nothing = event.type == EventType::kFail || event.type == EventType::kInfo;
   if (told_nothing && open_of(event.process) != nullptr) return std::nullopt;
   return fmt::format("expected a value [key value], found {}", to_json(event.value));
@@ -186,7 +187,7 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   return PackedHistory{std::move(history), std::move(operations_), events_};
 }
 
-// What only the whole history tells: which numbers are free for processes with names, and whether values hold keys.
+// Applies what is known only at the end: the numbers of named processes, and whether values contain keys.
 void HistoryBuilder::revise() {
   PackedOperations revised;
   EventPair pair;
@@ -227,7 +228,7 @@ void HistoryBuilder::note_names() {
   for (const auto& [name, number] : names_) {
     if (told.size() < kMostTold) told.push_back(fmt::format("{} is {}", name, highest_process_ + 1 + number));
   }
-  history.notes.push_back(fmt::format("processes with names are told by numbers: {}{}", fmt::join(told, ", "),
+  history.notes.push_back(fmt::format("named processes are shown as numbers: {}{}", fmt::join(told, ", "),
                                       names_.size() > kMostTold ? ", …" : ""));
 }
 
@@ -237,7 +238,8 @@ void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
   const Value* key = two_values ? nullptr : key_in(event);
   if (invocation == nullptr) {
     all_pairs_ = key != nullptr && event.key.empty();
-  } else if (event.type == EventType::kOk) {  // what failed often has the reason in the place of its value
+  // Only ok completions count: a failed one often has its error in place of its value.
+  } else if (event.type == EventType::kOk) {
     all_pairs_ = key != nullptr && *key == invocation->value.list()[0];
   }
 }

@@ -1,5 +1,5 @@
-// The part of reading that all formats share: events in the order of the file become a PackedHistory, and what no run
-// can have recorded is refused. Used by the readers only.
+// The part of reading that all formats share. It turns events, in file order, into a PackedHistory, and rejects
+// sequences that no run can have recorded.
 #pragma once
 
 #include <map>
@@ -17,65 +17,69 @@
 
 namespace checkers {
 
-// The texts that stand for keys in Events. How a key was written, where that says more, is kept in History::keys.
+// Maps keys of any type to the strings that Event::key holds. History::keys keeps the original form of each key.
 class KeyTexts {
  public:
   explicit KeyTexts(History& history) : history_(history) {}
 
-  // Numbers are dense; equal keys share one.
+  // Numbers the keys from 0 without gaps. Equal keys get the same number.
   uint32_t number(const Value& written);
-  uint32_t find(const Value& written) const { return numbers_.find(written); }  // kNoNumber: it has none yet
+  uint32_t find(const Value& written) const { return numbers_.find(written); }  // kNoNumber if the key is new
   const std::string& text(uint32_t number) const { return *texts_[number]; }
 
  private:
   History& history_;
   ValueIds numbers_;
-  std::vector<const std::string*> texts_;  // in History::keys
+  std::vector<const std::string*> texts_;  // point into History::keys
 };
 
 class HistoryBuilder {
  public:
-  // One clock stamps our own histories. Jepsen's stamp operations on several threads before one writes them down: there
-  // times may run backwards a little, and the order of the file is what counts; how much it was is noted.
+  // The harness stamps its histories with one clock, so time never runs backwards. Jepsen stamps operations on several
+  // threads, so its times may run backwards a little. There the order of the file counts, and a note reports the steps
+  // back.
   enum class Clock { kOne, kSeveral };
   HistoryBuilder(Clock clock, const Reading& how) : clock_(clock), keyed_(how.keyed), keys_(history) {}
 
-  // Of an event whose line has none.
+  // The index or time of an event whose line does not give one.
   static constexpr int64_t kMissing = std::numeric_limits<int64_t>::min();
-  // Of an event whose process has a name instead of a number: the field "process" has it.
+  // The process of an event whose process has a name instead of a number. The name is in the field "process".
   static constexpr int64_t kNamedProcess = -2;
 
-  // Appends an event; a missing index is the next one, a missing time that of the event before, and a missing f that of
-  // the open operation, or "txn" where the value is a transaction (Elle's histories have no f). Returns why the event
-  // contradicts those before it: a completion without an invocation, a second open operation of a process, an index
-  // that does not grow, time that runs backwards on one clock. Transactions may all come without invocations.
+  // Appends an event. A missing index becomes the next index, and a missing time that of the previous event. A missing
+  // f becomes that of the open operation, or "txn" if the value is a transaction (Elle's histories have no f).
+  //
+  // Returns an error if the event contradicts earlier ones: a completion without an invocation, a second open operation
+  // of a process, an index that does not grow, or time that runs backwards on one clock. As an exception, a history of
+  // transactions may have no invocations at all.
   std::optional<std::string> add(Event&& event, int64_t line);
 
   void expect_one_clock() { clock_ = Clock::kOne; }
-  // Would this event be the first of which it is told that time runs backwards there?
+  // True if `event` would be the first one whose time runs backwards. Only then does add() use the line number.
   bool steps_back(const Event& event) const {
     return backwards_ == 0 && events_ > 0 && event.time.count() != kMissing && event.time < last_time_;
   }
 
-  // The text that stands for a key.
+  // The string for Event::key that represents `written`.
   const std::string& key_of(const Value& written) { return keys_.text(keys_.number(written)); }
 
-  // The last line, which has no end, is left out: it may have broken off in the middle.
+  // Notes that the last line was ignored, because it has no newline and may be cut off.
   void note_broken_off(int64_t line);
 
-  // Where every client operation has a value [key value], splits all of them. (A read that is not keyed is invoked with
-  // nil; a cas carries two values, and keyed [key [old new]] or [key old new]; a transaction is a list of lists.)
+  // If every client operation has a value [key value], finish() will split all of them into key and value. Unkeyed
+  // histories do not look like that: a read is invoked with nil, and a transaction is a list of lists. A cas is keyed
+  // only as [key [old new]] or [key old new].
   void split_keys() { split_at_finish_ = all_pairs_; }
 
   size_t events() const { return events_; }
 
-  // After the last event: the history, or why it is none.
+  // Call after the last event. Returns the history, or an error.
   tl::expected<PackedHistory, ReadError> finish();
 
-  History history;  // of the events it has those of the nemesis alone
+  History history;  // its `events` are only those of the nemesis
 
  private:
-  // An operation waits here for its completion, and is packed then.
+  // An operation that waits for its completion. It is packed once that arrives.
   struct Open {
     EventPair pair;
     size_t position = 0;
@@ -97,10 +101,11 @@ class HistoryBuilder {
   const bool keyed_;
   KeyTexts keys_;
   IntegerTable processes_;
-  std::map<std::string, int64_t> names_;  // of processes; until all numbers are known that of n is kNamedProcess - n
+  // Process name → n; until finish(), that process has the number kNamedProcess - n.
+  std::map<std::string, int64_t> names_;
   int64_t highest_process_ = -1;
   PackedOperations operations_;
-  std::vector<uint32_t> slots_;  // by number of the process: where its operation is in open_, or kNoNumber
+  std::vector<uint32_t> slots_;  // per process: the position of its open operation in open_, or kNoNumber
   std::vector<Open> open_;
   std::vector<uint32_t> free_slots_;
   size_t events_ = 0;
@@ -113,10 +118,10 @@ class HistoryBuilder {
   bool completions_alone_ = false;
 };
 
-// Errors and notes quote the file, where one word may be megabytes long. What follows the quotation is kept.
+// Shortens an error or a note by cutting out its middle. They quote the file, where one word may be megabytes long.
 std::string clipped(std::string reason);
 
-// The name of an event's type in all formats, e.g. "invoke".
+// Parses the name of an event type, such as "invoke".
 std::optional<EventType> event_type(std::string_view name);
 
 tl::expected<PackedHistory, ReadError> read_json_lines(TextInput& in, const Reading& how);

@@ -18,10 +18,10 @@ std::string shown_as_edn(const Value& value) {
   return text;
 }
 
-// Readers never put a field of this name among Event::fields, so that no file can pass for supplied.
+// The field that marks a supplied invocation. Readers never put "type" into Event::fields, so a file cannot fake it.
 constexpr std::string_view kSuppliedMark = "type";
 
-// "17" as 17, because Jepsen counts accounts and the elements of sets in integers. Other texts stay.
+// Turns "17" into 17, because Jepsen uses integers for accounts and set elements. Other strings are unchanged.
 Value numeral_as_integer(const Value& text) {
   const auto number = process_number(text.string());
   return number && *number >= 0 ? Value(*number) : text;
@@ -30,7 +30,8 @@ Value numeral_as_integer(const Value& text) {
 bool is_answered_read(const Event& event) { return event.f == "read" && event.type == EventType::kOk; }
 
 void steps_to_jepsen(Event& event) {
-  if (event.value.list()[0].list()[0].notation() != nullptr) return;  // they came from EDN
+  // The steps were read from EDN, and are keywords already.
+  if (event.value.list()[0].list()[0].notation() != nullptr) return;
   List steps;
   for (const Value& step : event.value.list()) {
     const List& words = step.list();
@@ -41,7 +42,7 @@ void steps_to_jepsen(Event& event) {
   event.value = std::move(steps);
 }
 
-// Several siblings stay a list: no register holds them, and Knossos rightly finds no order.
+// Unwraps a read's list of siblings. Several siblings stay a list, which Knossos correctly rejects for a register.
 void register_to_jepsen(Event& event) {
   if (!is_answered_read(event) || !event.value.is_list()) return;
   const List& siblings = event.value.list();
@@ -57,7 +58,8 @@ void register_to_own(Event& event) {
     event.value = event.value.is_null() ? List{} : List{event.value};
 }
 
-// Values name members alone. Tags become fields: those of a read a list beside the list of members.
+// Leaves only the members in the value, and moves tags into fields. A read's tags become a list parallel to its
+// members.
 void set_to_jepsen(Event& event) {
   const Value own = event.value;
   if (own.is_map()) {
@@ -101,7 +103,7 @@ void set_to_own(Event& event) {
   }
 }
 
-// Jepsen's checkers would take nil for an element. There, a dequeue from an empty queue fails.
+// In Jepsen a dequeue of an empty queue fails. Its checkers would take a successful nil for an element.
 void queue_to_jepsen(Event& event) {
   if (event.f != "dequeue" || event.type != EventType::kOk || !event.value.is_null()) return;
   event.type = EventType::kFail;
@@ -115,7 +117,7 @@ void queue_to_own(Event& event) {
   take_field(event, "error");
 }
 
-// Reads name accounts as transfers do, by integers.
+// Makes reads name accounts by integers, as transfers do.
 void bank_to_jepsen(Event& event) {
   if (!is_answered_read(event) || !event.value.is_map() || event.value.notation() != nullptr) return;
   List accounts;
@@ -185,7 +187,7 @@ Event supplied_invocation(const Event& completion) {
   Event invocation = completion;
   invocation.type = EventType::kInvoke;
   invocation.fields = Map{{std::string(kSuppliedMark), "supplied"}};
-  // What failed may have the reason in the place of its steps.
+  // A failed transaction may have its error in place of its steps.
   if (completion.type != EventType::kOk && !completion.value.is_list()) invocation.value = List{};
   return invocation;
 }
@@ -206,7 +208,7 @@ Event in_jepsen_form(Event event, std::string_view workload) {
 
 Event in_own_form(Event event, std::string_view workload) {
   const bool of_client = event.process != kNemesisProcess;
-  if (of_client && workload == "queue") queue_to_own(event);  // while its keyword is still one
+  if (of_client && workload == "queue") queue_to_own(event);  // must run before as_in_json() turns :empty into a string
   event.value = as_in_json(event.value);
   event.fields = as_in_json(event.fields);
   if (of_client && workload == "register") register_to_own(event);

@@ -1,4 +1,4 @@
-// What an operation of Jepsen's consists of, whichever way it is written down, and how it differs from one of a run.
+// Parses the fields of a Jepsen operation for all file formats, and converts between Jepsen's form and the harness's.
 #pragma once
 
 #include <cstdint>
@@ -11,16 +11,16 @@
 
 namespace checkers {
 
-// What a process is called, where that is a number or "nemesis"; else it is a name.
+// The process number for a string of digits or "nemesis". nullopt for any other name.
 std::optional<int64_t> process_number(std::string_view name);
 
-// Each takes one field of an operation as it was written, or says why that is none.
+// Each set_…() function stores one field of an operation, or returns why the written value is invalid.
 
-// `:process`: an integer from 0, :nemesis, or a name. That one is kept in the fields until the whole history is read
-// (HistoryBuilder::kNamedProcess).
+// `:process` is an integer from 0, :nemesis, or a name. A name stays in Event::fields until the builder numbers it (see
+// HistoryBuilder::kNamedProcess).
 tl::expected<void, std::string> set_process(Event& event, Value&& written);
 tl::expected<void, std::string> set_type(Event& event, Value&& written);
-// `:f`: a keyword mostly; whatever it is, as text. Nil is none.
+// `:f` is usually a keyword. Any other value is stored as its EDN text, and nil as an empty string.
 tl::expected<void, std::string> set_f(Event& event, Value&& written);
 tl::expected<void, std::string> set_value(Event& event, Value&& written);
 
@@ -29,22 +29,22 @@ inline Value edn_keyword(const std::string& name) { return Notation{Notation::Ki
 // Removes one of Event::fields, and returns it.
 Value take_field(Event& event, std::string_view name);
 
-// A transaction as Elle reads it: a list of [f key value]. A read that is only asked for may leave out its value.
+// True for a transaction in Elle's form: a list of [f key value]. An invoked read may omit its value.
 bool is_list_of_steps(const Value& value);
 
-// Elle also takes histories of completions alone. Readers supply an invocation for each, right before it and with the
-// same index. It says nothing about when the transaction began, and writers leave it out again.
+// Elle also accepts histories that have only completions. The readers supply an invocation right before each
+// completion, with the same index. It does not say when the transaction really began, and the writers omit it again.
 Event supplied_invocation(const Event& completion);
 bool is_supplied(const Event& event);
 
-// An operation of a run whose keys hold `workload` (TestInfo::workload), as Jepsen's checkers, Knossos and Elle expect
-// it; the table is in docs/jepsen-formats.md. Of a history from elsewhere, only the steps of transactions change.
+// Converts an operation of a run to the form that Jepsen's checkers, Knossos and Elle expect (the table is in
+// docs/jepsen-formats.md). `workload` is TestInfo::workload. If it is empty, only the steps of transactions change.
 Event in_jepsen_form(Event event, std::string_view workload);
-// The way back. An operation that is in the harness's own form already, as earlier versions exported it, stays as it
-// is.
+// The inverse of in_jepsen_form(). An operation already in the harness's form, as earlier versions exported it, is
+// unchanged.
 Event in_own_form(Event event, std::string_view workload);
 
-// A value that went from JSON to EDN, as it was before: keywords are strings, and the keys of maps are names.
+// Undoes the conversion of a value from JSON to EDN: keywords become strings again, also as map keys.
 Value as_in_json(const Value& value);
 
 }  // namespace checkers

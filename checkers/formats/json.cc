@@ -13,8 +13,8 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kFewElements = 3;  // as a step of a transaction has
-constexpr size_t kFewEntries = 4;   // most maps have not more
+constexpr size_t kFewElements = 3;  // the size of a step of a transaction
+constexpr size_t kFewEntries = 4;  // most maps have at most this many
 constexpr int kMaxDepth = 64;       // deeper than any record; keeps a hostile file from exhausting the stack
 
 }  // namespace
@@ -39,7 +39,8 @@ double nearest_double(std::string_view number) {
   double real = 0;
   const auto parsed = std::from_chars(number.data(), number.data() + number.size(), real);
   if (parsed.ec == std::errc()) return real;
-  return std::strtod(std::string(number).c_str(), nullptr);  // tells too small from too large
+  // Unlike from_chars, it distinguishes underflow from overflow.
+  return std::strtod(std::string(number).c_str(), nullptr);
 }
 
 bool JsonReader::fail(std::string reason) {
@@ -95,7 +96,7 @@ bool JsonReader::word(std::string_view word, Value value, Value& out) {
   return true;
 }
 
-// What clients see is for the most part what they saw before.
+// Reads a list or a map through the cache of repeats, because most reads return what earlier reads returned.
 bool JsonReader::list_or_map(Value& out, int depth) {
   const char* const start = next_;
   const std::string_view rest(start, static_cast<size_t>(end_ - start));
@@ -151,7 +152,7 @@ bool JsonReader::map(Value& out, int depth) {
   return true;
 }
 
-// Of up to 18 digits, as most are. False: something else is next, and nothing was consumed.
+// The fast path for integers of up to 18 digits. Returns false and consumes nothing if something else is next.
 inline bool JsonReader::short_integer(int64_t& out) {
   const char* p = next_;
   const bool negative = p < end_ && *p == '-';
@@ -260,7 +261,7 @@ bool JsonReader::any_string(std::string_view& out) {
 bool JsonReader::no_character() {
   const auto first = static_cast<unsigned char>(*next_);
   const ptrdiff_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first >= 0xC2 && first < 0xF5 && end_ - next_ < length) {  // the text broke off inside it
+  if (first >= 0xC2 && first < 0xF5 && end_ - next_ < length) {  // the text ends inside the character
     next_ = end_;
     return fail("expected the rest of a character, found the end of the line");
   }

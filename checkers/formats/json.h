@@ -1,7 +1,8 @@
-// JSON, one value from one line of text. Strict (RFC 8259), and fast: a history has millions of lines.
+// A strict (RFC 8259) JSON parser, fast enough for histories of millions of lines.
 //
-// What JSON leaves open: numbers with a fraction or an exponent are doubles, and refused where no double holds them;
-// integers beyond 64 bits keep their digits (Notation::kNumber); a name that appears twice in an object is an error.
+// Where the standard leaves a choice: numbers with a fraction or an exponent are doubles, and an error if they
+// overflow; integers beyond 64 bits keep their digits (Notation::kNumber); a name that appears twice in an object is an
+// error.
 #pragma once
 
 #include <bit>
@@ -14,27 +15,26 @@
 
 namespace checkers {
 
-// A name that stands in `map` twice; data() is null if there is none.
+// Returns a name that occurs twice in `map`. If there is none, the result's data() is null.
 std::string_view name_twice(const Map& map);
 
-// The double nearest to a number in JSON's or EDN's notation: what is too small for any is 0, what is too large
-// infinite.
+// The double nearest to a number in JSON or EDN notation. Underflow gives 0, and overflow gives infinity.
 double nearest_double(std::string_view number);
 
 class JsonReader {
  public:
-  // `repeats`: of a text that goes on elsewhere, what was read of it before; or null.
+  // `repeats` is an optional cache of values read earlier from the same file.
   explicit JsonReader(std::string_view text, Repeats* repeats = nullptr)
       : begin_(text.data()), next_(text.data()), end_(text.data() + text.size()), repeats_(repeats) {}
 
-  // Each reads what its name says from here on and returns false where it stands otherwise: then `reason()` says what
-  // was expected, and `column()` where.
+  // Each of these functions reads one item, and returns false if the text has something else there. Then reason() says
+  // what was expected, and column() where.
   bool read(Value& out);                 // any value
   bool string(std::string_view& out);    // valid until the next call, unless it points into the text
   bool integer(int64_t& out);            // of at most 64 bits
-  bool expect(char c);                   // after space
-  bool end();                            // nothing but space is left
-  bool expected(std::string_view what);  // fails: something else was found
+  bool expect(char c);  // skips whitespace first
+  bool end();  // succeeds if only whitespace is left
+  bool expected(std::string_view what);  // records the error "expected `what`", and returns false
 
   // The next character after space, '\0' at the end.
   char peek() {
@@ -57,7 +57,7 @@ class JsonReader {
 
   const std::string& reason() const { return reason_; }
   int64_t column() const { return static_cast<int64_t>(offset()) + 1; }
-  // Was the error that the text is over?
+  // After an error: true if it occurred because the text ended.
   bool at_end() const { return next_ == end_; }
 
  private:
@@ -87,8 +87,8 @@ class JsonReader {
 
 inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
 
-// Of bytes that stand for themselves in a string: ASCII but quote, backslash and controls. Eight at a time: a
-// subtraction sets the high bit of the first byte that is another.
+// Skips the bytes that stand for themselves in a string: ASCII except quote, backslash and control characters. It tests
+// eight bytes at a time: the subtractions set the high bit of the first byte that is not one of these.
 inline const char* JsonReader::end_of_plain(const char* from) const {
   constexpr uint64_t kEach = 0x0101010101010101;
   for (uint64_t word = 0; std::endian::native == std::endian::little && end_ - from >= 8; from += 8) {
@@ -104,7 +104,7 @@ inline const char* JsonReader::end_of_plain(const char* from) const {
 inline bool JsonReader::string(std::string_view& out) {
   const char* const end = peek() == '"' ? end_of_plain(next_ + 1) : end_;
   if (end == end_ || *end != '"') return any_string(out);
-  out = std::string_view(next_ + 1, end);  // most strings have nothing special
+  out = std::string_view(next_ + 1, end);  // most strings have no escapes
   next_ = end + 1;
   return true;
 }

@@ -1,9 +1,9 @@
-// JSON histories: history.jsonl with one object a line (docs/files.md), and the same objects in an array, or spread
-// over lines as `jq .` prints them.
+// Reads JSON histories: history.jsonl with one object per line (docs/files.md), and the same objects in an array, or
+// spread over several lines as `jq .` prints them.
 //
-// Nearly all objects are operations: those are read straight into an Event, many pieces of the file at a time where the
-// caller lends threads and each stands on a line. The few other records become a Value first. Everything is then put
-// together in the order of the file, so that what is wrong is told of the first object that is wrong.
+// Nearly all objects are operations, which are parsed straight into an Event. The few other records become a Value
+// first. With one object per line and threads from the caller, pieces of the file are parsed in parallel. The results
+// are combined in file order, so that the error reported is always the first one.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@ namespace {
 constexpr size_t kPiece = size_t{256} << 10;
 constexpr size_t kShortLine = 80;  // bytes, to guess how many lines there are
 
-// Does the text begin with a line that is one object? (A line that is longer than the text is taken for one.)
+// True if the first line is exactly one object. A first line that is longer than `text` is assumed to be one.
 bool has_an_object_a_line(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(kWhitespace), text.size()));
   const size_t newline = text.find('\n');
@@ -43,14 +43,14 @@ struct Piece {
   std::string_view text;
   Repeats* repeats = nullptr;
   std::vector<Event> events;
-  std::vector<size_t> places;  // of each event: where one that contradicts others is pointed at
+  std::vector<size_t> places;  // per event, the offset to report if it contradicts earlier events
   std::vector<Other> others;
-  std::optional<JsonFailure> failure;  // reading ended there
+  std::optional<JsonFailure> failure;  // the error at which reading stopped
   bool has_keys = false;               // an operation had the field "key"
-  int64_t lines = 0;                   // that read_lines has seen
+  int64_t lines = 0;  // the number of lines that read_lines() has seen
 
   void read_lines();
-  // Reads the object that is next; false: it is broken.
+  // Reads the next object. Returns false if it is malformed.
   bool read_object(JsonReader& json);
 
  private:
@@ -103,7 +103,7 @@ class JsonHistory {
     Headway headway(how_, "bytes read", in.size());
     if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, headway) : read_objects(in, headway))
       return tl::unexpected(std::move(*error));
-    // As in EDN, a key may be a part of the value. Our own histories have keys apart.
+    // As in EDN, values may be [key value] pairs. The harness's own histories have a separate field for the key.
     if (!ours_ && !has_keys_ && !how_.keyed) builder_.split_keys();
     return builder_.finish();
   }
@@ -111,7 +111,7 @@ class JsonHistory {
  private:
   std::optional<ReadError> read_lines(TextInput& in, Headway& headway);
   std::optional<ReadError> read_objects(TextInput& in, Headway& headway);
-  // Reads objects up to the end, or the first that is broken; returns how far it came.
+  // Reads objects up to the end of the piece or the first malformed one. Returns the offset at which it stopped.
   size_t read_objects(Piece& piece);
   std::vector<Piece> cut(std::string_view block);
   Repeats* repeats_of(size_t piece) {
@@ -120,16 +120,16 @@ class JsonHistory {
   }
   std::optional<ReadError> add(Piece& piece);
   std::optional<ReadError> add_lines(std::vector<Piece>& pieces);
-  // Where the byte at `offset` of a text is that begins at line_ and column_.
+  // An error at the byte `offset` of `text`, which begins at line_ and column_.
   ReadError error_at(std::string_view text, size_t offset, std::string reason) const;
   void go_on_behind(std::string_view text);
 
   const Reading& how_;
   HistoryBuilder builder_;
   std::deque<Repeats> repeats_;    // by position of the piece in its block
-  int64_t line_ = 1, column_ = 1;  // where the text begins that is being added
+  int64_t line_ = 1, column_ = 1;  // the position in the file of the text that is being added
   bool first_ = true;
-  bool ours_ = false;      // it has the test record of this harness
+  bool ours_ = false;  // the file begins with the harness's test record
   bool has_keys_ = false;  // an operation had the field "key"
   enum class Around { kBegin, kObjects, kArray, kEnd } around_ = Around::kBegin;
 };
@@ -148,7 +148,7 @@ void JsonHistory::go_on_behind(std::string_view text) {
   column_ = end.column;
 }
 
-// While the pieces of one block are read, one thread adds those of the block before, and fetches the next.
+// While the pieces of one block are parsed, one thread adds the previous block's pieces and fetches the next block.
 std::optional<ReadError> JsonHistory::read_lines(TextInput& in, Headway& headway) {
   std::string blocks[2];
   std::vector<Piece> before;
@@ -175,14 +175,14 @@ std::optional<ReadError> JsonHistory::read_lines(TextInput& in, Headway& headway
 
 std::optional<ReadError> JsonHistory::add_lines(std::vector<Piece>& pieces) {
   for (Piece& piece : pieces) {
-    // A run that was killed leaves half a last line. That is no damage: what is missing was never recorded.
+    // A killed run may leave half a last line. That is not an error: the missing part was never recorded.
     const bool broke_off = piece.failure && piece.failure->at_end &&
                            piece.text.find('\n', piece.failure->offset) == std::string_view::npos;
     const std::optional<JsonFailure> failure = broke_off ? std::exchange(piece.failure, std::nullopt) : std::nullopt;
     if (auto error = add(piece)) return error;
     if (failure) builder_.note_broken_off(error_at(piece.text, failure->offset, "").line);
     line_ += piece.lines;
-    piece = Piece();  // the next ones need the memory
+    piece = Piece();  // free the memory for the next pieces
   }
   return std::nullopt;
 }
@@ -218,7 +218,7 @@ size_t JsonHistory::read_objects(Piece& piece) {
   }
 }
 
-// Block by block: what is not whole at the end of one is read again with the next.
+// Reads block by block. An object that is incomplete at the end of a block is parsed again with the next block.
 std::optional<ReadError> JsonHistory::read_objects(TextInput& in, Headway& headway) {
   std::string text, block;
   size_t wanted = 1;
@@ -240,7 +240,7 @@ std::optional<ReadError> JsonHistory::read_objects(TextInput& in, Headway& headw
     go_on_behind(std::string_view(text).substr(0, until));
     if (broke_off) builder_.note_broken_off(line_);
     text.erase(0, until);
-    wanted = until == 0 ? text.size() : 1;  // an object that is longer than a block
+    wanted = until == 0 ? text.size() : 1;  // no progress: an object is longer than the text, so double the text
     if (last && around_ == Around::kArray)
       return error_at(text, text.size(), "expected ']', found the end of the file");
   }
@@ -266,7 +266,7 @@ std::optional<ReadError> JsonHistory::add(Piece& piece) {
     }
     if (i == piece.events.size()) break;
     first_ = false;
-    // Lines are counted only where one is told.
+    // Counting lines is slow, so do it only if the builder will report the line.
     const int64_t line = builder_.steps_back(piece.events[i]) ? error_at(piece.text, piece.places[i], "").line : 0;
     if (auto reason = builder_.add(std::move(piece.events[i]), line))
       return error_at(piece.text, piece.places[i], std::move(*reason));

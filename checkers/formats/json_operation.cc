@@ -84,7 +84,7 @@ bool JsonOperation::unexpected(JsonReader& json, std::string_view name, std::str
   return true;
 }
 
-// Consumes a null, which says no more than a field that is missing.
+// Consumes a null if one is next. A null field counts as missing.
 bool JsonOperation::is_null(JsonReader& json) {
   Value null;
   return json.peek() == 'n' && json.read(null);

@@ -20,12 +20,12 @@ class JsonOperation {
  public:
   enum class Kind { kOperation, kOther, kBroken };
 
-  // Reads the object that is next. kOther: it is a record of another type, and was not read to its end.
+  // Reads the next object. kOther means that it is not an operation, and was not read to its end.
   Kind read(JsonReader& json, Event& event);
 
-  JsonFailure failure;      // of kBroken
-  size_t index_offset = 0;  // of the field "index", where an operation that contradicts others is pointed at
-  bool has_key = false;     // it had the field "key"
+  JsonFailure failure;  // set if read() returned kBroken
+  size_t index_offset = 0;  // the offset of the field "index", reported if the operation contradicts earlier ones
+  bool has_key = false;  // the operation had the field "key"
 
  private:
   enum Field : unsigned { kType = 1, kIndex = 2, kTime = 4, kProcess = 8, kF = 16, kKey = 32, kValue = 64, kRest = 0 };
@@ -48,7 +48,7 @@ class JsonOperation {
   bool read_key(JsonReader& json, Event& event);
   bool read_f(JsonReader& json, Event& event);
   bool read_type(JsonReader& json, Event& event);
-  // Reads the value that is there instead.
+  // Consumes a value of the wrong type, and records the error.
   bool unexpected(JsonReader& json, std::string_view name, std::string_view expected);
   void fail(size_t offset, std::string reason) {
     if (failure.reason.empty()) failure = {offset, std::move(reason), false};
@@ -58,9 +58,9 @@ class JsonOperation {
     return Kind::kBroken;
   }
 
-  size_t field_offset_ = 0;  // of the field that is being read
-  bool other_ = false;       // its type is none of an operation
-  Map rest_;                 // reused from one to the next
+  size_t field_offset_ = 0;  // the offset of the field that is being read
+  bool other_ = false;  // the object's type is not that of an operation
+  Map rest_;  // the other fields; a member so that its memory is reused
 };
 
 }  // namespace checkers

@@ -104,7 +104,7 @@ TestInfo read_test(Fields& fields, const Value& record) {
   fields.optional_text("system", test.system);
   if (const Value& seed = record["seed"]; seed.is_int()) {
     test.seed = static_cast<uint64_t>(seed.integer());
-  } else if (seed.is_string()) {  // above 2^63−1
+  } else if (seed.is_string()) {  // seeds above 2^63−1 are written as strings
     const std::string& digits = seed.string();
     const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), test.seed);
     if (parsed.ec != std::errc() || parsed.ptr != digits.data() + digits.size())

@@ -1,4 +1,4 @@
-// The records of history.jsonl that are no operations: the test, phases, polls, dumps, ends of nodes.
+// Reads the records of history.jsonl that are not operations: the test record, phases, polls, dumps and node exits.
 #pragma once
 
 #include <optional>
@@ -9,11 +9,11 @@
 namespace checkers {
 
 struct BadRecord {
-  std::string field;  // that is wrong; empty: the whole
+  std::string field;  // the field that is wrong; empty if it is the whole record
   std::string reason;
 };
 
-// Adds what a record says to the history. `first`: it is the first one of the file, as that of the test must be.
+// Adds a record to the history. `first` says whether it is the first record of the file, as the test record must be.
 std::optional<BadRecord> add_record(History& history, const Value& record, bool first);
 
 // The fields of the test record, except `type`: the same for JSON and for EDN.

@@ -1,6 +1,5 @@
-// Operations as Jepsen logs them, and as its history.txt has them: `PROCESS :TYPE :F VALUE` with tabs or spaces in
-// between, and perhaps an error behind. In a log each stands behind what the logger puts before it; all other lines are
-// passed over.
+// Reads operations from Jepsen's log or history.txt. Each is a line `PROCESS :TYPE :F VALUE`, separated by tabs or
+// spaces and perhaps followed by an error. In a log, the logger's prefix comes first. All other lines are ignored.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,11 +26,11 @@ bool is_name(std::string_view word) {
 }
 
 struct Found {
-  size_t start = std::string_view::npos;  // of the word before the type
-  bool typed = false;                     // else the type is none: an error, as nothing but an operation looks so
+  size_t start = std::string_view::npos;  // the offset of PROCESS
+  bool typed = false;  // if false, the line looks like an operation but its :TYPE is invalid
 };
 
-// The operation in a line, whichever logger wrote what is before it.
+// Finds the start of the operation in a line, after any logger's prefix.
 Found find_operation(std::string_view line) {
   for (size_t colon = line.find(':', 1); colon != std::string_view::npos; colon = line.find(':', colon + 1)) {
     if (!is_blank(line[colon - 1])) continue;
@@ -42,7 +41,8 @@ Found find_operation(std::string_view line) {
     while (word_end < line.size() && !is_blank(line[word_end])) ++word_end;
     const bool tab = line[colon - 1] == '\t';
     const bool typed = event_type(line.substr(colon + 1, word_end - colon - 1)).has_value();
-    // In a sentence of another logger a name may stand before a type, but no tab between them.
+    // Ordinary log text may have a word before ":ok" or ":info". So a named process needs a tab, or must begin the
+    // line.
     if (typed ? is_number(process) || process == ":nemesis" || (is_name(process) && (tab || start == 0))
               : is_number(process) && tab)
       return {start, typed};
@@ -50,7 +50,7 @@ Found find_operation(std::string_view line) {
   return {};
 }
 
-// Might the last word of a line be the beginning of a longer one? 12 may become 123, [1 2] and nil stay as they are.
+// True if the last word of the line may be cut off: 12 may be the start of 123, but [1 2] and nil are complete.
 bool may_go_on(std::string_view line) {
   if (std::string_view(" \t\")]}").find(line.back()) != std::string_view::npos) return false;
   const std::string_view word = line.substr(line.find_last_of(kBlanks) + 1);
@@ -86,7 +86,8 @@ class LogReader {
     return {line_, static_cast<int64_t>(offset) + 1, std::move(reason)};
   }
 
-  // `ended`: a newline follows. Without it the line may have broken off anywhere, and what stands there is no evidence.
+  // `ended` says that a newline follows. Otherwise the line may be cut off, and is ignored unless it is surely
+  // complete.
   std::optional<ReadError> read_line(std::string_view line, bool ended) {
     if (const size_t bad = find_no_utf8(line); bad != std::string_view::npos)
       return error(bad, fmt::format("byte 0x{:02x} is no UTF-8", static_cast<unsigned char>(line[bad])));
@@ -121,7 +122,8 @@ class LogReader {
     const size_t end = start + reader.offset();
     const size_t behind = line.find_first_not_of(kBlanks, end);
     if (behind == std::string_view::npos) return std::nullopt;
-    // Where tabs became spaces, an operation that did not go wrong has no error but a value of several parts.
+    // Only a failed or indeterminate operation has an error after a space. Elsewhere extra words mean a malformed
+    // value.
     const bool went_wrong = event_.type == EventType::kFail || event_.type == EventType::kInfo;
     if (!went_wrong && line[end] != '\t')
       return error(behind, "expected the end of the line after the value: several parts are one as [1 2]");
@@ -138,7 +140,7 @@ class LogReader {
     return notation != nullptr && notation->kind == Notation::Kind::kSymbol ? Value(text) : std::move(*value);
   }
 
-  // The way of nearly all: a number, two keywords, a plain value. False where it is anything else.
+  // The fast path for nearly all lines: a number, two keywords and a plain value. Returns false for anything else.
   bool read_plainly(EdnReader& reader) {
     Value process;
     if (!reader.read_plain(process) || !process.is_int() || process.integer() < 0) return false;
@@ -156,12 +158,12 @@ class LogReader {
   HistoryBuilder builder_;
   Repeats repeats_;
   int64_t line_ = 1;
-  Event event_;  // the one that is being read
+  Event event_;  // the event that is being read
 };
 
 }  // namespace
 
-// Some line has an operation, and is neither a map nor a comment of EDN.
+// True if some line holds an operation, and is neither an EDN map nor an EDN comment.
 bool looks_like_log(std::string_view head) {
   while (!head.empty()) {
     const std::string_view line = head.substr(0, head.find('\n'));

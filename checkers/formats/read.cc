@@ -1,4 +1,4 @@
-// Which format a file has, and its text.
+// Detects the format of a history file, and calls the reader for it.
 #include <fmt/format.h>
 
 #include "checkers/formats/characters.h"
@@ -17,7 +17,7 @@ constexpr std::string_view kJepsenStore = "JEPSEN";
 
 using Reader = tl::expected<PackedHistory, ReadError> (*)(TextInput&, const Reading&);
 
-// JSON opens an object with a quoted name, EDN with a keyword. An array may stand around them.
+// JSON opens an object with a quoted name, and EDN with a keyword. The objects may be inside an array.
 bool looks_like_json(std::string_view head) {
   size_t brace = head.find_first_not_of(kWhitespace);
   if (brace != std::string_view::npos && head[brace] == '[') brace = head.find_first_not_of(kWhitespace, brace + 1);
@@ -26,7 +26,7 @@ bool looks_like_json(std::string_view head) {
   return name != std::string_view::npos && (head[name] == '"' || head[name] == '}');
 }
 
-// A map, a vector of maps, a tag, a comment; but not a logger's "[main] INFO …".
+// EDN begins with a map, a vector of maps, a tag or a comment. A logger's "[main] INFO …" is not a vector.
 bool looks_like_edn(std::string_view head) {
   head.remove_prefix(std::min(head.find_first_not_of(kWhitespace), head.size()));
   const std::string_view line = head.substr(0, head.find('\n'));
@@ -35,7 +35,8 @@ bool looks_like_edn(std::string_view head) {
   return !head.empty() && std::string_view("{[(#;^").find(head[0]) != std::string_view::npos;
 }
 
-// Any other text may be a log whose first operation comes late: setting up a cluster takes many lines.
+// Tries to read a file of no known format as a log. Its first operation may come late, after many lines of cluster
+// setup.
 tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Reading& how) {
   const ReadError none{1, 1, "expected JSON lines, EDN or Jepsen's log, found no operation in any line"};
   if (in.head().find('\0') != std::string_view::npos) return tl::unexpected(none);
@@ -46,7 +47,7 @@ tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Readin
 
 struct Known {
   HistoryFormat format;
-  bool (*looks_like)(std::string_view head);  // null: one of the others does
+  bool (*looks_like)(std::string_view head);  // null if another row detects this format
   Reader read;
 };
 
@@ -59,7 +60,7 @@ const Known kKnown[] = {
     {{"kv", "such maps with :key in each, as Porcupine's tests of key-value stores"}, nullptr, read_edn},
 };
 
-// Null: the caller named a format that there is not.
+// Returns null if `format` is not the name of a known format.
 Reader reader_for(const std::string& format, std::string_view head) {
   for (const Known& known : kKnown) {
     if (format.empty() ? known.looks_like != nullptr && known.looks_like(head) : known.format.name == format)

@@ -1,5 +1,5 @@
-// What a history says again and again is held once: names, and the elements of lists that grow. Used by the readers,
-// one of these for each text that is read at the same time.
+// A cache that lets the readers share repeated values: short strings, and the elements of lists that grow. Not
+// thread-safe: each piece of a file that is parsed in parallel has its own.
 #pragma once
 
 #include <string>
@@ -12,31 +12,32 @@ namespace checkers {
 
 class Repeats {
  public:
-  // A list or a map that was read, and how it was written.
+  // A list or a map that was read, with its source text.
   struct Written {
     std::string text;
     Value value;
-    int depth = 0;  // it stood in so many others
+    int depth = 0;  // how deeply it was nested
 
-    // Does a text go on with the same? Where values may not be nested deeper, one that was nested less may be too deep.
+    // True if `rest` begins with the same text. A deeper position does not match, because it may exceed the nesting
+    // limit.
     bool begins(std::string_view rest, int depth_there) const {
       return !text.empty() && depth_there <= depth && rest.starts_with(text);
     }
   };
-  // The place of one that is written at the beginning of `rest`; null: there is too little to be worth it.
+  // The cache slot for the list or map at the start of `rest`. Null if `rest` is too short to be worth caching.
   Written* place_of(std::string_view rest);
   void keep(Written& place, std::string_view text, const Value& value, int depth);
 
   Value text(std::string_view text);
   // A keyword or a symbol of EDN.
   Value name(Notation::Kind kind, std::string_view text);
-  // If a list read of late has the same elements, as far as the shorter of the two goes, this one shares them.
+  // If a recently read list is a prefix of `list`, or the other way round, makes the two share their elements.
   void share(List& list);
 
  private:
   static constexpr size_t kPlaces = 1024;  // a power of two
 
-  // Each thing has one place here, which it takes from the last that was there.
+  // Direct-mapped caches: each value has one slot, and evicts the value that was there.
   std::vector<Value> texts_ = std::vector<Value>(kPlaces);
   std::vector<List> lists_ = std::vector<List>(kPlaces);          // by their first element
   std::vector<Written> written_ = std::vector<Written>(kPlaces);  // by their first bytes

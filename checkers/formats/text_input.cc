@@ -12,7 +12,7 @@ namespace {
 
 constexpr size_t kHead = size_t{64} << 10;
 
-// Bytes at the end that begin a character of UTF-8 and do not finish it.
+// The number of bytes at the end of `text` that form an incomplete UTF-8 character.
 size_t cut_character(std::string_view text) {
   for (size_t back = 1; back <= std::min<size_t>(3, text.size()); ++back) {
     const auto byte = static_cast<unsigned char>(text[text.size() - back]);
@@ -40,7 +40,7 @@ void TextInput::fill(size_t bytes) {
   }
 }
 
-// A history begins with ASCII: in UTF-16 every other byte is 0 there.
+// A history begins with ASCII, so UTF-16 without a byte-order mark shows as every other byte being 0.
 void TextInput::begin() {
   begun_ = true;
   const auto zero = [this](size_t at) { return held_.size() >= 4 && held_[at] == '\0'; };
@@ -82,7 +82,7 @@ std::string TextInput::from_utf16(std::string_view units) {
   return out;
 }
 
-// Blank beginnings are no more than that: what comes first after them decides.
+// Reads on past leading whitespace, because the first other character decides the format.
 std::string_view TextInput::head() {
   for (size_t bytes = kHead; in_ && held_.find_first_not_of(kWhitespace) == std::string::npos; bytes *= 2) fill(bytes);
   return held_;
@@ -106,7 +106,7 @@ size_t TextInput::size() {
 
 bool TextInput::next(std::string& block) {
   size_t bytes = kBlock, newline = std::string::npos;
-  for (;; bytes *= 2) {  // a line may be longer than a block: a dump of a whole node
+  for (;; bytes *= 2) {  // a line may be longer than a block, such as the dump of a whole node
     fill(bytes);
     newline = held_.rfind('\n');
     if (newline != std::string::npos || !in_) break;

@@ -7,19 +7,19 @@
 
 namespace checkers {
 
-// Windows marks its text with a byte-order mark, and PowerShell writes UTF-16: that is read as well. A character that
-// is cut off by the end of the stream is left out.
+// Also accepts a byte-order mark, and UTF-16 as PowerShell writes it. A character that is cut off by the end of the
+// stream is dropped.
 class TextInput {
  public:
   explicit TextInput(std::istream& in) : in_(in) {}
 
-  // The beginning, without reading more than is needed to tell a format.
+  // The start of the text, enough to detect its format. It is not consumed.
   std::string_view head();
-  // The next block: whole lines, the last one perhaps without its end. False at the end of the stream.
+  // Reads the next block of whole lines. The last line of the stream may lack its newline. Returns false at the end.
   bool next(std::string& block);
-  // Does the work of `next` beforehand, on any thread. Not for a pipe, where it might have to wait.
+  // Prefetches the next block; may run on any thread. Does nothing for a pipe, where it could block.
   void fetch_ahead();
-  // About how many bytes there are from the beginning to the end, where the stream knows; else 0.
+  // The approximate number of bytes still to be read, or 0 if the stream does not know.
   size_t size();
 
   static constexpr size_t kBlock = size_t{8} << 20;
@@ -28,19 +28,19 @@ class TextInput {
   enum class Encoding { kUtf8, kUtf16Little, kUtf16Big };
 
   void fill(size_t bytes);
-  // Tells from the first bytes how the text is written, and takes a byte-order mark away.
+  // Detects the encoding and the line ends from the first bytes, and removes a byte-order mark.
   void begin();
   std::string from_utf16(std::string_view units);
 
   std::istream& in_;
-  std::string held_;  // read, not given out
+  std::string held_;  // text that was read but not yet returned
   std::string cut_;   // UTF-16: the beginning of a character whose rest was not read yet
   Encoding encoding_ = Encoding::kUtf8;
-  bool ends_lines_with_returns_ = false;  // as some spreadsheets do
+  bool ends_lines_with_returns_ = false;  // lines end in '\r' alone, as some spreadsheets write them
   bool begun_ = false;
 };
 
-// The same for a short text that is there already.
+// Converts a short text in memory as TextInput does.
 std::string as_utf8(const std::string& bytes);
 
 }  // namespace checkers

@@ -9,7 +9,7 @@ namespace {
 
 enum class Table { kNull, kIntegers, kTexts, kOthers };
 
-// A keyword is no string, though it has a text; 7N is 7.
+// A keyword differs from the string with the same text, but 7N equals 7.
 Table table_of(const Value& value) {
   const bool notated = value.notation() != nullptr && value.notation()->kind != Notation::Kind::kNumber;
   if (notated) return Table::kOthers;

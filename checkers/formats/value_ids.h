@@ -1,5 +1,5 @@
-// Values as dense numbers, in order of first sight: elements of sets and queues, what registers hold. Equal values, and
-// no others, share one (operator== in value.h).
+// Numbers values from 0 in order of first use, for example the elements of a set. Two values get the same id if and
+// only if they are equal (operator== in value.h).
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace checkers {
 
 class ValueIds {
  public:
-  // Texts are not copied: the values must live on.
+  // Strings are not copied, so the values must outlive this object.
   uint32_t id(const Value& value);
   uint32_t find(const Value& value) const;  // kNoNumber: never seen
   uint32_t size() const { return size_; }

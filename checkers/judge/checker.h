@@ -1,4 +1,4 @@
-// What the judge knows of a checker. One that is new is a file, and a row of the table in all.cc.
+// One row of the table of checkers. A new checker is one source file and one row in all.cc.
 #pragma once
 
 #include <string_view>
@@ -8,25 +8,25 @@
 
 namespace checkers {
 
-inline constexpr std::string_view kElsewhere = "-";  // among workloads: no run of this harness
-// Data that replicas keep and reads show.
+inline constexpr std::string_view kElsewhere = "-";  // in Checker::workloads: only for imported histories, not for runs
+// The workloads whose data is kept in replicas and returned by reads.
 inline constexpr std::string_view kStored[] = {"cart", "counter", "register", "set"};
-inline constexpr std::string_view kAny = "*";  // as a subject: whatever it is
+inline constexpr std::string_view kAny = "*";  // in Checker::subjects: fits every subject
 
 struct Checker {
   CheckerInfo info;
-  // What the keys of a run may hold for it: cart, counter, register, set … Empty: whatever it is, and it has something
-  // to say of each.
+  // The workloads whose runs it judges: cart, counter, register, set … Empty means all; the checker must then reach a
+  // verdict on each.
   std::vector<std::string_view> workloads = {};
   Result (*check)(const Trial&) = nullptr;
-  std::vector<std::string_view> subjects = {};   // of histories without a test record that it fits (subject.h)
-  std::string_view mode = {};                    // the only one that it fits; empty: every mode
-  bool only_by_name = false;                     // fits nothing unless it is asked for
-  bool (*has_material)(const Trial&) = nullptr;  // else it is left out, where nobody asked for it
-  bool sweeps = false;  // of registers it looks at Trial::sweep alone: their history may stay packed
+  std::vector<std::string_view> subjects = {};  // the subjects of imported histories that it judges (subject.h)
+  std::string_view mode = {};  // the only mode in which it runs; empty means every mode
+  bool only_by_name = false;  // runs only if the user names it
+  bool (*has_material)(const Trial&) = nullptr;  // if this returns false, the checker runs only if the user names it
+  bool sweeps = false;  // on registers it uses only CheckerInput::sweep, so the history may stay packed
 };
 
-// In the order in which they are run and listed.
+// All checkers, in the order in which they are run and listed.
 const std::vector<Checker>& table_of_checkers();
 
 }  // namespace checkers

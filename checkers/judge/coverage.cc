@@ -35,7 +35,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
   const std::vector<Promise> today = derive_promises(test);
   for (const Promise& row : test.promises) {
     if (row.status != Promise::Status::kPromised) continue;
-    // An earlier version may have printed a row that such a run no longer promises.
+    // Skip a row that an earlier version printed, but that these settings no longer promise.
     if (is_checker(row.checker) && !has_row(today, row.checker, true)) continue;
     const auto result = std::find_if(results.begin(), results.end(),
                                      [&row](const Result& each) { return each.checker == row.checker; });
@@ -44,7 +44,7 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
       results.back().summary = "no checker has judged the promise: " + row.text;
       continue;
     }
-    // A checker with rows of both kinds judges the promised ones, and reports on the others.
+    // `reported` is acceptable from a checker that also has rows that are not promised.
     const bool judged = result->verdict == Verdict::kValid ||
                         (result->verdict == Verdict::kReported && has_row(today, row.checker, false));
     if (result->verdict == Verdict::kInvalid || result->verdict == Verdict::kUnknown) continue;

@@ -1,5 +1,5 @@
-// A run is valid only if each promise that it printed was judged. Checkers do not have to remember that: their results
-// are held against the promise table here.
+// A run is valid only if every promise that it printed was judged. This file enforces that by comparing the results
+// with the promise table, so that the checkers need not.
 #pragma once
 
 #include <vector>
@@ -8,13 +8,14 @@
 
 namespace checkers {
 
-// For each promised row without a result, adds one that is unknown. A result that has no evidence, or only reports
-// where everything is promised, becomes unknown. So does `crashes` if nothing else is valid.
+// Adds an unknown result for each promised row without a result. A result becomes unknown if it has no evidence, or if
+// it is `reported` although all its rows are promised. `crashes` becomes unknown if it is the only valid result.
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results);
 
-// Among the capabilities of a run that ends without final reads.
+// The capability that marks a run without final reads.
 inline constexpr std::string_view kNoFinalReads = "no-final-reads";
-// Such a run promises nothing that these checkers judge. Of registers it promises linearizability alone.
+// True if `checker` does not apply because the run has no final reads. For registers, such a run promises only
+// linearizability.
 bool is_left_out(const TestInfo& test, std::string_view checker);
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// The door to all checkers: which of them fit a history, and what their answers add up to.
+// Selects the checkers that fit a history, runs them, and combines their verdicts.
 #include <algorithm>
 
 #include "checkers/judge/checker.h"
@@ -18,7 +18,7 @@ bool wanted(const Checker& checker, const Trial& trial) {
   if (is_left_out(trial.history.test, checker.info.name)) return false;
   if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(trial))) return false;
   const std::string& workload = trial.history.test.workload;
-  // A history from elsewhere has no workload and no nodes, but its operations tell what it is about.
+  // An imported history has no workload, so its inferred subject selects the checkers.
   if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, trial.subject.name);
   const bool fits_mode = checker.mode.empty() || checker.mode == trial.history.test.mode;
   return fits_mode && (checker.workloads.empty() || contains(checker.workloads, workload));
@@ -30,7 +30,7 @@ Result interrupted(const Checker& checker) {
   return result;
 }
 
-// Of a checker that may have left off before it had seen all. What it found by then stands.
+// Marks the result of a checker that was interrupted. Violations that it found still count, but it cannot be valid.
 void cut_short(Result& result) {
   if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
   result.summary += "; interrupted: perhaps not all was looked at";
@@ -54,12 +54,13 @@ Judgement run_checkers(const Trial& trial) {
   return judgement;
 }
 
-// Of each kind of operation the first invocation, and the first answer that is not null, by index.
+// For each kind of operation, the indices of its first invocation and of its first answer that is not null.
 std::vector<int64_t> specimens_of(const PackedOperations& operations) {
   std::vector<int64_t> indices, answered(operations.names(), kNever);
   std::vector<bool> invoked(operations.names());
   size_t unanswered = operations.names();
-  int64_t latest = std::numeric_limits<int64_t>::min();  // what is invoked after this answer cannot be answered before
+  // The latest answer found; later invocations cannot give an earlier one.
+  int64_t latest = std::numeric_limits<int64_t>::min();
   EventPair pair;
   for (size_t position = 0; position < operations.size(); ++position) {
     const uint32_t name = operations.get(position, pair).name;
@@ -90,7 +91,7 @@ const std::vector<CheckerInfo>& all_checkers() {
 Judgement judge(const History& history, const Judging& how) { return run_checkers(Trial(history, how)); }
 
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
-  // Registers are known by these few operations. Locks and transactions are not (subject.cc).
+  // These few samples suffice to recognize registers, but not locks or transactions (common/subject.cc).
   const History specimens = extract(packed, specimens_of(packed.operations));
   const Trial trial(specimens, how, &packed.operations);
   const std::string& subject = trial.subject.name;

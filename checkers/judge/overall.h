@@ -1,4 +1,4 @@
-// What the results of several checkers add up to.
+// Combines the verdicts of several checkers into one.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ inline Verdict overall(const std::vector<Result>& results) {
     return std::any_of(results.begin(), results.end(), [&](const Result& result) { return result.verdict == verdict; });
   };
   if (any(Verdict::kInvalid)) return Verdict::kInvalid;
-  // A run of which nothing was judged is not valid either.
+  // A run in which nothing was judged is unknown.
   if (any(Verdict::kUnknown) || !any(Verdict::kValid)) return Verdict::kUnknown;
   return Verdict::kValid;
 }

@@ -37,8 +37,7 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
   if (!test.experiment.empty()) {
     return {
         "convergence", Status::kExpected,
-        "replicas differ until somebody writes to all of them: quorums that do not expand tell nobody else; versions "
-        "that nobody wrote are still a violation"};
+        "replicas differ until a write reaches all of them, because non-expanding quorums contact no other node; versions that nobody wrote are still a violation"};
   }
   if (!terms.mended) {
     return {"convergence", Status::kExpected,
@@ -77,8 +76,7 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
   if (!terms.strict && terms.black_box) {
     return {
         "quorum-reads", Status::kExpected,
-        "stale reads are counted and described: the store promises no more than that all nodes show the same in the "
-        "end"};
+        "stale reads are counted and described: the store promises only that all nodes show the same in the end"};
   }
   if (!terms.strict) {
     return {"quorum-reads", Status::kExpected,
@@ -88,10 +86,10 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
     return {
         "quorum-reads", Status::kPromised,
         "a read reflects every write acknowledged before it began: the store promises to be linearizable" + reduced};
-  // SETs whose coordinators had not heard of each other leave siblings, and GET shows the one with the latest clock.
+  // Concurrent plain SETs leave siblings, and GET returns the one with the latest timestamp.
   if (terms.by_clock) {
     return {"quorum-reads", Status::kExpected,
-            "stale reads are counted and described: of plain values that met, the clocks of their coordinators choose"};
+            "stale reads are counted and described: conflicts between plain values are resolved by timestamps"};
   }
   if (r + w <= n) {
     return {"quorum-reads", Status::kExpected,
@@ -123,7 +121,7 @@ Promise sessions_row(const TestInfo& test, const Terms& terms, const std::string
 }
 
 Promise availability_row(const TestInfo& test) {
-  // Only the built-in store is probed: of another one, nobody knows which nodes should take a write.
+  // Only the built-in store is probed. For another store, the harness does not know which nodes should accept a write.
   if (!test.require_availability && test.has("sloppy") && test.has("dump")) {
     return {"availability", Status::kPromised,
             "once all faults are over every node carries out writes and reads; the share of operations answered before "
@@ -141,8 +139,8 @@ Promise availability_row(const TestInfo& test) {
 Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
   const std::string text =
       test.workload == "lock"
-          ? "a lock has one holder at a time: it is taken and given back at one moment between the call and its return"
-          : "every operation takes effect at one moment between its call and its return, each key by itself";
+          ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and its return"
+          : "every operation takes effect at one moment between its call and its return, judged per key";
   if (terms.black_box && (test.mode == "lin" || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
   if (test.mode == "lin") {
@@ -153,7 +151,7 @@ Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::st
   return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
 }
 
-// Of data with which no setting has anything to do: that no id is handed out twice is promised always.
+// The rows for workloads whose promises depend on no setting, such as unique-ids. They come from the table of checkers.
 std::vector<Promise> promises_of_checkers(const std::string& workload) {
   std::vector<Promise> promises;
   for (const Checker& checker : table_of_checkers()) {
@@ -181,7 +179,7 @@ Terms::Terms(const TestInfo& test)
   std::string reduced;
   const int spare = std::max(0, test.write_quorum - 1);
   if (black_box && kill_loses_disk) {
-    replicas = 1;  // for all that is known, a single node kept what was acknowledged
+    replicas = 1;  // as far as the harness knows, only one node held an acknowledged write
     spare_disks = 0;
     if (expects(test, Effect::kDown)) reduced = ", until a node is killed: nothing survives that";
   } else if (black_box && expects(test, Effect::kDiskLost)) {
@@ -247,7 +245,7 @@ Terms::Terms(const TestInfo& test)
                   std::string("every read shows only additions that somebody attempted, each once and with its own ") +
                       (bag == "set" ? "member" : "quantity")};
 
-  const std::string once = identified ? "once" : "at most once an attempt (the target knows no operation ids)";
+  const std::string once = identified ? "once" : "at most once per attempt (the target has no operation ids)";
   counter_total = {
       "counter", Status::kPromised,
       finals_complete
@@ -257,7 +255,7 @@ Terms::Terms(const TestInfo& test)
                 ". It may miss acknowledged ones: " + behind};
   counter_bounds = {"counter", Status::kPromised, "no read exceeds what was attempted before it ended"};
 
-  elements_once = {"queue", Status::kPromised, "what is dequeued was enqueued before, and no more often" + reduced};
+  elements_once = {"queue", Status::kPromised, "an element is dequeued only after it was enqueued, and no more often than it was enqueued" + reduced};
   elements_kept = {"total-queue", Status::kPromised,
                    "every acknowledged element comes out of a queue that is drained, and nothing else does" + reduced};
 
@@ -294,14 +292,13 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
     if (test.segregated_carts) {
       table.push_back(
           {"cart", Status::kNotJudged,
-           "that what a read of a cart shows was all there at one moment: its items have keys of their own, "
-           "read one after another; each by itself is judged as above"});
+           "whether a read shows a whole cart at one moment: each item has its own key and is read separately, and is judged as above"});
     }
   } else if (test.workload == "counter") {
     table.insert(table.end(), {terms.counter_total, terms.counter_bounds});
   } else if (test.workload == "register") {
     if (terms.contexts) table.push_back(terms.lost_writes);
-    // A value that nobody wrote is not linearizable either.
+    // In MODE lin, linearizability already rules out values that nobody wrote.
     table.insert(table.end(), {test.mode == "lin" ? terms.linearizable : terms.honest_values, terms.sessions});
   } else if (test.workload == "lock") {
     table = {terms.linearizable};

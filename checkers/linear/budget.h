@@ -1,4 +1,4 @@
-// What all searches of one judgement may spend together: time, memory, and the patience of the caller.
+// The time and memory that all searches of one check share. It also ends them when the caller asks to stop.
 #pragma once
 
 #include <atomic>
@@ -12,12 +12,12 @@ class Budget {
  public:
   explicit Budget(const Judging& how) : how_(how), deadline_(how.now() + how.time_budget) {}
 
-  // Is it over? Asks the clock: not for every step.
+  // True once the time is up or the caller asks to stop. It reads the clock, so do not call it at every step.
   bool spent() {
     if (!over_.load(std::memory_order_relaxed) && (how_.stopped() || how_.now() > deadline_)) over_.store(true);
     return over_.load(std::memory_order_relaxed);
   }
-  // False if there is not so much left; then nothing is taken.
+  // Reserves memory. Returns false, and reserves nothing, if that would exceed the budget.
   bool take(size_t bytes) {
     if (bytes_.fetch_add(bytes) + bytes <= how_.memory_budget_bytes) return true;
     bytes_.fetch_sub(bytes);

@@ -1,4 +1,4 @@
-// What a test of one key found, in words: operations become A, B, C … in the order in which they were called.
+// Describes a violation of linearizability in words. Its operations are named A, B, C … in order of invocation.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@ namespace checkers::linear {
 
 struct Finding {
   std::string anomaly;
-  std::vector<uint32_t> operations;  // A, B, C …: positions in the operations that were judged
+  std::vector<uint32_t> operations;  // the positions of A, B, C … among the judged operations
   std::string because;
 };
 
-// A read that counts: answered, with a result that is known.
+// True for a read that was answered with a known result.
 inline bool tells(const Operation& operation) {
   return operation.kind == Kind::kRead && !operation.failed && operation.returned != kOpen &&
          operation.value != kUntold;
@@ -25,7 +25,7 @@ inline bool may_write(const Operation& operation) { return operation.kind != Kin
 
 class Letters {
  public:
-  // `cast`: positions, in any order, perhaps several times.
+  // `cast` lists the positions of the operations to name, in any order. Duplicates are allowed.
   Letters(const std::vector<Operation>& operations, std::vector<uint32_t> cast);
 
   const std::vector<uint32_t>& cast() const { return cast_; }  // in order of their letters
@@ -40,12 +40,13 @@ class Letters {
   std::vector<uint32_t> cast_;
 };
 
-// `reader` returned or replaced a value that none of `positions` wrote, except perhaps one that failed. That one is
-// blamed only if it began before `seen_at`, by when the value had been seen.
+// The finding for a `reader` that returned or replaced a value that no operation in `positions` wrote. A failed write
+// of that value is named, if it began before `seen_at`, the time by which the value had been seen.
 Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader,
                   int64_t seen_at);
 
-// `reader` was over before `write` began, without which it cannot have found what it did. Only the reader is blamed.
+// The finding for a `reader` that returned before `write` began, although it depends on that write. Only the reader is
+// named.
 Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write);
 
 }  // namespace checkers::linear

@@ -8,14 +8,14 @@ namespace checkers::linear {
 namespace {
 
 constexpr size_t kMostTried = 8;
-constexpr std::chrono::seconds kLongest{1};  // of the searches for a hint
+constexpr std::chrono::seconds kLongest{1};  // the time limit of each search for a guess
 
 struct Touch {
   int64_t called, returned;
   Value value;
 };
 
-// What was seen of one key, and written to it, transaction or not.
+// The values that were read from and written to one key, also in transactions.
 class Touches {
  public:
   Touches(const History& history, int32_t key) : key_(key) {
@@ -32,7 +32,7 @@ class Touches {
     }
   }
 
-  // What may have been there at first: it was seen by somebody who began before any write was over.
+  // The candidates for the initial value: values seen by operations that began before any write had returned.
   std::vector<Touch> early() const {
     std::vector<Touch> found;
     for (const Touch& touch : seen_) {
@@ -60,7 +60,7 @@ class Touches {
   int64_t first_written_ = kOpen;
 };
 
-// All that the witness touches.
+// All keys that the violation's operations use.
 std::vector<int32_t> keys_of(const History& history, const Violation& violation) {
   std::vector<int32_t> keys;
   for (const size_t position : violation.operations) {
@@ -97,7 +97,7 @@ std::optional<Value> first_value(const History& history, const Violation& violat
   }
   if (candidates.empty()) return {};
   History other = history;
-  const bool tied = !history.steps.empty();  // by transactions, to other keys
+  const bool tied = !history.steps.empty();  // transactions tie the key to other keys
   std::erase_if(other.operations, [&](const Operation& operation) { return !tied && operation.key != violation.key; });
   Judging briefly = how;
   briefly.time_budget = std::min<std::chrono::nanoseconds>(how.time_budget, kLongest);

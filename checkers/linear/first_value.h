@@ -1,5 +1,5 @@
-// Nobody said what keys hold first, and a key has no order: would it have one if it had held something? A history that
-// begins on a store in use looks broken, and is not.
+// Guesses the initial value of a key that is not linearizable, to suggest --initial. A history recorded on a store that
+// already held data looks broken even if it is not.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace checkers::linear {
 
-// The value that was seen before any write of it had begun; else one from which the key of the violation has an order.
-// Null: what it held first does not explain it. O(operations of the key), and a short search.
+// Returns a value that was read before any write of it began, or else an initial value that makes the violation's key
+// linearizable. nullopt if there is none. Costs O(operations of the key) and a few short searches.
 std::optional<Value> first_value(const History& history, const Violation& violation, const Judging& how);
 
 }  // namespace checkers::linear

@@ -27,7 +27,7 @@ class Translator {
       out_.refused = fmt::format(
           "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex and kv",
           model_.empty() ? "it does not show what its keys are (" + trial_.subject.why + ")"
-                         : "a " + trial_.subject.name + " has no order to be looked for");
+                         : "a " + trial_.subject.name + " cannot be checked for linearizability");
       return std::move(out_);
     }
     if (model_ == "list-append" && !note_lists()) return std::move(out_);
@@ -50,8 +50,8 @@ class Translator {
     operation.called = source.invoked;
     operation.returned = source.ok() && (!end || source.end() <= *end) ? source.returned : kOpen;
     operation.failed = source.failed();
-    // Jepsen's long-fork has transactions called read and write, and lets them see what is old.
-    // A history of completions alone has no times at all.
+    // Ignore real time in two cases. Jepsen's long-fork names its transactions read and write, and allows stale reads.
+    // A history that has only completions does not say when transactions began.
     if (transactions_ && (source.f() != "txn" || is_supplied(*source.invocation))) forget_times(operation);
     if (!fill(source, operation)) return;
     out_.observations += operation.returned != kOpen && operation.kind != Kind::kWrite &&
@@ -67,10 +67,11 @@ class Translator {
   }
   int64_t first_event() const { return trial_.operations.all().front().invoked; }
 
-  // Our own locks name their holder, and nobody else can give them back; of others it is known only that they are held.
+  // The harness's own locks ("lock") name their holder, and only the holder can release them. A mutex is only held or
+  // free.
   bool is_lock() const { return model_ == "lock" || model_ == "mutex" || model_ == "reentrant-mutex"; }
 
-  // False if the model is none of ours.
+  // Returns false if the model is not supported.
   bool set_initial() {
     const std::optional<checkers::Value>& asked = trial_.judging.initial;
     if (model_ == "kv") {
@@ -87,7 +88,7 @@ class Translator {
     return true;
   }
 
-  // Keys with initial values of their own: a write of each before everything.
+  // Gives each key its own initial value, by adding a write before all other operations.
   void write_first(const checkers::Value& values) {
     if (trial_.operations.all().empty()) return;
     const int64_t before = first_event();
@@ -100,7 +101,7 @@ class Translator {
     }
   }
 
-  // Null is the initial value, whatever that is.
+  // The number of a register's value. Null stands for the initial value.
   Value number(const checkers::Value& value) {
     if (value.is_null()) return out_.history.initial;
     const uint32_t id = values_.id(value);
@@ -112,21 +113,22 @@ class Translator {
     return value.is_null() && of < first_values_.size() ? first_values_[of] : number(value);
   }
 
-  // Of a transaction's step.
+  // The number of the key in a transaction's step.
   int32_t key(const std::string& name) {
     const auto [found, fresh] = key_numbers_.emplace(name, static_cast<int32_t>(out_.keys.size()));
     if (fresh) out_.keys.push_back(name);
     return found->second;
   }
 
-  // Which lives as long as the trial.
+  // The number of a text. The text must live as long as the checker's input.
   Value text(std::string_view text) {
     const uint32_t number = text_numbers_.number(text, static_cast<uint32_t>(out_.history.texts.size()));
     if (number == out_.history.texts.size()) out_.history.texts.emplace_back(text);
     return number;
   }
 
-  // False if the operation tells nothing; or cannot be judged: then `refused` says why.
+  // Returns false if the operation gives no information, or if it cannot be judged. In the latter case `refused` says
+  // why.
   bool fill(const Source& source, Operation& operation) {
     if (transactions_) return fill_transaction(source, operation);
     operation.key = static_cast<int32_t>(source.key_number);
@@ -164,8 +166,8 @@ class Translator {
     return true;
   }
 
-  // Whoever holds a reentrant lock may take it again; the others see only the first time, and that he gave it back as
-  // often.
+  // The holder of a reentrant lock may acquire it again. Only its first acquire and the matching last release matter to
+  // other processes.
   bool is_outermost(const Source& source, bool acquires) {
     int& held = held_[{source.client, source.key_number}];
     const bool outermost = acquires ? held == 0 : held <= 1;
@@ -175,7 +177,7 @@ class Translator {
 
   bool fill_read(const Source& source, Operation& operation) {
     const checkers::Value* result = &source.result();
-    // Our own registers answer with the list of all siblings.
+    // In the harness's own runs, a read returns the list of all siblings.
     if (result->is_list() && trial_.history.test.workload == "register") {
       static const checkers::Value kNothing;
       const List& siblings = result->list();
@@ -195,7 +197,7 @@ class Translator {
   int32_t key_of(const List& step) { return key(step[1].is_string() ? step[1].string() : to_json(step[1])); }
   static bool is_read(const List& step) { return step[0].string() == "read" || step[0].string() == "r"; }
 
-  // False if an element was appended twice: then no read tells whose it shows.
+  // Returns false if an element was appended twice, because then a read cannot show which append it saw.
   bool note_lists() {
     for (const Source& source : trial_.operations.all()) {
       for (const checkers::Value& micro : steps_of(source).list()) {
@@ -204,7 +206,7 @@ class Translator {
         if (is_read(step)) {
           if (source.ok()) lists_.note_read(key_of(step), step[2].list());
         } else if (!lists_.note_append(key_of(step), step[2])) {
-          out_.refused = fmt::format("{} was appended to {} twice, and must be to tell one append from the other",
+          out_.refused = fmt::format("{} was appended to {} twice, but elements must be unique to tell appends apart",
                                      to_json(step[2]), to_json(step[1]));
           return false;
         }
@@ -214,7 +216,7 @@ class Translator {
     return true;
   }
 
-  // Of transactions: one step more. `told`: it was answered.
+  // Adds one step of a transaction on registers. `told` says whether the transaction was answered.
   bool add_register_step(const List& step, bool told) {
     const std::string& f = step[0].string();
     const bool write = f == "write" || f == "w";
@@ -236,7 +238,7 @@ class Translator {
     }
     return true;
   }
-  // Did anybody see an append of it? Else one that was not answered may as well not have happened.
+  // True if some read shows an append of this transaction. An unanswered transaction that nobody saw can be left out.
   bool was_seen(const List& steps) {
     return std::any_of(steps.begin(), steps.end(), [&](const checkers::Value& micro) {
       const List& step = micro.list();
@@ -271,12 +273,13 @@ class Translator {
   const std::string_view model_;
   const bool transactions_;
   Translation out_;
-  uint32_t position_ = 0;  // of the operation at hand
+  uint32_t position_ = 0;  // the position of the current operation
   ValueIds values_;
   ListAppends lists_;
   std::unordered_map<std::string, int32_t> key_numbers_;
-  std::map<std::pair<uint32_t, uint32_t>, int> held_;  // how often a client holds a reentrant lock
-  std::vector<Value> first_values_;                    // by key, where each has its own
+  // (client, key) → how many times the client holds the reentrant lock.
+  std::map<std::pair<uint32_t, uint32_t>, int> held_;
+  std::vector<Value> first_values_;  // the initial value of each key, if they differ
   TextTable text_numbers_;
 };
 

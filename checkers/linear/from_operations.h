@@ -1,4 +1,4 @@
-// From the operations of a history file to those that linearizability is judged of: names and values become numbers.
+// Translates a history's operations to the input of linear::check(), in which keys and values are numbers.
 #pragma once
 
 #include <deque>
@@ -13,20 +13,21 @@ namespace checkers::linear {
 
 struct Translation {
   History history;
-  // Of history.operations, by position: where they are in the trial's sweep. kNoNumber: a write of an initial value.
+  // For each of `history.operations`, its position in the input's sweep. kNoNumber marks an added write of an initial
+  // value.
   std::vector<uint32_t> sources;
   std::vector<std::string> keys;       // by number
-  std::deque<checkers::Value> values;  // of registers, by number - 1: 0 is nothing
+  std::deque<checkers::Value> values;  // register value n is values[n - 1]; 0 means no value
   int64_t observations = 0;            // operations whose answer could have contradicted others
-  // Answered reads that returned several values at once, which no register holds. They are not in `history`.
+  // The positions of reads that returned several values, which a register cannot hold. They are not in `history`.
   std::vector<uint32_t> siblings;
-  // Transactions may take effect in any order, whenever they ran: serializable is all that is asked of them.
+  // True if transactions may take effect in any order, regardless of when they ran: only serializability is checked.
   bool any_time = false;
-  std::string refused;  // not empty: why these operations cannot be judged
+  std::string refused;  // why the operations cannot be judged, or empty
 };
 
-// By the model that the trial's subject names (subject.h), until `end`: what was under way then has an unknown outcome,
-// what began later is left out.
+// Translates by the model that the input's subject names (subject.h). If `end` is given, operations open at that time
+// get an unknown outcome, and later ones are left out.
 Translation translate(const Trial& trial, std::optional<Nanos> end);
 
 }  // namespace checkers::linear

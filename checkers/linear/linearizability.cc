@@ -1,4 +1,4 @@
-// Takes a history apart, has each key judged by the test that fits it, and puts the answers together.
+// Splits a history by key, judges each key with the algorithm that fits it, and combines the answers.
 #include "checkers/linear/linearizability.h"
 
 #include <algorithm>
@@ -15,11 +15,11 @@ namespace {
 
 using Positions = std::span<const uint32_t>;
 
-// What is judged together, and cannot be taken apart: one key, or several that transactions tie together.
+// Operations that must be judged together: those of one key, or of several keys that transactions tie together.
 struct Part {
-  int32_t key = 0;  // the lowest
+  int32_t key = 0;  // the lowest key of the part
   Positions positions;
-  unsigned kinds = 0;  // the bit of each Kind among them
+  unsigned kinds = 0;  // one bit for each Kind that occurs
 
   bool has(Kind kind) const { return (kinds >> static_cast<unsigned>(kind) & 1u) != 0; }
 };
@@ -31,7 +31,7 @@ struct Judged {
   std::optional<Undecided> undecided;
 };
 
-// Keys that share a transaction belong together. Without one, every key stands alone.
+// Groups the keys that share a transaction (union-find). Without transactions, every key is its own group.
 class Ties {
  public:
   explicit Ties(const History& history) : history_(history) {
@@ -62,7 +62,7 @@ class Ties {
   std::map<int32_t, int32_t> above_;
 };
 
-// The positions of each part, in order of `called`, one part after another.
+// Groups the positions of all operations by part. Within a part they are in order of `called`.
 class Parts {
  public:
   explicit Parts(const History& history) {
@@ -125,7 +125,7 @@ Judged judge_by_search(const History& history, const Part& part, Model model, Bu
   return judged;
 }
 
-// The operations of one key lie far apart in a history of thousands of keys: asked for all at once, they come sooner.
+// Prefetches a key's operations, which lie far apart in memory when a history has thousands of keys.
 void fetch(const History& history, Positions positions) {
   if (positions.size() > 4096) return;
   for (const uint32_t position : positions) __builtin_prefetch(&history.operations[position]);
@@ -163,7 +163,8 @@ Judged judge_part(const History& history, const Part& part, Budget& budget) {
 
 Answer check(const History& history, const Judging& how) {
   const Parts parts(history);
-  std::vector<uint32_t> order(parts.all().size());  // the largest first, so that none is left for the end
+  // The largest first, so that no thread starts a long part at the end.
+  std::vector<uint32_t> order(parts.all().size());
   std::iota(order.begin(), order.end(), 0u);
   std::stable_sort(order.begin(), order.end(), [&](uint32_t a, uint32_t b) {
     return parts.all()[a].positions.size() > parts.all()[b].positions.size();

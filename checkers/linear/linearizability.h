@@ -1,6 +1,6 @@
-// Is a history linearizable (Herlihy, Wing 1990)? The door for any C++ program; nothing else of this folder need be
-// known. Exact: a violation comes with the few operations that contradict each other, and only a search that runs out
-// of its budget answers unknown.
+// Checks whether a history is linearizable (Herlihy, Wing 1990). Any C++ program can use this header without the rest
+// of the folder. The check is exact: a violation names the few operations that contradict each other, and the answer is
+// unknown only if a search runs out of its budget.
 //
 //   linear::History history;
 //   history.operations = {{.called = 1, .returned = 2, .value = 7, .kind = linear::Kind::kWrite},
@@ -18,14 +18,14 @@
 namespace checkers::linear {
 
 using Value = int64_t;  // what a key holds, numbered by the caller: equal numbers are equal values
-inline constexpr Value kUntold = std::numeric_limits<Value>::min();    // a read of it fits anything
-inline constexpr int64_t kOpen = std::numeric_limits<int64_t>::max();  // in `returned`: see there
+inline constexpr Value kUntold = std::numeric_limits<Value>::min();  // an unknown result, which matches any value
+inline constexpr int64_t kOpen = std::numeric_limits<int64_t>::max();  // see Operation::returned
 
-// A lock is a register with kCas from free to held and back.
+// Model a lock as a register, with kCas from free to held and back.
 enum class Kind : uint8_t { kRead, kWrite, kCas, kAppend, kTransaction };
 
 struct Operation {
-  int64_t called = 0;        // A is over before B if A.returned < B.called; any clock or counter that orders so will do
+  int64_t called = 0;  // A precedes B if A.returned < B.called; any clock or counter will do
   int64_t returned = kOpen;  // kOpen: outcome unknown. It may take effect at any time from `called` on, or never
   // kRead: what it returned. kWrite, kCas: what it wrote. kAppend: the text. kTransaction: position of its first step.
   Value value = 0;
@@ -35,29 +35,29 @@ struct Operation {
   bool failed = false;  // surely had no effect
 };
 
-// Part of a transaction, which takes all its steps in one moment and in their order.
+// One step of a transaction. A transaction performs all its steps atomically and in order.
 struct Step {
   int32_t key = 0;
   bool write = false;
   Value value = 0;           // read or written
-  Value expected = kUntold;  // of a write: what it replaces, if it can replace nothing else
+  Value expected = kUntold;  // for a write: the value that it must replace, if any
 };
 
 struct History {
-  std::vector<Operation> operations;  // in any order; that of `called` saves time
+  std::vector<Operation> operations;  // in any order; sorting by `called` saves time
   std::vector<Step> steps;            // of transactions
-  std::vector<std::string> texts;     // where there are kAppend: values are positions in here, each text once
-  Value initial = 0;                  // of every key
+  std::vector<std::string> texts;  // only with kAppend: each distinct text once; values are positions in this list
+  Value initial = 0;  // the initial value of every key
 };
 
 struct Violation {
   std::string anomaly;             // "stale read" …
-  int32_t key = 0;                 // a transaction's keys are judged together: the lowest of them
-  std::vector<size_t> operations;  // called A, B, C … below: positions in History::operations
-  std::string because;             // in sentences, to be checked by hand
+  int32_t key = 0;  // for keys that transactions tie together, the lowest of them
+  std::vector<size_t> operations;  // positions in History::operations; `because` calls them A, B, C …
+  std::string because;  // a proof that a reader can check by hand
 };
 
-// A key on which the budget was spent, or the search was told to stop.
+// A key whose search ran out of budget, or was asked to stop.
 struct Undecided {
   int32_t key = 0;
   size_t operations = 0;
@@ -66,16 +66,16 @@ struct Undecided {
 
 struct Answer {
   enum class Verdict { kLinearizable, kViolated, kUnknown } verdict = Verdict::kLinearizable;
-  std::vector<Violation> violations;  // at most one a key, in order of keys
+  std::vector<Violation> violations;  // at most one per key, in order of keys
   std::vector<Undecided> undecided;
   size_t keys = 0;
   size_t keys_by_zones = 0;     // judged in linear time, because their values are written once
   uint64_t configurations = 0;  // tried by the search for the other keys
 };
 
-// Keys are judged apart, the largest first, through `how.run`: linearizability is local. O(n) where no value of a key
-// is written twice; else a depth-first search, exponential at worst in the number of operations under way at once,
-// within the budgets of `how`. Reads without a result tell nothing and are passed over.
+// Judges each key separately, because linearizability is local: the largest keys first, in parallel through `how.run`.
+// A key takes O(n) if none of its values is written twice. Otherwise it takes a depth-first search within the budgets
+// of `how`, which is exponential in the number of concurrent operations at worst. Reads without a result are ignored.
 Answer check(const History& history, const Judging& how = {});
 
 }  // namespace checkers::linear

@@ -1,5 +1,5 @@
-// The checker `linearizable`: every operation took effect at one moment between its invocation and its completion. What
-// decides is in linearizability.h; here a history file goes in, and words come out.
+// The checker `linearizable`: every operation took effect at one moment between its invocation and its completion. The
+// algorithm is in linearizability.h; this file translates the history for it, and words its answer.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -56,12 +56,12 @@ Value details_of(const Answer& answer, const Translation& translation) {
 
 std::string how_far(const Answer& answer, const Translation& translation) {
   const linear::Undecided& first = answer.undecided.front();
-  return fmt::format("{} undecided within the budget; of \"{}\" the operations up to event {} have an order",
+  return fmt::format("{} undecided within the budget; \"{}\" is linearizable up to event {}",
                      count(static_cast<int64_t>(answer.undecided.size()), "key"),
                      translation.keys[static_cast<size_t>(first.key)], std::max<int64_t>(0, first.explained_until));
 }
 
-// Perhaps all that is amiss is that nobody told what keys hold first.
+// Suggests --initial if another initial value would explain a violation.
 std::string hint_at_initial(const Answer& answer, const Translation& translation, const Trial& trial) {
   constexpr size_t kMostKeys = 8;
   const std::string& model = trial.subject.name;
@@ -78,7 +78,7 @@ std::string hint_at_initial(const Answer& answer, const Translation& translation
       append_json_string(value, translation.history.texts[static_cast<size_t>(*first)]);
     }
     const bool plain = value.find_first_not_of("-0123456789") == std::string::npos;
-    return fmt::format("; if keys held {0} at first, --initial {1}{0}{1} says so", excerpt(value), plain ? "" : "'");
+    return fmt::format("; if keys held {0} at first, pass --initial {1}{0}{1}", excerpt(value), plain ? "" : "'");
   }
   return "";
 }
@@ -95,7 +95,7 @@ Result check_linearizable(const Trial& trial) {
     return result;
   }
   if (translation.any_time)
-    result.promise = "transactions are serializable: there is an order in which each saw what it did";
+    result.promise = "transactions are serializable: some serial order explains all that they read";
   const Answer answer = linear::check(translation.history, trial.judging);
   Findings findings;
   for (const linear::Violation& violation : answer.violations) {
@@ -120,14 +120,14 @@ Result check_linearizable(const Trial& trial) {
           fmt::format(", {} of several values", count(static_cast<int64_t>(translation.siblings.size()), "read"));
     }
   } else if (translation.observations == 0) {
-    result.summary = all + ", none of which saw anything";
+    result.summary = all + ", none of which read a value";
   } else {
-    result.summary = all + (answer.undecided.empty() ? " have an order" : ": no violation found");
+    result.summary = all + (answer.undecided.empty() ? " are linearizable" : ": no violation found");
     if (answer.undecided.empty()) result.verdict = Verdict::kValid;
     if (trial.subject.name == "reentrant-mutex" && trial.judging.model.empty()) {
-      result.verdict = Verdict::kUnknown;  // nobody said that it may be taken twice
+      result.verdict = Verdict::kUnknown;  // the user did not say that the lock is reentrant
       result.summary +=
-          " if whoever holds the lock may take it again: --model reentrant-mutex says so, --model mutex the contrary";
+          " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
   }
   if (!answer.undecided.empty()) result.summary += "; " + how_far(answer, translation);

@@ -29,11 +29,12 @@ void ListAppends::arrange() {
   }
 }
 
-// What is no beginning of the longest list contradicts it: no append leaves that behind.
+// A list that is not a prefix of the longest one gets a fresh value, which no append produces.
 Value ListAppends::read(int32_t key, const List& list) {
   if (list.empty()) return 0;
   const Key& known = of(key);
-  const bool begins = std::equal(list.begin(), list.end(), known.longest->begin());  // which is no shorter
+  // `longest` is at least as long as `list`.
+  const bool begins = std::equal(list.begin(), list.end(), known.longest->begin());
   return begins ? known.before + static_cast<Value>(list.size()) : ++last_;
 }
 

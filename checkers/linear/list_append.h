@@ -1,6 +1,6 @@
-// Lists that transactions append to, as registers. A list grows at its end, and no element is appended twice: so the
-// longest list that was read of a key tells what each append to it found, and what it left behind. Of an append that
-// nobody saw only one thing is known: whatever was read, was read before it.
+// Models lists that transactions append to as registers. A list grows at its end, and no element is appended twice. So
+// the longest list read from a key shows the value before and after each append. An append that no read shows must come
+// after all reads of its key.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +14,11 @@ namespace checkers::linear {
 
 class ListAppends {
  public:
-  // First all that was read and all that was appended and did not fail …
+  // Step 1: note all reads, and all appends that did not fail.
   void note_read(int32_t key, const List& list);
-  bool note_append(int32_t key, const checkers::Value& element);  // false: it was appended before
+  bool note_append(int32_t key, const checkers::Value& element);  // returns false for a duplicate element
 
-  // … then this, once, and from now on the values that registers in place of the lists hold; 0: the empty list.
+  // Step 2: call arrange() once. Then read() and append() return the equivalent register values; 0 is the empty list.
   void arrange();
   Value read(int32_t key, const List& list);
   Step append(int32_t key, const checkers::Value& element);
@@ -27,11 +27,11 @@ class ListAppends {
  private:
   struct Element {
     bool appended = false;
-    size_t place = 0;  // in the longest list, from 1; 0: not in it
+    size_t place = 0;  // its position in the longest list, from 1; 0 if it is not there
   };
   struct Key {
     const List* longest = nullptr;
-    Value before = 0;  // its first n elements are the value `before` + n
+    Value before = 0;  // the prefix of n elements has the register value `before` + n
   };
 
   Key& of(int32_t key);
@@ -41,7 +41,7 @@ class ListAppends {
   std::vector<Key> keys_;
   ValueIds ids_;
   std::unordered_map<uint64_t, Element> elements_;
-  Value last_ = 0;  // that was given out
+  Value last_ = 0;  // the highest register value assigned so far
 };
 
 }  // namespace checkers::linear

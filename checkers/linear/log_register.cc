@@ -8,7 +8,7 @@
 namespace checkers::linear {
 namespace {
 
-// Values of the register: 0 is the initial text, i + 1 what the operation at positions[i] made.
+// Register value 0 is the initial text, and i + 1 is the text produced by the operation at positions[i].
 class Texts {
  public:
   Texts(const History& history, std::span<const uint32_t> positions) : history_(history), positions_(positions) {}
@@ -48,7 +48,7 @@ class Texts {
   const Operation& at(uint32_t i) const { return history_.operations[positions_[i]]; }
   std::string_view text(Value value) const { return history_.texts[static_cast<size_t>(value)]; }
 
-  // False if texts may come apart in two ways.
+  // Returns false if a text could split into pieces in more than one way.
   bool gather_pieces() {
     for (uint32_t i = 0; i < positions_.size(); ++i) {
       if (at(i).kind == Kind::kCas || at(i).kind == Kind::kTransaction) return false;
@@ -69,16 +69,17 @@ class Texts {
     auto after = std::upper_bound(pieces_.begin(), pieces_.end(), rest,
                                   [](std::string_view a, const Piece& b) { return a < b.text; });
     if (after == pieces_.begin()) return nullptr;
-    const Piece& piece = *--after;  // what lies between a piece and a longer text begins with the piece, too
+    const Piece& piece = *--after;  // no piece is a prefix of another, so only this one can match
     return rest.substr(0, piece.text.size()) == piece.text ? &piece : nullptr;
   }
 
-  // Gives `value`, what read i returned, its number in the register; notes what each append in it stood on.
+  // Replaces `value`, the text that read i returned, with its register value. Notes which value each append in it
+  // followed.
   std::optional<Finding> take_apart(uint32_t i, Value& value) {
     const std::string_view whole = text(value);
     size_t from = 0;
     Value made = 0;
-    // Logs grow: mostly a text continues the one that was read before.
+    // A text usually extends the one that was read before, so skip their common prefix.
     if (!last_text_.empty() && whole.substr(0, last_text_.size()) == last_text_) {
       from = last_text_.size();
       made = last_value_;
@@ -110,7 +111,7 @@ class Texts {
   Finding nowhere(uint32_t i, size_t from) const {
     return {"value from nowhere",
             {positions_[i]},
-            fmt::format("A returned a text of which the part from byte {} on is none that anybody wrote{}.", from,
+            fmt::format("A returned a text whose part from byte {} on nobody wrote{}.", from,
                         from > 0 ? " or appended" : "")};
   }
 
@@ -134,7 +135,7 @@ class Texts {
   const History& history_;
   std::span<const uint32_t> positions_;
   std::vector<Piece> pieces_;     // sorted by text
-  std::vector<Value> stands_on_;  // of the append at positions_[i]: the value before it
+  std::vector<Value> stands_on_;  // for the append at positions_[i], the value that it followed
   std::vector<std::pair<Value, uint32_t>> first_reader_;
   std::string_view last_text_;
   Value last_value_ = 0;

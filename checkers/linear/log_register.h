@@ -1,8 +1,8 @@
-// A key whose value is a text that clients replace and append to, as a register with compare-and-set: an append that a
-// read has seen replaced the text before it, and every read tells what stood there. What nobody saw appended is like a
-// write that nobody read: it lies after the last text that was seen of what it went to.
+// Models a key that holds a text, with put and append, as a register with compare-and-set. An append that some read
+// shows becomes a compare-and-set from the text before it. An append that no read shows becomes a write that nobody
+// read.
 //
-// Sound where a text comes apart in one way only: no two texts that clients wrote are equal, and none is the beginning
+// This is sound only if each text splits into appends in one way: no two written texts are equal, and none is a prefix
 // of another.
 #pragma once
 
@@ -17,12 +17,12 @@ namespace checkers::linear {
 
 struct LogRegister {
   bool applies = false;
-  std::optional<Finding> finding;     // already a text that is no sequence of appends; positions in the history
+  std::optional<Finding> finding;  // set if a read's text is no valid sequence of appends; positions in the history
   std::vector<Operation> operations;  // in the order of the positions given
   Value initial = 0;
 };
 
-// O(bytes of all texts that reads returned).
+// Takes O(bytes of all texts that reads returned).
 LogRegister as_register(const History& history, std::span<const uint32_t> positions);
 
 }  // namespace checkers::linear

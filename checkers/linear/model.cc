@@ -59,7 +59,7 @@ std::optional<uint32_t> RegisterModel::finds_unwritten() const {
   return {};
 }
 
-// A crashed operation whose value nobody needs may as well not have happened.
+// Drops operations of unknown outcome whose value no other operation needs: they can be assumed not to have happened.
 void RegisterModel::leave_out_useless() {
   needed_until_.assign(states_, std::numeric_limits<int64_t>::min());
   const auto need = [&](const Item& item) {
@@ -89,7 +89,7 @@ GeneralModel::GeneralModel(const History& history, std::span<const uint32_t> pos
     texts_ = texts_ || operation.kind == Kind::kAppend;
     if (!operation.failed) add_item(operation, position);
   }
-  if (cells_.size() > 1) {  // then a write leaves behind what it found of the other keys
+  if (cells_.size() > 1) {  // a write then keeps the other keys' values, so it is not blind
     for (Item& item : items_) {
       if (item.nature == Nature::kBlind || item.nature == Nature::kAppend) item.nature = Nature::kOther;
     }
@@ -176,7 +176,7 @@ std::vector<GeneralModel::Part> GeneralModel::script_of(const Operation& operati
   std::vector<Part> script;
   for (Value i = 0; i < operation.expected; ++i) {
     const Step& step = history_.steps[static_cast<size_t>(operation.value + i)];
-    // An open transaction that took effect may have read anything.
+    // The reads of a transaction of unknown outcome constrain nothing.
     if (!step.write && (step.value == kUntold || operation.returned == kOpen)) continue;
     if (step.write && step.expected != kUntold) script.push_back({Does::kSee, cell_of(step.key), step.expected});
     script.push_back({step.write ? Does::kWrite : Does::kSee, cell_of(step.key), step.value});
@@ -208,7 +208,7 @@ size_t GeneralModel::Hash::operator()(const State& state) const {
 int32_t GeneralModel::apply(int32_t state, const Item& item) {
   const std::vector<Part>& script = scripts_[static_cast<size_t>(item.needs)];
   const State& old = states_[static_cast<size_t>(state)];
-  // Without a write before it, a part that does not fit refuses at once.
+  // Fast path: if the first part is a read that does not match, refuse without copying the state.
   if (script.front().does == Part::Does::kSee && old[script.front().cell] != script.front().value) return kRefused;
   State now = old;
   for (const Part& part : script) {

@@ -1,5 +1,5 @@
-// What the search has to know of operations: which need what, and what comes of them. Two models: a register, whose
-// operations are two numbers each, and the rest.
+// The models for the search (search.h): which state an operation needs, and which state it leaves. RegisterModel is the
+// fast one, for a single register. GeneralModel handles transactions and appends.
 #pragma once
 
 #include <deque>
@@ -16,9 +16,9 @@
 namespace checkers::linear {
 
 enum class Nature : uint8_t {
-  kSee,     // changes nothing in any state
-  kBlind,   // fits every state, and what it leaves behind does not depend on it
-  kAppend,  // fits every state
+  kSee,  // never changes the state, like a read
+  kBlind,  // fits every state and overwrites it, like a plain write
+  kAppend,  // fits every state, and extends it
   kOther,
 };
 
@@ -27,7 +27,7 @@ struct Item {
   int64_t returned = kOpen;
   uint32_t position = 0;  // in the operations that are judged
   int32_t needs = 0;      // RegisterModel: a state, or kAny. GeneralModel: number of its script
-  int32_t gives = 0;      // RegisterModel: a state, or kAny: none other
+  int32_t gives = 0;  // RegisterModel: the state that it leaves, or kAny if it changes nothing
   uint32_t place = 0;     // set by the search
   Nature nature = Nature::kSee;
 
@@ -42,7 +42,7 @@ class RegisterModel {
  public:
   static constexpr int32_t kStart = 0;
 
-  // Items in order of `called`: what failed, tells nothing or makes no difference is left out.
+  // items() are in order of `called`. Operations that failed, have no result or cannot matter are left out.
   RegisterModel(const std::vector<Operation>& operations, std::span<const uint32_t> positions, Value initial);
 
   const std::vector<Item>& items() const { return items_; }
@@ -50,11 +50,11 @@ class RegisterModel {
     if (item.needs != kAny && item.needs != state) return kRefused;
     return item.gives == kAny ? state : item.gives;
   }
-  // An acknowledged operation that found what nobody wrote: its position.
+  // The position of an acknowledged operation that saw a value that nobody wrote, if there is one.
   std::optional<uint32_t> finds_unwritten() const;
-  // Do two crashed items come to the same?
+  // True if two items of unknown outcome ("crashed") have the same effect.
   static bool same(const Item& a, const Item& b) { return a.needs == b.needs && a.gives == b.gives; }
-  // Is there an item that needs the state and may take effect at `moment` or later?
+  // True if some item needs `state` and may take effect at `moment` or later.
   bool needed(int32_t state, int64_t moment) const { return needed_until_[static_cast<size_t>(state)] >= moment; }
   static size_t bytes() { return 0; }
 
@@ -65,12 +65,12 @@ class RegisterModel {
   std::vector<Item> items_;
   std::optional<ValueTable> numbers_;
   uint32_t states_ = 0;
-  std::vector<int64_t> needed_until_;  // by state: when the last item returns that needs it
+  std::vector<int64_t> needed_until_;  // per state: the latest return of an item that needs it
 };
 
-// Several keys, tied together by transactions, or texts that are appended to. States are what all keys hold, numbered
-// when first reached. Values that no operation sees, and texts with which none that is seen begins, are all the same:
-// dead.
+// The model for several keys that transactions tie together, and for texts with appends. A state is the values of all
+// keys; states are numbered when first reached. All values that no operation sees, and all texts that are no prefix of
+// a seen one, are merged into one value called dead.
 class GeneralModel {
  public:
   static constexpr int32_t kStart = 0;
@@ -80,14 +80,14 @@ class GeneralModel {
   const std::vector<Item>& items() const { return items_; }
   int32_t apply(int32_t state, const Item& item);
   static bool same(const Item& a, const Item& b) { return a.needs == b.needs; }
-  // Is any key of the state not dead?
+  // True if some key of the state has a value that is not dead.
   bool needed(int32_t state, int64_t /*moment*/) const { return !dead_[static_cast<size_t>(state)]; }
-  size_t bytes() const { return bytes_; }  // that states and texts take, about
+  size_t bytes() const { return bytes_; }  // the approximate memory of states and texts
 
  private:
   struct Part {
     enum class Does : uint8_t { kSee, kWrite, kAppend } does = Does::kSee;
-    size_t cell = 0;  // which of the keys
+    size_t cell = 0;  // the key's position in a State
     Value value = 0;
     friend auto operator<=>(const Part&, const Part&) = default;
   };
@@ -112,8 +112,8 @@ class GeneralModel {
   std::map<int32_t, size_t> cells_;
   std::vector<std::vector<Part>> scripts_;
   std::map<std::vector<Part>, int32_t> script_numbers_;
-  bool texts_ = false;                    // values are texts, for some are appended to
-  std::vector<std::vector<Value>> seen_;  // by cell: what is seen of it; sorted, texts by their bytes
+  bool texts_ = false;  // values are texts, because there are appends
+  std::vector<std::vector<Value>> seen_;  // per cell, the values that operations saw; sorted, texts by their bytes
   std::vector<State> states_;
   std::vector<bool> dead_;  // by state
   std::unordered_map<State, int32_t, Hash> state_numbers_;

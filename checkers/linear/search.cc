@@ -28,33 +28,33 @@ class Search {
     bool is_return;
     uint32_t item;
   };
-  // Where an operation had to take effect: a configuration in store_, and what is still to be tried there.
+  // A choice point of the search: a configuration at a return, and the choices that are still to be tried there.
   struct Frame {
     size_t configuration;  // its number in store_
     uint32_t event;
-    size_t next, end;  // in tries_
+    size_t next, end;  // the range of the remaining choices in tries_
   };
   struct Try {
-    enum class How : uint8_t { kNow, kCrashed, kBefore } how;  // kBefore: it is spare, and has taken effect unseen
+    enum class How : uint8_t { kNow, kCrashed, kBefore } how;  // kBefore: a spare operation took effect earlier, unseen
     uint32_t item;
   };
   using How = typename Try::How;
-  struct Crashed {  // all items of unknown outcome that do the same
+  struct Crashed {  // a group of items of unknown outcome with the same effect
     uint32_t item;
     int64_t available = 0;
     uint32_t word = 0, shift = 0;
     uint64_t mask = 0;
   };
-  struct Remembered {  // the configuration of the same number in store_
+  struct Remembered {  // the hash table entry of the configuration with the same number in store_
     uint64_t hash;
-    uint32_t older;  // number + 1 of the next in its bucket; 0: none
+    uint32_t older;  // 1 + the number of the next entry in the bucket; 0 ends the chain
   };
 
-  // A configuration: [event << 32 | state] [done …] [spare …] [used …]
+  // The number of words in a configuration: [event << 32 | state] [done bits …] [spare bits …] [used counters …]
   size_t size() const { return 1 + 2 * lanes_ + used_words_; }
   int32_t state() const { return static_cast<int32_t>(now_[0] & 0xFFFFFFFFu); }
   void set_state(int32_t state) { now_[0] = uint64_t{event_} << 32 | static_cast<uint32_t>(state); }
-  // `place`: a number that an operation has while it is under way, the lowest that is free.
+  // `place` is the bit number that an operation holds while it is open.
   uint64_t& done(uint32_t place) { return now_[1 + place / 64]; }
   uint64_t& spare(uint32_t place) { return now_[1 + lanes_ + place / 64]; }
   static uint64_t bit(uint32_t place) { return uint64_t{1} << (place % 64); }
@@ -97,13 +97,13 @@ class Search {
   std::vector<Event> events_;
   std::vector<Crashed> crashed_;
   size_t lanes_ = 0, used_words_ = 0;
-  Words guards_;  // the highest bit of every counter in the words of used
+  Words guards_;  // a guard bit above each of the used counters
 
-  // At the moment:
-  uint32_t event_ = 0;               // the next one
-  Words now_;                        // configuration
+  // The current position of the search.
+  uint32_t event_ = 0;  // the next event
+  Words now_;  // the current configuration
   std::vector<uint32_t> under_way_;  // place → item
-  Words sees_, mutes_, others_;      // places of these natures
+  Words sees_, mutes_, others_;  // bitmaps of open items: kSee; kBlind and kAppend; kOther
 
   std::vector<Frame> frames_;
   std::vector<Try> tries_, later_, last_;
@@ -112,13 +112,13 @@ class Search {
   std::vector<uint32_t> buckets_;
   uint64_t configurations_ = 0;
   uint32_t furthest_ = 0;
-  size_t taken_ = 0;  // bytes of the budget
+  size_t taken_ = 0;  // bytes taken from the memory budget
 };
 
-// Returns after calls at the same moment: only what is over strictly before is before.
+// Sorts calls and returns by time. At equal times calls come first, so that the operations count as concurrent.
 template <typename Model>
 void Search<Model>::order_events() {
-  std::vector<Event> returns;  // items come in the order of their calls
+  std::vector<Event> returns;  // only returns need sorting: items are in order of their calls
   returns.reserve(items_.size());
   for (uint32_t i = 0; i < items_.size(); ++i) {
     if (!items_[i].crashed()) returns.push_back({items_[i].returned, true, i});
@@ -137,7 +137,7 @@ void Search<Model>::order_events() {
   place_items();
 }
 
-// Each gets the lowest place that is free while it is under way.
+// Gives each item the lowest place that is free when it is called.
 template <typename Model>
 void Search<Model>::place_items() {
   std::vector<uint32_t> free;
@@ -192,8 +192,7 @@ void Search<Model>::group_crashed() {
   used_words_ = guards_.size();
 }
 
-// Runs until an operation returns of which is to be decided how it has taken effect: false. True at the end of the
-// history.
+// Advances through the events. Returns false at a return that needs a decision, and true at the end of the history.
 template <typename Model>
 bool Search<Model>::advance() {
   for (; event_ < events_.size(); ++event_) {
@@ -206,7 +205,7 @@ bool Search<Model>::advance() {
     const uint64_t place = bit(item.place);
     if ((done(item.place) & place) == 0) {
       if ((spare(item.place) & place) == 0) return false;
-      const bool fixed = item.nature == Nature::kBlind;  // else others may still change what it leaves behind
+      const bool fixed = item.nature == Nature::kBlind;  // an append's result may still depend on other operations
       if (!fixed || model_.needed(model_.apply(state(), item), event.when)) return false;
     }
     done(item.place) &= ~place;
@@ -233,14 +232,14 @@ void Search<Model>::begin(uint32_t number) {
   }
 }
 
-// Enters the item into the places of its nature, or takes it out again.
+// Toggles the item's bit in the bitmap for its nature.
 template <typename Model>
 void Search<Model>::flip(const Item& item) {
   Words& lanes = item.nature == Nature::kSee ? sees_ : item.nature == Nature::kOther ? others_ : mutes_;
   lanes[item.place / 64] ^= bit(item.place);
 }
 
-// Back to what was under way at an earlier event. The configuration is not touched.
+// Restores the set of open items to that of an earlier event. It does not change the configuration.
 template <typename Model>
 void Search<Model>::rewind(uint32_t event) {
   while (event_ > event) {
@@ -255,7 +254,7 @@ void Search<Model>::rewind(uint32_t event) {
   }
 }
 
-// What under way only sees, or changes nothing here, may have taken effect here.
+// After a change of state: completes the open reads that match it, and marks as spare what would not change it.
 template <typename Model>
 void Search<Model>::see() {
   for_each_place(sees_, [&](uint32_t place) {
@@ -292,7 +291,7 @@ void Search<Model>::take_effect(const Try& next) {
   see();
 }
 
-// Does something under way want to find this state?
+// True if some open operation needs `state`.
 template <typename Model>
 bool Search<Model>::wanted(int32_t state) {
   bool found = false;
@@ -314,7 +313,7 @@ bool Search<Model>::wanted(int32_t state) {
   return found;
 }
 
-// What may take effect next, so that X can: best chances first.
+// Pushes a choice point with the operations that may take effect next so that X can return, the most promising first.
 template <typename Model>
 void Search<Model>::push_frame() {
   const uint32_t x_number = events_[event_].item;
@@ -326,14 +325,14 @@ void Search<Model>::push_frame() {
     const Item& item = items_[number];
     const int32_t next = model_.apply(state(), item);
     if (next == kRefused) return;
-    if (next == state() && how == How::kCrashed && item.nature != Nature::kBlind) return;  // for nothing
+    if (next == state() && how == How::kCrashed && item.nature != Nature::kBlind) return;  // it would change nothing
     const bool is_x = number == x_number, in_vain = !model_.needed(next, events_[event_].when);
     if (item.nature == Nature::kBlind && !is_x && !wanted(next)) return;
-    if (item.nature == Nature::kAppend && !is_x && in_vain) return;  // X then, and this one may come after it
+    if (item.nature == Nature::kAppend && !is_x && in_vain) return;  // let X go first; this append can still follow it
     const bool helps = is_x || ((x.nature == Nature::kSee || x.nature == Nature::kOther) && fits(next, x));
     (is_x && in_vain ? last_ : helps ? tries_ : how == How::kCrashed ? last_ : later_).push_back({how, number});
   };
-  // A spare X may have been before. Better not, if nobody wants the present state any more; nor if X would leave that.
+  // A spare X may have taken effect earlier. Try that first if the current state is still needed, and last otherwise.
   const bool idle = x.nature == Nature::kBlind && model_.apply(state(), x) == state();
   const bool may_be_before = (spare(x.place) & bit(x.place)) != 0 && !idle;
   const bool rather_before = model_.needed(state(), events_[event_].when);
@@ -353,7 +352,7 @@ void Search<Model>::push_frame() {
   furthest_ = std::max(furthest_, event_);
 }
 
-// Can the configuration `old`, of the same return, do all that the present one can?
+// True if `old`, a configuration at the same return, can do everything that the current one can.
 template <typename Model>
 bool Search<Model>::dominates(const uint64_t* old) const {
   if (old[0] != now_[0]) return false;
@@ -365,15 +364,15 @@ bool Search<Model>::dominates(const uint64_t* old) const {
   }
   for (size_t i = 0; i < used_words_; ++i) {
     const uint64_t left = (now_[1 + 2 * lanes_ + i] | guards_[i]) - old[1 + 2 * lanes_ + i];
-    if ((left & guards_[i]) != guards_[i]) return false;  // some counter of the old one is larger
+    if ((left & guards_[i]) != guards_[i]) return false;  // `old` has used more of some group
   }
   return true;
 }
 
-// Else it is now.
+// True if a configuration that dominates the current one was tried. Otherwise remembers the current one.
 template <typename Model>
 bool Search<Model>::was_tried() {
-  set_state(state());  // at this event
+  set_state(state());  // stores the current event in the configuration
   uint64_t hash = now_[0] * 0x9E3779B97F4A7C15u;
   for (size_t i = 0; i < lanes_; ++i) hash = ((hash ^ hash >> 32) + (now_[1 + i] & others_[i])) * 0x9E3779B97F4A7C15u;
   hash ^= hash >> 32;

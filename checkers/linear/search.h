@@ -1,20 +1,21 @@
-// Linearizability of any history by depth-first search over the moments at which operations return.
+// Checks linearizability of any history by a depth-first search over the moments at which operations return.
 //
-// Operations take effect as late as they can: nothing is decided before an operation X returns that has not taken
-// effect yet; then some of those under way take effect, one after another, X last. (Lowe, "Testing for
-// linearizability", Concurrency and Computation 2017, calls it just in time.) A configuration is the state, and what
-// has become of each operation under way. Four rules keep configurations few; each loses no linearization:
+// Operations take effect as late as possible ("just in time": Lowe, "Testing for linearizability", Concurrency and
+// Computation 2017). Nothing is decided until an operation X returns that has not taken effect yet. Then some of the
+// open operations take effect in some order, with X last. A configuration is the state plus the status of each open
+// operation. Four rules keep the configurations few, without losing any linearization:
 //
-//  1. What only sees is done as soon as it fits: that costs nothing.
-//  2. When a blind write takes effect, every other write and append under way could have taken effect just before it,
-//     unseen; and one that would change nothing in the present state could have taken effect in it. Such are marked
-//     spare: until they return they may be used or not. So a blind write need be tried only if it is X, or something
-//     under way wants what it leaves behind; and a spare one that returns only if somebody may still want that.
-//  3. Operations of unknown outcome are not told apart by anything but what they do: a counter of those used suffices.
-//  4. A configuration is dropped if one that was tried at the same return could do all that it can: same state, same
-//     operations left, except that it has seen more, spares more, or has used fewer of unknown outcome.
+//  1. An operation that only reads takes effect as soon as the state matches, because that rules nothing out.
+//  2. When a blind write takes effect, any other open write or append could have taken effect unseen just before it. So
+//     could one that would not change the current state. These are marked "spare": until they return, they may still be
+//     used or not. Hence a blind write is tried only if it is X, or if an open operation needs its value. A spare one
+//     that returns is tried only if some operation may still need its value.
+//  3. Operations of unknown outcome with the same effect are interchangeable, so it suffices to count those used.
+//  4. A configuration is dropped if one already tried at the same return dominates it: that one has the same state and
+//     the same operations left, except that it has done more reads, has more spares, or has used fewer operations of
+//     unknown outcome.
 //
-// It may still take time and memory exponential in the number of operations under way at once, hence the budget.
+// Time and memory can still be exponential in the number of concurrent operations, hence the budget.
 #pragma once
 
 #include <cstdint>
@@ -28,15 +29,16 @@ namespace checkers::linear {
 struct SearchAnswer {
   enum class Verdict { kOrder, kNoOrder, kUndecided } verdict = Verdict::kOrder;
   uint64_t configurations = 0;
-  // Unless there is an order: the operation whose return no order got past, or had not yet; and all under way then.
+  // Unless the verdict is kOrder: the operation whose return the search could not get past, and all operations open
+  // then.
   uint32_t stuck = 0;
   std::vector<uint32_t> under_way;
-  std::vector<int32_t> states;  // in which the orders up to there had left the keys, at most a few
+  std::vector<int32_t> states;  // a few of the states that the search reached at that return
 };
 
 inline constexpr uint64_t kNoLimit = ~uint64_t{0};
 
-// `most`: configurations to try.
+// `most` limits the number of configurations to try.
 SearchAnswer search(RegisterModel& model, Budget& budget, uint64_t most = kNoLimit);
 SearchAnswer search(GeneralModel& model, Budget& budget, uint64_t most = kNoLimit);
 

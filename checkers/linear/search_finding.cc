@@ -9,10 +9,10 @@ namespace checkers::linear {
 namespace {
 
 constexpr size_t kMostShown = 6;
-constexpr uint64_t kMostWork = 4'000'000;         // operations and configurations, of all attempts together
-constexpr uint64_t kMostConfigurations = 20'000;  // of one attempt
+constexpr uint64_t kMostWork = 4'000'000;  // operations plus configurations, over all shrinking attempts
+constexpr uint64_t kMostConfigurations = 20'000;  // per attempt
 
-// Those operations of a history that were called before one moment, as they were known then.
+// The operations that were called before the stuck operation returned, with the outcomes known at that moment.
 class Excerpt {
  public:
   Excerpt(const History& history, std::span<const uint32_t> positions, bool is_register, uint32_t stuck, Budget& budget)
@@ -35,7 +35,7 @@ class Excerpt {
     std::iota(kept_.begin(), kept_.end(), 0u);
   }
 
-  // Leaves out parts, the oldest and largest first, as long as the rest has no order either.
+  // Removes ranges of operations, the largest and oldest first, as long as the rest is still not linearizable.
   void shrink() {
     for (size_t length = kept_.size() / 2; length > 0; length /= 2) {
       for (size_t from = 0; from < kept_.size();) {
@@ -58,8 +58,9 @@ class Excerpt {
   size_t size() const { return origin_.size(); }
 
  private:
-  // A read may always be left out: it changes nothing. Another operation of a register may if nothing left needs its
-  // value: the history would have an order without it if it had one with it.
+  // The kept operations without the range [from, to), as far as that is sound. A read can always be removed. Another
+  // operation on a register can be removed only if no remaining operation needs its value; otherwise its removal could
+  // create a violation.
   std::vector<uint32_t> without(size_t from, size_t to) const {
     std::vector<bool> left(history_.operations.size(), false);
     for (size_t k = 0; k < kept_.size(); ++k) {
@@ -144,11 +145,10 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   if (enough <= kMostShown) {
     const Letters letters(history.operations, cast);
     if (enough == 1)
-      return {"no order", letters.cast(), "A found what nothing that began before it was over can have left there."};
+      return {"no order", letters.cast(), "A saw a value that no operation that began before A returned can have left there."};
     return {
         "no order", letters.cast(),
-        fmt::format("{} already have no order among themselves: whichever way they follow one another, as their times "
-                    "allow, one of them does not find what it says it found.",
+        fmt::format("{} already have no order among themselves: in every order that their times allow, one of them would have seen another value than it did.",
                     letters.list(cast))};
   }
   cast = answer.under_way;

@@ -1,4 +1,4 @@
-// Words for what a search found: operations without any order, and the few of them that already have none.
+// Explains a failed search: shrinks the operations to a small set that is still not linearizable, and describes it.
 #pragma once
 
 #include <span>
@@ -8,9 +8,8 @@
 
 namespace checkers::linear {
 
-// `positions` of `history`, in order of `called`, have no order; `answer` tells where they got stuck. `is_register`: by
-// RegisterModel. Leaves out what can be left out, as long as the rest has no order by itself: that takes some more
-// searches, within `budget` and a limit of their own.
+// `positions` of `history`, in order of `called`, are not linearizable; `answer` says where the search got stuck.
+// `is_register` selects RegisterModel. Shrinking takes more searches, within `budget` and a limit of its own.
 Finding explain_search(const History& history, std::span<const uint32_t> positions, bool is_register,
                        const SearchAnswer& answer, Budget& budget);
 

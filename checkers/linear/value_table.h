@@ -1,4 +1,5 @@
-// From values to small numbers: an array where values are dense, as counters make them, else a hash table.
+// Maps values to small numbers. It uses an array if the values are dense, as counted values are, and a hash table
+// otherwise.
 #pragma once
 
 #include <cstdint>

@@ -14,9 +14,9 @@ constexpr uint32_t kInitial = 0;  // the cluster of the initial value, which nob
 constexpr int64_t kAlways = std::numeric_limits<int64_t>::min();
 
 struct Cluster {
-  int64_t first_return = kOpen;  // f and s of the cluster; at the head of a block in the end those of the block
+  int64_t first_return = kOpen;  // f and s of the cluster; later, at the head of a block, those of the block
   int64_t last_call = kAlways;
-  uint32_t writer = kNone;  // position
+  uint32_t writer = kNone;  // the position of the write
 };
 
 class Register {
@@ -70,12 +70,12 @@ class Register {
   bool any_cas_ = false;
   std::optional<ValueTable> table_;  // value → cluster
   std::vector<Cluster> clusters_;
-  // With compare-and-set only:
-  std::vector<uint32_t> next_;                           // in the block
-  std::vector<bool> counts_;                             // it happened: acknowledged, or its value was seen
-  std::vector<bool> inside_;                             // of a block, and not its head
-  uint32_t orphan_ = kNone;                              // the first whose expected value nobody wrote
-  std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two that expected the same
+  // These are used only if there is a compare-and-set. The vectors are indexed by cluster.
+  std::vector<uint32_t> next_;  // the next cluster in the block
+  std::vector<bool> counts_;  // its write happened: it was acknowledged, or its value was seen
+  std::vector<bool> inside_;  // it is in a block, and is not the head
+  uint32_t orphan_ = kNone;  // the first cluster whose expected value nobody wrote
+  std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two clusters that replaced the same value
 };
 
 // False if the test does not apply.
@@ -83,7 +83,7 @@ bool Register::gather_writes() {
   Value least = initial_, greatest = initial_;
   size_t count = 1;
   for (size_t i = 0; i < positions_.size(); ++i) {
-    constexpr size_t kAhead = 16;  // the operations of one key among many lie far apart
+    constexpr size_t kAhead = 16;  // prefetch, because one key's operations lie far apart
     if (i + kAhead < positions_.size()) __builtin_prefetch(&at(positions_[i + kAhead]).value);
     const Operation& operation = at(positions_[i]);
     if (operation.kind == Kind::kAppend || operation.kind == Kind::kTransaction) return false;
@@ -137,12 +137,13 @@ std::optional<Finding> Register::tie_blocks() {
   }
   for (uint32_t i = 1; i < clusters_.size(); ++i) {
     if (is_cas(i) && counts_[i] && !inside_[i]) return circular(i);
-    if (is_cas(i)) inside_[i] = true;  // also if it does not count: then it is nowhere
+    if (is_cas(i)) inside_[i] = true;  // also if it did not happen, so that it never counts as a block
   }
   return {};
 }
 
-// `to` happened; so the value that it replaced was there, and whatever wrote it happened, too.
+// Ties cluster `to`, whose write happened, to the cluster whose value it replaced. That cluster's write then happened
+// too.
 void Register::tie(uint32_t to) {
   while (!counts_[to]) {
     counts_[to] = true;
@@ -161,10 +162,10 @@ void Register::tie(uint32_t to) {
   }
 }
 
-// An operation that found a value which was made, in any number of steps, out of one whose write began only after it
-// was over. Whatever else is wrong with the blocks then, its proof might blame that write.
+// Finds an operation that saw a value derived, in any number of steps, from a write that began after the operation
+// returned. This finding is preferred, because the proof of any other flaw in the blocks might wrongly name that write.
 std::optional<Finding> Register::find_future() const {
-  std::vector<uint32_t> finders;  // an append does not say what it found
+  std::vector<uint32_t> finders;  // operations that report the value they saw, which appends do not
   for (const uint32_t position : positions_) {
     const Operation& operation = at(position);
     const bool replaced = operation.kind == Kind::kCas && !operation.failed && operation.returned != kOpen;
@@ -172,7 +173,8 @@ std::optional<Finding> Register::find_future() const {
   }
   std::stable_sort(finders.begin(), finders.end(),
                    [&](uint32_t a, uint32_t b) { return at(a).returned < at(b).returned; });
-  std::vector<bool> in_time(clusters_.size(), false);  // for an earlier finder, and so for all later ones
+  // Written in time for an earlier finder, and so for all later ones.
+  std::vector<bool> in_time(clusters_.size(), false);
   in_time[kInitial] = true;
   for (const uint32_t finder : finders) {
     for (uint32_t i = cluster_of(finder); i != kNone && !in_time[i];) {
@@ -185,8 +187,8 @@ std::optional<Finding> Register::find_future() const {
   return {};
 }
 
-// Gives the head of a block its f and s. What comes later in the block must not be over before what comes earlier
-// began.
+// Computes f and s of the block at `head`. Checks that no later cluster in it returned before an earlier one was
+// called.
 std::optional<Finding> Register::walk(uint32_t head) {
   Cluster& block = clusters_[head];
   for (uint32_t i = next_[head]; i != kNone; i = next_[i]) {
@@ -198,8 +200,8 @@ std::optional<Finding> Register::walk(uint32_t head) {
   return {};
 }
 
-// Blocks with f < s, by f. They come nearly sorted, because their writes do: insertion takes as many steps as
-// operations overlap. Where that is more than a few, sort.
+// The blocks with f < s, sorted by f. They are nearly sorted already, so insertion sort is tried first; if it takes too
+// many steps, a full sort follows.
 std::vector<uint32_t> Register::sorted_zones() const {
   std::vector<uint32_t> zones;
   const auto earlier = [&](uint32_t a, uint32_t b) { return clusters_[a].first_return < clusters_[b].first_return; };
@@ -223,7 +225,7 @@ std::optional<Finding> Register::find_contradiction() const {
       return contradiction(zones[k - 1], zones[k]);
     }
   }
-  // Zones do not overlap now. A block with s <= f contradicts the last zone that begins before s, or none.
+  // No two zones overlap. A block with s <= f can only contradict the last zone that begins before its s.
   size_t k = 0;  // moves little from block to block
   for (uint32_t i = 1; i < clusters_.size() && !zones.empty(); ++i) {
     const Cluster& block = clusters_[i];
@@ -249,8 +251,8 @@ std::vector<bool> Register::marked(const std::vector<uint32_t>& clusters) const 
   return marks;
 }
 
-// What shows that the compare-and-set that wrote this value took effect, if its own acknowledgement does not: the first
-// read of the value or of one made out of it. Of an append even where it took effect only a read shows.
+// The operation that proves that the compare-and-set of this cluster took effect: the first one that saw its value, or
+// a value derived from it. kNone if its own acknowledgement proves that. For an append, only a read counts as proof.
 uint32_t Register::proof_of(uint32_t cluster) const {
   for (uint32_t i = cluster; i != kNone && is_cas(i); i = next_[i]) {
     if (at(clusters_[i].writer).returned != kOpen && made_by_ != kAppended)
@@ -269,7 +271,7 @@ void Register::add_proofs(const std::vector<uint32_t>& clusters, std::vector<uin
   }
 }
 
-// Words for the same.
+// Sentences that state the proof_of() each cluster.
 std::string Register::shown(const Letters& letters, const std::vector<uint32_t>& clusters) const {
   std::string words;
   for (const uint32_t cluster : clusters) {
@@ -289,7 +291,7 @@ Finding Register::never_there(uint32_t cluster) const {
   std::vector<uint32_t> cast = {writer, proof};
   const Letters letters(operations_, cast);
   return {finding.anomaly, letters.cast(),
-          fmt::format("{} replaced a value that nobody wrote, or nobody who did not fail.{}", letters.of(writer),
+          fmt::format("{} replaced a value that no write wrote, except perhaps one that failed.{}", letters.of(writer),
                       shown(letters, {cluster}))};
 }
 
@@ -327,7 +329,7 @@ Finding Register::circular(uint32_t cluster) const {
 }
 
 Finding Register::out_of_order(uint32_t head, uint32_t later) const {
-  // `first`: the operation called last on the earlier values of the block; `second`: the first to be over on the later.
+  // `first` is the last call among the block's earlier clusters; `second` is the first return in the cluster `later`.
   std::vector<uint32_t> clusters = members(head);
   clusters.erase(std::find(clusters.begin(), clusters.end(), later), clusters.end());
   const std::vector<bool> is_earlier = marked(clusters);
@@ -352,7 +354,7 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
                   made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
 }
 
-// Blocks x and y, of which x has a zone: something of each is over before something of the other began.
+// Explains why blocks x and y contradict each other: an operation of each returned before one of the other began.
 Finding Register::contradiction(uint32_t x, uint32_t y) const {
   struct Ends {
     uint32_t first_over = kNone, last_called = kNone;
@@ -374,7 +376,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   };
   if (y == kInitial) std::swap(x, y);
   const Ends of_x = ends(x), of_y = ends(y);
-  // Where a compare-and-set is named, that it took effect may be known from others only.
+  // For each compare-and-set in the proof, also name the operation that shows that it took effect.
   std::vector<uint32_t> to_show;
   for (const uint32_t position : {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called}) {
     if (position != kNone && at(position).kind == Kind::kCas) to_show.push_back(cluster_of(position));
@@ -399,8 +401,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   std::vector<uint32_t> cast = {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called};
   add_proofs(to_show, cast);
   const Letters letters(operations_, cast);
-  // Stale: a write lies wholly between the write of a value and a read of it. Else new and old were seen in turn while
-  // a write was under way.
+  // A read is stale if another write lies wholly between it and the write of its value. Otherwise the anomaly is that
+  // the new value was seen and then the old one, while a write was open.
   const auto stale = [&](uint32_t old, const Ends& of_old, uint32_t fresh) {
     const Operation &before = at(clusters_[old].writer), &after = at(clusters_[fresh].writer);
     return before.returned < after.called && after.returned < at(of_old.last_called).called;
@@ -413,8 +415,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   };
   return {
       is_stale ? "stale read" : "new value, then old", letters.cast(),
-      fmt::format("{}, {}; each value was written only once, and so holds in one piece. Yet {}, and {}: neither value "
-                  "can come wholly before the other.{}",
+      fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and {}: neither value can come wholly before the other.{}",
                   of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
                   letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }

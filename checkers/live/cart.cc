@@ -1,11 +1,11 @@
-// Carts and sets, live: every read shows only additions that were attempted and did not fail; and a strict one every
-// addition that was acknowledged before it began and that no removal may have hidden, and none whose removal was
-// acknowledged before.
+// The live checker for carts and sets. A read may show only additions that were attempted and did not fail. A strict
+// read must show every addition acknowledged before it began, unless a removal may have hidden it, and none whose
+// removal was acknowledged before it began.
 //
-// Additions are known by their tags, session:number, numbered from 1 without gaps. Of a key it remembers the additions
-// that may still be shown, and of each session the last number and those that failed; an addition whose removal was
-// acknowledged before every open read began is forgotten. While a removal that looks for itself is open, nobody knows
-// what it hides: it hides everything of its item until it says.
+// An addition's tag is session:number, with numbers from 1 without gaps. Per key, the checker remembers the additions
+// that may still be shown, and each session's last number and failed numbers. It forgets an addition once its removal
+// was acknowledged before every open read began. An open removal without a context is assumed to hide all additions of
+// its item.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@
 namespace checkers {
 namespace {
 
-// "s4:17" → (s4, 17); number 0: it has another form.
+// "s4:17" → (s4, 17). The number is 0 if the tag has another form.
 std::pair<std::string, int64_t> parse_tag(const std::string& tag) {
   const size_t colon = tag.rfind(':');
   int64_t number = 0;
@@ -50,10 +50,10 @@ class LiveCart : public LiveChecker {
     int64_t acknowledged = kNever;
     int w = 0;
     bool strict = false;
-    int64_t hidden_from = kNever;   // a removal began that may have hidden it
-    int64_t removed_by = kNever;    // a removal was acknowledged that named it …
-    int removed_w = 0;              // … with this W …
-    bool removed_strictly = false;  // … and strict
+    int64_t hidden_from = kNever;  // the start of the first removal that may have hidden it
+    int64_t removed_by = kNever;  // the return of the first acknowledged removal that named it
+    int removed_w = 0;  // that removal's W
+    bool removed_strictly = false;  // whether that removal was strict
   };
   struct Session {
     int64_t last = 0;
@@ -63,9 +63,11 @@ class LiveCart : public LiveChecker {
     std::map<std::string, Added> additions;  // by tag
     std::map<std::string, Session> sessions;
     std::map<int64_t, int64_t> open_reads;                       // process → when it began
-    std::map<int64_t, std::pair<std::string, int64_t>> looking;  // removals under way: process → (item, when)
-    std::map<std::string, int64_t> hidden_for_good;              // by item: since when, by outcomes unknown
-    std::map<std::string, int64_t> gone_until;  // sets: by member, the last return of an addition that may be gone
+    // Open removals without a context: process → (item, start).
+    std::map<int64_t, std::pair<std::string, int64_t>> looking;
+    std::map<std::string, int64_t> hidden_for_good;  // per item: the start of its first removal of unknown outcome
+    // Sets only, per member: the last return of an addition that may be gone.
+    std::map<std::string, int64_t> gone_until;
   };
 
   static void hide(Key& key, Added& added, int64_t from);
@@ -174,7 +176,8 @@ void LiveCart::end(const Operation& operation) {
   forget(key);
 }
 
-// A set's addition may also be gone with another of its member that was not over before it began, and that may be gone.
+// True if a removal that began by `until` may have hidden the addition. In a set, it may also be gone together with a
+// later or overlapping addition of the same member.
 bool LiveCart::may_be_hidden(const Key& key, const Added& added, int64_t until) const {
   if (added.hidden_from <= until) return true;
   const auto looks = [&](const std::string& item) {
@@ -184,14 +187,14 @@ bool LiveCart::may_be_hidden(const Key& key, const Added& added, int64_t until) 
   if (looks(added.item)) return true;
   const auto gone = key.gone_until.find(added.item);
   if (collection_ == Collection::kCart || gone == key.gone_until.end()) return false;
-  std::vector<const Added*> same;  // in order of invocation
+  std::vector<const Added*> same;  // the additions of this member, in order of invocation
   for (const auto& [tag, other] : key.additions) {
     if (other.item == added.item) same.push_back(&other);
   }
   std::sort(same.begin(), same.end(), [](const Added* a, const Added* b) { return a->invoked < b->invoked; });
   int64_t gone_until = gone->second;
   for (const Added* other : same) {
-    if (other->invoked > gone_until) return false;  // and so are all that began later
+    if (other->invoked > gone_until) return false;  // no later addition overlaps one that may be gone
     if (other == &added) return true;
     gone_until = std::max(gone_until, other->acknowledged);
   }
@@ -220,7 +223,8 @@ void LiveCart::judge(const Operation& read, Key& key) {
           return dishonest("item from nowhere", tag, "which nobody had begun to add");
         if (known->second.failed.count(number) > 0)
           return dishonest("failed addition", tag, "whose addition had failed");
-        if (removals_promised_ && strict_ && !lost_ && read.strict)  // forgotten: removed before this read began
+        // The addition was forgotten, so it was removed before this read began.
+        if (removals_promised_ && strict_ && !lost_ && read.strict)
           dishonest("stale read", tag, "whose removal was acknowledged before A began");
         return;
       }
@@ -255,7 +259,7 @@ void LiveCart::judge_missing(const Operation& read, const Key& key, const std::s
 }
 
 void LiveCart::forget(Key& key) {
-  int64_t first_read = kNever;  // to begin, of those under way
+  int64_t first_read = kNever;  // the start of the earliest open read
   for (const auto& [process, began] : key.open_reads) first_read = std::min(first_read, began);
   std::erase_if(key.additions, [&](const auto& addition) {
     const Added& added = addition.second;

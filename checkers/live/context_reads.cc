@@ -1,9 +1,9 @@
-// Registers with siblings under strict quorums, live: for every write acknowledged before a read began whose quorum the
-// read must meet, some sibling that it returned is that write or was built on it.
+// The live checker for registers with siblings under strict quorums. If a write was acknowledged before a read began
+// and their quorums overlap, some sibling that the read returns must be that write or descend from it.
 //
-// Of a write that every read to come must reflect, all ancestors are forgotten: what reflects it reflects them. So a
-// key remembers the writes that are open, those of unknown outcome, and those that nothing acknowledged was built on
-// yet. Where the ancestors of a value are not known yet, because a write is open, a read of it is not judged.
+// Once every future read must reflect a write, its ancestors are forgotten, because reflecting it implies reflecting
+// them. So a key remembers only open writes, writes of unknown outcome, and writes without an acknowledged descendant.
+// A read is not judged if the ancestors of one of its values are still unknown because a write is open.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,7 +35,8 @@ class LiveContextReads : public LiveChecker {
     Key& key = keys_[operation.key()];
     if (operation.f() == "write") {
       const auto found = key.writes.find(operation.argument().string());
-      if (found == key.writes.end()) return;  // something that every read must reflect was built on it
+      // Already forgotten, as the ancestor of a write that all reads must reflect.
+      if (found == key.writes.end()) return;
       if (operation.failed()) return fail(key, found);
       found->second.settle(operation);
     } else {
@@ -45,7 +46,7 @@ class LiveContextReads : public LiveChecker {
     forget(key);
   }
 
-  // From now on nothing is judged: what was acknowledged may rightly be gone.
+  // Stops judging, because acknowledged writes may now legally be gone.
   void disk_lost() override {
     lost_ = true;
     keys_.clear();
@@ -62,7 +63,7 @@ class LiveContextReads : public LiveChecker {
 
  private:
   struct Write {
-    Operation operation;  // without its events: they do not live on
+    Operation operation;  // a copy without pointers to its events, which are freed
     std::vector<std::string> parents;
     enum class Context { kUnknown, kKnown, kNone } context = Context::kUnknown;
 
@@ -83,11 +84,11 @@ class LiveContextReads : public LiveChecker {
     std::map<int64_t, int64_t> open_reads;  // by process: when it began
     std::deque<std::string> failed;         // the last values of failed writes
   };
-  // Writes that some values stand for.
+  // The writes that some values cover: their own writes, and all ancestors.
   struct Covered {
     std::set<std::string> values;
-    int64_t until = -1;    // and all that began before
-    bool unknown = false;  // and perhaps more
+    int64_t until = -1;  // all writes that began before this event are covered too
+    bool unknown = false;  // more writes may be covered, because some ancestors are unknown
   };
 
   static Covered covered_by(std::vector<std::string> open, const Key& key);
@@ -101,7 +102,8 @@ class LiveContextReads : public LiveChecker {
   std::unordered_map<std::string, Key> keys_;
 };
 
-// Nothing should be built on it. If something is, that is for others to judge: what else it stands for is not known.
+// Forgets a failed write, but remembers its value for a while. A read that descends from it has unknown ancestors, and
+// is left to other checkers.
 void LiveContextReads::fail(Key& key, Writes::iterator write) {
   constexpr size_t kFailed = 64;
   key.failed.push_back(write->first);
@@ -145,15 +147,14 @@ void LiveContextReads::judge(const Operation& read, const Key& key) {
     violated([&] {
       return make_witness(
           "stale read", {&read},
-          fmt::format("Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}, and A had "
-                      "to meet a node that has it; yet of what A returned nothing is that value or was built on it.",
+          fmt::format("Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}, and A's quorum had to include a node that has it; yet no value that A returned is that value or was built on it.",
                       describe_with_end(read), value, operation.invoked, operation.returned, read.invoked));
     });
   }
 }
 
 void LiveContextReads::forget(Key& key) {
-  int64_t first_open = kNever;  // all reads to come, and all under way, began at this event or later
+  int64_t first_open = kNever;  // the start of the earliest open read
   for (const auto& [process, began] : key.open_reads) first_open = std::min(first_open, began);
   std::vector<std::string> certain;
   for (const auto& [value, write] : key.writes) {
@@ -165,12 +166,12 @@ void LiveContextReads::forget(Key& key) {
     const auto write = key.writes.find(value);
     if (write == key.writes.end() || write->second.parents.empty()) continue;
     const Covered ancestors = covered_by(write->second.parents, key);
-    // One that is open may still turn out to be an ancestor that must be reached; one without a context covers others.
+    // Keep the ancestors if one of them is still open, or has no context and so covers other writes by time.
     if (ancestors.unknown || ancestors.until >= 0) continue;
     for (const std::string& ancestor : ancestors.values) {
       if (ancestor != value) key.writes.erase(ancestor);
     }
-    key.writes.at(value).parents.clear();  // all are gone
+    key.writes.at(value).parents.clear();  // all ancestors were just erased
   }
 }
 

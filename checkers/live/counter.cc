@@ -1,8 +1,8 @@
-// Counters, live: a read lies between what must count by then and what may. Four sums a key, and for each open read
-// what they were when it began.
+// The live checker for counters: a read must lie between the sum of the adds that must count and the sum of those that
+// may. It keeps a few sums per key, and a copy of them for each open read.
 //
-// Where increments are not identified each may count once for every attempt, of which nobody knows the number before it
-// has ended: reads that return while one is open are left to the end of the run.
+// An increment without an id may count once per attempt, and the number of attempts is known only when it ends. So a
+// read that returns while such an increment is open is left to the check at the end of the run.
 #include <fmt/format.h>
 
 #include <unordered_map>
@@ -63,9 +63,9 @@ class LiveCounter : public LiveChecker {
 
  private:
   struct Key {
-    CounterSums attempted;  // by adds that did not fail
+    CounterSums attempted;  // the sums of the adds that did not fail
     CounterSums failed;
-    std::map<int, CounterSums> acknowledged;  // by strict adds, by their W
+    std::map<int, CounterSums> acknowledged;  // the sums of the acknowledged strict adds, per W
     int64_t open_adds = 0;
   };
 
@@ -78,7 +78,7 @@ class LiveCounter : public LiveChecker {
   std::unordered_map<int64_t, CounterSums> open_;  // what a read must show, by process
 };
 
-// The one fault that explains a value above or below all that is possible, if there is only one.
+// Names the anomaly of a value above or below the possible range. The name is specific only if just one cause fits.
 std::string anomaly_of(bool above, const CounterSums& must, const CounterSums& attempted, const CounterSums& failed) {
   if (above) return must.down == 0 && failed.up == 0 ? "increment counted twice" : "sum too high";
   if (attempted.down == 0 && failed.down == 0) return "lost increment";
@@ -93,8 +93,7 @@ void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums
   if (allowed.contains(value)) return;
   violated([&] {
     return make_witness(anomaly_of(value > allowed.high, must, key.attempted, key.failed), {&read},
-                        fmt::format("Let A = {}. When A returned (event {}), what had to count by then and what may "
-                                    "have counted put the value between {} and {}, yet A returned {}.",
+                        fmt::format("Let A = {}. When A returned (event {}), the adds so far allowed only values between {} and {}, yet A returned {}.",
                                     describe_with_end(read), read.returned, allowed.low, allowed.high, value));
   });
 }

@@ -1,13 +1,12 @@
-// Registers in MODE lin, live: linearizable. All that is done with one value is a cluster: its write, and the reads
-// that showed it. A cluster comes before another one if some operation of it was over before one of the other began: if
-// its first return is before the other's last invocation. With values that are written once, a history has an order
-// unless two clusters come before each other (Gibbons and Korach 1997; linear/zones.h judges the finished history by
-// the same).
+// The live checker of linearizability, for registers in MODE lin. The write of a value and the reads that showed it
+// form a cluster. One cluster precedes another if its first return is before the other's last invocation. If no value
+// is written twice, a history is linearizable unless two clusters precede each other (Gibbons and Korach 1997;
+// linear/zones.h uses the same test).
 //
-// So of each cluster two moments are remembered. It is forgotten as soon as it comes before one whose first return, as
-// its own, is before every invocation that is still to end: no later operation can belong to it, and a read that shows
-// its value is as wrong as one that shows what nobody wrote. What stays are the clusters of open writes, of writes of
-// unknown outcome, and a few.
+// So only two moments of each cluster are kept. A cluster is forgotten once it precedes another one, and the first
+// returns of both are before every open operation began. No later read may show its value then, so such a read is a
+// violation like a read of an unwritten value. What remains are the clusters of open writes, of writes of unknown
+// outcome, and a few recent ones.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -45,7 +44,7 @@ class LiveLinearizable : public LiveChecker {
     if (operation.outcome != Outcome::kInfo) forget(key);
   }
 
-  // It may have been one too many: what follows is left to the end.
+  // Stops judging, because this loss may exceed what the promise allows. The check at the end of the run decides.
   void disk_lost() override {
     lost_ = true;
     keys_.clear();
@@ -64,12 +63,12 @@ class LiveLinearizable : public LiveChecker {
     bool before(const Cluster& other) const { return first_returned < other.last_invoked; }
   };
   struct Key {
-    // By value. What a key holds first is over before all.
+    // The clusters by value. The initial value's cluster precedes all others.
     std::map<std::string, Cluster> clusters = {{"", {-1, -1}}};
     std::map<int64_t, int64_t> open;  // by process: when its operation began
   };
 
-  // Nothing at all is the empty text; every other value has a name of its own.
+  // The key of a value in `clusters`: its JSON text, or the empty string for null.
   static std::string name_of(const Value& value) { return value.is_null() ? "" : to_json(value); }
   static std::string shown(const std::string& name) { return name.empty() ? "no value" : name; }
 
@@ -132,9 +131,9 @@ void LiveLinearizable::judge(const Operation& operation, Key& key, const std::st
 }
 
 void LiveLinearizable::forget(Key& key) {
-  int64_t since = kNever;  // nothing that is still to end began before
+  int64_t since = kNever;  // the start of the earliest open operation
   for (const auto& [process, began] : key.open) since = std::min(since, began);
-  // The last invocations of clusters that are before all that is still to come: the latest, and the next to it.
+  // Find the two latest `last_invoked` among the clusters that returned before `since`.
   const Cluster* latest = nullptr;
   int64_t last = -1, last_but_one = -1;
   for (const auto& [name, cluster] : key.clusters) {

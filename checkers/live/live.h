@@ -1,10 +1,10 @@
-// Judging a run while it goes on, so that a soak of hours needs no hours of analysis: events are fed one by one, in the
-// order of the history, and the first violation is known as soon as the event that completes it.
+// Live checkers judge a run while it goes on, so that a violation in a long run is found at once. They receive the
+// events one by one, in the order of the history.
 //
-// A live checker remembers what is still open and a few numbers a key, not the history. What it reports, the checker of
-// the same name finds in the finished history too; the reverse need not hold: what depends on how operations end that
-// are still open, on final reads or on dumps is left to the end. Once a disk is lost nothing is demanded any more that
-// a lost disk might excuse.
+// A live checker remembers the open operations and a few numbers per key, not the history. Whatever it reports, the
+// checker of the same name also finds in the finished history. The reverse does not hold: anything that depends on the
+// outcome of open operations, on final reads or on dumps is left to the end. After a disk is lost, live checkers demand
+// nothing that the loss might excuse.
 #pragma once
 
 #include <functional>
@@ -27,13 +27,13 @@ class LiveChecker {
 
   const std::string& name() const { return name_; }
   const std::optional<Witness>& violation() const { return violation_; }
-  int64_t judged() const { return judged_; }  // reads
+  int64_t judged() const { return judged_; }  // the number of reads judged
 
   // Called for every operation, in order. Operations and their events live until the operation has ended.
   virtual void begin(const Operation& operation) = 0;
-  virtual void end(const Operation& operation) = 0;  // kInfo: it may still take effect, at any time
+  virtual void end(const Operation& operation) = 0;  // an operation that ends as kInfo may still take effect later
   virtual void disk_lost() {}
-  // What it remembers: operations, values, sums. Its memory is proportional to that.
+  // The number of operations, values and sums that the checker holds. Its memory is proportional to this.
   virtual size_t remembered() const = 0;
 
  protected:
@@ -49,7 +49,7 @@ class LiveChecker {
   int64_t judged_ = 0;
 };
 
-// All live checkers that have something to judge under the settings of a run; none may have.
+// Runs all live checkers that apply to the settings of a run. There may be none.
 class LiveJudge {
  public:
   explicit LiveJudge(const TestInfo& test);
@@ -57,7 +57,7 @@ class LiveJudge {
   bool empty() const { return checkers_.empty(); }
   void add(const Event& event);
   void add(const NodeExit& exit);
-  // The first violation of any; then it stays.
+  // The first checker that found a violation, or null. Once set, it does not change.
   const LiveChecker* guilty() const { return guilty_; }
   std::vector<std::string> names() const;
   int64_t judged() const;
@@ -77,11 +77,12 @@ class LiveJudge {
   const LiveChecker* guilty_ = nullptr;
 };
 
-// One by one, for tests. Null if there is nothing to judge while the run goes on.
+// The individual live checkers, for tests. Each function returns null if its checker does not apply to the run.
 std::unique_ptr<LiveChecker> live_counter(const TestInfo& test);
 std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);           // carts and sets
 std::unique_ptr<LiveChecker> live_register(const TestInfo& test);       // registers with one value: regular reads
-std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test);       // registers: honest values
+// Registers: no unwritten, failed or superseded values.
+std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test);
 std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test);  // registers with siblings: strict reads
 std::unique_ptr<LiveChecker> live_sessions(const TestInfo& test);       // read your writes, monotonic reads
 std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test);   // registers in MODE lin

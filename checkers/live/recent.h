@@ -1,4 +1,4 @@
-// What live checkers of registers remember: of a key its last writes, and of all keys those that were used last.
+// Bounded memory for the live checkers of registers: the last writes of a key, and the most recently used keys.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 
 namespace checkers {
 
-// Write has a member `value`, a string, by which it is found.
+// The last writes of one key. The type Write must have a string member `value`.
 template <typename Write>
 class RecentWrites {
  public:
@@ -23,13 +23,14 @@ class RecentWrites {
     writes_.pop_front();
     forgot_ = true;
   }
-  // The last one of the value, or null.
+  // The last write of `value`, or null.
   Write* find(const std::string& value) {
     const auto found =
         std::find_if(writes_.rbegin(), writes_.rend(), [&](const Write& write) { return write.value == value; });
     return found == writes_.rend() ? nullptr : &*found;
   }
-  bool forgot() const { return forgot_; }  // some write, so that a value that is not there may be a written one
+  // True if a write was dropped, so a value that is not found may have been written.
+  bool forgot() const { return forgot_; }
   size_t size() const { return writes_.size(); }
   auto begin() const { return writes_.begin(); }
   auto end() const { return writes_.end(); }
@@ -42,8 +43,8 @@ class RecentWrites {
 template <typename Key>
 class RecentKeys {
  public:
-  // The key of this name, made if it is not there, and whether it was. When there are too many, forget(name) is called
-  // for each that goes: those that nobody used for longest.
+  // Returns the key with this name, and whether it was newly created. If there are too many keys, drops the least
+  // recently used ones and calls forget(name) for each.
   template <typename Forget>
   std::pair<Key&, bool> use(const std::string& name, Forget forget) {
     if (keys_.size() > 2 * kLeast) drop_oldest(forget);
@@ -62,7 +63,7 @@ class RecentKeys {
   }
 
  private:
-  static constexpr size_t kLeast = 1024;  // so many stay at least
+  static constexpr size_t kLeast = 1024;  // at least this many keys are kept
   struct Used {
     Key key;
     int64_t last = 0;

@@ -1,7 +1,7 @@
-// Registers with one value, live: regular reads. A write that lies wholly before another acknowledged one, which itself
-// was acknowledged before every read that is still to come or under way began, can be shown by no further read: it is
-// forgotten, and a read that shows it is as wrong as one that shows what nobody wrote. So a key remembers the writes
-// that are open, those of unknown outcome, and the few that a read may still show.
+// The live checker of regular reads, for registers with one value. A write is forgotten once a later write was
+// acknowledged before every open read began. No read may show its value then, so such a read is a violation like a read
+// of an unwritten value. Hence a key remembers only open writes, writes of unknown outcome, and the few that a read may
+// still show.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 namespace checkers {
 namespace {
 
-// The invocation to come last of the acknowledged writes; and which write that was.
+// Among the acknowledged writes of a key, the one that began last.
 struct Frontier {
   int64_t invoked = -1;
   int64_t returned = -1;
@@ -54,7 +54,7 @@ class LiveRegister : public LiveChecker {
     }
   }
 
-  // From now on nothing is judged: what was acknowledged may rightly be gone.
+  // Stops judging, because acknowledged writes may now legally be gone.
   void disk_lost() override {
     lost_ = true;
     for (auto& [name, key] : keys_) {
@@ -76,7 +76,7 @@ class LiveRegister : public LiveChecker {
   };
   struct Key {
     std::map<std::string, Write> writes;
-    std::map<int64_t, Frontier> open_reads;  // by process: the frontier when it began
+    std::map<int64_t, Frontier> open_reads;  // per process: the frontier when its read began
     Frontier frontier;
   };
 
@@ -84,7 +84,7 @@ class LiveRegister : public LiveChecker {
   void forget(Key& key);
 
   const int replicas_;
-  const int read_quorum_;  // reads that ask for less are not judged
+  const int read_quorum_;  // reads with a smaller R are not judged
   bool lost_ = false;
   std::unordered_map<std::string, Key> keys_;
 };
@@ -94,7 +94,7 @@ void LiveRegister::judge(const Operation& read, const Key& key) {
   count_judged();
   const Frontier& frontier = key.open_reads.at(read.invocation->process);
   const List shown = read.values_read();
-  int64_t until = -1;  // when the writes of what it showed were over
+  int64_t until = -1;  // the latest return among the writes of the shown values
   for (const Value& value : shown) {
     const auto found = key.writes.find(value.string());
     if (found == key.writes.end()) {
@@ -120,7 +120,7 @@ void LiveRegister::judge(const Operation& read, const Key& key) {
 
 void LiveRegister::forget(Key& key) {
   if (lost_) return;
-  int64_t certain = key.frontier.invoked;  // for every read to come, and every one under way
+  int64_t certain = key.frontier.invoked;  // the oldest frontier that any open or future read must reflect
   for (const auto& [process, frontier] : key.open_reads) certain = std::min(certain, frontier.invoked);
   std::erase_if(key.writes, [certain](const auto& write) { return write.second.returned < certain; });
 }

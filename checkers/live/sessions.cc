@@ -1,6 +1,6 @@
-// Sessions of registers with one value, live: read your writes and monotonic reads. Of a key it remembers the last
-// writes, and what each session that goes on knows of it; keys that nobody uses any more are forgotten. A read of a
-// forgotten write is left to the end of the run.
+// The live checker of read-your-writes and monotonic reads, for registers with one value. Per key it remembers the last
+// writes, and what each active session has seen. Unused keys are forgotten. A read of a forgotten write is left to the
+// check at the end of the run.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,7 +15,7 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kReplaced = 256;  // values that a session remembers of a key
+constexpr size_t kReplaced = 256;  // how many replaced values are remembered per session and key
 
 class LiveSessions : public LiveChecker {
  public:
@@ -39,7 +39,7 @@ class LiveSessions : public LiveChecker {
     } else if (operation.ok()) {
       judge(operation, key, key.sessions[process]);
     }
-    // Its number is not used again.
+    // After an unknown outcome the process number is never used again, so forget its session.
     if (operation.outcome == Outcome::kInfo) {
       keys_.each([process](Key& other) { other.sessions.erase(process); });
     }
@@ -61,10 +61,10 @@ class LiveSessions : public LiveChecker {
     int64_t happened = kNever;
   };
   struct Session {
-    int64_t own = -1;                  // when its last own write began
-    int64_t read = -1;                 // and the youngest write that it read
-    std::string last;                  // value that it read
-    std::deque<std::string> replaced;  // values that it read before another one
+    int64_t own = -1;  // when the session's last acknowledged write began
+    int64_t read = -1;  // when the youngest write that the session read began
+    std::string last;  // the last value that the session read
+    std::deque<std::string> replaced;  // values that the session read before it read another one
   };
   struct Key {
     RecentWrites<Write> writes;

@@ -1,6 +1,6 @@
-// Registers, live: no read shows what nobody wrote or what failed, nor a value beside another that was built on it. Of
-// a key it remembers the last writes, and of keys that were not used for long only that they were: what is read of
-// older ones is left to the end of the run.
+// The live checker for the values of registers: no read may show a value that nobody wrote, one whose write failed, or
+// one beside its own descendant. It remembers the last writes of each key, and only the hash of a key that has long
+// been unused. Reads of older writes are left to the check at the end of the run.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -50,11 +50,11 @@ class LiveSiblings : public LiveChecker {
     std::string value;
     Value parents;  // a list, as soon as they are known
     bool failed = false;
-    bool stored_once = false;  // known when it has ended
+    bool stored_once = false;  // the write had only one attempt; known once it has ended
   };
   struct Key {
     RecentWrites<Write> writes;
-    bool forgotten = false;  // it was used before, and not remembered
+    bool forgotten = false;  // the key was used earlier, and its writes were dropped
     bool forgot() const { return forgotten || writes.forgot(); }
   };
 
@@ -69,7 +69,7 @@ class LiveSiblings : public LiveChecker {
 
   const bool contexts_;
   RecentKeys<Key> keys_;
-  std::unordered_set<size_t> unused_;  // hashes of names
+  std::unordered_set<size_t> unused_;  // hashes of the names of dropped keys
 };
 
 void LiveSiblings::judge(const Operation& read, Key& key) {

@@ -1,6 +1,8 @@
-// Carts and sets: a strict read shows every addition acknowledged before it began and not removed by then, and none
-// that an acknowledged removal had named before it began. A strict removal that looks for itself is such a read, of its
-// item: if it names what it found, that is judged; if not (sets), then nothing may show that it must have found.
+// Quorum reads of carts and sets. A strict read must show every addition that was acknowledged before it began and not
+// removed by then, and none that an acknowledged removal had named before it began.
+//
+// A strict removal without a context counts as a read of its item. If its reply names what it found, that list is
+// judged. If not (sets), later reads must not show what it had to find.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -47,11 +49,11 @@ class CartReads {
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
-  std::vector<size_t> tags_;                     // by addition: the place of the one that stands for its tag
-  std::vector<const Operation*> last_shown_to_;  // by that place
+  std::vector<size_t> tags_;  // per addition: the position of the addition that represents its tag
+  std::vector<const Operation*> last_shown_to_;  // per such position: the last operation that showed the tag
   OverlappingWrites overlapping_;
   std::vector<const Addition*> by_return_;
-  std::vector<const Addition*> live_;  // acknowledged by now, and by now surely not hidden
+  std::vector<const Addition*> live_;  // additions acknowledged before the current read, and surely not hidden
 };
 
 void CartReads::judge() {
@@ -128,11 +130,11 @@ const Addition* CartReads::note_shown(const Operation& observer, std::string_vie
   return addition;
 }
 
-// A tag that should have been gone.
+// Reports a tag that `read` shows although its removal was acknowledged earlier.
 void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed& missed) {
   const Addition* addition = note_shown(read, tag);
   if (addition == nullptr || addition->removed_by == nullptr) return;
-  if (began_after(*addition->operation, read)) return;  // no matter of staleness: the cart checker tells
+  if (began_after(*addition->operation, read)) return;  // not a stale read; the checker `cart` reports it
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || trial_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
@@ -147,13 +149,13 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   });
 }
 
-// An item all of whose additions were over when a strict removal that must have found them began.
+// Reports an item that `read` shows although an earlier strict removal had to find and remove all its additions.
 void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
   if (!removals_promised_) return;
   for (const Operation* removal : cart_.silent_removals()) {
     if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
     if (!quorums_overlap(read, *removal, trial_.terms.replicas) || cart_.beside_another(*removal)) continue;
-    const Operation* last = nullptr;  // to be over, of those that began before the read was over
+    const Operation* last = nullptr;  // the last to return, among the additions that began before the read returned
     bool all_found = true;
     for (const Addition& addition : cart_.additions()) {
       const Operation& add = *addition.operation;

@@ -1,4 +1,4 @@
-// Counters: a strict read shows at least every increment acknowledged before it began.
+// Quorum reads of counters: a strict read must include every increment acknowledged before it began.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -28,7 +28,8 @@ class Acknowledged {
     const size_t count = count_before(when);
     return count == 0 ? 0 : sums_[count - 1];
   }
-  // The first of the first `count` adds with which they go beyond `sum`, up or down; `count` if there is none.
+  // Among the first `count` adds, the first whose running sum passes `sum` in the direction `up`. `count` if there is
+  // none.
   size_t first_beyond(int64_t sum, bool up, size_t count) const {
     for (size_t i = 0; i < count; ++i) {
       if (up ? sums_[i] > sum : sums_[i] < sum) return i;
@@ -87,7 +88,7 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
   return sum;
 }
 
-// At least the adds from the first one on that does not fit into `seen` were missed.
+// Records a stale read. It missed at least all adds from the first one whose running sum passes `seen`.
 void CounterReads::note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen) {
   const size_t count = adds.count_before(read.invoked);
   const size_t first = adds.first_beyond(seen, &adds == &ups_, count);
@@ -100,7 +101,7 @@ void CounterReads::judge(const Operation& read) {
   tally_.judged += overlapping_.before(read, trial_.terms.replicas);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
-  if (value < attempted.low || value > attempted.high) return;  // no matter of staleness: the counter checker tells
+  if (value < attempted.low || value > attempted.high) return;  // not a stale read; the checker `counter` reports it
   const bool misses_ups = value < ups_.sum_before(read.invoked) + attempted.low;
   const bool misses_downs = value > attempted.high + downs_.sum_before(read.invoked);
   if (!misses_ups && !misses_downs) return;

@@ -1,4 +1,4 @@
-// Strict reads against strict writes, pair by pair; all other stale reads are counted and described.
+// Judges strict reads against strict writes, pair by pair. All other stale reads are only counted and described.
 #include "checkers/quorum/quorum_reads.h"
 
 #include <fmt/format.h>
@@ -14,7 +14,7 @@ void Missed::add(const Operation& write, bool judged) {
 }
 
 void QuorumTally::note_answered(const Operation& read) {
-  // What a final read misses is lost rather than late: it would spoil the figures.
+  // Leave final reads out of the figures: what they miss is lost, not late.
   if (read.final()) return;
   ++reads;
   ++second_of(read).reads;
@@ -75,7 +75,7 @@ Result check_quorum_reads(const Trial& trial) {
   }
   const bool quorums_known = !elsewhere || trial.judging.quorums.has_value();
   if (!quorums_known)
-    result.promise = "nothing: no test record says N, R and W, and nobody else does (--quorums N,R,W)";
+    result.promise = "nothing is promised: N, R and W are not known (--quorums N,R,W)";
 
   result.evidence = {
       {"reads judged", tally.judged}, {"reads answered before the end", tally.reads}, {"stale reads", tally.stale}};

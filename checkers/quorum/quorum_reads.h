@@ -1,6 +1,5 @@
-// The parts of the quorum-reads checker, one for each type of data. They share a rule: an answered read is stale if it
-// misses what was acknowledged before it began. A stale read is a violation only against a write whose quorum it must
-// meet.
+// The checker `quorum-reads`, with one part per data type. A read is stale if it misses a write that was acknowledged
+// before the read began. A stale read is a violation only if its quorum had to overlap that write's.
 #pragma once
 
 #include <map>
@@ -13,49 +12,49 @@ namespace checkers {
 
 // What one read missed.
 struct Missed {
-  int64_t versions = 0;                  // acknowledged writes
-  const Operation* oldest = nullptr;     // of these, the first to be acknowledged
-  const Operation* must_show = nullptr;  // the first of those whose quorum the read must have met
+  int64_t versions = 0;  // the number of acknowledged writes that it missed
+  const Operation* oldest = nullptr;  // the first of them to be acknowledged
+  const Operation* must_show = nullptr;  // the first of them whose quorum had to overlap the read's
 
   void add(const Operation& write, bool judged);
 };
 
 struct QuorumTally {
-  int64_t reads = 0;                                   // answered before the end
-  int64_t judged = 0;                                  // reads that had to meet the quorum of an acknowledged write
-  int64_t stale = 0;                                   // judged or not
-  int64_t excused = 0;                                 // writes beyond the budget of lost disks that a read missed
-  int64_t looked_at = 0;                               // pairs of a register's read and a write that it missed
-  std::vector<int64_t> versions_behind, nanos_behind;  // of the stale reads
+  int64_t reads = 0;  // answered reads, not counting final reads
+  int64_t judged = 0;  // reads whose quorum had to overlap that of an earlier acknowledged write
+  int64_t stale = 0;  // all stale reads, whether or not they are violations
+  int64_t excused = 0;  // missed writes that lost disks excuse
+  int64_t looked_at = 0;  // pairs of a read and a write that were examined one by one
+  std::vector<int64_t> versions_behind, nanos_behind;  // one entry per stale read
   struct Share {
     int64_t reads = 0;
     int64_t stale = 0;
   };
-  std::vector<Share> seconds;  // by the second in which reads began, of the first day
+  std::vector<Share> seconds;  // reads by the second in which they began, for the first 24 hours
   Findings findings;
 
-  // `behind`: how long what it missed had been acknowledged when the read began.
+  // `behind` is the time from the acknowledgement of the oldest missed write to the start of the read.
   void note_answered(const Operation& read);
   void note_stale(const Operation& read, int64_t versions, Nanos behind);
   void note_stale(const Operation& read, const Missed& missed);
 
  private:
   Share& second_of(const Operation& read);
-  Share later_;  // than the first day; times of other programs may mean anything
+  Share later_;  // reads after the first 24 hours; imported histories may use any unit of time
 };
 
-// Does a read have any evidence to offer: was a write, whose quorum it must meet, acknowledged before it began? Writes
-// of one key.
+// The acknowledged strict writes of one key. before() says whether a read counts as evidence: whether a write whose
+// quorum it must overlap was acknowledged before it began.
 class OverlappingWrites {
  public:
-  void add(const Operation& write);  // an acknowledged one
+  void add(const Operation& write);  // `write` must be acknowledged
   bool before(const Operation& read, int replicas) const;
 
  private:
   std::map<int, int64_t> first_return_by_w_;
 };
 
-// `R+W = 2+2 exceeds N = 3`: why the read had to know of the write.
+// Why the read had to see the write, for example `both were strict and R+W = 2+2 exceeds N = 3`.
 std::string why_they_meet(const Operation& read, const Operation& write, const Terms& terms);
 
 void judge_register_reads(const Trial& trial, QuorumTally& tally);

@@ -1,6 +1,6 @@
-// Registers: for every acknowledged write that returned before a read began, some sibling that the read returned must
-// be that write or have it among its ancestors, through the contexts that clients recorded. (It would be too weak to
-// ask only that not every sibling is stale.)
+// Quorum reads of registers. For every write acknowledged before a read began, some sibling that the read returned must
+// be that write or descend from it, through the contexts that clients recorded. It would be too weak to ask only that
+// not every sibling is stale.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,8 +14,8 @@
 namespace checkers {
 namespace {
 
-// The writes that a value stands for: itself and its ancestors, by their positions in order of invocation. Nearly all
-// of a long history lies below `all_below_`, so that the bits above are few.
+// The set of writes that a value covers: its own write and all ancestors, as positions in order of invocation. Nearly
+// all of a long history lies below `all_below_`, so only a few bits are stored.
 class Ancestry {
  public:
   void insert(size_t position) {
@@ -35,17 +35,17 @@ class Ancestry {
     settle(writes);
   }
 
-  // A write without a context stands for every write that began before it was over.
+  // A write without a context covers every write that began before it returned, at `until`.
   void insert_plain(int64_t until) { plain_until_ = std::max(plain_until_, until); }
 
   bool contains(size_t position, const Operation& write) const {
     return position < all_below_ || write.invoked < plain_until_ || bit(position);
   }
 
-  // Every acknowledged write below is contained.
+  // The set contains every acknowledged write below this position.
   size_t all_below() const { return all_below_; }
 
-  // Moves `all_below_` up over everything contained, and over writes that nobody need contain.
+  // Advances `all_below_` past the writes that the set contains, and past those that were not acknowledged.
   void settle(const std::vector<Write>& writes) {
     while (all_below_ < writes.size()) {
       const Operation& write = *writes[all_below_].operation;
@@ -115,7 +115,7 @@ class RegisterReads {
   OverlappingWrites overlapping_;
 };
 
-// Counts the read; false if it shows only what nobody wrote, which says nothing about staleness.
+// Counts the read. Returns false if it shows only values that nobody wrote, because staleness is then undefined.
 bool RegisterReads::begin(const RegisterRead& read) {
   if (read.siblings.empty() && !read.unknown.empty()) return false;
   tally_.note_answered(*read.operation);
@@ -143,7 +143,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
     std::vector<const Operation*> operations = {&a, &b};
     std::string yet = "yet B returned no value at all";
     if (!read.siblings.empty()) {
-      yet = "yet of what B returned";
+      yet = "yet among the values that B returned";
       for (const size_t sibling : read.siblings) {
         const Write& write = history_.writes()[sibling];
         if (began_after(*write.operation, b)) {
@@ -174,8 +174,8 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
   });
 }
 
-// One sweep, parents first: a write's ancestry is those of its parents together. An ancestry is kept only until its
-// last use, so that few are alive at any time.
+// Judges reads by the writes' contexts, in one sweep with parents first. A write's ancestry is the union of its
+// parents'. Each ancestry is freed after its last use, so that few exist at a time.
 void RegisterReads::judge_by_context() {
   const std::vector<Write>& writes = history_.writes();
   std::vector<int64_t> uses(writes.size(), 0);
@@ -211,7 +211,8 @@ void RegisterReads::judge_by_context() {
     }
     Ancestry shown;
     for (const size_t sibling : read->siblings) {
-      if (known[sibling]) take(shown, sibling);  // else from the future: the siblings checker tells
+      // Otherwise the value is from the future, which the checker `siblings` reports.
+      if (known[sibling]) take(shown, sibling);
     }
     if (!begin(*read)) continue;
     shown.settle(writes);
@@ -224,9 +225,8 @@ void RegisterReads::judge_by_context() {
   }
 }
 
-// No write carried a context: a read is stale if some acknowledged write lies wholly between the write of what it
-// returned and its own beginning. O(n log n), unless disks were lost: then what a stale read missed is looked at write
-// by write.
+// Judges reads when no write has a context. A read is stale if an acknowledged write lies wholly between the write of
+// its value and the read. Takes O(n log n); with lost disks, each stale read also examines every write that it missed.
 void RegisterReads::judge_by_time() {
   const std::vector<Write>& writes = history_.writes();
   AcknowledgedWrites all;
@@ -243,7 +243,7 @@ void RegisterReads::judge_by_time() {
   for (const RegisterRead& read : history_.reads()) {
     over.advance(read.operation->invoked);
     if (!begin(read)) continue;
-    int64_t shown_until = -1;  // when the writes of what it returned were over
+    int64_t shown_until = -1;  // the latest return among the writes of the returned values
     for (const size_t sibling : read.siblings) shown_until = std::max(shown_until, writes[sibling].operation->returned);
     const Operation* oldest = all.first_over_after(shown_until);
     if (oldest == nullptr || oldest->returned >= read.operation->invoked) continue;

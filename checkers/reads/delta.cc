@@ -6,7 +6,7 @@
 namespace checkers {
 namespace {
 
-// The operations of one key, and when something happened to them.
+// The operations of one key, with the times of their invocations and completions.
 class DelayedReads {
  public:
   DelayedReads(const linear::Translation& translation, const Operations& sources,
@@ -31,9 +31,10 @@ class DelayedReads {
 
   Delta find(const Judging& judging) {
     Delta found;
-    // Beyond this all reads begin before anything else.
+    // With a delta of `most`, all reads begin before everything else, so a larger one cannot help.
     const Nanos most = reads_.empty() || moments_.empty() ? Nanos(0) : reads_.back().time - moments_.front().time;
-    Nanos none{-1}, some = std::max(most, Nanos(0));  // there is no order with `none`, and one with `some`
+    // The key is not linearizable with delta `none`, and is with `some`.
+    Nanos none{-1}, some = std::max(most, Nanos(0));
     std::optional<bool> ordered = has_order(some, judging);
     if (ordered && !*ordered) return found;
     while (ordered && some - none > Nanos(1)) {
@@ -54,7 +55,8 @@ class DelayedReads {
     bool returns = false;
   };
 
-  // Reads that begin at the time of something else begin before it.
+  // Whether the key is linearizable if reads begin `delta` earlier; nullopt if undecided. On ties, the read begins
+  // first.
   std::optional<bool> has_order(Nanos delta, const Judging& judging) {
     int64_t now = 0;
     const auto place = [&](const Moment& moment) {
@@ -73,7 +75,8 @@ class DelayedReads {
   }
 
   linear::History history_;
-  std::vector<Moment> moments_, reads_;  // in order; the beginnings of reads apart
+  // Both sorted; `reads_` has the invocations of reads, and `moments_` all other events.
+  std::vector<Moment> moments_, reads_;
 };
 
 }  // namespace
@@ -91,7 +94,7 @@ std::vector<Delta> least_deltas(const linear::Translation& translation, const st
   }
   std::vector<Delta> deltas(keys.size());
   Judging of_a_step = judging;
-  of_a_step.for_each = {};  // the threads are at the keys
+  of_a_step.for_each = {};  // the threads are already used for the keys
   of_a_step.time_budget /= kMostSteps;
   of_a_step.progress = {};
   const Headway headway(judging, "least delays", keys.size());

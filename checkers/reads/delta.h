@@ -1,10 +1,9 @@
-// How late a register is as a whole: delta-atomicity (Golab, Li, Shah, "Analyzing consistency properties for fun and
-// profit", PODC 2011). A history is delta-atomic if it is linearizable once every read is taken to have begun by delta
-// earlier: what it shows need only have been current so long ago.
+// Measures how stale a register is by delta-atomicity (Golab, Li, Shah, "Analyzing consistency properties for fun and
+// profit", PODC 2011). A history is delta-atomic if it becomes linearizable when every read is taken to begin delta
+// earlier.
 //
-// That is monotone, since a longer interval leaves more orders: the least delta of a key is found by bisection, each
-// step of which asks whether there is an order. Times are those of one clock; where they run backwards, they stand
-// still.
+// A larger delta allows more orders, so the least delta of a key is found by bisection, with one linearizability check
+// per step. All times must come from one clock; where they run backwards, the previous time is used.
 #pragma once
 
 #include <cstdint>
@@ -18,12 +17,12 @@ namespace checkers {
 struct Delta {
   int32_t key = 0;
   bool decided = true;  // false: a search ran out of its budget
-  // None: no delay of reads explains what they show. They show what nobody wrote, or not yet.
+  // The least delta. Empty if no delta helps, because a read shows a value that was not written, or not yet.
   std::optional<Nanos> least;
 };
 
-// Of the keys named, in ascending order. O(n) a step where values are unique, up to 64 steps a key; keys apart, through
-// `trial.judging.run`.
+// The least delta of each of `keys`, which must be sorted. A key takes up to 64 steps, each O(n) if values are unique.
+// Keys are judged in parallel through Judging::run.
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
                                 const Trial& trial);
 

@@ -17,7 +17,7 @@ using Shows = ReadFacts::Shows;
 
 bool is_read(const Operation& operation) { return operation.f() == "read" || operation.f() == "get"; }
 
-// What a write, a put or a compare-and-set wrote; nothing if the operation is none of these.
+// The value that a write, put or compare-and-set wrote; null for a delete; nullopt for any other operation.
 std::optional<Value> written(const Operation& operation) {
   const std::string& f = operation.f();
   if (writes_register(operation) || f == "put") return new_value(operation);
@@ -71,7 +71,7 @@ class Key {
   }
 
  private:
-  // Until when the latest write of what the read shows may have been under way.
+  // Sets `shown_until_` to the latest return among the writes of the values that the read shows.
   void find_shown(const Operation& read, ReadFacts& facts) {
     shown_until_ = std::numeric_limits<int64_t>::min();
     const Value& result = read.result();
@@ -117,7 +117,7 @@ class Key {
   std::vector<const Operation*> reads_;
   std::unordered_map<std::string, std::vector<const Operation*>> writers_;
   AcknowledgedWrites acknowledged_;
-  std::vector<int64_t> begun_;  // when writes began that did not fail
+  std::vector<int64_t> begun_;  // the invocations of the writes that did not fail
   int64_t shown_until_ = 0;
 };
 

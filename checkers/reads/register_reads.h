@@ -1,9 +1,9 @@
-// What each read of a register shows of the writes before it: whether it is regular or safe (Lamport, "On interprocess
-// communication", 1986; of several writers, the weakest regularity of Shao, Welch et al. 2011), and how stale it is.
+// Classifies each read of a register: whether it is regular or safe, and how stale it is. The terms are Lamport's ("On
+// interprocess communication", 1986); for several writers, this is the weakest regularity of Shao, Welch et al. 2011.
 //
-// One write comes before another only if it was over before that one began. A read is stale if some acknowledged write
-// lies wholly between a write of what it returned and the read itself. Where a value was written several times, the
-// read is given the benefit of the latest of these writes; where a read returned siblings, of the latest of them.
+// One write precedes another only if it returned before the other began. A read is stale if an acknowledged write lies
+// wholly between the write of its value and the read. If the value was written several times, or the read returned
+// siblings, the latest of these writes counts.
 #pragma once
 
 #include <string>
@@ -15,32 +15,32 @@ namespace checkers {
 
 struct ReadFacts {
   enum class Shows {
-    kRegular,  // the last write before it, or one that was under way then or while it ran
+    kRegular,  // the value of the last write before the read, or of a concurrent one
     kStale,
-    kUnwritten,  // what nobody wrote
-    kFailed,     // what only a write wrote that failed
-    kFuture,     // what was written only after it was over
+    kUnwritten,  // a value that nobody wrote
+    kFailed,  // a value that only a failed write wrote
+    kFuture,  // a value that was written only after the read returned
   } shows = Shows::kRegular;
   const Operation* read = nullptr;
-  bool alone = false;  // no write was under way while it was
-  // Stale: acknowledged writes wholly between what it shows and itself, at least so many versions is it behind; and of
-  // these the first to be over, since when it need not have been stale.
+  bool alone = false;  // no write was concurrent with the read
+  // For a stale read: the number of acknowledged writes wholly between its value's write and the read, and the first of
+  // them to return.
   int64_t versions_behind = 0;
   const Operation* missed = nullptr;
-  // A write of what it shows: the latest before the read, or the one that failed or came later. Null: the initial
-  // value, or no such write.
+  // The write of the shown value: the latest before the read, or else one that failed or came later. Null if the value
+  // is the initial one or was never written.
   const Operation* shown = nullptr;
 
   Nanos behind() const { return missed == nullptr ? Nanos(0) : read->start() - missed->end(); }
 };
 
 struct ObservedReads {
-  std::vector<ReadFacts> reads;  // answered ones that tell something, in the order of their invocation, key by key
-  bool written = false;          // somebody wrote, or tried to
-  std::string refused;           // not empty: why these operations are no reads and writes of registers
+  std::vector<ReadFacts> reads;  // the successful reads, key by key and in order of invocation
+  bool written = false;  // some write was attempted
+  std::string refused;  // why the operations are not reads and writes of registers, or empty
 };
 
-// All keys of a trial whose subject is register, cas-register or kv without appends. O(n log n).
+// Classifies the reads of all keys, for the subjects register, cas-register, and kv without appends. Takes O(n log n).
 ObservedReads look_at_reads(const Trial& trial);
 
 }  // namespace checkers

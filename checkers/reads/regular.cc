@@ -1,5 +1,5 @@
-// The checkers `regular` and `safe`: no read misses what was acknowledged before it began; of a safe register only
-// those reads are asked that no write ran beside.
+// The checkers `regular` and `safe`: no read misses a write that was acknowledged before it began. `safe` judges only
+// the reads that are concurrent with no write.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -66,7 +66,7 @@ Result check_reads(const Trial& trial, std::string name, std::string promise, bo
       judged == 0 ? "no read to judge" : fmt::format("{} judged, {} wrong", count(judged, "read"), findings.count());
   if (!reads.written) result.summary += "; nobody wrote anything that they could have missed";
   if (unwritten && !trial.judging.initial && trial.history.test.workload.empty())
-    result.summary += "; if what nobody had written was there at first, --initial says so";
+    result.summary += "; if keys held a value at first, pass it with --initial";
   findings.move_into(result);
   return result;
 }
@@ -74,12 +74,12 @@ Result check_reads(const Trial& trial, std::string name, std::string promise, bo
 }  // namespace
 
 Result check_regular(const Trial& trial) {
-  return check_reads(trial, "regular", "a read shows the last write over before it began, or one under way since",
+  return check_reads(trial, "regular", "a read shows the last write that completed before it began, or a concurrent write",
                      false);
 }
 
 Result check_safe(const Trial& trial) {
-  return check_reads(trial, "safe", "a read that no write ran beside shows the last write before it", true);
+  return check_reads(trial, "safe", "a read that is concurrent with no write shows the last write before it", true);
 }
 
 }  // namespace checkers

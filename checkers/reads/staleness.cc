@@ -1,5 +1,5 @@
-// The checker `staleness`: reports how many versions and how long reads are behind, beside what the closed form expects
-// of the quorums; and tells stale reads from mere inversions. Promises nothing.
+// The checker `staleness`, which promises nothing. It reports how many versions and how much time reads are behind,
+// compared with the prediction in pbs.h. It also distinguishes stale reads from new-then-old inversions.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace {
 
 using Shows = ReadFacts::Shows;
 
-// "k = 1: 66.7 % (expected 66.7 %)": how many reads are within the last k versions.
+// For several k, the share of reads that show one of the last k versions. Appends the same figures to `words`.
 Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, std::string& words) {
   List table;
   for (const int k : {1, 2, 3, 5, 10}) {
@@ -36,17 +36,17 @@ Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, s
   return Value(std::move(table));
 }
 
-// What keys without any order tell.
+// Figures about the keys that are not linearizable.
 struct Disorder {
   int64_t keys = 0;
   int64_t inversions =
-      0;  // none of their reads is stale: new values were seen, then old ones, while a write was under way
-  std::vector<int64_t> deltas;  // the least delays of reads that explain them, in nanoseconds
+      0;  // keys without a stale read, where a new value was seen and then an old one
+  std::vector<int64_t> deltas;  // the least delta of each key (delta.h), in nanoseconds
   int64_t unexplained = 0, undecided = 0;
   bool timed = false;
 };
 
-// Nothing where the operations have no order to be looked for.
+// Returns nullopt if the operations cannot be checked for linearizability.
 std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& reads) {
   const linear::Translation translation = linear::translate(trial, {});
   if (!translation.refused.empty()) return {};
@@ -74,7 +74,7 @@ std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& rea
   return disorder;
 }
 
-// "; in order if reads had begun by 50 ms earlier at most (3 keys; no delay explains 1 more)".
+// Adds the deltas to `details`, and returns the part of the summary about them.
 std::string tell_delta(Disorder& disorder, Value& details) {
   Value& delta = details.set("delta", Map{});
   delta.set("keys_without_order", disorder.keys);
@@ -84,7 +84,7 @@ std::string tell_delta(Disorder& disorder, Value& details) {
   if (disorder.keys == 0) return "";
   std::string words;
   if (!disorder.deltas.empty()) {
-    words = fmt::format("; {} in order if reads had begun {} earlier",
+    words = fmt::format("; {} would be linearizable if reads had begun {} earlier",
                         count(static_cast<int64_t>(disorder.deltas.size()), "key"),
                         duration(Nanos(delta["nanoseconds"]["max"].integer())));
   }
@@ -95,7 +95,7 @@ std::string tell_delta(Disorder& disorder, Value& details) {
 }  // namespace
 
 Result check_staleness(const Trial& trial) {
-  Result result = result_of("staleness", "how stale reads are is reported; nothing is promised of it");
+  Result result = result_of("staleness", "nothing is promised: the staleness of reads is reported");
   const ObservedReads reads = look_at_reads(trial);
   if (!reads.refused.empty()) {
     result.summary = "not looked at: " + reads.refused;
@@ -103,7 +103,7 @@ Result check_staleness(const Trial& trial) {
   }
   std::vector<int64_t> versions, nanos, nanos_of_stale;
   for (const ReadFacts& facts : reads.reads) {
-    // What a final read misses is lost rather than late; what nobody wrote is no version.
+    // Leave out final reads, because what they miss is lost, not late; and reads of values that nobody wrote.
     if (facts.read->final() || (facts.shows != Shows::kRegular && facts.shows != Shows::kStale)) continue;
     versions.push_back(facts.versions_behind);
     nanos.push_back(std::max<int64_t>(0, facts.behind().count()));

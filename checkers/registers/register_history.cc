@@ -7,7 +7,7 @@
 #include "checkers/formats/edn.h"
 
 namespace checkers {
-// Values of our own runs are texts; those from elsewhere may be anything.
+// The harness's own runs write strings; imported histories may have any value.
 std::string_view RegisterHistory::text_of(const Value& value) {
   if (value.is_string() && value.notation() == nullptr) return value.string();
   return texts_.emplace_back(canonical_text(value));
@@ -47,14 +47,14 @@ RegisterHistory::RegisterHistory(const KeyOperations& key, const std::optional<V
         read.unknown.push_back(text);
       }
     };
-    // A target with siblings returns a list, another one a value or nothing.
+    // A store with siblings returns a list. Other stores return one value, or null.
     const Value& result = operation->result();
     if (!result.is_list() && !result.is_null()) note(result);
     for (const Value& value : result.list()) note(value);
   }
 }
 
-// Depth first through the parents, with a stack of our own: chains are as long as the history.
+// A depth-first search with an explicit stack, because chains of parents can be as long as the history.
 std::vector<RegisterHistory::Step> RegisterHistory::parents_first() const {
   std::vector<Step> order;
   std::vector<int64_t> known_at(writes_.size(), -1);

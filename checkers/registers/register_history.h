@@ -1,5 +1,5 @@
-// One register as its clients saw it: writes by value, and which write was built on which. Shared by the siblings
-// checker and by quorum-reads. Values are unique in a run.
+// The history of one register: its writes by value, and which write was built on which. The checkers siblings and
+// quorum-reads share it. Each value is written only once in a run.
 #pragma once
 
 #include <deque>
@@ -18,8 +18,8 @@ struct Write {
   std::string_view value;
   // A write without a context (a plain SET) supersedes whatever its replica held.
   bool plain = true;
-  std::vector<size_t> parents;   // positions of the writes that its context covered; its read of them may have been
-                                 // late, so they can have begun after it
+  // Positions of the writes that its context covered; they may have begun after this write, whose read can be late.
+  std::vector<size_t> parents;
   std::vector<size_t> children;  // writes that may have taken effect and were built on it
 };
 
@@ -31,23 +31,23 @@ struct RegisterRead {
 
 class RegisterHistory {
  public:
-  // A read of `initial`, where nobody wrote that, is a read of nothing.
+  // A read of `initial` counts as a read of no value, unless somebody wrote that value.
   explicit RegisterHistory(const KeyOperations& key, const std::optional<Value>& initial = {});
-  RegisterHistory(const RegisterHistory&) = delete;  // writes point into it
+  RegisterHistory(const RegisterHistory&) = delete;  // writes point into this object
   RegisterHistory& operator=(const RegisterHistory&) = delete;
 
   const std::vector<Write>& writes() const { return writes_; }       // in order of invocation, failed ones too
   const std::vector<RegisterRead>& reads() const { return reads_; }  // answered ones, in order of invocation
   bool any_context() const { return any_context_; }
 
-  // All writes, each after its parents, in order of the event index from which on it can have happened: its own
-  // invocation or that of its youngest ancestor.
+  // parents_first() returns all writes, each after its parents, sorted by `known_at`: the latest invocation among the
+  // write and its ancestors.
   struct Step {
     size_t position = 0;
     int64_t known_at = 0;
   };
   std::vector<Step> parents_first() const;
-  // Until when plain writes may have superseded what they found: the largest return of one; -1 without any.
+  // The latest return of a write without a context, or -1. Any write that began earlier may have been superseded.
   int64_t plain_until() const { return plain_until_; }
 
  private:
@@ -55,7 +55,7 @@ class RegisterHistory {
 
   std::vector<Write> writes_;
   std::vector<RegisterRead> reads_;
-  std::deque<std::string> texts_;  // of values that are none
+  std::deque<std::string> texts_;  // the canonical texts of values that are not strings
   std::unordered_map<std::string_view, size_t> by_value_;
   bool any_context_ = false;
   int64_t plain_until_ = -1;

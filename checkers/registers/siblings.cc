@@ -1,5 +1,5 @@
-// Registers with siblings: at the end, what was written and acknowledged is there, unless a later write was built on
-// it; what was superseded stays gone; and no read ever shows what nobody wrote.
+// The checker `siblings`. At the end, every acknowledged write must be present unless a later write was built on it,
+// and superseded writes must be gone. No read may ever show a value that nobody wrote.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -34,7 +34,7 @@ class SiblingsChecker {
   Result result_;
   Findings findings_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, lost_ = 0, most_siblings_ = 0;
-  std::vector<const RegisterRead*> finals_;  // of the register at hand
+  std::vector<const RegisterRead*> finals_;  // the final reads of the current register
 };
 
 // A write that was tried at several nodes may be stored as several versions of the same value; one of them can surface
@@ -189,7 +189,7 @@ void SiblingsChecker::summarize() {
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
   } else if (!trial_.terms.contexts) {
-    // Where linearizable has the promise, this checker has no row.
+    // In MODE lin this checker has no row in the promise table, because `linearizable` covers it.
     result_.verdict = trial_.history.test.mode == "lin" || trial_.history.test.workload.empty() ? Verdict::kReported
                                                                                                 : Verdict::kValid;
     result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));

@@ -1,5 +1,5 @@
-// Do all replicas hold the same once faults are over? Judged on dumps taken before anything reads, because reads
-// repair: looking through whichever node answers would miss a replica that stays behind for ever.
+// The checker `convergence`: all replicas must be equal once the faults are over. It judges dumps taken before any
+// final read. Reads would repair replicas, and would not show a replica that stays behind for ever.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,8 +25,8 @@ constexpr std::string_view kBeforeReads = "before-reads", kAfterReads = "after-r
 struct Stage {
   std::vector<const Dump*> dumps;
   std::vector<std::string> missing;  // "n3: connection refused"
-  Nanos time{0};                     // of the first of them …
-  Nanos last{0};                     // … and of the last
+  Nanos time{0};  // the time of the first dump
+  Nanos last{0};  // the time of the last dump
 };
 
 Stage stage_of(const History& history, std::string_view name) {
@@ -44,7 +44,7 @@ Stage stage_of(const History& history, std::string_view name) {
   return stage;
 }
 
-// What the clients did, as far as convergence asks.
+// How clients used one key.
 struct KeyUse {
   const Operation* acknowledged = nullptr;  // the last acknowledged write
   bool read_before_dump = false;
@@ -76,11 +76,11 @@ class Convergence {
   std::unordered_map<std::string_view, KeyUse> uses_;
   Result result_;
   Findings differing_;
-  Findings broken_;  // what no late replica explains: phantoms, changes across the power cycle
+  Findings broken_;  // violations that a slow replica cannot explain: phantoms, changes by the power cycle
   int64_t compared_ = 0;
 };
 
-// When the last fault had ended; where the run did not say, when clients stopped.
+// When the last fault ended. If the history does not say, when the last client operation before the dumps ended.
 Nanos Convergence::healed(const Stage& stage) const {
   if (const auto heal = history_.phase_time("heal")) return *heal;
   Nanos last{0};
@@ -156,17 +156,13 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The last fault was over at {}, and the replicas were looked at from {} on, before anything read them. By then "
-        "{} nodes "
-        "should have held the same of \"{}\", yet at most {} did: {}.",
+        "The last fault ended at {}, and the replicas were dumped from {} on, before anything read them. By then {} nodes should have held equal copies of \"{}\", yet at most {} did: {}.",
         seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders, who_holds_what(key, stage.dumps));
   } else {
     witness.anomaly = "update held aside";
     witness.replicas = {found.aside.dump->node};
     explanation += fmt::format(
-        "The last fault was over at {}, and the replicas were looked at from {} on. Then {} nodes held the same of "
-        "\"{}\", yet {} {} holds {}, "
-        "which they lack and which no client removed or superseded: {}.",
+        "The last fault ended at {}, and the replicas were dumped from {} on. Then {} nodes held equal copies of \"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
         seconds(healed(stage)), seconds(stage.time), found.holders, key.key,
         found.aside.record->home.empty() ? "a further copy on" : "a hint on", found.aside.dump->node,
         describe_version(*found.update), who_holds_what(key, stage.dumps));
@@ -178,7 +174,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
 void Convergence::compare(const Stage& stage) {
   const int nodes = static_cast<int>(members_at_end(history_).size());
   const int needed = std::min(history_.test.replicas, nodes);
-  // A node that could not be looked at may hold one of the equal copies.
+  // A node that could not be dumped may hold one of the equal copies.
   const int visible = std::max(1, needed - static_cast<int>(stage.missing.size()));
   int64_t unacknowledged = 0;
   const std::vector<KeyCopies> keys = by_key(stage.dumps);
@@ -205,8 +201,8 @@ void Convergence::compare(const Stage& stage) {
   result_.details.set("unacknowledged keys, not judged", unacknowledged);
 }
 
-// Versions that nobody wrote. Clients name every register value and cart tag, so a damaged copy shows even where
-// replicas may stay behind.
+// Finds versions that nobody wrote. The history has every register value and cart tag, so this detects a damaged copy
+// even in runs where replicas may stay behind.
 void Convergence::find_phantoms(const Stage& stage) {
   std::unordered_map<std::string_view, std::unordered_set<std::string>> attempted;
   for (const Operation& operation : trial_.operations.all()) {
@@ -228,7 +224,7 @@ void Convergence::find_phantoms(const Stage& stage) {
     } else if (update["value"].is_string()) {
       name = update["value"].string();
     } else {
-      return;  // a counter's totals are the counter checker's business
+      return;  // the checker `counter` judges a counter's totals
     }
     if (of_key->second.count(name) > 0) return;
     broken_.add([&] {
@@ -277,8 +273,8 @@ void Convergence::compare_power_cycle() {
     if (!headway.advance()) break;
     const KeyAgreement was = agreement(before, needed, gone_);
     if (was.state != KeyState::kEqual || was.agreed == nullptr || !is_live(*was.agreed))
-      continue;  // nothing to keep, or judged above
-    // A hint that is still kept may be handed over meanwhile, with what a later write has superseded.
+      continue;  // nothing to keep, or already reported by compare()
+    // Skip keys with a pending hint that differs: it may be delivered between the two dumps, and change the replicas.
     const auto under_way = [&](const Copy& hint) { return !same_versions(*hint.record, *was.agreed); };
     if (std::any_of(before.hints.begin(), before.hints.end(), under_way)) continue;
     const auto found = after.find(before.key);
@@ -311,7 +307,7 @@ void Convergence::compare_power_cycle() {
   result_.evidence.push_back({"keys that survived the power cycle", survived});
 }
 
-// From heal to convergence, as the polls saw it: the first moment since which nothing differed any more.
+// Reports the time from the heal to convergence: to the first poll from which on no key differed.
 void Convergence::describe_time(const Stage& stage) {
   const Nanos heal = healed(stage);
   const Poll* first = nullptr;
@@ -335,9 +331,9 @@ void Convergence::describe_time(const Stage& stage) {
   }
 }
 
-// Without an answer a write may take effect between two reads, however late they are. Nodes that only converge have had
-// the time to agree on it; a store that promises what its reads show, linearizable or by quorums, promises no such
-// thing, and whether it may is for those checkers to say.
+// True if one of the reads `a` and `b` shows a write of unknown outcome, which may have taken effect between them. An
+// eventually consistent store has had the time to agree on such a write. A linearizable or quorum store does not
+// promise that, so its reads are left to those checkers.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
     const List value{new_value(*write)};
@@ -346,7 +342,7 @@ bool may_come_between(const KeyOperations& key, const Operation& a, const Operat
   });
 }
 
-// Of the writes that were answered before the read began; null: there is none.
+// The last write acknowledged before `read` began, or null.
 const Operation* last_acknowledged(const KeyOperations& key, const Operation& read) {
   const Operation* last = nullptr;
   for (const Operation* write : key.operations) {
@@ -356,7 +352,7 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
   return last;
 }
 
-// Without dumps only the final reads tell anything, and each may hide a replica that did not answer.
+// Without dumps, compares the final reads through different nodes. This cannot see a replica that answers no read.
 void Convergence::check_black_box() {
   const bool reads_are_judged = trial_.terms.linearizable.status == Promise::Status::kPromised ||
                                 trial_.terms.quorum_reads.status == Promise::Status::kPromised;
@@ -400,17 +396,17 @@ void Convergence::check_black_box() {
     asked_of_several += first != nullptr && asked.size() > 1;
   }
   result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
-  // A leader or a shard answers alone. Its keys count, because the other nodes could have answered something else.
+  // Keys that only a leader or one shard answers count as evidence too, because the other nodes could have disagreed.
   const bool promised =
       trial_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
   result_.verdict = promised && asked_of_several > 0 ? Verdict::kValid : Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(trial_, *heal, Nanos::max())));
   result_.summary = asked_of_several == 0
-                        ? "replicas were not seen: the target cannot dump them; nor were there final reads to compare"
+                        ? "nothing to compare: the target cannot be dumped, and no key was read through several nodes"
                     : compared == 0
                         ? fmt::format("each of {} is answered by one node alone", count(asked_of_several, "key"))
-                        : fmt::format("{} of final reads compared; replicas were not seen: the target cannot dump them",
+                        : fmt::format("{} of final reads through different nodes compared",
                                       count(compared, "pair"));
   broken_.move_into(result_);
   if (broken_.count() > 0)
@@ -437,8 +433,8 @@ Result Convergence::check() {
   return std::move(result_);
 }
 
-// What the comparison means: a difference is a violation only if replicas had the time that they were promised to need,
-// and the harness was awake to see it.
+// Sets the verdict. A difference is a violation only if the replicas had the promised time to converge, and the harness
+// was not starved.
 void Convergence::judge(const Stage& stage) {
   const Nanos waited = stage.last - healed(stage);
   const std::string differ = fmt::format("replicas of {} differ", count(differing_.count(), "key"));
@@ -457,7 +453,7 @@ void Convergence::judge(const Stage& stage) {
     }
   } else if (trial_.terms.convergence.status == Promise::Status::kExpected) {
     result_.verdict = Verdict::kReported;
-    result_.summary += fmt::format("; {}, as may be: anti-entropy is off", differ);
+    result_.summary += fmt::format("; {}, as expected: anti-entropy is off", differ);
   } else if (trial_.starved()) {
     result_.verdict = Verdict::kUnknown;
     result_.summary +=
@@ -468,7 +464,7 @@ void Convergence::judge(const Stage& stage) {
         fmt::format("; {}, but copies may be on {}, whose join was not seen to end", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.verdict = Verdict::kUnknown;
-    result_.summary += fmt::format("; {}, but that was {} after the heal, and they have {}", differ, duration(waited),
+    result_.summary += fmt::format("; {}, but only {} after the heal, and they are allowed {}", differ, duration(waited),
                                    duration(history_.test.convergence_limit));
   } else {
     differing_.move_into(result_);

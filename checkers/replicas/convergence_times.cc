@@ -10,7 +10,8 @@ namespace checkers {
 namespace {
 
 void by_polls(const History& history, Nanos heal, Nanos until, ConvergenceTimes& times) {
-  std::map<std::string_view, const Poll*> converged;  // null: differed in the last poll
+  // Per key, the poll since which it is equal; null if it differed in the last poll.
+  std::map<std::string_view, const Poll*> converged;
   for (const Poll& poll : history.polls) {
     if (poll.time < heal || poll.time > until) continue;
     times.seen_by = "polls";
@@ -28,7 +29,7 @@ void by_polls(const History& history, Nanos heal, Nanos until, ConvergenceTimes&
   }
 }
 
-// What a read showed, whatever the order of siblings.
+// The result of a read as a text that does not depend on the order of siblings.
 std::string shown(const Operation& read) {
   std::vector<std::string> parts;
   for (const Value& value : read.result().list()) parts.push_back(to_json(value));

@@ -1,5 +1,5 @@
-// How long after the heal each key took to be the same everywhere, and stay so: as polls of the replicas saw it, or, in
-// a history without polls, as reads did.
+// Measures how long after the heal each key took to converge for good. It uses the polls of the replicas or, in a
+// history without polls, the reads.
 #pragma once
 
 #include "checkers/trial.h"
@@ -7,18 +7,20 @@
 namespace checkers {
 
 struct ConvergenceTimes {
-  std::string seen_by;         // "polls" or "reads"; empty: nobody looked
-  std::vector<int64_t> nanos;  // of every key that was seen to differ after the heal, and then no more
+  std::string seen_by;  // "polls" or "reads"; empty if there were neither
+  std::vector<int64_t> nanos;  // one time per key that differed after the heal and then converged
   int64_t never = 0;           // keys that still differed when last looked at
 };
 
-// Polls and reads from `heal` to `until`. A key that differs in one poll and not in the next had converged by the
-// next, unless a later one names it again. (A poll names at most 1,000 keys: beyond, the table is of those named.) By
-// reads: the last read of a key is what it converged to, and the last that showed something else was too early; keys
-// that somebody still wrote to are left out.
+// Uses the polls and reads from `heal` to `until`.
+// - With polls, a key converged at the first poll after the last one that lists it. A poll lists at most 1,000 keys;
+//   others are not measured.
+// - With reads, a key converged at the last read that differs from its final value. Keys written after the heal are
+//   left out.
 ConvergenceTimes convergence_times(const Trial& trial, Nanos heal, Nanos until);
 
-// {"seen by", "keys", "never", "p50", "p95", "p99", "max"} in nanoseconds; null if nobody looked.
+// Returns {"seen by", "keys", "never", "p50", "p95", "p99", "max"}, with times in nanoseconds. Null if `seen_by` is
+// empty.
 Value to_value(ConvergenceTimes times);
 
 }  // namespace checkers

@@ -1,5 +1,5 @@
-// What replies say of themselves: who has acknowledged a write. A coordinator that counts one holder twice, or a node
-// that is no home where only homes count, breaks the promise of W long before a disk is lost that shows it.
+// The checker `holders`. The reply to a write names the nodes that hold it. They must be W different nodes, and with
+// strict quorums only home nodes. This catches a miscounting coordinator without waiting for a lost disk to expose it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,15 +13,15 @@
 namespace checkers {
 namespace {
 
-// An acknowledged write whose reply names its holders. A removal that found nothing had nothing to store, and names
+// True for an acknowledged write whose reply names its holders. A removal that found nothing stores nothing, and names
 // none.
 bool names_holders(const Operation& operation) {
   return operation.ok() && operation.f() != "read" && !operation.field("acks").list().empty();
 }
 
-// Those that count towards W. Empty: the history does not tell them from stand-ins (it is an old one).
+// The holders that count towards W. Empty for old histories, which do not distinguish home nodes from stand-ins.
 std::set<std::string> holders_of(const Operation& write) {
-  const Value& homes = write.field("homes");  // where stand-ins are among the others
+  const Value& homes = write.field("homes");  // present only if `acks` includes stand-ins
   if (write.strict && write.field("hints").integer() > 0 && !homes.is_list()) return {};
   std::set<std::string> holders;
   for (const Value& node : (write.strict && homes.is_list() ? homes : write.field("acks")).list()) {
@@ -30,7 +30,7 @@ std::set<std::string> holders_of(const Operation& write) {
   return holders;
 }
 
-// Where members come and go, so do homes.
+// True if nodes join or leave during the run, which changes the home nodes of keys.
 bool members_change(const Trial& trial) {
   const auto& faults = trial.operations.faults();
   return std::any_of(faults.begin(), faults.end(), [](const Event* event) {
@@ -72,7 +72,7 @@ Result check_holders(const Trial& trial) {
       }
       if (!write->strict) continue;
       ++strict;
-      // A cart that is spread over several keys of the store has the homes of each.
+      // A segregated cart is spread over several keys, each with its own home nodes.
       if (!homes_stay || trial.history.test.segregated_carts) continue;
       const size_t before = homes.size();
       homes.insert(holders.begin(), holders.end());
@@ -97,7 +97,7 @@ Result check_holders(const Trial& trial) {
   result.summary = findings.count() > 0 ? fmt::format("{} in {}", count(findings.count(), "violation"),
                                                       count(judged, "acknowledged write"))
                    : judged > 0         ? fmt::format("{} had W holders each", count(judged, "acknowledged write"))
-                                        : "no reply named who has the write";
+                                        : "no reply named the nodes that hold a write";
   findings.move_into(result);
   return result;
 }

@@ -13,7 +13,7 @@
 namespace checkers {
 namespace {
 
-// The operations that one version stands for: a plain union or last-write-wins cart carries many in one version.
+// Calls visit(update) for each update in a version. A union or last-write-wins cart holds many in one version.
 template <typename Visit>
 void for_each_update(const Value& version, Visit visit) {
   const Value& entries = version["entries"];
@@ -38,7 +38,8 @@ bool includes(const Value& held, const Value& update) {
   return held["id"] == update["id"];
 }
 
-// The first live update of `record` that `agreed` lacks and that is not rightly gone; null if there is none.
+// The first live update of `record` that `agreed` lacks and that no client removed or superseded; null if there is
+// none.
 const Value* missing_update(std::string_view key, const Record& record, const Record* agreed, RightlyGone& gone) {
   const Value* missing = nullptr;
   for (const Value& version : record.versions) {
@@ -75,7 +76,7 @@ bool RightlyGone::operator()(std::string_view key, const Value& update) {
 
 void RightlyGone::build() {
   built_ = true;
-  std::set<std::pair<std::string_view, std::string_view>> members;  // that a set was asked to add
+  std::set<std::pair<std::string_view, std::string_view>> members;  // (key, member) of the additions seen so far
   for (const Event& event : history_.events) {
     if (event.process == kNemesisProcess) continue;
     if (event.f == "write" && event.type == EventType::kInvoke) {
@@ -138,7 +139,7 @@ int holders_of(const KeyCopies& key, const Record& record) {
   return equal;
 }
 
-// Where those who hold `agreed` are taken for the homes: has another copy, or a hint, what they lack?
+// Assumes that the holders of `agreed` are the home nodes, and looks for a copy or hint with an update that they lack.
 KeyAgreement agreement_on(const KeyCopies& key, const Record* agreed, int holders, RightlyGone& gone) {
   KeyAgreement result;
   result.agreed = agreed;
@@ -181,7 +182,8 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
   }
   result = agreement_on(key, result.agreed, result.holders, gone);
   if (result.state != KeyState::kHeldAside) return result;
-  // Nobody tells who the homes are, and former ones may be as many.
+  // The checker does not know the home nodes, and former homes may form an equally large group. So try the other
+  // groups.
   for (const Copy& copy : key.copies) {
     const int holders = holders_of(key, *copy.record);
     if (holders < needed) continue;
@@ -195,7 +197,7 @@ std::vector<std::string> differing_keys(const History& history, const std::vecto
   std::vector<const Dump*> pointers;
   for (const Dump& dump : dumps) pointers.push_back(&dump);
   const auto nodes = static_cast<int>(history.test.nodes.empty() ? dumps.size() : history.test.nodes.size());
-  // A node that is not among the dumps is a holder that is not equal: the runner goes on waiting for it.
+  // A node without a dump counts as a copy that differs, so that the runner keeps waiting for it.
   const int needed = std::min(history.test.replicas, nodes);
   RightlyGone gone(history);
   std::vector<std::string> differing;

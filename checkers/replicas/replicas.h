@@ -1,8 +1,7 @@
-// What the replicas hold, laid side by side key by key: the eyes of the convergence checker, and of the runner that
-// waits for quiet (differing_keys in verdict.h).
+// Compares the replicas' dumps key by key, for the checker `convergence` and for differing_keys() in verdict.h.
 //
-// The accused is never asked who owns a key. A key has converged if enough copies are equal, whoever holds them, and
-// nothing else that is stored of it, as a further copy or as a hint, holds an update that those lack.
+// The checker never asks the store who owns a key. A key has converged if enough copies are equal, on whichever nodes,
+// and no other copy or hint holds an update that those copies lack.
 #pragma once
 
 #include <compare>
@@ -15,7 +14,7 @@
 namespace checkers {
 
 struct Copy {
-  const Dump* dump = nullptr;  // whose
+  const Dump* dump = nullptr;  // the dump that has this copy
   const Record* record = nullptr;
 };
 
@@ -30,21 +29,21 @@ struct KeyCopies {
 std::vector<KeyCopies> by_key(const std::vector<const Dump*>& dumps);
 
 enum class KeyState {
-  kEqual,      // enough equal holders, and nobody knows more; or nothing but tombstones
+  kEqual,  // enough equal copies and no update elsewhere; or only tombstones
   kTooFew,     // no version of the key has enough equal holders
   kHeldAside,  // enough equal holders, but `aside` holds an update that they lack
 };
 
 struct KeyAgreement {
   KeyState state = KeyState::kEqual;
-  const Record* agreed = nullptr;  // what the largest group of equal copies holds; null if nobody holds the key
+  const Record* agreed = nullptr;  // the record of the largest group of equal copies; null if no node holds the key
   int holders = 0;                 // how many are in that group
-  Copy aside;                      // kHeldAside: who knows more …
-  const Value* update = nullptr;   // … and what: one of its versions, or an entry of one
+  Copy aside;  // for kHeldAside: the copy or hint with the extra update
+  const Value* update = nullptr;  // for kHeldAside: that update, which is a version or an entry of one
 };
 
-// An update that a copy holds and the agreed holders do not have may rightly be gone: removed, or superseded by a later
-// write. Only the history of the clients can tell. Built at most once, and only when there is such an update.
+// Decides from the clients' operations whether an update may legally be missing from the agreed copies, because it was
+// removed or superseded. The index is built on first use.
 class RightlyGone {
  public:
   explicit RightlyGone(const History& history) : history_(history) {}
@@ -53,9 +52,11 @@ class RightlyGone {
  private:
   void build();
 
-  // One thing that a client's write made vanish: a tag of a cart, an item of a cart (a removal that names no tags may
-  // hide any of it; a second addition of a set's member supersedes the first), a value of a register, or, with nothing
-  // in `what`, whatever a write without a context found.
+  // Something that a client's write or removal may have made vanish:
+  // - kTag: one addition to a cart.
+  // - kItem: any addition of an item, by a removal that names no tags or by a second addition of a set's member.
+  // - kValue: one value of a register.
+  // - kAnything: any value of a register, by a write without a context. `what` is empty.
   struct Gone {
     enum class Kind { kTag, kItem, kValue, kAnything };
     std::string_view key;
@@ -71,17 +72,17 @@ class RightlyGone {
 // `needed`: how many equal holders a live key must have.
 KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone);
 
-// Are the versions of two records the same? Their order and their contexts do not matter.
+// True if two records have the same versions, in any order. Contexts are not compared.
 bool same_versions(const Record& a, const Record& b);
-// Has the record anything that a client could read? A tombstone has not.
+// True if the record has anything that a client could read, unlike a tombstone.
 bool is_live(const Record& record);
 
-// For people: `2 × milk (s4:2)`, `"x"`, `session s3 at seq 7: +14 -2`; and all versions of a record.
+// Format one version, or all versions of a record, for people: `2 x milk (s4:2)`, `"x"`, `session s3 at seq 7: +14 -2`.
 std::string describe_version(const Value& version);
 std::string describe_versions(const Record& record);
 
-// One sentence about who held a tag or a register's value in the dumps before the final reads, with a space before it:
-// it tells what was lost from what a reader missed. Empty if nobody was dumped.
+// A sentence, with a leading space, that names the nodes whose dumps before the final reads held a tag or a register's
+// value. It shows whether the write was lost or only missed by the read. Empty if there are no dumps.
 std::string where_held(const History& history, std::string_view key, std::string_view name);
 
 }  // namespace checkers

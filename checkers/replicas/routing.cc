@@ -1,5 +1,5 @@
-// Nodes agree on who is a member and who owns what: one table for each epoch. Two different ones would let two quorums
-// acknowledge and read without ever meeting.
+// The checker `routing`: all nodes must have the same routing table for an epoch. With two different tables, a read
+// quorum and a write quorum need not overlap.
 #include <fmt/format.h>
 
 #include <map>
@@ -13,7 +13,7 @@
 namespace checkers {
 namespace {
 
-// A table as one node told of it (docs/files.md).
+// A routing table as one node reported it (docs/files.md).
 struct Told {
   const Event* event = nullptr;
   std::string node;
@@ -46,7 +46,7 @@ Witness witness_of(std::string anomaly, const Told& a, const Told& b, std::strin
   return witness;
 }
 
-// Nodes that may have forgotten their tables.
+// The nodes that lost their disks, and so may have forgotten their tables.
 std::set<std::string> without_disks(const Trial& trial) {
   std::set<std::string> nodes;
   for (const Event* event : trial.operations.faults()) {
@@ -69,9 +69,9 @@ Result check_routing(const Trial& trial) {
                             "nodes that know the same epoch hold the same routing table, and epochs only grow on a "
                             "node that keeps its disk");
   const std::set<std::string> forgetful = without_disks(trial);
-  std::map<int64_t, Told> first;        // by epoch
-  std::map<int64_t, int64_t> by_epoch;  // how many nodes told of it
-  std::map<std::string, Told> last;     // by node
+  std::map<int64_t, Told> first;  // the first report of each epoch
+  std::map<int64_t, int64_t> by_epoch;  // the number of reports of each epoch
+  std::map<std::string, Told> last;  // the last report of each node
   Findings findings;
   for (const Told& told : tables_told(trial)) {
     const auto [known, is_new] = first.emplace(told.epoch, told);
@@ -98,7 +98,7 @@ Result check_routing(const Trial& trial) {
   if (compared > 0) result.verdict = Verdict::kValid;
   result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")
                    : compared > 0       ? fmt::format("one table for each of {}", count(compared, "epoch"))
-                                        : "no two nodes told of the same epoch";
+                                        : "no two nodes reported the same epoch";
   findings.move_into(result);
   return result;
 }

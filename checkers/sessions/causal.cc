@@ -1,4 +1,4 @@
-// The checkers causal (CC) and causal-convergent (CCv): flaws of causal order, told in sentences.
+// The checkers `causal` (CC) and `causal-convergent` (CCv). causal_order.h finds the flaws; this file explains them.
 #include <fmt/format.h>
 
 #include "checkers/explain.h"
@@ -132,7 +132,7 @@ Witness Causal::cyclic_cf(const CausalFlaw& flaw) const {
                          describe_with_end(read), letter(i), next);
   }
   return make_witness("CyclicCF", operations,
-                      fmt::format("Let {}. {}: no order of these writes suits all who read them.", letters, links));
+                      fmt::format("Let {}. {}: no order of these writes is consistent with all reads.", letters, links));
 }
 
 void Causal::report(const CausalFlaw& flaw) {
@@ -198,10 +198,10 @@ Result Causal::check() {
                                      : fmt::format("{} of {} judged, no bad pattern", count(answer.reads, "read"),
                                                    count(history_.sessions, "session"));
   if (thin > 0 && !trial_.judging.initial && trial_.history.test.workload.empty())
-    result_.summary += "; if what nobody had written was there at first, --initial says so";
+    result_.summary += "; if keys held a value at first, pass it with --initial";
   const int64_t told = findings_.count();
   findings_.move_into(result_);
-  result_.violations += all - told;  // those that only were counted
+  result_.violations += all - told;  // add the violations that have no witness
   return std::move(result_);
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 using Pattern = CausalFlaw::Pattern;
 constexpr uint32_t kNobody = CausalPast::kNobody;
-constexpr int64_t kFlawsKept = 5;  // of one pattern
+constexpr int64_t kFlawsKept = 5;  // per pattern
 
 class CausalSearch {
  public:
@@ -34,8 +34,8 @@ class CausalSearch {
   CausalAnswer answer_;
 };
 
-// A read is right if, by rank, its session knows no later write of the key: nothing known can have replaced what it
-// shows. Only the others need a closer look.
+// Fast path: a read is correct if its session knows no write of the key with a higher rank. Only other reads need the
+// vector clocks.
 void CausalSearch::judge_read(uint32_t number) {
   const SessionStep& step = history_.steps[number];
   if (step.is_write) return;
@@ -60,7 +60,7 @@ void CausalSearch::judge_read(uint32_t number) {
   }
 }
 
-// Sessions that wait for each other to the end. Each waits for one other: following them runs into a cycle.
+// Finds cycles among the sessions that were still waiting at the end. Each waits for exactly one other session.
 void CausalSearch::find_cyclic_co() {
   std::vector<uint32_t> seen_by(history_.sessions, kNobody);
   const auto waits_for = [&](uint32_t session) { return past_.waits_for(session); };
@@ -104,7 +104,8 @@ CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, c
   return CausalSearch(history, convergent, judging).find();
 }
 
-// Backwards, by breadth: from a step to its session's one before, and from a read to the write that it read.
+// A breadth-first search backwards: from a step to the previous step of its session, and from a read to the write that
+// it saw.
 std::vector<uint32_t> causal_chain(const SessionHistory& history, uint32_t from, uint32_t to) {
   const auto& steps = history.steps;
   std::vector<uint32_t> previous(steps.size(), kNobody), of_write(history.writes.size(), kNobody);
@@ -114,7 +115,7 @@ std::vector<uint32_t> causal_chain(const SessionHistory& history, uint32_t from,
     last[steps[i].session] = i;
     if (steps[i].is_write) of_write[steps[i].write] = i;
   }
-  std::vector<uint32_t> after(steps.size(), kNobody);  // the step that it leads to
+  std::vector<uint32_t> after(steps.size(), kNobody);  // per step, the next step on the way to `to`
   std::vector<uint32_t> queue = {to};
   for (size_t head = 0; head < queue.size() && queue[head] != from; ++head) {
     const uint32_t step = queue[head];
@@ -129,7 +130,7 @@ std::vector<uint32_t> causal_chain(const SessionHistory& history, uint32_t from,
   std::vector<uint32_t> chain = {from};
   for (uint32_t step = from; step != to;) {
     step = after[step];
-    // Of a run within one session only its ends matter.
+    // Keep only the first and last of consecutive steps in one session.
     const size_t n = chain.size();
     if (n >= 2 && steps[step].session == steps[chain[n - 1]].session &&
         steps[chain[n - 1]].session == steps[chain[n - 2]].session)

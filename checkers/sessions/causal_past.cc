@@ -32,7 +32,7 @@ void CausalPast::index() {
   for (uint32_t i = 0; i < steps.size(); ++i) {
     if (steps[i].is_write) step_of_write_[steps[i].write] = i;
   }
-  // Sessions in order within a key: the writes are taken session by session.
+  // Group the writes by key. They are taken in session order, so each key's writes end up grouped by session.
   std::vector<uint32_t> by_key, first_on;
   sort_by_group(
       history_.keys, writes.size(), [&](size_t i) { return writes[writes_of[i]].key; }, first_on, by_key);
@@ -52,7 +52,7 @@ void CausalPast::index() {
   }
 }
 
-// All that is in that past becomes known: each write once to each session.
+// Makes all writes in `past` known to the session. Each session learns each write only once.
 void CausalPast::learn(uint32_t session, Clock past) {
   std::vector<uint32_t>& newest = newest_[session];
   clocks_.merge(known_[session], past, [&](uint32_t other, uint32_t before, uint32_t now) {
@@ -68,7 +68,7 @@ void CausalPast::step_done(uint32_t session) {
   --under_way_;
 }
 
-// False if the step reads a write that has not been reached.
+// Replays one step. Returns false if it reads a write that has not been replayed yet.
 bool CausalPast::take(uint32_t session, uint32_t number) {
   const SessionStep& step = history_.steps[number];
   if (step.write == kInitialWrite) return true;
@@ -91,11 +91,11 @@ bool CausalPast::take(uint32_t session, uint32_t number) {
   return true;
 }
 
-// Each session goes on until it has read what has not been written yet, and waits there for the writer. Steps are in an
-// order in which that hardly ever happens.
+// A session that reads a write that has not been replayed waits for the writer. With the steps in their order, that is
+// rare.
 bool CausalPast::follow(const Judging& judging, const std::function<void(uint32_t step)>& reached) {
   Headway headway(judging, "causal order", history_.steps.size());
-  std::vector<std::vector<uint32_t>> waiting(sessions_);  // by session: those that wait for a write of it
+  std::vector<std::vector<uint32_t>> waiting(sessions_);  // per session: the sessions that wait for one of its writes
   std::vector<uint32_t> runnable;
   for (uint32_t now = 0; now < history_.steps.size(); ++now) {
     if (!headway.advance()) return false;

@@ -8,30 +8,30 @@ namespace checkers {
 namespace {
 
 constexpr uint32_t kNothing = 0xffffffff;
-constexpr int64_t kFlawsToldOfEach = 3;  // of each guarantee
+constexpr int64_t kFlawsToldOfEach = 3;  // witnesses kept per guarantee
 
-// What a session did: it wrote, or read, this write of the key.
+// One action of a session: it made or read the write `write` of `key`.
 struct Deed {
   uint32_t key : 31;
   uint32_t wrote : 1;
   uint32_t write;
 };
 
-// What the session at hand knows that others did to a key: 1 + the youngest write; 0: nothing.
+// What the current session knows of other sessions' actions on a key. Each field is 1 + the youngest such write, or 0.
 struct Known {
-  uint32_t written = 0;  // by a session before some write that was read here
-  uint32_t read = 0;     // the same, read
+  uint32_t written = 0;  // written by another session, before a write of it that this session read
+  uint32_t read = 0;  // read by another session, before such a write
 };
 
-// Of the session at hand and one key, so far.
+// What the current session has done with one key so far.
 struct Memory {
-  uint32_t session = kNothing;  // of another one: nothing so far
+  uint32_t session = kNothing;  // if this is not the current session, the entry counts as empty
   uint32_t own_write = kNothing, own_step = kNothing;
   uint32_t youngest_read = kNothing, youngest_step = kNothing;
-  uint32_t last_value = kNothing, last_step = kNothing;  // of the last read that showed one value
+  uint32_t last_value = kNothing, last_step = kNothing;  // the last read that showed exactly one value
 };
 
-// Writes are numbered as they began, so that of two the younger is the one with the larger number.
+// Writes are numbered in order of invocation, so the younger of two writes has the larger number.
 class Guarantees {
  public:
   Guarantees(const SessionHistory& history, const Judging& judging)
@@ -58,11 +58,11 @@ class Guarantees {
   }
 
  private:
-  // Of another session: the last of its writes that was read here, and the step that did.
+  // For another session: its last write that the current session has read, and the step that read it.
   struct Seen {
     uint32_t write = kNothing;
     uint32_t step = kNothing;
-    uint32_t learned = 0;  // deeds
+    uint32_t learned = 0;  // the position in deeds_ up to which its actions are known
   };
 
   const SessionWrite& write(uint32_t number) const { return history_.writes[number]; }
@@ -73,7 +73,7 @@ class Guarantees {
     for (uint32_t k = 0; k < step.more_count; ++k) visit(history_.siblings[step.more + k]);
   }
 
-  // All that the read shows had happened before the write began.
+  // True if everything that `read` shows had happened before the write `number` began.
   bool too_old(const SessionStep& read, uint32_t number) const {
     bool old = true;
     for_each_shown(read, [&](uint32_t w) { old = old && w < number && write(w).happened < write(number).began; });
@@ -94,12 +94,12 @@ class Guarantees {
   SessionAnswer answer_;
   std::vector<Deed> deeds_;              // session by session
   std::vector<uint32_t> first_deed_;     // by session
-  std::vector<uint32_t> deed_of_write_;  // where it stands among them
-  // Of the session at hand.
+  std::vector<uint32_t> deed_of_write_;  // per write, its position in deeds_
+  // The state of the current session.
   std::vector<Memory> memories_;  // by key
   std::vector<Known> known_;      // by key
   std::vector<Seen> seen_;        // by session
-  // By write: the last step that showed it alone, in any session so far.
+  // Per write: the last step, in any session so far, that showed it as the only value.
   std::vector<uint32_t> read_at_;
 };
 
@@ -125,7 +125,7 @@ void Guarantees::add(Guarantee guarantee, SessionFlaw flaw) {
   if (++answer_.violations[static_cast<size_t>(guarantee)] <= kFlawsToldOfEach) answer_.flaws.push_back(flaw);
 }
 
-// A write of another session was read: what that session had done before is known from now on.
+// The current session read a write of `session`, and so learns everything that `session` did before that write.
 void Guarantees::learn(uint32_t session, uint32_t read, uint32_t number) {
   Seen& seen = seen_[session];
   const uint32_t until = deed_of_write_[read];
@@ -212,7 +212,7 @@ void Guarantees::judge_others(uint32_t number) {
   }
 }
 
-// A session that is known here to have read `write` before one of its own writes that was read here.
+// Finds a session that read `write` before making a write that the current session has read.
 uint32_t Guarantees::who_read(const SessionStep& by, uint32_t write) const {
   for (uint32_t other = 0; other < history_.sessions; ++other) {
     if (other == by.session) continue;

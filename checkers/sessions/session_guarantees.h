@@ -1,17 +1,17 @@
-// The four session guarantees (Terry et al. 1994), read by read, as far as clients can tell.
+// Checks the four session guarantees (Terry et al. 1994) for each read, as far as clients can observe them.
 //
-// One write is *older* than another if it had happened before the other began: it, or a read that showed it, was over.
-// A read is too old for a write if it shows the value from before any write, or only writes older than it. It must not
-// be too old for
+// A write has "happened" once it, or a read that showed it, has returned. It is older than another write if it had
+// happened before the other began. A read is too old for a write if it shows the initial value, or only older writes. A
+// read must not be too old for:
 //
 //   read your writes      what its session wrote to the key
-//   monotonic reads       what its session read of the key before; and of registers with one value, no value comes back
-//                         after another one was read in between
-//   monotonic writes      what a session wrote to the key before some write, of any key, that this session has read
-//   writes follow reads   what a session had read of the key before such a write
+//   monotonic reads       what its session read of the key before. Also, in a register with one value, no value may
+//                         come back after another one was read
+//   monotonic writes      what another session wrote to the key before a write, of any key, that this session read
+//   writes follow reads   what another session had read of the key before such a write
 //
-// The last two are seen through the eyes of a session that reads: that its reads are monotonic is part of them.
-// O(steps x sessions): each session learns once what each other one did.
+// The last two are observed by a reading session, so they include that its reads are monotonic. Takes O(steps x
+// sessions), because each session learns what each other one did only once.
 #pragma once
 
 #include <array>
@@ -29,21 +29,21 @@ inline constexpr std::array<std::string_view, 4> kGuarantees = {"read your write
 
 struct SessionFlaw {
   Guarantee guarantee;
-  uint32_t read = 0;  // step
-  // What the read should have reflected: a write's number. Of a value that came back: the one that was read in between.
+  uint32_t read = 0;  // the step of the read
+  // The write that the read should have reflected. If a value came back, the write that was read in between.
   uint32_t write = 0;
-  // How its session knows: the step of its own write, of its earlier read, or of its read of `through` …
+  // The step by which the session knew of `write`: its own write, its earlier read, or its read of `through`.
   uint32_t known_by = 0;
-  // … which that write's session wrote after `write`, or after it had read it.
+  // A write that another session made after it wrote or read `write`.
   uint32_t through = kInitialWrite;
-  // Of a value that came back: the step that had read it before; else none.
+  // If a value came back, the step that first read it. Otherwise kInitialWrite.
   uint32_t read_before = kInitialWrite;
 };
 
 struct SessionAnswer {
   std::vector<SessionFlaw> flaws;       // the first few of each guarantee
-  std::array<int64_t, 4> violations{};  // reads that violate it
-  std::array<int64_t, 4> judged{};      // reads that could have
+  std::array<int64_t, 4> violations{};  // per guarantee, the reads that violate it
+  std::array<int64_t, 4> judged{};  // per guarantee, the reads that could have violated it
 };
 SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging = {});
 

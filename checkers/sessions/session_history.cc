@@ -12,10 +12,10 @@
 namespace checkers {
 namespace {
 
-// What a key was written, or read to hold: a number for each key and value.
+// Assigns a number to each pair of a key and a value that was written or read.
 class Contents {
  public:
-  // The next one is size().
+  // Returns the pair's number. A new pair gets size().
   uint32_t number(uint32_t key, const Value& value) {
     const uint32_t id = values_.id(value);
     if (id == first_.size()) {
@@ -30,7 +30,7 @@ class Contents {
   uint32_t size() const { return size_; }
 
  private:
-  // Most values are on one key only.
+  // The first key that a value occurred with. Most values occur with only one key, and need no hash lookup.
   struct First {
     uint32_t key = 0;
     uint32_t number = 0;
@@ -81,19 +81,19 @@ class SessionLoader {
   enum class Kind : uint8_t { kRead, kWrite, kCas, kOther };
   struct Content {
     const Value* value = nullptr;
-    const Operation* written_by = nullptr;  // null: nobody
-    int64_t happened = kNever;              // kNever: its write does not count
+    const Operation* written_by = nullptr;  // null if nobody wrote it
+    int64_t happened = kNever;  // kNever if the write was neither acknowledged nor read
     uint32_t write = kInitialWrite;
   };
   struct Read {
     const Operation* operation = nullptr;
-    uint32_t shown = 0;  // first of what it showed, in shown_ …
-    uint32_t count = 0;  // … and how many; none: the initial value
+    uint32_t shown = 0;  // the position of its first value in shown_
+    uint32_t count = 0;  // the number of its values; 0 means the initial value
   };
-  // Where a step stands: its event, and what it is.
+  // A step to be sorted by its event.
   struct Place {
     int64_t event = 0;
-    uint32_t number = 0;  // of the content or the read
+    uint32_t number = 0;  // its position in contents_ for a write, in reads_ for a read
     bool is_write = false;
   };
 
@@ -115,11 +115,11 @@ class SessionLoader {
 
   const Trial& trial_;
   SessionHistory& out_;
-  std::vector<Kind> kinds_;  // by name of operations
+  std::vector<Kind> kinds_;  // by Operation::name_number
   Contents numbers_;
   std::vector<Content> contents_;
   std::vector<Read> reads_;
-  std::vector<uint32_t> shown_;    // contents
+  std::vector<uint32_t> shown_;  // positions in contents_
   std::vector<uint32_t> written_;  // by session: how many writes so far
   std::vector<uint32_t> session_;  // by client
 };
@@ -136,7 +136,7 @@ void SessionLoader::note_write(const Operation& operation, const Value& value) {
     written.written_by = &operation;
     if (operation.ok()) written.happened = std::min(written.happened, operation.returned);
   } else if (!operation.failed()) {
-    out_.unfit = fmt::format("{} was written twice to \"{}\": a value must name one write", excerpt(to_json(value)),
+    out_.unfit = fmt::format("{} was written twice to \"{}\": each value must be written only once", excerpt(to_json(value)),
                              operation.key());
   }
 }
@@ -153,7 +153,7 @@ void SessionLoader::note_read(const Operation& operation, const Value& result) {
   reads_.push_back(read);
 }
 
-// Now that all writes are known: which reads show what no write can have left there, and which the initial value?
+// Once all writes are known, separates reads of unwritten values (ThinAir) and of the initial value from other reads.
 void SessionLoader::settle_reads() {
   size_t kept = 0;
   for (Read read : reads_) {
@@ -193,7 +193,7 @@ uint32_t SessionLoader::session_of(const Operation& operation) {
   return session;
 }
 
-// Least significant digits first; equal ones stay in their order.
+// A stable radix sort.
 void SessionLoader::sort_by_event(std::vector<Place>& places) {
   constexpr uint32_t kBits = 11;
   constexpr size_t kDigits = size_t{1} << kBits;
@@ -216,7 +216,7 @@ void SessionLoader::arrange() {
   session_.assign(trial_.operations.clients(), kNoNumber);
   std::vector<Place> places;
   places.reserve(contents_.size() + reads_.size());
-  // A cas is over at once, its read first.
+  // The read and the write of a cas both sort at its invocation, the read first.
   for (uint32_t i = 0; i < reads_.size(); ++i) {
     const Operation& read = *reads_[i].operation;
     places.push_back({is_cas(read) ? read.invoked : read.returned, i, false});
@@ -227,7 +227,7 @@ void SessionLoader::arrange() {
   sort_by_event(places);
   out_.steps.resize(places.size());
   out_.writes.reserve(contents_.size());
-  // Writes first: a read may show a later one.
+  // Number the writes first, because a read may show a write that sorts after it.
   for (size_t i = 0; i < places.size(); ++i) {
     SessionStep& step = out_.steps[i];
     step.operation = places[i].is_write ? contents_[places[i].number].written_by : reads_[places[i].number].operation;
@@ -249,7 +249,7 @@ void SessionLoader::add_write(Content& content, SessionStep& step) {
   write.key = step.key;
   write.place = ++written_[step.session];
   write.began = step.operation->invoked;
-  // Not before it began, whatever a read from the future says.
+  // A write cannot have happened before it began, even if an invalid read showed it earlier.
   write.happened = std::max(content.happened, write.began);
 }
 

@@ -1,7 +1,7 @@
-// Registers as their sessions saw them: who read whose write. The front end of the checkers sessions and causal.
+// Prepares the history of registers for the checkers sessions and causal: which session read which write.
 //
-// A session is a process. Values are unique by key, so that a value names its write; what is read before any write is
-// the initial value. A write of unknown outcome counts if somebody read it. A cas is a read, and a write after it.
+// A session is a process. Values are unique per key, so a value identifies its write. A write of unknown outcome counts
+// only if somebody read it. A cas counts as a read followed by a write.
 #pragma once
 
 #include <cstdint>
@@ -12,34 +12,34 @@
 
 namespace checkers {
 
-// Writes by number; this one is none: the initial value was read.
+// In place of a write's number, this means that the initial value was read.
 inline constexpr uint32_t kInitialWrite = 0xffffffff;
 
 struct SessionWrite {
   const Operation* operation = nullptr;
   uint32_t session = 0;
   uint32_t key = 0;
-  uint32_t place = 0;  // among the writes of its session, from 1
+  uint32_t place = 0;  // its position among the writes of its session, from 1
   int64_t began = 0;
-  // By then it had happened: the event at which it, or the first read that showed it, returned.
+  // The event by which the write had surely happened: its own return, or that of the first read that showed it.
   int64_t happened = kNever;
 };
 
-// A write, or what a read showed.
+// One write or one read of a session.
 struct SessionStep {
   const Operation* operation = nullptr;
   uint32_t session = 0;
   uint32_t key = 0;
-  uint32_t write = kInitialWrite;  // its own number, or that of the write whose value it read
-  uint32_t more = 0;               // first of the further siblings that it read, in `siblings` …
-  uint32_t more_count = 0;         // … and how many
+  uint32_t write = kInitialWrite;  // the number of this write, or of the write that this read saw
+  uint32_t more = 0;  // the position in `siblings` of the read's other values
+  uint32_t more_count = 0;  // the number of those other values
   bool is_write = false;
 };
 
 // A read of a value that no write can have left there.
 struct ThinAir {
   const Operation* read = nullptr;
-  const Operation* failed = nullptr;  // the write that failed, if there is one
+  const Operation* failed = nullptr;  // a failed write of that value, if there is one
   std::string value;
 };
 
@@ -47,14 +47,13 @@ struct SessionHistory {
   explicit SessionHistory(const Trial& trial);
 
   std::vector<SessionWrite> writes;  // in the order in which they began
-  // Each session's in its order; of different sessions in the order in which they may have happened as far as one clock
-  // tells: writes as they began, reads as they ended.
+  // Each session's steps are in session order. Across sessions, writes are sorted by invocation and reads by return.
   std::vector<SessionStep> steps;
-  std::vector<uint32_t> siblings;  // writes (see SessionStep::more); empty in a history of registers with one value
-  std::vector<ThinAir> thin_air;   // such reads are no steps
+  std::vector<uint32_t> siblings;  // numbers of writes (see SessionStep::more); empty for registers with one value
+  std::vector<ThinAir> thin_air;  // these reads are not in `steps`
   uint32_t sessions = 0;
   uint32_t keys = 0;
-  std::string unfit;  // why nothing can be told; empty if it can
+  std::string unfit;  // why the history cannot be judged, or empty
 };
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// The checker sessions: the four session guarantees, counted one by one; the first violations told in sentences.
+// The checker `sessions`. It counts the violations of each of the four session guarantees, and explains the first few.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -32,12 +32,12 @@ class Sessions {
   const Operation* first_to_show(uint32_t number) const;
 
   const Trial& trial_;
-  const bool elsewhere_;  // nobody said what is promised: who asks for the checker wants to know
+  const bool elsewhere_;  // an imported history: the user named this checker, so its violations count
   const SessionHistory history_;
   Result result_;
 };
 
-// R is the read, W what it should have reflected.
+// Explains why the read, called R, is too old for the write that it should have reflected, called W.
 std::string Sessions::why_older(const SessionFlaw& flaw) const {
   const SessionStep& read = history_.steps[flaw.read];
   if (read.write == kInitialWrite) return "R shows the value from before any write";
@@ -48,7 +48,7 @@ std::string Sessions::why_older(const SessionFlaw& flaw) const {
                      read.more_count == 0 ? "what" : "all that", latest, write(flaw.write).invoked);
 }
 
-// The first read to be over of those that show this write; null if there is none.
+// The read that returned first among those that show this write, or null.
 const Operation* Sessions::first_to_show(uint32_t number) const {
   for (const SessionStep& read : history_.steps) {
     if (read.is_write) continue;
@@ -62,7 +62,7 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   const Operation &read = step(flaw.read), &known = step(flaw.known_by), &missed = write(flaw.write);
   for (const uint32_t number : {flaw.through, flaw.write}) {
     if (number == kInitialWrite || !began_after(write(number), read)) continue;
-    // The session can have known of a write that had not begun only because some read showed it too early.
+    // The session can know a write that had not begun only if some read showed it too early. Report that read instead.
     if (const Operation* early = first_to_show(number); early != nullptr && began_after(write(number), *early))
       return seen_too_early("value from the future", *early, "a value", write(number));
   }
@@ -120,7 +120,7 @@ Result Sessions::check() {
   if (judged > 0) result_.verdict = Verdict::kValid;
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =
-      judged == 0 ? "no session read anything after it could have known better"
+      judged == 0 ? "no session read a key that it had written or read before"
       : violations > 0
           ? "reads " + join(found)
           : fmt::format("{} of {}, none too old for its session",

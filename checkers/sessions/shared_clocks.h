@@ -1,9 +1,8 @@
-// Vector clocks over sessions that share what they have in common. There are as many as writes, and a new session for
-// each operation that timed out: as whole rows they would take writes x sessions of memory.
+// Vector clocks that share their common parts. There is one clock per write, and every timeout starts a new session, so
+// plain arrays would take O(writes x sessions) memory.
 //
-// A clock is a tree of short arrays, the lowest of which hold a number for each session. Nearly all of these are the
-// same in the next clock, since most sessions are over: it refers to them. And clocks are merged without a look at such
-// parts.
+// A clock is a tree of short arrays whose leaves hold one number per session. Most sessions have ended, so consecutive
+// clocks share nearly all their arrays. Merging skips the shared ones.
 #pragma once
 
 #include <algorithm>
@@ -16,9 +15,10 @@ namespace checkers {
 
 class SharedClocks {
  public:
-  using Clock = uint32_t;  // the number of its highest array; 0: it has 0 for every session
+  using Clock = uint32_t;  // the number of its root array; 0 is the clock of all zeros
 
-  // One that goes on. What it refers to it may change where it stands, as long as it made it since it was last kept.
+  // A clock that is being updated. Arrays that it created since the last keep() are changed in place; others are
+  // copied.
   struct Running {
     Clock clock = 0;
     uint32_t since = 0;
@@ -36,7 +36,7 @@ class SharedClocks {
   }
 
   Running begin() { return {0, ++last_since_}; }
-  // As it is now, for ever.
+  // Returns an immutable snapshot of the clock.
   Clock keep(Running& running) {
     running.since = ++last_since_;
     return running.clock;
@@ -44,13 +44,13 @@ class SharedClocks {
   void set(Running& running, uint32_t session, uint32_t number) {
     running.clock = set(running.clock, highest_, session, number, running.since);
   }
-  // The larger number of both for each session: visit(session, before, now) for each that grew.
+  // Takes the maximum of both clocks for each session, and calls visit(session, before, now) for each entry that grew.
   template <typename Visit>
   void merge(Running& running, Clock other, const Visit& visit) {
     running.clock = merge(running.clock, other, highest_, 0, running.since, visit);
   }
 
-  // What was made since is forgotten.
+  // back_to(n) discards all arrays created since arrays() returned n.
   uint32_t arrays() const { return count_; }
   void back_to(uint32_t arrays) { count_ = arrays; }
 
@@ -60,7 +60,8 @@ class SharedClocks {
   static constexpr uint32_t kBits = 4, kWidth = 1 << kBits;
   static constexpr uint32_t kBlock = 1024;  // arrays that are allocated together; a power of two
 
-  using Numbers = std::array<uint32_t, kWidth>;  // of sessions, or of the arrays below
+  // A leaf has one number per session; an inner array has the numbers of its children.
+  using Numbers = std::array<uint32_t, kWidth>;
   struct Array {
     Numbers numbers;
     uint32_t since;
@@ -74,7 +75,7 @@ class SharedClocks {
     array(count_) = {numbers, since};
     return count_++;
   }
-  // The array with other numbers: in its place if it is no older, else a new one.
+  // Returns array `old` with new numbers: changed in place if the running clock owns it, otherwise as a copy.
   uint32_t changed(uint32_t old, const Numbers& numbers, uint32_t since) {
     if (array(old).since != since) return make(numbers, since);
     array(old).numbers = numbers;
@@ -101,13 +102,13 @@ class SharedClocks {
         if (theirs[i] > before[i]) visit(first + i, before[i], theirs[i]);
       }
     }
-    // Theirs first: who refers to the same need not look at it again.
+    // Prefer the other clock's array, so that later merges can skip it as shared.
     return now == theirs ? other : now == before ? mine : changed(mine, now, since);
   }
 
   std::vector<std::unique_ptr<Array[]>> blocks_;
   uint32_t count_ = 0;
-  uint32_t highest_ = 0;  // by how many bits a session's number is shifted to find its place in the highest array
+  uint32_t highest_ = 0;  // the shift that turns a session's number into its index in the root array
   uint32_t last_since_ = 0;
 };
 

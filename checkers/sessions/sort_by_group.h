@@ -7,8 +7,8 @@
 
 namespace checkers {
 
-// The members 0 … members - 1 of each group, in order, one group behind the other in `out`; those of group g begin at
-// first[g] and end at first[g + 1].
+// Sorts the numbers 0 … members - 1 by group_of(number) into `out`, stably. Group g is the range from first[g] to
+// first[g + 1].
 template <typename GroupOf>
 void sort_by_group(size_t groups, size_t members, GroupOf group_of, std::vector<uint32_t>& first,
                    std::vector<uint32_t>& out) {

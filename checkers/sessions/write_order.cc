@@ -21,7 +21,7 @@ WriteOrder::WriteOrder(const SessionHistory& history, CausalPast& past, std::vec
 }
 
 bool WriteOrder::collect(const Judging& judging) {
-  // The same is not noted again and again: by key and session, what was noted last of it.
+  // The last edge added for each pair of key and session, to avoid adding it repeatedly.
   std::vector<std::pair<uint32_t, uint32_t>> noted(past_.uses(), {CausalPast::kNobody, CausalPast::kNobody});
   Headway headway(judging, "order of writes", history_.sessions);
   for (uint32_t session = 0; session < history_.sessions; ++session) {
@@ -45,7 +45,8 @@ bool WriteOrder::collect(const Judging& judging) {
 
 void WriteOrder::add_causal_edges() {
   std::vector<uint32_t> last(history_.sessions, CausalPast::kNobody);
-  std::vector<std::vector<uint32_t>> read(history_.sessions);  // since the last write: the writes that were read
+  // Per session: the writes that it read since its last write.
+  std::vector<std::vector<uint32_t>> read(history_.sessions);
   const auto add = [this](uint32_t before, uint32_t after) {
     if (together(before, after)) edges_.push_back({before, after, CausalFlaw::kNoStep});
   };
@@ -57,7 +58,7 @@ void WriteOrder::add_causal_edges() {
     const uint32_t before = last[step.session];
     if (before != CausalPast::kNobody) add(before, step.write);
     for (const uint32_t source : read[step.session]) {
-      // What its predecessor knew, it knows through it.
+      // Skip the edge if it follows from the session's previous write.
       if (before == CausalPast::kNobody || !past_.is_before(source, before)) add(source, step.write);
     }
     read[step.session].clear();
@@ -65,8 +66,8 @@ void WriteOrder::add_causal_edges() {
   }
 }
 
-// Whoever is left when every write without a predecessor has been taken away, again and again, is on a cycle or behind
-// one: by write, how many of its predecessors are left.
+// Repeatedly removes writes without predecessors (Kahn's algorithm). Returns each write's number of remaining
+// predecessors, which is above 0 only on a cycle or after one.
 std::vector<uint32_t> WriteOrder::on_cycles(const std::vector<uint32_t>& first,
                                             const std::vector<uint32_t>& out) const {
   std::vector<uint32_t> before(history_.writes.size(), 0), free;
@@ -84,7 +85,7 @@ std::vector<uint32_t> WriteOrder::on_cycles(const std::vector<uint32_t>& first,
   return before;
 }
 
-// The shortest through one of the first edges of reads on cycles, by breadth.
+// Tries the first few read edges that may be on a cycle, and returns the shortest cycle found by breadth-first search.
 std::optional<CausalFlaw> WriteOrder::find_cycle() const {
   const size_t writes = history_.writes.size();
   std::vector<uint32_t> first, out;
@@ -115,7 +116,7 @@ std::optional<CausalFlaw> WriteOrder::find_cycle() const {
       cycle.steps.push_back(past_.step_of(edges_[came_by[w]].before));
       cycle.reads.push_back(edges_[came_by[w]].read);
     }
-    // From `after` on, towards `before`: the walk went backwards.
+    // The path was collected backwards; reverse it to lead from `after` to `before`.
     std::reverse(cycle.steps.begin() + 1, cycle.steps.end());
     std::reverse(cycle.reads.begin() + 1, cycle.reads.end());
     if (!shortest || cycle.steps.size() < shortest->steps.size()) shortest = std::move(cycle);

@@ -1,9 +1,10 @@
-// Is there one order of all writes that suits every reader (CCv)? Asked where there is no other causal flaw.
+// Checks whether one order of all writes is consistent with every read (CCv). It runs only if there is no other causal
+// flaw.
 //
-// A read of w says that all other writes of the key that its session knew came before w. The order in which writes were
-// reached obeys causal order, and nearly all such reads; a read that it does not obey *inverts* it. A cycle goes up in
-// that order by any step, and down by inversions only: so all its writes lie between the ends of inversions that
-// overlap, and everything else is left out.
+// A read of w implies that all other writes of the key that its session knew come before w. The order by rank
+// (causal_past.h) satisfies causal order and nearly all such reads; a read that it does not satisfy is an inversion. In
+// a cycle, only inversions lead to a lower rank. So all writes of a cycle lie within overlapping inversions, and all
+// other writes can be ignored.
 #pragma once
 
 #include <cstdint>
@@ -23,20 +24,20 @@ struct Inversion {
 
 class WriteOrder {
  public:
-  // `past` has been followed to the end. `inversions`: all that there are.
+  // `past` must have been followed to the end. `inversions` must be complete.
   WriteOrder(const SessionHistory& history, CausalPast& past, std::vector<Inversion> inversions);
 
-  // False: `judging` stopped it.
+  // Collects the edges between writes. Returns false if `judging` stopped it.
   bool collect(const Judging& judging);
-  // A short one, if there is any: kCyclicCF.
+  // Returns a short cycle as a kCyclicCF flaw, if there is one.
   std::optional<CausalFlaw> find_cycle() const;
 
  private:
-  // One must come before the other: because `read` says so or, if that is kNoStep, by causal order.
+  // One write must come before another, because of `read` or, if that is kNoStep, by causal order.
   struct Edge {
-    uint32_t before = 0;  // writes
+    uint32_t before = 0;  // `before` and `after` are numbers of writes
     uint32_t after = 0;
-    uint32_t read = 0;  // step
+    uint32_t read = 0;  // the number of a step
   };
 
   void add_causal_edges();
@@ -46,8 +47,8 @@ class WriteOrder {
 
   const SessionHistory& history_;
   CausalPast& past_;
-  std::vector<uint32_t> part_;  // by rank: inversions that overlap share one; 0: no cycle goes through there
-  std::vector<Edge> edges_;     // those of reads first
+  std::vector<uint32_t> part_;  // per rank: its group of overlapping inversions; 0 if it cannot be on a cycle
+  std::vector<Edge> edges_;  // the edges that come from reads are first
   size_t read_edges_ = 0;
 };
 

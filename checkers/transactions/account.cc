@@ -26,7 +26,7 @@ Value list_of(const std::vector<Model>& models) {
   return names;
 }
 
-// Is an append of `later` missing from a list that `earlier` read (rw), or does it follow one of `earlier` (ww)?
+// True if an append of `later` is missing from a list that `earlier` read (rw), or follows an append of `earlier` (ww).
 bool appends_later(const Steps& steps, uint32_t earlier, Edge edge, uint32_t later) {
   for (const Step& write : steps.of(later)) {
     if (!write.write) continue;
@@ -43,10 +43,11 @@ bool appends_later(const Steps& steps, uint32_t earlier, Edge edge, uint32_t lat
   return false;
 }
 
-// Edges of lists lead to the next element, whose writer may have nothing to do with the anomaly, and may have begun
-// long after the read. Where the same holds of an element further along the cycle, the writers between are left out.
+// Shortens a cycle on lists. An edge leads to the writer of the next element, which may be unrelated to the anomaly and
+// may have begun long after the read. If the same edge also holds to a transaction further along the cycle, the ones in
+// between are dropped.
 std::vector<Hop> shortened(const Steps& steps, std::vector<Hop> hops) {
-  constexpr size_t kLongest = 200;  // it takes quadratic time
+  constexpr size_t kLongest = 200;  // shortening takes quadratic time
   if (!steps.on_lists || hops.size() > kLongest) return hops;
   const Cycle whole = named(hops);
   for (size_t turn = 0, turns = hops.size(); turn < turns; ++turn) {
@@ -66,7 +67,7 @@ std::vector<Hop> shortened(const Steps& steps, std::vector<Hop> hops) {
   return hops;
 }
 
-// Does a cycle hold it against a read that it misses a write that began after the read was over?
+// True if some cycle has an rw edge to a write that began after the reader returned. Such a proof is harder to follow.
 bool blames_latecomer(const Steps& steps, const Refutation& refutation) {
   for (const Case& one : refutation.cases) {
     for (size_t i = 0; i < one.cycle.size(); ++i) {
@@ -77,7 +78,7 @@ bool blames_latecomer(const Steps& steps, const Refutation& refutation) {
   return false;
 }
 
-// How many steps the proof takes. A ww takes two: the writes, and what shows their order.
+// The number of steps in the proof. A ww edge counts as two: the writes, and the read that shows their order.
 size_t length_of(const Refutation& refutation) {
   size_t length = 0;
   for (const Case& one : refutation.cases) {
@@ -97,14 +98,14 @@ void Account::add(const Oddity& oddity) {
   const uint32_t cause = oddity.second == kNone ? oddity.transaction : oddity.second;
   if (oddity.anomaly == Anomaly::kLostUpdate) named_[oddity.transaction] = named_[cause] = true;
   if (!rules_out(oddity.anomaly, Order::kFree, asked_)) return;
-  // The longest read of a list stands for all: each odd element in it is a fault of its own.
+  // For lists only the longest read is examined, so each wrong element in it is a separate violation.
   const bool of_element = oddity.anomaly == Anomaly::kGarbageRead || oddity.anomaly == Anomaly::kDuplicateElements;
   if (!accused_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
   accused_[oddity.transaction] = accused_[cause] = named_[oddity.transaction] = named_[cause] = true;
 }
 
 void Account::add(const Cycle& cycle) {
-  // Every cycle rules out the model that stands here.
+  // Model{} is strict serializability, which every cycle rules out.
   Refutation refutation{cycle.anomaly, cycle.order, Model{}, {}, {{cycle.hops}}};
   for (const Hop& hop : cycle.hops) refutation.transactions.push_back(hop.from);
   std::sort(refutation.transactions.begin(), refutation.transactions.end());
@@ -126,13 +127,13 @@ void Account::add(Refutation refutation, bool searched) {
   entries_.push_back({std::move(refutation), searched, violation});
 }
 
-// Of entries that share transactions the first is counted: so those come first whose proofs say most with least.
+// Of entries that share transactions only the first is counted, so the most informative and shortest proofs sort first.
 void Account::count_entries() {
   constexpr size_t kReadable = 12;
   const auto rank = [&](const Entry& entry) {
     const Refutation& one = entry.refutation;
     const int order = one.order == Order::kFree ? 0 : one.order == asked_.order ? 1 : 2;
-    // Searches for several models find the same transactions under several names, of which the worst says most.
+    // Searches for different models find the same transactions under different names. Prefer the worst anomaly.
     return std::tuple(!entry.violation, order == 2, length_of(one) > kReadable, blames_latecomer(steps_, one), order,
                       entry.searched, entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
   };
@@ -186,7 +187,7 @@ void Account::move_into(Result& result) {
   result.details.set("undecided", list_of(standing_.open()));
   result.summary += summary();
   result.verdict = standing_.holds(asked_) ? Verdict::kValid : Verdict::kUnknown;
-  findings_.move_into(result);  // what rules out the model that was asked for is a violation, and the first one counts
+  findings_.move_into(result);  // makes the result invalid if an anomaly rules out the requested model
 }
 
 }  // namespace checkers::transactions

@@ -1,4 +1,5 @@
-// All that was found amiss with transactions: how often, with a few proofs, and which models are left.
+// Collects the anomalies of a transactional history: their counts, a few proofs, and the isolation models that still
+// hold.
 #pragma once
 
 #include <map>
@@ -13,10 +14,11 @@
 
 namespace checkers::transactions {
 
-// One fault often shows in several ways. So what shares a transaction with a violation is not counted as another one.
+// One fault often shows as several anomalies. So an anomaly that shares a transaction with a violation is not counted
+// as another violation.
 class Account {
  public:
-  // `asked`: what counts as a violation. Anything else is only named.
+  // Anomalies that rule out the model `asked` are violations. Others are only listed.
   Account(const Steps& steps, const Model& asked);
 
   void add(const Oddity& oddity);
@@ -25,13 +27,13 @@ class Account {
 
   const Standing& standing() const { return standing_; }
 
-  // The verdict is what is known of the model that was asked for: it holds, it is broken, or neither is known.
+  // Sets the verdict: valid if the requested model holds, invalid if it is ruled out, otherwise unknown.
   void move_into(Result& result);
 
  private:
   struct Entry {
     Refutation refutation;
-    bool searched;  // else its edges are certain
+    bool searched;  // found by the order search; otherwise all its edges are certain
     bool violation;
   };
 
@@ -43,9 +45,9 @@ class Account {
   const Model asked_;
   Standing standing_;
   std::vector<Entry> entries_;
-  std::string cut_short_;  // the search that could have given the verdict, by what
+  std::string cut_short_;  // why the search that could have decided the verdict ended early
   std::map<std::string, int64_t> counts_;
-  std::vector<bool> named_, accused_;  // by transaction: it is part of an anomaly that is counted; of a violation
+  std::vector<bool> named_, accused_;  // per transaction: whether it is part of a counted anomaly, and of a violation
   Findings findings_;
 };
 

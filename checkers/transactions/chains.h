@@ -1,6 +1,6 @@
-// What is open about the order of versions. A transaction that read a version and then wrote its key has replaced that
-// very version, or an update was lost. So the versions of a key form chains, and only the order of the chains is open.
-// Of lists, each append that no read shows is a chain by itself.
+// Groups the versions of each key into chains. A transaction that read a version and then wrote its key must have
+// replaced exactly that version, or else an update was lost. So the order within a chain is known, and only the order
+// of the chains remains to be searched. For lists, each append that no read shows is a chain by itself.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,18 @@ struct Chain {
 };
 
 struct Chains {
-  // A transaction that read a version of another one and did not replace it.
+  // A transaction that read another transaction's version, and did not replace it.
   struct Read {
     uint32_t reader, version;
   };
 
-  std::vector<Chain> all;          // key by key; only of keys that have several
+  std::vector<Chain> all;  // key by key; only for keys with several chains
   std::vector<uint32_t> next;      // by version: the one that replaced it in its chain, or kNone
   std::vector<uint32_t> ended_by;  // by version: the chain in `all` that it ends, or kNone
-  std::vector<Read> reads;         // of registers
+  std::vector<Read> reads;  // for registers only
 };
 
-// Is the step a read of a register that shows a version which another transaction has left behind?
+// True if `step` reads a register's version that is the final write of another transaction, one that took effect.
 inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
   if (step.write || step.what >= kOdd) return false;
   const Version& version = steps.versions[step.what];
@@ -35,7 +35,8 @@ inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
 
 Chains chains_of(const Steps& steps);
 
-// Did the writer of the chain's first version read the state before all chains: the initial one, or the longest list?
+// True if the writer of the chain's first version had read the state before all chains: the initial value, or the
+// longest list.
 bool replaces_known_state(const Steps& steps, const Chain& chain);
 
 }  // namespace checkers::transactions

@@ -1,4 +1,4 @@
-// The checkers `list-append` and `rw-register`: which isolation transactions had.
+// The checkers `list-append` and `rw-register`: which isolation level the transactions had.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,7 +22,8 @@ using transactions::Oddity;
 using transactions::Order;
 using transactions::Steps;
 
-// Jepsen's long-fork has transactions called read and write, and lets them see what is old.
+// The model to judge by. The default is strict serializability; for Jepsen's long-fork, whose transactions are named
+// read and write and may see old values, it is serializability.
 Model asked_for(const Trial& trial) {
   for (const std::string& asked : {trial.judging.isolation, trial.history.test.isolation}) {
     if (const auto named = transactions::model_named(asked)) return *named;
@@ -32,7 +33,7 @@ Model asked_for(const Trial& trial) {
   return {Level::kSerializable, old ? Order::kFree : Order::kTime};
 }
 
-// The verdict of a search for an order, which is that of strict serializability.
+// Judges by the linearizability search instead, which for transactions checks strict serializability.
 Result searched(const Trial& trial, const Result& result) {
   Result search = check_linearizable(trial);
   search.checker = result.checker;
@@ -41,7 +42,7 @@ Result searched(const Trial& trial, const Result& result) {
   return search;
 }
 
-// Perhaps all that is amiss is that nobody told what registers hold first: then reads from nowhere all show that.
+// Suggests --initial if all reads of unwritten values show the same value.
 std::string hint_at_first_value(const Trial& trial, const Steps& steps, const std::vector<Oddity>& oddities) {
   const Value* first = nullptr;
   for (const Oddity& oddity : oddities) {
@@ -52,19 +53,21 @@ std::string hint_at_first_value(const Trial& trial, const Steps& steps, const st
   }
   if (first == nullptr || steps.on_lists || trial.judging.initial) return "";
   const char* quote = first->is_int() ? "" : "'";
-  return fmt::format("; if keys held {0} at first, --initial {1}{0}{1} says so", excerpt(to_json(*first)), quote);
+  return fmt::format("; if keys held {0} at first, pass --initial {1}{0}{1}", excerpt(to_json(*first)), quote);
 }
 
-// Decides the models that the result reports on, and those that tell about the one that was asked for. The strongest
-// come first: they leave the fewest orders to try, and if one holds, so do all that it implies.
+// Decides the models that the result reports on, and those that bear on the requested one. The strongest come first:
+// they leave the fewest orders to try, and if one holds, so do all that it implies.
 void decide_models(const Trial& trial, const Steps& steps, const Facts& facts, const Model& asked, Account& account) {
   for (const Model& model : transactions::all_models()) {
     const bool related = implies(model, asked) || implies(asked, model);
     if (!can_be_decided(model) || !(is_common(model) || (related && !is_common(asked)))) continue;
-    // Most violations on registers show only in the search: they are looked for even if the verdict is known.
+    // Most violations on registers show only in the search, so search the requested model even if it is already ruled
+    // out.
     const bool open = account.standing().is_open(model);
     if (!open && (model != asked || steps.on_lists || account.standing().holds(model))) continue;
-    // Appends that no read shows fit into any serial order: on lists there is one if the certain edges have no cycle.
+    // On lists, a serial order exists if the certain edges have no cycle, because appends that no read shows fit
+    // anywhere.
     if (steps.on_lists && (model.level == Level::kSerializable || model.level == Level::kRepeatableRead)) {
       account.add(model, {});
       continue;
@@ -82,7 +85,7 @@ Result judge_transactions(const Trial& trial, bool on_lists) {
                             fmt::format("transactions are isolated as {} demands", name_of(asked)));
   result.summary = other_than(on_lists ? "list-append" : "multi-register", trial.history, trial.subject);
   if (!result.summary.empty()) return result;
-  // Which asks for as much as the default does.
+  // The linearizability search can take over only if the model is strict serializability, which is the default.
   const bool named = !trial.judging.isolation.empty() || !trial.history.test.isolation.empty();
   const bool can_be_searched = !on_lists && (!named || asked == Model{});
   const Steps steps = transactions::read_steps(trial, on_lists);
@@ -104,13 +107,13 @@ Result judge_transactions(const Trial& trial, bool on_lists) {
   account.move_into(result);
   if (result.verdict == Verdict::kValid && steps.reads == 0) {
     result.verdict = Verdict::kUnknown;
-    result.summary += ", for nobody read anything";
+    result.summary += ", but no transaction read anything";
   }
   result.summary += hint_at_first_value(trial, steps, facts.oddities);
   return result;
 }
 
-// What was acknowledged may be gone once too many nodes have lost their disks: then the history ends for us.
+// Judges the history only up to the loss of too many disks, after which acknowledged writes may legally be gone.
 Result judge_what_is_kept(const Trial& trial, bool on_lists) {
   const std::optional<Nanos> end = trial.lost_disks.beyond(trial.terms.spare_disks);
   if (!end) return judge_transactions(trial, on_lists);

@@ -7,13 +7,13 @@ namespace {
 
 constexpr Edges kWrites = only(Edge::kWw);
 constexpr Edges kWritesAndReads = only(Edge::kWw) | only(Edge::kWr);
-constexpr size_t kSearchSteps = 2'000'000;  // for one kind of cycle in one set of transactions
+constexpr size_t kSearchSteps = 2'000'000;  // per kind of cycle and component
 constexpr size_t kStarts = 8;
 
-// Looks for the worst cycles in a set of transactions that all come before each other.
+// Looks for the worst cycles in one strongly connected component.
 class Search {
  public:
-  // `names`: of the vertices of `part`, in the whole graph.
+  // `names` maps the vertices of `part` to those of the whole graph.
   Search(const Graph& part, const std::vector<uint32_t>& names, Order order, std::vector<Cycle>& found)
       : part_(part), names_(names), order_(order), more_(edges_of(order)), found_(found) {}
 
@@ -38,7 +38,7 @@ class Search {
     return true;
   }
 
-  // Where several edges lead from one transaction to the next, what they read and wrote counts first.
+  // If several edges lead from one transaction to the next, prefers ww, wr and rw to edges of process or time.
   std::vector<Hop> with_plainest_edges(std::vector<Hop> hops) const {
     for (size_t i = 0; i < hops.size(); ++i) {
       const uint32_t to = hops[(i + 1) % hops.size()].from;
@@ -49,7 +49,7 @@ class Search {
     return hops;
   }
 
-  // The shortest cycle through one of the first vertices of the smallest circle.
+  // The shortest cycle through one of the first vertices of the smallest strongly connected component.
   static std::vector<Hop> shortest_in(const Graph& graph, Edges edges) {
     const auto all = circles(graph, edges);
     if (all.empty()) return {};
@@ -66,7 +66,7 @@ class Search {
     return best;
   }
 
-  // A cycle with one edge of this kind, and else only ww, wr and those of the order.
+  // A short cycle with one edge of this kind, whose other edges are ww, wr, or those of the order.
   std::vector<Hop> shortest_with(Edge edge) const {
     std::vector<Hop> best;
     size_t steps = kSearchSteps, tries = 0;
@@ -96,7 +96,7 @@ class Search {
   const Order order_;
   const Edges more_;
   std::vector<Cycle>& found_;
-  std::vector<Anomaly> anomalies_;  // found in here
+  std::vector<Anomaly> anomalies_;  // the anomalies found in this component
 };
 
 }  // namespace
@@ -147,7 +147,7 @@ Cycle named(std::vector<Hop> hops) {
 }
 
 std::vector<Cycle> find_cycles(const Graph& graph) {
-  auto all = circles(graph, kData | edges_of(Order::kTime));  // those of the other orders are parts of these
+  auto all = circles(graph, kData | edges_of(Order::kTime));  // the components for the weaker orders are parts of these
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
   std::vector<Cycle> found;
   for (const auto& circle : all) {

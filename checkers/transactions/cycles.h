@@ -1,4 +1,4 @@
-// Transactions that must all come before each other: which kinds of cycles there are, and a short one of each.
+// Finds and classifies cycles in the dependency graph of transactions.
 #pragma once
 
 #include <vector>
@@ -15,18 +15,18 @@ struct Cycle {
 };
 
 inline constexpr Edges kData = only(Edge::kWw) | only(Edge::kWr) | only(Edge::kRw);
-Edges edges_of(Order order);  // none, or those of process or time
+Edges edges_of(Order order);  // the edges that `order` adds: none, process or real time
 
-// By what its edges are. A cycle of many names has that of the worst.
+// Classifies a cycle by its edges. If several anomalies fit, it gets the name of the worst.
 Cycle named(std::vector<Hop> hops);
 
-// For each set of transactions that are in each other's way, and for each order, the worst cycles in it; those in small
-// sets first. Some names may be milder than need be where a search would take long; none is worse.
+// Finds the worst cycles of each strongly connected component, for each Order; small components first. If a search
+// would take long, a cycle may get a milder name than it deserves, but never a worse one.
 std::vector<Cycle> find_cycles(const Graph& graph);
 
-// Each transaction as two points, 2n its start and 2n + 1 its commit. Under snapshot isolation a transaction reads what
-// was committed when it started, so that what it missed was committed after that. A cycle of points has no two rw in a
-// row.
+// Splits each transaction n into its start 2n and its commit 2n + 1. Under snapshot isolation a transaction reads what
+// was committed before its start, so whatever it missed was committed after that. A cycle of these points has no two rw
+// edges in a row.
 Graph in_two_points(const Graph& graph);
 
 }  // namespace checkers::transactions

@@ -10,9 +10,9 @@
 namespace checkers::transactions {
 namespace {
 
-constexpr size_t kMostRefutations = 200;  // of one model
+constexpr size_t kMostRefutations = 200;  // per model
 
-// The level with the same cycles.
+// The level to search with, which forbids the same cycles as `level`. nullopt if there is none.
 std::optional<Level> searched_as(Level level) {
   switch (level) {
     case Level::kReadUncommitted:
@@ -41,7 +41,7 @@ const Oddity* oddity_against(const Facts& facts, const Model& model) {
   return nullptr;
 }
 
-// Reads that may show either state count as untold here.
+// Decides the model, ignoring the ambiguous reads (Steps::ambiguous).
 Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& model, size_t most, Budget& budget) {
   Decision decision = search_orders(steps, facts.graph, {*searched_as(model.level), model.order}, most, budget);
   for (Refutation& refutation : decision.refutations) refutation.model = model;
@@ -53,8 +53,9 @@ Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& mod
   return decision;
 }
 
-// Looks for a source of each read that may show the initial state or a write, such that the model holds. It starts
-// with what time suggests, and changes only reads of transactions that a refutation takes.
+// An ambiguous read may show the initial state, or a write of the same value. This searches for a source of each such
+// read under which the model holds. It starts with the source that time suggests, and changes only reads of
+// transactions that are part of a refutation.
 class Sources {
  public:
   Sources(const Steps& steps, const Model& model, Budget& budget)
@@ -70,9 +71,9 @@ class Sources {
   }
 
  private:
-  // Transactions that break the model with the sources at hand; empty: none do, or the budget is spent.
+  // The transactions that break the model with the current sources. Empty if none do, or if the budget is spent.
   std::set<uint32_t> try_sources() {
-    constexpr size_t kWorkToBuild = 10;  // for each step
+    constexpr size_t kWorkToBuild = 10;  // units of work per step
     if (!budget_.spend(kWorkToBuild * steps_.steps.size())) return {};
     Steps steps = steps_;
     for (size_t i = 0; i < written_.size(); ++i) {
@@ -88,7 +89,7 @@ class Sources {
     return {decision.refutations[0].transactions.begin(), decision.refutations[0].transactions.end()};
   }
 
-  // The same for all sources of the reads that are not fixed.
+  // Like try_sources(), but over all sources of the reads that are not fixed.
   std::set<uint32_t> search() {
     const std::set<uint32_t> first = try_sources();
     std::set<uint32_t> against = first;
@@ -114,7 +115,8 @@ class Sources {
   const Steps& steps_;
   const Model model_;
   Budget& budget_;
-  std::vector<bool> written_, fixed_;  // by ambiguous read: whether it shows the write; whether that is to stay
+  // Per ambiguous read: whether it is taken to show the write; whether that choice is fixed.
+  std::vector<bool> written_, fixed_;
 };
 
 }  // namespace

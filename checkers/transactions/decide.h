@@ -1,4 +1,4 @@
-// Whether one model holds for a history.
+// Decides whether one isolation model holds for a history.
 #pragma once
 
 #include <vector>
@@ -8,17 +8,17 @@
 
 namespace checkers::transactions {
 
-// What is certain without any search.
+// The dependencies and anomalies that are certain without any search.
 struct Facts {
   Graph graph;
   std::vector<Oddity> oddities;
 };
 Facts facts_of(const Steps& steps);
 
-// The other models are known only by those that they imply or that imply them.
+// True if decide() supports the model. Other models are settled only through stronger and weaker ones.
 bool can_be_decided(const Model& model);
 
-// Oddities of `facts` are the caller's to report: they are no part of the decision.
+// The decision does not include the oddities of `facts`; the caller must report those.
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget);
 
 }  // namespace checkers::transactions

@@ -1,4 +1,4 @@
-// Whether a model holds, and if not, why not; and what it may cost to find out.
+// The answer to whether a model holds, with its proof if it does not; and the budget for finding that answer.
 #pragma once
 
 #include <cstdint>
@@ -12,39 +12,39 @@
 
 namespace checkers::transactions {
 
-// A part of a proof: a cycle, or the two orders that two chains of a key can have, each with a case that refutes it.
+// One part of a proof. It is either a cycle, or two chains of a key with a refuting case for each of their two orders.
 struct Case {
   std::vector<Hop> cycle;
   Chain chains[2] = {};
-  uint32_t if_first[2] = {};  // the case that refutes that chains[i] is the earlier one
+  uint32_t if_first[2] = {};  // if_first[i] is the case that refutes that chains[i] comes first
 };
 
-// Transactions that break a model in whatever order the store has put their writes.
+// Transactions that break a model, whatever the order of their writes was.
 struct Refutation {
-  Anomaly anomaly = Anomaly::kNoOrder;  // each order has this one or a worse one
+  Anomaly anomaly = Anomaly::kNoOrder;  // every order of the writes has this anomaly or a worse one
   Order order = Order::kFree;
   Model model;
-  std::vector<uint32_t> transactions;  // all that it takes; they ascend
-  std::vector<Case> cases;             // the last one is the whole proof; empty: there is no short one
+  std::vector<uint32_t> transactions;  // all transactions involved, sorted
+  std::vector<Case> cases;  // the last case is the whole proof; empty if there is no short proof
 };
 
 // A model holds if there is no refutation and nothing was cut short.
 struct Decision {
   std::vector<Refutation> refutations;
-  std::string cut_short;  // by what
+  std::string cut_short;  // why the search ended early, or empty
 };
 
-// Each search may do an amount of work in proportion to the history, so that usual verdicts do not depend on the speed
-// of the machine. That for the promised model may go on until the time budget is spent.
+// Each search may do work in proportion to the size of the history, so that verdicts usually do not depend on the
+// machine's speed. The search for the promised model may continue beyond that, until the time budget is spent.
 class Budget {
  public:
   Budget(const Judging& judging, size_t steps, bool promised);
 
-  // False from the moment on at which the search has to end.
+  // Accounts for `work`, with `bytes` of memory in use. Returns false once the search has to end.
   bool spend(size_t work, size_t bytes = 0);
   bool is_spent() const { return !why_.empty(); }
   const std::string& why() const { return why_; }
-  // The verdict is known: further violations are not worth the time budget.
+  // Call once the verdict is known, so that further violations do not use the time budget.
   void settle() { promised_ = false; }
 
  private:

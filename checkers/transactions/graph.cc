@@ -9,7 +9,7 @@ namespace {
 
 constexpr uint32_t kUnseen = 0xffffffff;
 
-// An edge from a joint goes on with what led there.
+// An edge from a joint always counts, because it continues the edge that entered the joint.
 bool is_in(Edges edges, Arrow arrow) { return arrow.kind() == Edge::kOn || (edges & only(arrow.kind())) != 0; }
 
 }  // namespace
@@ -24,8 +24,8 @@ void Graph::add_all(std::span<const uint32_t> before, std::span<const uint32_t> 
     }
     return;
   }
-  // Two rows of joints: from the i-th of one row all from the i-th on are reached, from that of the other all up to the
-  // i-th. So one that is on both sides reaches all but itself.
+  // Use two rows of joints. Joint i of one row reaches after[i] and all later ones; joint i of the other reaches
+  // after[i] and all earlier ones. So a transaction that is in both lists can reach all of `after` but itself.
   const auto count = static_cast<uint32_t>(after.size());
   const uint32_t onwards = vertices_, upto = vertices_ + count;
   vertices_ += 2 * count;
@@ -58,8 +58,8 @@ void Graph::finish() {
 
 std::vector<std::vector<uint32_t>> circles(const Graph& graph, Edges edges) {
   struct Place {
-    uint32_t order = kUnseen;  // in which it was found
-    uint32_t low = 0;          // the first found that it leads back to; kUnseen: its component is complete
+    uint32_t order = kUnseen;  // the order in which the vertex was discovered
+    uint32_t low = 0;  // the lowest `order` that it can reach; kUnseen once its component is complete
   };
   struct Frame {
     uint32_t vertex, next;
@@ -118,7 +118,7 @@ Graph part_of(const Graph& graph, const std::vector<uint32_t>& vertices) {
   const auto transactions = std::lower_bound(vertices.begin(), vertices.end(), graph.transactions()) - vertices.begin();
   Graph part(static_cast<uint32_t>(transactions));
   while (part.size() < vertices.size()) part.add_joint();
-  // A table is quicker than a search, if there is much to look up.
+  // For a large subgraph, a lookup table is faster than binary search.
   std::vector<uint32_t> numbers(vertices.size() > graph.size() / 64 ? graph.size() : 0, kUnseen);
   if (!numbers.empty()) {
     for (uint32_t i = 0; i < vertices.size(); ++i) numbers[vertices[i]] = i;
@@ -153,7 +153,8 @@ std::vector<Hop> shortest_way(const Graph& graph, uint32_t from, uint32_t to, Ed
     Edge edge = Edge::kOn;
   };
   std::vector<Reached> reached(graph.size());
-  std::deque<std::pair<uint32_t, uint32_t>> ahead = {{from, 0}};  // the nearest first; joints are no distance
+  // A 0-1 breadth-first search: edges from joints have length 0.
+  std::deque<std::pair<uint32_t, uint32_t>> ahead = {{from, 0}};
   while (!ahead.empty()) {
     const auto [vertex, distance] = ahead.front();
     ahead.pop_front();

@@ -1,5 +1,5 @@
-// What must come before what, as a graph. Its first vertices are transactions; others are joints, which stand between
-// many that all come before many: r readers and w writers need r + w edges then, not r × w.
+// The dependency graph. Its first vertices are transactions. The others are "joints": helper vertices between many
+// transactions that all precede many others, so that r readers and w writers need r + w edges instead of r × w.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +9,15 @@
 namespace checkers::transactions {
 
 enum class Edge : uint8_t {
-  kWw,       // installed the version before that of the other
-  kWr,       // wrote what the other read
-  kRw,       // read what the other replaced
-  kProcess,  // was answered before the other began, of the same process
-  kTime,     // the same of any two processes
-  kOn,       // from a joint: what the edge that led to it was
+  kWw,  // the source wrote an earlier version than the target
+  kWr,  // the source wrote what the target read
+  kRw,  // the source read what the target replaced
+  kProcess,  // the source returned before the target began, in the same process
+  kTime,  // the source returned before the target began, in any process
+  kOn,  // leaves a joint, and continues the edge that entered the joint
 };
 
-using Edges = uint8_t;  // a set of them
+using Edges = uint8_t;  // a set of Edge values, as bits
 constexpr Edges only(Edge edge) { return static_cast<Edges>(1 << static_cast<int>(edge)); }
 
 struct Arrow {
@@ -28,14 +28,15 @@ struct Arrow {
 
 class Graph {
  public:
-  // Edges are added in any order; then `finish`, once. Vertices below `transactions` are no joints.
-  // `edges`: how many there may be, to save memory.
+  // Add edges in any order, then call finish() once. The first `transactions` vertices are transactions. `edges` is the
+  // expected number of edges, to reserve memory.
   explicit Graph(uint32_t transactions, size_t edges = 0) : transactions_(transactions), vertices_(transactions) {
     drawn_.reserve(edges);
   }
   uint32_t add_joint() { return vertices_++; }
   void add(uint32_t from, uint32_t to, Edge edge) { drawn_.push_back({from, {to, static_cast<uint8_t>(edge)}}); }
-  // Each of `before` comes before each of `after` but itself. Both ascend; nobody is in one of them twice.
+  // Adds an edge from each of `before` to each of `after`, except to itself. Both lists must be sorted and without
+  // duplicates.
   void add_all(std::span<const uint32_t> before, std::span<const uint32_t> after, Edge edge);
   void finish();
 
@@ -59,25 +60,24 @@ class Graph {
   std::vector<Arrow> arrows_;
 };
 
-// Sets of vertices that all come before each other by edges of these kinds: the strongly connected components of more
-// than one vertex (Tarjan 1972). Each ascends.
+// The strongly connected components with more than one vertex, using only these kinds of edges (Tarjan 1972). Each
+// component is sorted.
 std::vector<std::vector<uint32_t>> circles(const Graph& graph, Edges edges);
 
-// A part of a graph: these vertices, which ascend, and the edges between them. Vertex i of it is vertices[i].
+// The subgraph of the sorted `vertices`. Its vertex i is vertices[i].
 Graph part_of(const Graph& graph, const std::vector<uint32_t>& vertices);
 
-// The same graph, to which more can be added before it is finished again.
+// An unfinished copy of the graph, to which more edges can be added.
 Graph reopened(const Graph& graph);
 
 struct Hop {
   uint32_t from = 0;  // transaction
   Edge edge = Edge::kWw;
 };
-// A cycle through `start` with the fewest transactions; empty: there is none. The i-th hop leads to where the next one
-// comes from, the last to the first.
+// A cycle through `start` with the fewest transactions, or empty. Each hop leads to the `from` of the next hop, and the
+// last one to the first.
 std::vector<Hop> shortest_cycle(const Graph& graph, uint32_t start, Edges edges);
-// The shortest way from one vertex to another, likewise; `steps` are taken off for each edge looked at, and at 0 it
-// gives up.
+// The shortest path between two vertices, as hops. Decrements `steps` for each edge examined, and gives up at 0.
 std::vector<Hop> shortest_way(const Graph& graph, uint32_t from, uint32_t to, Edges edges, size_t& steps);
 
 }  // namespace checkers::transactions

@@ -1,4 +1,4 @@
-// Transactions that append to lists.
+// Finds the dependencies and oddities of transactions that append to lists.
 #include <algorithm>
 
 #include "checkers/transactions/oddities.h"
@@ -6,7 +6,7 @@
 namespace checkers::transactions {
 namespace {
 
-// Pairs of a key and a transaction, key by key.
+// Collects pairs of a key and a transaction, and returns the transactions key by key.
 class ByKey {
  public:
   void add(uint32_t key, uint32_t transaction) { pairs_.push_back(uint64_t{key} << 32 | transaction); }
@@ -14,7 +14,7 @@ class ByKey {
     std::sort(pairs_.begin(), pairs_.end());
     pairs_.erase(std::unique(pairs_.begin(), pairs_.end()), pairs_.end());
   }
-  // Those of the next key, which must not be smaller than the last one asked for.
+  // The transactions of `key`. Keys must be asked for in ascending order.
   const std::vector<uint32_t>& next(uint32_t key) {
     key_.clear();
     while (at_ < pairs_.size() && pairs_[at_] >> 32 < key) ++at_;
@@ -45,15 +45,15 @@ class ListLook {
   }
 
  private:
-  // What the transaction at hand knows of a key.
+  // What the current transaction knows of a key.
   struct Seen {
     uint32_t transaction = kNone;
-    uint32_t length = kUntold;  // of the list as it must find it next; kUntold: it cannot know
-    uint32_t read = 0;          // the longest list that it was shown
-    uint32_t own = 0;           // how many elements it appended …
-    uint32_t last_place = 0;    // … where the last one is …
-    bool in_row = true;         // … and whether they follow each other
-    uint32_t state = kNone;     // the one that it read before it appended
+    uint32_t length = kUntold;  // the length that its next read must show; kUntold if unknown
+    uint32_t read = 0;  // the length of the longest list that it read
+    uint32_t own = 0;  // the number of elements that it appended
+    uint32_t last_place = 0;  // the place of the last of them
+    bool in_row = true;  // whether they are consecutive in the list
+    uint32_t state = kNone;  // the state that it read before it appended
   };
 
   bool is_committed(uint32_t version, size_t place) const {
@@ -62,8 +62,8 @@ class ListLook {
   }
   uint32_t writer(uint32_t version) const { return steps_.versions[version].writer; }
 
-  // The states of a key one after another: what is odd about their elements, and who left them. Elements of two
-  // transactions that alternate make a cycle, too.
+  // Walks through the longest list of a key: reports wrong elements, and adds ww edges between consecutive writers. So
+  // two transactions whose elements alternate form a cycle.
   void follow(uint32_t key) {
     const Longest& longest = steps_.longest[key];
     if (longest.list == nullptr) return;
@@ -99,7 +99,7 @@ class ListLook {
       next_[first + place - 1] = next;
     }
   }
-  // The step in which a transaction read so long a list.
+  // The step in which `transaction` read a list of this length from `key`.
   uint32_t step_of(uint32_t transaction, uint32_t key, size_t length) const {
     const auto steps = steps_.of(transaction);
     const auto read = std::find_if(steps.begin(), steps.end(), [&](const Step& step) {
@@ -154,7 +154,7 @@ class ListLook {
     seen.read = std::max(seen.read, length);
   }
 
-  // Something that others left behind.
+  // Adds the wr and rw edges for a read of a list that other transactions wrote.
   void look_at_state(uint32_t transaction, uint32_t step, uint32_t key, uint32_t length, Seen& seen) {
     const uint32_t first = steps_.longest[key].first_state;
     seen.state = first + length;
@@ -176,7 +176,7 @@ class ListLook {
     }
   }
 
-  // Appends that no read shows come after all that one does, in whatever order.
+  // Appends that no read shows come after all reads and shown appends of their key, in an unknown order.
   void add_unseen() {
     ByKey unseen;
     for (const Version& version : steps_.versions) {
@@ -198,7 +198,7 @@ class ListLook {
   Graph& graph_;
   std::vector<Oddity>& found_;
   std::vector<uint32_t> next_;      // by state: the version that came next, if a read shows it
-  std::vector<uint32_t> updaters_;  // by state: who read it and then appended
+  std::vector<uint32_t> updaters_;  // by state: the transaction that read it and then appended
   std::vector<Seen> seen_;          // by key
   ByKey tail_writers_, tail_readers_;
 };

@@ -76,7 +76,7 @@ constexpr std::pair<std::string_view, std::string_view> kOtherNames[] = {
     {"strong-session-PL-1", "strong-session-read-uncommitted"},
 };
 
-// The levels that one implies directly.
+// The levels that `level` implies directly.
 std::vector<Level> below(Level level) {
   using L = Level;
   switch (level) {
@@ -149,7 +149,7 @@ std::vector<Level> forbidding(Anomaly anomaly) {
       return {L::kReadCommitted};
     case Anomaly::kLostUpdate:
       return {L::kCursorStability};
-    case Anomaly::kInternal:  // repeatable read and consistent view speak of other transactions alone
+    case Anomaly::kInternal:  // repeatable read and consistent view do not cover a transaction's own steps
     case Anomaly::kFracturedRead:
       return {L::kReadAtomic};
     case Anomaly::kGSingle:

@@ -1,5 +1,5 @@
-// What may be amiss with transactions, and which models of isolation each anomaly rules out (Adya 1999; Cerone et al.
-// 2015; names as in Elle).
+// The anomalies of transactions, and the isolation models that each one rules out (Adya 1999; Cerone et al. 2015). The
+// names are Elle's.
 #pragma once
 
 #include <cstdint>
@@ -26,10 +26,11 @@ enum class Anomaly : uint8_t {
   kGNonadjacent,
   kG2,
   kFracturedRead,
-  kNoOrder,  // whichever source its reads had, something is amiss
+  kNoOrder,  // the model is broken, whichever sources the ambiguous reads had
 };
 
-// What transactions are held to beside what they read and wrote. Each includes those before it.
+// The order that transactions must respect besides their reads and writes: none, per process, or real time. Each
+// includes the ones before it.
 enum class Order : uint8_t { kFree, kProcess, kTime };
 
 enum class Level : uint8_t {
@@ -50,7 +51,7 @@ enum class Level : uint8_t {
   kRepeatableRead,
   kSnapshotIsolation,
   kSerializable,
-  // Of single operations, not of transactions.
+  // These levels are defined for single operations, not for transactions.
   kReadYourWrites,
   kMonotonicReads,
   kMonotonicWrites,
@@ -66,13 +67,13 @@ struct Model {
   friend bool operator==(const Model&, const Model&) = default;
 };
 
-// "G-single-item-realtime"
+// For example "G-single-item-realtime".
 std::string name_of(Anomaly anomaly, Order order = Order::kFree);
 std::string_view name_of(const Model& model);
-// By any of Elle's names.
+// Finds a model by any of the names that Elle accepts.
 std::optional<Model> model_named(std::string_view name);
-const std::vector<std::string_view>& model_names();  // of the common models, the strongest first
-// Each comes before those that it implies.
+const std::vector<std::string_view>& model_names();  // the names of the common models, the strongest first
+// All models, each before those that it implies.
 const std::vector<Model>& all_models();
 // The models that every result reports on, whichever was asked for.
 bool is_common(const Model& model);
@@ -85,16 +86,16 @@ class Standing {
  public:
   explicit Standing(const Model& asked);
   void rule_out(Anomaly anomaly, Order order);
-  void rule_out(const Model& model);   // and all that imply it
-  void establish(const Model& model);  // and all that it implies
+  void rule_out(const Model& model);  // also rules out all stronger models
+  void establish(const Model& model);  // also establishes all weaker models
 
   bool holds(const Model& model) const;
   bool is_broken(const Model& model) const;
   bool is_open(const Model& model) const { return !holds(model) && !is_broken(model); }
 
-  // Of the common models and the one that was asked for.
-  std::vector<Model> strongest() const;       // that hold, where none implies another
-  std::vector<Model> weakest_broken() const;  // likewise
+  // These three consider only the common models and the requested one.
+  std::vector<Model> strongest() const;  // the strongest models that hold
+  std::vector<Model> weakest_broken() const;  // the weakest models that are ruled out
   std::vector<Model> open() const;
 
  private:

@@ -1,4 +1,5 @@
-// What shows in single reads and writes, without any order of transactions; and the edges that the same look yields.
+// Finds "oddities": anomalies that show in single reads and writes, without ordering the transactions. The same pass
+// yields the certain edges of the dependency graph.
 #pragma once
 
 #include <cstdint>
@@ -13,31 +14,31 @@ namespace checkers::transactions {
 
 struct Oddity {
   Anomaly anomaly;
-  uint32_t step = 0;         // of the first transaction, which shows it
-  uint32_t transaction = 0;  // the first
-  uint32_t second = kNone;   // the others that it takes, if any
+  uint32_t step = 0;  // the step of `transaction` that shows the anomaly
+  uint32_t transaction = 0;
+  uint32_t second = kNone;  // the other transactions involved, if any
   uint32_t third = kNone;
-  uint32_t version = kNone;  // the one that it is about, if any; of a garbage read of a list: the place
+  uint32_t version = kNone;  // the version involved, if any; for a garbage read of a list, the element's place
 };
 
-// A read shows a version that nobody may see. If its writer began only after the read was over, the read did not get it
-// from there: then it is a garbage read.
+// The oddity for a read of a version that must not be visible. If its writer began only after the read returned, the
+// value cannot have come from there, so it is a garbage read.
 inline Oddity forbidden_read(const Steps& steps, Anomaly anomaly, uint32_t step, uint32_t reader, uint32_t version) {
   const Version& shown = steps.versions[version];
   if (steps.began_after(shown.writer, reader)) return {Anomaly::kGarbageRead, step, reader, kNone, kNone, shown.place};
   return {anomaly, step, reader, shown.writer, kNone, version};
 }
 
-// Lists: the longest that was read of a key tells the order of its versions, so that all edges are certain.
+// For lists, the longest read of a key gives the order of its versions, so all edges are certain.
 void look_at_lists(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
 
-// Registers: certain is only who read whose write, and that all writes follow the initial state.
+// For registers, only two things are certain: which write each read saw, and that all writes follow the initial state.
 void look_at_registers(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
 
-// What was over before what began, by process and by time, as positions in the history.
+// Adds the edges of process order and of real time.
 void add_time(const Steps& steps, Graph& graph);
 
-// Who wrote a key, key by key; each ascends. Without those that never happened.
+// The sorted writers of each key, without transactions that are not known to have happened.
 class Writers {
  public:
   explicit Writers(const Steps& steps);

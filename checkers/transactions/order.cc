@@ -1,4 +1,4 @@
-// Who was before whom, as the history shows it; and who wrote what.
+// Implements add_time() and Writers (oddities.h).
 #include <algorithm>
 
 #include "checkers/transactions/oddities.h"
@@ -14,8 +14,8 @@ void add_time(const Steps& steps, Graph& graph) {
     processes = std::max(processes, one.source->client + 1);
   }
   std::sort(returns.begin(), returns.end());
-  std::vector<uint32_t> last(processes, kNone);  // answered, of each process
-  // One joint for the answers between two calls, and a chain of them.
+  std::vector<uint32_t> last(processes, kNone);  // the last answered transaction of each process
+  // All answers between two calls lead to one joint, and the joints form a chain. That takes O(n) edges.
   uint32_t joint = kNone;
   size_t next = 0;
   for (uint32_t i = 0; i < steps.all.size(); ++i) {
@@ -35,7 +35,7 @@ void add_time(const Steps& steps, Graph& graph) {
 }
 
 Writers::Writers(const Steps& steps) : offsets_(steps.keys.size() + 1, 0) {
-  std::vector<uint32_t> last(steps.keys.size(), kNone);  // transaction that was counted
+  std::vector<uint32_t> last(steps.keys.size(), kNone);  // per key, the last writer that was counted
   const auto for_each_writer = [&](auto work) {
     std::fill(last.begin(), last.end(), kNone);
     for (const Version& version : steps.versions) {

@@ -47,19 +47,19 @@ class OrderSearch {
   }
 
  private:
-  // Which of two chains is first. Guess 2c + i is that chains[i] of choice c is.
+  // The choice of which of two chains comes first. Guess number 2c + i says that chains[i] of choice c does.
   struct Choice {
     uint32_t chains[2];    // the likely first one, and the other
-    bool by_time = false;  // guess 0 keeps the order of time
+    bool by_time = false;  // guess 0 agrees with real time
     uint32_t guess = kNone;
     uint64_t guessed_at = 0;
     std::vector<uint32_t> conflicts = {};
   };
-  // Guesses that do not go together: because of a cycle, or because then both guesses of a choice are in conflict.
+  // A set of guesses that cannot all hold: they close a cycle, or leave both guesses of some choice in conflict.
   struct Conflict {
-    std::vector<uint32_t> guesses;  // ascend
+    std::vector<uint32_t> guesses;  // sorted
     std::vector<Hop> cycle = {};
-    std::vector<uint32_t> proven = {};  // choices that the cycle rests on and that are no guesses
+    std::vector<uint32_t> proven = {};  // the choices on the cycle that pruning has proven
     uint32_t choice = kNone;
     uint32_t causes[2] = {};
   };
@@ -92,7 +92,7 @@ class OrderSearch {
         [this] { return goes_on(); });
   }
 
-  // The other order is known to close a cycle.
+  // Puts chain `first` before `second`, because the other order is known to close a cycle.
   bool force(uint32_t first, uint32_t second) {
     if (set_aside_[first] || set_aside_[second]) return false;
     const uint32_t choice = choice_of(first, second);
@@ -103,7 +103,7 @@ class OrderSearch {
     return made;
   }
 
-  // One pass over all keys. False: no chains overlap.
+  // One pass over all keys, which orders overlapping chains. Returns false if no chains overlap.
   bool separate_chains() {
     const auto earlier = [&](uint32_t a, uint32_t b) { return ordering_.before(points_.first(a), points_.first(b)); };
     std::erase_if(sorted_, [&](uint32_t chain) { return set_aside_[chain]; });
@@ -128,7 +128,8 @@ class OrderSearch {
     return std::all_of(links.begin(), links.end(),
                        [&](const auto& link) { return !link || ordering_.before(link->from, link->to); });
   }
-  // Ways back are looked for along links: where they matter, an order that no links stand for is not enough.
+  // True if two chains still have to be ordered. Consistent view follows links (break_ways_back()), so there every pair
+  // needs an explicit guess.
   bool overlap(uint32_t a, uint32_t b) {
     if (model_.level == Level::kConsistentView) return choices_[choice_of(a, b)].guess == kNone;
     return !is_kept(a, b) && !is_kept(b, a);
@@ -144,13 +145,13 @@ class OrderSearch {
     return found->second;
   }
 
-  // Guesses that keep the order of time are the last to be taken back, unless they are in conflicts again and again.
+  // A trusted guess is undone last. A guess is trusted if it agrees with real time and has not been in many conflicts.
   bool is_trusted(uint32_t guess) const {
     constexpr size_t kPatience = 10;
     return guess % 2 == 0 && choices_[guess / 2].by_time && choices_[guess / 2].conflicts.size() < kPatience;
   }
 
-  // Makes a guess, and first takes back those that are in its way.
+  // Decides the choice `first`, undoing and deciding again the guesses that conflict with it.
   void settle(uint32_t first) {
     for (std::vector<uint32_t> open = {first}; !open.empty() && goes_on();) {
       const uint32_t choice = open.back();
@@ -170,7 +171,8 @@ class OrderSearch {
     }
   }
 
-  // Makes a guess. If it is trusted, those in its way that are not are taken back, and their choices are `open` again.
+  // Makes a guess. If it is trusted, untrusted guesses that conflict with it are undone, and their choices are added to
+  // `open`.
   bool insist_on(uint32_t guess, std::vector<uint32_t>& open) {
     if (!is_trusted(guess)) return make(guess);
     for (uint32_t why = kNone; !make(guess, &why);) {
@@ -197,7 +199,8 @@ class OrderSearch {
     return kNone;
   }
 
-  // False: the guess is in conflict with those that are made. Then `why`, if given, becomes that conflict.
+  // Makes a guess. Returns false if it conflicts with earlier guesses, and then stores that conflict in `why`, if
+  // given.
   bool make(uint32_t guess, uint32_t* why = nullptr) {
     if (const uint32_t known = known_conflict(guess); known != kNone) {
       if (why != nullptr) *why = known;
@@ -223,7 +226,7 @@ class OrderSearch {
     return static_cast<uint32_t>(conflicts_.size() - 1);
   }
 
-  // The cycle that a link would close, with guesses below `limit` alone; kNone: there is none.
+  // Records the cycle that a link would close, using only guesses below `limit`. Returns its conflict, or kNone.
   uint32_t cycle_of(const Link& closing, uint32_t limit = kNone) {
     std::vector<Link> links = ordering_.way(closing.to, closing.from, 2 * proven_, limit);
     if (links.empty()) return kNone;
@@ -240,7 +243,7 @@ class OrderSearch {
     return keep(std::move(conflict));
   }
 
-  // Why a proven choice cannot be made the other way.
+  // The cycle that would close if a proven choice were made the other way.
   uint32_t cycle_against(uint32_t choice) {
     const uint32_t other = choices_[choice].guess ^ 1;
     uint32_t best = kNone;
@@ -266,13 +269,14 @@ class OrderSearch {
     return keep(std::move(both));
   }
 
-  // The guesses of the conflict are never made together again, which is why the search ends. Takes one of them back.
+  // Remembers the conflict so that its guesses are never combined again, which guarantees termination. Undoes one of
+  // them, and returns its choice.
   uint32_t learn(uint32_t conflict) {
     for (const uint32_t guess : conflicts_[conflict].guesses) choices_[guess / 2].conflicts.push_back(conflict);
     return take_back(weakest_of(conflict));
   }
 
-  // The latest guess that is not trusted; or else the latest.
+  // The conflict's latest untrusted guess or, if all are trusted, its latest guess.
   uint32_t weakest_of(uint32_t conflict) const {
     const auto weakness = [&](uint32_t guess) { return std::pair(!is_trusted(guess), choices_[guess / 2].guessed_at); };
     const std::vector<uint32_t>& guesses = conflicts_[conflict].guesses;
@@ -280,7 +284,7 @@ class OrderSearch {
                              [&](uint32_t a, uint32_t b) { return weakness(a) < weakness(b); });
   }
 
-  // Returns its choice.
+  // Undoes a guess, and returns its choice.
   uint32_t take_back(uint32_t guess) {
     for (const auto& link : links_of(guess)) {
       if (link) ordering_.remove(*link);
@@ -289,8 +293,8 @@ class OrderSearch {
     return guess / 2;
   }
 
-  // Consistent view: no way leads from a write back to a read that missed it. False: there is none, or none that
-  // another guess could break.
+  // Consistent view forbids a path from a write back to a read that missed it. This undoes a guess on each such path.
+  // Returns false if there is no path, or none that depends on a guess.
   bool break_ways_back() {
     bool any = false;
     std::erase_if(missed_, [&](const Link& link) {
@@ -307,10 +311,11 @@ class OrderSearch {
     return any;
   }
 
-  // Makes the proven choices that a conflict rests on part of it: as cases, of which one is a cycle and the other goes
-  // on. Collects all parts; the last one is the whole.
+  // Collects all parts of the proof of a conflict; the last one is the whole. Each proven choice that the conflict
+  // depends on becomes a case split, in which one order closes a cycle and the other continues the proof.
   void add_with_premises(uint32_t whole, std::map<uint32_t, uint32_t>& parts) {
-    std::map<uint32_t, uint32_t, std::greater<>> premises;  // by choice, the latest first: the cycle against it
+    // Per choice, the latest first: the cycle that rules out its other order.
+    std::map<uint32_t, uint32_t, std::greater<>> premises;
     for (std::vector<uint32_t> ahead = {whole}; !ahead.empty();) {
       const uint32_t part = ahead.back();
       ahead.pop_back();
@@ -330,13 +335,14 @@ class OrderSearch {
     }
   }
 
-  // `whole` rests on no guess. The search goes on without the chains that it takes.
+  // Records a refutation for the conflict `whole`, which depends on no guess. The search continues without its chains.
   void refute(uint32_t whole) {
     if (most_ > 1) budget_.settle();
-    std::map<uint32_t, uint32_t> cases;  // by conflict; causes come before what follows from them
+    std::map<uint32_t, uint32_t> cases;  // conflict → its case; causes sort before their consequences
     add_with_premises(whole, cases);
     Refutation& out = found_.refutations.emplace_back();
-    // Chains rest on this: a write between two versions of a chain would make a cycle with one rw.
+    // A proof with chains is at least G-single, because a write between two versions of a chain would close a cycle
+    // with one rw.
     out.anomaly = cases.size() > 1 ? Anomaly::kGSingle : Anomaly::kG0;
     out.model = model_;
     for (auto& [number, place] : cases) {
@@ -374,9 +380,9 @@ class OrderSearch {
   std::vector<uint32_t> sorted_;  // chains, key by key, in their order at the last pass
   std::vector<bool> set_aside_;   // by chain
   std::vector<Choice> choices_;
-  uint32_t proven_ = 0;  // the first choices are no guesses: pruning has made them
+  uint32_t proven_ = 0;  // the number of choices, at the start of choices_, that pruning has proven
   bool pruned_ = false, stuck_ = false;
-  std::unordered_map<uint64_t, uint32_t> numbers_;  // of choices, by their chains
+  std::unordered_map<uint64_t, uint32_t> numbers_;  // two chains → the number of their choice
   std::vector<Conflict> conflicts_;
   size_t conflict_bytes_ = 0;
   uint64_t guesses_ = 0;

@@ -89,8 +89,8 @@ std::vector<Link> Ordering::arrange(const std::vector<int64_t>& times) {
   return closing;
 }
 
-// Looks at the points between the two: forward from one and backward from the other, in turns. Returns the direction
-// that ran out of points first.
+// Searches the points between `from` and `to`, alternately forward from one and backward from the other. Returns kMet
+// if the searches meet, and otherwise the direction that ran out of points first.
 Ordering::Direction Ordering::explore(uint32_t from, uint32_t to) {
   const uint64_t low = points_[from].label, high = points_[to].label;
   const uint64_t mark[2] = {marks_ + 1, marks_ + 2};
@@ -137,7 +137,8 @@ void Ordering::take_out(uint32_t point) {
   points_[points_[point].next].previous = points_[point].previous;
 }
 
-// Where labels are too close, those of the next points are spread out, too (Dietz and Sleator 1987).
+// Inserts `points` after `anchor`. If the labels there are too dense, relabels following points too (Dietz and Sleator
+// 1987).
 void Ordering::put_after(uint32_t anchor, const std::vector<uint32_t>& points) {
   uint32_t end = points_[anchor].next, previous = anchor;
   for (const uint32_t point : points) {

@@ -1,5 +1,5 @@
-// Points in one order that keeps all links between them, while links come and go: an incremental topological order.
-// A new link moves only the points that it must, so that its cost does not grow with the history.
+// An incremental topological order of points, while links are added and removed. A new link moves only the points that
+// must move, so its cost does not grow with the history.
 #pragma once
 
 #include <cstdint>
@@ -14,28 +14,28 @@ namespace checkers::transactions {
 struct Link {
   uint32_t from = 0, to = 0;
   Edge edge = Edge::kOn;
-  uint32_t guess = kNone;  // the caller's number of the guess that the link rests on; kNone: the link is certain
+  uint32_t guess = kNone;  // the caller's number for the guess behind the link; kNone if it is certain
 };
 
 class Ordering {
  public:
-  // `links`: how many there may be, to save memory.
+  // `links` is the expected number of links, to reserve memory.
   Ordering(uint32_t points, size_t links);
 
-  // First the certain links, in any order; then `arrange`, once.
+  // Add the certain links with this, in any order; then call arrange() once.
   void add_unchecked(const Link& link);
-  // Orders the points by their `times`, but each after all that are linked to it. Returns the links that it took out
-  // because they close a cycle.
+  // Sorts the points by `times`, except that each comes after all points that link to it. Removes the links that close
+  // a cycle, and returns them.
   std::vector<Link> arrange(const std::vector<int64_t>& times);
 
   bool before(uint32_t first, uint32_t second) const { return points_[first].label < points_[second].label; }
-  // False: the link would close a cycle, and nothing has changed.
+  // Returns false, and changes nothing, if the link would close a cycle.
   bool add(const Link& link);
   void remove(const Link& link);
 
   bool leads(uint32_t from, uint32_t to) { return before(from, to) && explore(from, to) == kMet; }
-  // The way that is easiest to explain: with few guesses, then with few transactions. Guesses below `proven` count
-  // little, and those from `limit` on are not used. Empty: there is none.
+  // The path that is easiest to explain: with the fewest guesses, then with the fewest transactions. Guesses below
+  // `proven` cost little, and those from `limit` on are not used. Empty if there is no path.
   std::vector<Link> way(uint32_t from, uint32_t to, uint32_t proven, uint32_t limit = kNone);
 
   std::vector<uint32_t> in_order() const;
@@ -54,15 +54,15 @@ class Ordering {
 
   struct Point {
     uint64_t label = 0;                  // ascends along the order
-    uint32_t previous = 0, next = 0;     // in the order
-    uint32_t links[2] = {kNone, kNone};  // the first in each direction
-    uint64_t mark = 0;                   // of the last search that came here
+    uint32_t previous = 0, next = 0;  // its neighbours in the order
+    uint32_t links[2] = {kNone, kNone};  // its first link in each direction
+    uint64_t mark = 0;  // identifies the last search that visited it
   };
   struct Stored {
     uint32_t from;
     Arrow arrow;
     uint32_t guess;
-    uint32_t next[2];  // of the same point, in each direction
+    uint32_t next[2];  // the next link of the same point, in each direction
     Link link() const { return {from, arrow.to, arrow.kind(), guess}; }
   };
 
@@ -73,11 +73,11 @@ class Ordering {
   void take_out(uint32_t point);
   void put_after(uint32_t anchor, const std::vector<uint32_t>& points);
 
-  std::vector<Point> points_;  // and two more, which stand before and after all
+  std::vector<Point> points_;  // includes two sentinels, before and after all others
   const uint32_t first_, last_;
   std::vector<Stored> links_;
-  std::vector<uint32_t> unused_;      // of links_
-  std::vector<uint32_t> reached_[2];  // by the last `explore`, in each direction
+  std::vector<uint32_t> unused_;  // free positions in links_
+  std::vector<uint32_t> reached_[2];  // the points that the last explore() reached, in each direction
   uint64_t marks_ = 0;
   size_t work_ = 0;
 };

@@ -55,7 +55,7 @@ Points::Points(const Steps& steps, const Graph& certain, const Chains& chains, c
   }
 }
 
-// What has no time of its own comes right before the first point that needs it.
+// A point without a time of its own gets kNever, and so is placed right before the first point that it links to.
 std::vector<int64_t> Points::times() const {
   std::vector<int64_t> times(size_, kNever);
   for (uint32_t i = 0; i < steps_.all.size(); ++i) {
@@ -104,7 +104,8 @@ std::vector<Link> Points::link(Ordering& ordering) const {
   return missed;
 }
 
-// The only rw edges that cursor stability heeds: those of a transaction that goes on to write the key that it read.
+// Adds the only rw edges that count for cursor stability: those from a transaction that later writes the key that it
+// read.
 void Points::link_updates(Ordering& ordering) const {
   const auto key = [&](const Chain& chain) { return steps_.versions[chain.first].key; };
   const auto writer = [&](const Chain& chain) { return steps_.versions[chain.first].writer; };
@@ -132,9 +133,9 @@ bool Points::is_first_in_time(uint32_t chain, uint32_t other) const {
 bool Points::is_likely_first(uint32_t chain, uint32_t other) const {
   if (is_first_in_time(chain, other) || is_first_in_time(other, chain)) return is_first_in_time(chain, other);
   const Span &a = spans_[chain], &b = spans_[other];
-  // How much time there is for one to end before the other begins.
+  // For each order, the time available for one chain to end before the other begins.
   const int64_t room = b.first_answer - a.last_call, room_otherwise = a.first_answer - b.last_call;
-  // Without any, some read was stale, and the times of the writes tell more than those of the reads.
+  // If neither order has time, some read was stale. Then the first answers are the better guide.
   if (room < 0 && room_otherwise < 0) return a.first_answer < b.first_answer;
   return room > room_otherwise;
 }

@@ -1,6 +1,6 @@
-// A model as points and links that must have no cycle. Under snapshot isolation a transaction is two points, its start
-// and its commit (see in_two_points); under other models it is one. Joints are points, too, and so is the end of each
-// chain: the moment by which all have read its last version.
+// Expresses a model as points and links that must not form a cycle. Under snapshot isolation a transaction is two
+// points, its start and its commit (see in_two_points); under other models it is one. Joints are points too. So is the
+// end of each chain: the moment by which all readers have read its last version.
 #pragma once
 
 #include <array>
@@ -21,30 +21,31 @@ class Points {
   uint32_t chains() const { return static_cast<uint32_t>(spans_.size()); }
   uint32_t key(uint32_t chain) const { return steps_.versions[chains_.all[chain].first].key; }
   uint32_t transaction_at(uint32_t point) const { return point / each_; }
-  // Where a chain's first version is committed.
+  // The point at which a chain's first version is committed.
   uint32_t first(uint32_t chain) const { return commit(spans_[chain].first_writer); }
-  // Where its last version is read for the last time, or else committed.
+  // The point of the last read of a chain's last version or, if nobody read it, of its commit.
   uint32_t last(uint32_t chain) const {
     return spans_[chain].end != kNone ? spans_[chain].end : commit(spans_[chain].last_writer);
   }
-  // About when each point was, as a position in the history.
+  // The approximate time of each point, as an event index.
   std::vector<int64_t> times() const;
 
   // Adds the certain links. Consistent view allows cycles with several rw: its rw links are returned instead.
   std::vector<Link> link(Ordering& ordering) const;
-  // What follows if one chain is before another: a ww, and a rw of those who read its last version, if anybody did.
+  // The links that follow if chain `first` precedes `second`: a ww, and an rw if anybody read the last version of
+  // `first`.
   std::array<std::optional<Link>, 2> links_if(uint32_t first, uint32_t second, uint32_t guess) const;
-  // One was written or read before the first write of the other began. Most stores keep that order, whatever they
-  // promise.
+  // True if `chain` was written or read before the first write of `other` began. Most stores keep that order, whatever
+  // they promise.
   bool is_first_in_time(uint32_t chain, uint32_t other) const;
-  // Judged by the times of reads, too.
+  // Guesses which chain is first, also from the times of their reads.
   bool is_likely_first(uint32_t chain, uint32_t other) const;
 
  private:
   struct Span {
     uint32_t first_writer = 0, last_writer = 0;
-    uint32_t end = kNone;                     // point
-    int64_t first_answer = 0, last_call = 0;  // of its writers and readers
+    uint32_t end = kNone;  // the point for the chain's end, if it has readers
+    int64_t first_answer = 0, last_call = 0;  // among its first and last writer, and the readers of its last version
   };
 
   void link_updates(Ordering& ordering) const;
@@ -56,7 +57,7 @@ class Points {
   const Graph& certain_;
   const Chains& chains_;
   const Model model_;
-  const uint32_t each_;  // points of a transaction
+  const uint32_t each_;  // points per transaction
   uint32_t size_;
   std::vector<Span> spans_;  // by chain
 };

@@ -13,7 +13,7 @@
 namespace checkers::transactions {
 namespace {
 
-// In a history of completions alone, a transaction is one event.
+// Names a transaction's events. In a history that has only completions, a transaction is one event.
 std::string events_of(const Operation& source) {
   if (source.completion == nullptr) return fmt::format("event {}, never answered", source.invoked);
   const char* outcome = source.ok() ? "" : source.failed() ? ", failed" : ", outcome unknown";
@@ -23,7 +23,7 @@ std::string events_of(const Operation& source) {
 
 std::string text_of(const Value& value) { return value.is_string() ? value.string() : excerpt(to_json(value)); }
 
-// The last elements of a list are those that tell.
+// Formats a value. Of a list it shows only the last elements, which are the ones that matter.
 std::string end_of(const Value& value) {
   constexpr size_t kShown = 4;
   if (value.is_null()) return "nothing";
@@ -35,7 +35,7 @@ std::string end_of(const Value& value) {
   return out + "]";
 }
 
-// Gives letters to transactions, and remembers which of their steps a proof speaks of.
+// Assigns letters to transactions, and remembers which of their steps the proof mentions.
 class Proof {
  public:
   explicit Proof(const Steps& steps) : steps_(steps) {}
@@ -47,7 +47,7 @@ class Proof {
     const auto number = static_cast<size_t>(found - cast_.begin());
     return number < 26 ? std::string(1, static_cast<char>('A' + number)) : fmt::format("T{}", number + 1);
   }
-  // The step, which is shown in the cast from now on.
+  // Returns a step, and marks it to be shown where the proof introduces its transaction.
   const List& step(uint32_t transaction, uint32_t step) {
     letter(transaction);
     std::find_if(cast_.begin(), cast_.end(), [&](const Member& one) {
@@ -102,7 +102,7 @@ class Proof {
     std::set<uint32_t> steps;
   };
 
-  // Only the steps that matter.
+  // Formats a transaction with only the steps that the proof mentions.
   std::string shown(const Member& member) const {
     std::string out = "[";
     uint32_t next = 0;
@@ -124,12 +124,12 @@ class Proof {
   std::vector<Member> cast_;
 };
 
-// Why one transaction is before the next.
+// Explains why one transaction must come before another.
 class Reason {
  public:
   Reason(const Steps& steps, Proof& proof) : steps_(steps), proof_(proof) {}
 
-  // One version is taken to be before another, until that is forgotten.
+  // Assumes that one version precedes another, until the matching forget().
   void suppose(uint32_t earlier, uint32_t later) { supposed_.emplace_back(earlier, later); }
   void forget() { supposed_.pop_back(); }
 
@@ -157,7 +157,7 @@ class Reason {
   static bool follows_own_write(std::span<const Step> steps, const Step& read) {
     return std::any_of(steps.data(), &read, [&](const Step& step) { return step.write && step.key == read.key; });
   }
-  // The step in which a transaction read a version of a register; kNone: it did not.
+  // The step in which a transaction read a version of a register, or kNone.
   uint32_t read_of(uint32_t transaction, uint32_t version) const {
     const auto steps = steps_.of(transaction);
     const uint32_t read = find(steps, [&](const Step& step) {
@@ -185,7 +185,7 @@ class Reason {
     return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(version));
   }
 
-  // Empty: no read shows it by itself.
+  // Names a read of `reader` that by itself misses a write of `writer`. Empty if there is none.
   std::string missed(uint32_t reader, uint32_t writer) const {
     const auto steps = steps_.of(reader);
     uint32_t version = kNone;
@@ -203,7 +203,7 @@ class Reason {
     return fmt::format("{} misses {}", proof_.read(reader, read), proof_.write(version));
   }
 
-  // The first transaction that read so many elements of a list, and its step.
+  // The first transaction that read at least `length` elements of a list, and its step.
   std::pair<uint32_t, uint32_t> first_to_show(uint32_t key, uint32_t length) const {
     for (uint32_t reader = 0;; ++reader) {
       const uint32_t read = find(steps_.of(reader), [&](const Step& step) {
@@ -232,7 +232,7 @@ class Reason {
     return "of what was written";
   }
 
-  // Of registers: the writer replaced what the reader was shown.
+  // Explains an rw edge on registers: the writer replaced the version that the reader saw.
   std::string replaced(uint32_t reader, uint32_t writer) {
     if (std::string initial = missed(reader, writer); !initial.empty()) return initial;
     for (const auto& [earlier, later] : supposed_) {
@@ -277,7 +277,7 @@ const char* word_for(Edge edge) {
 
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
 
-// Tells a refutation case by case. Of two cases the longer one comes last, or else the milder, which gives the name.
+// Words a refutation case by case. Of two cases, the longer or else the milder comes last; its cycle is the witness's.
 class Argument {
  public:
   Argument(const Steps& steps, const Refutation& refutation)
@@ -340,10 +340,12 @@ class Argument {
     return text;
   }
 
-  // Of a long chain only the writer that came longest after the version that it read: most likely that read was stale.
+  // Adds the writers of a chain to the proof. Of a long chain it adds only the writer that began longest after the
+  // version that it read, because that read was most likely stale.
   void show_members(const Chain& chain) {
     constexpr size_t kShortChain = 6;
-    std::vector<std::tuple<int64_t, uint32_t, uint32_t>> members;  // time since the version before; writer; its read
+    // (time since the previous version, writer, its read step).
+    std::vector<std::tuple<int64_t, uint32_t, uint32_t>> members;
     for (uint32_t version = chain.last; version != chain.first;) {
       const uint32_t writer = steps_.versions[version].writer;
       const auto steps = steps_.of(writer);
@@ -375,7 +377,7 @@ class Argument {
     return text;
   }
 
-  // Did the transaction read a register's version although a write that began later had been answered?
+  // True if the transaction read a register's version although a later write of the key had already been answered.
   bool reads_stale(uint32_t reader, const Writers& writers) const {
     for (const Step& read : steps_.of(reader)) {
       if (steps_.on_lists || read.write || (read.what >= kOdd && read.what != kInitial)) continue;
@@ -387,7 +389,8 @@ class Argument {
     return false;
   }
 
-  // Names the likeliest causes: transactions with a stale read, then those that are on most cycles.
+  // The explanation if the proof is too long. It names the likeliest causes: transactions with a stale read, then those
+  // on the most cycles.
   std::string without_cases() {
     constexpr size_t kMostNamed = 12;
     const Writers writers(steps_);
@@ -457,7 +460,7 @@ Witness prove(const Steps& steps, const Oddity& oddity) {
         return !step.write && step.key == key && step.what == longest.list->size();
       });
       because = fmt::format(
-          "{} is no beginning of {}, nor the other way round: a list that only grows never held both.",
+          "{} is no prefix of {}, nor the other way round: a list that only grows cannot have held both.",
           proof.read(a, oddity.step), proof.read(longest.reader, static_cast<uint32_t>(read - all.begin())));
       break;
     }

@@ -1,4 +1,4 @@
-// What was found, as short proofs: "Let A = …, B = …. Then A is before B, because …. Yet B is before A, because …."
+// Turns anomalies into short proofs: "Let A = …, B = …. Then A is before B, because …. Yet B is before A, because …."
 #pragma once
 
 #include "checkers/transactions/decision.h"

@@ -6,16 +6,16 @@
 namespace checkers::transactions {
 namespace {
 
-constexpr size_t kWindow = 2048;  // points; each is in two windows
-// Orders that a round adds for one chain, those with its neighbours first. Most others follow from these.
+constexpr size_t kWindow = 2048;  // points per window; each point is in two windows
+// The most orders that one round adds for a chain, nearest neighbours first. Most other orders follow from these.
 constexpr int kMostForced = 2;
 
-// Which of some points lead to which.
+// The transitive closure of the links among the points of one window.
 class Window {
  public:
   Window(const Ordering& ordering, uint32_t points) : ordering_(ordering), places_(points, kNone) {}
 
-  // Returns the work that it took.
+  // Computes the closure for `points`. Returns the amount of work done.
   size_t look_at(std::span<const uint32_t> points) {
     for (const uint32_t point : points_) places_[point] = kNone;
     points_.assign(points.begin(), points.end());
@@ -53,13 +53,13 @@ class Pruning {
         goes_on_(goes_on),
         window_(ordering, points.size()) {}
 
-  // False: nothing new followed.
+  // One pass over all windows. Returns false if it inferred nothing new.
   bool pass() {
     constexpr size_t kStride = kWindow / 2;
     const std::vector<uint32_t> order = ordering_.in_order();
     std::vector<uint32_t> strides(order.size());  // by point
     for (size_t i = 0; i < order.size(); ++i) strides[order[i]] = static_cast<uint32_t>(i / kStride);
-    std::vector<std::vector<uint32_t>> chains(order.size() / kStride + 1);  // by window: those with a point in it
+    std::vector<std::vector<uint32_t>> chains(order.size() / kStride + 1);  // per window: the chains with a point in it
     for (uint32_t chain = 0; chain < points_.chains(); ++chain) {
       for (const uint32_t point : {points_.first(chain), points_.last(chain)}) {
         for (uint32_t window = std::max(strides[point], 1U) - 1; window <= strides[point]; ++window) {
@@ -94,7 +94,7 @@ class Pruning {
     return any;
   }
 
-  // Puts one chain before the other if it must be there, unless that is known.
+  // Forces `first` before `second` if the opposite order closes a cycle. Returns true if that was not yet known.
   bool follow(uint32_t first, uint32_t second) {
     const auto closes_cycle = [&](const std::optional<Link>& link) {
       return link && window_.leads(link->to, link->from);

@@ -1,5 +1,5 @@
-// Orders of chains that need no guess, because the other order would close a cycle. They are looked for in one window
-// of the ordering after another, which takes linear time. What no window shows is left to the search.
+// Infers orders of chains that need no guess, because the opposite order would close a cycle. It examines one window of
+// the ordering at a time, which takes linear time. Orders that no window shows are left to the search.
 #pragma once
 
 #include <functional>
@@ -9,8 +9,8 @@
 
 namespace checkers::transactions {
 
-// `force(first, second)` is to add the links of that order to `ordering`; false: it added none. Goes on until nothing
-// new follows or `goes_on` is false.
+// `force(first, second)` must add the links for that order to `ordering`, and return false if it added none. Runs until
+// nothing new follows, or `goes_on` returns false.
 void prune(const Points& points, const Ordering& ordering, Budget& budget,
            const std::function<bool(uint32_t, uint32_t)>& force, const std::function<bool()>& goes_on);
 

@@ -1,4 +1,4 @@
-// Transactions that read and write registers: what is certain of them. The rest is searched (order_search.h).
+// Finds the certain dependencies and the oddities of transactions on registers. order_search.h decides the rest.
 #include <algorithm>
 
 #include "checkers/transactions/oddities.h"
@@ -22,11 +22,11 @@ class RegisterLook {
   }
 
  private:
-  // What the transaction at hand knows of a key.
+  // What the current transaction knows of a key.
   struct Seen {
     uint32_t transaction = kNone;
-    uint32_t holds = kUntold;  // what it must find next
-    uint32_t written = kNone;  // its last version so far
+    uint32_t holds = kUntold;  // the version that its next read must show
+    uint32_t written = kNone;  // the last version that it wrote
   };
 
   void look_at(uint32_t transaction) {
@@ -47,7 +47,7 @@ class RegisterLook {
     }
   }
 
-  // Whoever read the initial state did so before any write of the key.
+  // Adds rw edges from each reader of a key's initial state to all writers of the key.
   void add_initial() {
     std::sort(initial_readers_.begin(), initial_readers_.end());
     initial_readers_.erase(std::unique(initial_readers_.begin(), initial_readers_.end()), initial_readers_.end());
@@ -98,8 +98,8 @@ class RegisterLook {
   Graph& graph_;
   std::vector<Oddity>& found_;
   std::vector<Seen> seen_;                                      // by key
-  std::vector<uint32_t> updaters_;                              // by version: who read it and then wrote the key
-  std::vector<uint32_t> initial_updaters_;                      // by key: the same of its initial state
+  std::vector<uint32_t> updaters_;  // by version: the transaction that read it and then wrote the key
+  std::vector<uint32_t> initial_updaters_;  // by key: the same for the initial state
   std::vector<std::pair<uint32_t, uint32_t>> initial_readers_;  // key and transaction
 };
 

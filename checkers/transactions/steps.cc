@@ -12,10 +12,10 @@
 namespace checkers::transactions {
 namespace {
 
-// Versions by key and value. Values that follow each other lie side by side, eight at a time.
+// A hash table from (key, value) to version. Eight consecutive values share a bucket, for cache locality.
 class VersionTable {
  public:
-  // The version, or kNone: then it can be set.
+  // The version for this key and value. If it is kNone, the caller must assign it.
   uint32_t& at(uint32_t key, uint32_t value) {
     if (2 * (count_ + 1) > entries_.size()) grow();
     Entry& entry = entries_[slot(key, value)];
@@ -50,7 +50,7 @@ class VersionTable {
     }
   }
 
-  std::vector<Entry> entries_;  // a power of two, at most half full
+  std::vector<Entry> entries_;  // the size is a power of two; at most half full
   size_t count_ = 0;
 };
 
@@ -96,8 +96,8 @@ class StepReader {
   }
 
  private:
-  // A history lies all over the memory: an answer leads to its steps, and each step to its words. To ask for those of
-  // the next answers in time saves half of the time.
+  // Prefetches the next few answers, their steps and the steps' parts, which are scattered in memory. This halves the
+  // time.
   static void fetch_ahead(const std::vector<Operation>& operations, size_t now) {
     constexpr size_t kAnswer = 24, kSteps = 16, kWords = 8;
     const auto answer = [&](size_t ahead) {
@@ -159,7 +159,8 @@ class StepReader {
            refuse(fmt::format("{} reads what is no list", excerpt(to_json(words))));
   }
 
-  // What failed may have been tried again. Any other value that is written twice tells nobody whose it is.
+  // A value may be written again if the earlier write failed. Any other repeated value makes reads ambiguous, so the
+  // history is refused.
   bool add_write(uint32_t key, const Value& value, uint32_t transaction) {
     const auto fresh = static_cast<uint32_t>(out_.versions.size());
     uint32_t& known = versions_.at(key, values_.id(value));
@@ -167,8 +168,7 @@ class StepReader {
       const Operation& first = *out_.all[out_.versions[known].writer].source;
       if (!first.failed() && repeated_++ == 0) {
         repeats_ = fmt::format(
-            "{} is written to {} twice, at events {} and {}: each value of a key must be written once, "
-            "to tell whose it is that a read shows",
+            "{} is written to {} twice, at events {} and {}: each value of a key must be written once, so that a read shows which write it saw",
             excerpt(to_json(value)), excerpt(to_json(*out_.keys[key])), first.invoked, out_.all[transaction].called());
       }
       if (first.failed()) failed_tries_.emplace(fresh, known);
@@ -180,7 +180,7 @@ class StepReader {
     return true;
   }
 
-  // Of a list: how long it is; of a register, for now: the number of the value.
+  // Returns Step::what for a read: a list's length, or a register's value id, which is later replaced by its version.
   uint32_t add_read(uint32_t key, const Value& value, uint32_t transaction) {
     if (!out_.on_lists) {
       if (value.is_null() || is_initial(key, value))
@@ -207,8 +207,8 @@ class StepReader {
     return !own.is_null() && own == value;
   }
 
-  // The version of a value that a read shows, or kNone. A write that began after the read was over is not the one, if
-  // the value was tried before.
+  // The version that a read of `value` saw, or kNone. If that write began after the read returned, an earlier failed
+  // write of the same value is taken instead.
   uint32_t version_seen(uint32_t reader, uint32_t key, uint32_t value) const {
     const uint32_t version = versions_.find(key, value);
     if (version == kNone || failed_tries_.empty() || !out_.began_after(out_.versions[version].writer, reader))
@@ -233,7 +233,8 @@ class StepReader {
     }
   }
 
-  // The initial value was written, too. A read is taken to show the one that it may rightly see; kUntold: both.
+  // The source of a read of the initial value, when that value was also written: whichever of the two the read may
+  // legally see, or kUntold if it may see both.
   uint32_t source_of(const Ambiguous& read) const {
     const Version& version = out_.versions[read.version];
     for (uint32_t i = read.step; i-- > out_.all[read.reader].first_step;) {
@@ -260,7 +261,7 @@ class StepReader {
     }
   }
 
-  // Two reads of a key had no common order: which of all its reads fit the longest?
+  // For keys whose reads disagree, marks each read that is no prefix of the longest list as kOdd.
   void hold_against_longest() {
     disputed_.resize(out_.keys.size());
     for (uint32_t transaction = 0; transaction < out_.all.size(); ++transaction) {
@@ -296,11 +297,11 @@ class StepReader {
   Steps out_;
   ValueIds keys_, values_;
   VersionTable versions_;
-  std::vector<Ambiguous> initial_reads_;                 // of registers: all that show the initial value
-  std::unordered_map<uint32_t, uint32_t> failed_tries_;  // by version: an earlier one of the same value that failed
-  std::vector<bool> disputed_;                           // by key; empty: none
-  size_t repeated_ = 0;                                  // values that were written to a key again
-  std::string repeats_;                                  // the first of them, in words
+  std::vector<Ambiguous> initial_reads_;  // all reads of registers that show the initial value
+  std::unordered_map<uint32_t, uint32_t> failed_tries_;  // version → an earlier, failed version with the same value
+  std::vector<bool> disputed_;  // per key: whether its reads disagree; empty if none do
+  size_t repeated_ = 0;  // the number of writes that repeat a value of their key
+  std::string repeats_;  // a description of the first of them
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// What transactions did, as numbers: who wrote which version of which key, and what each read saw. All that is judged
-// of transactions is judged on this; the history itself is looked at again only to explain what was found.
+// A history of transactions, as numbers: which transaction wrote which version of which key, and what each read saw.
+// All checks of transactions work on this form; the history itself is used again only for explanations.
 #pragma once
 
 #include <cstdint>
@@ -14,29 +14,30 @@ namespace checkers::transactions {
 
 inline constexpr uint32_t kNone = 0xffffffff;
 
-// What a read saw, where it is no version and no length.
-inline constexpr uint32_t kInitial = 0xfffffffe;  // of a register: what it held before any write
-inline constexpr uint32_t kUntold = 0xfffffffd;   // nobody was told
-inline constexpr uint32_t kOdd = 0xfffffffc;  // what nobody wrote; of a list: what is no beginning of the longest one
+// Special values of Step::what for reads.
+inline constexpr uint32_t kInitial = 0xfffffffe;  // a register's initial state
+inline constexpr uint32_t kUntold = 0xfffffffd;  // the result of the read is unknown
+// A value that nobody wrote; or a list that is no prefix of the longest one.
+inline constexpr uint32_t kOdd = 0xfffffffc;
 
 struct Step {
   uint32_t key = 0;
-  uint32_t what = 0;  // a write: its version; a read: the version, or the length of the list, or one of the above
+  uint32_t what = 0;  // a write's version; a read's version, list length, or one of the special values above
   bool write = false;
 };
 
-// One write: a value of a register, or an element of a list. Each is written once for each key.
+// One write: a value of a register, or an element of a list. Each value is written only once per key.
 struct Version {
   uint32_t key = 0;
   uint32_t writer = 0;  // transaction
-  uint32_t place = 0;   // of an element: in the longest list that was read, from 1; 0: no read shows it
-  bool last = false;    // the last that its transaction wrote to that key: what others may see
+  uint32_t place = 0;  // for lists: its position in the longest list read, from 1; 0 if no read shows it
+  bool last = false;  // it is its transaction's last write to the key, and so may be visible to others
 };
 
 struct Transaction {
   const Operation* source = nullptr;
   uint32_t first_step = 0;
-  bool happened = false;  // answered, or somebody saw one of its writes
+  bool happened = false;  // it was acknowledged, or some read saw one of its writes
 
   bool ok() const { return source->ok(); }
   bool failed() const { return source->failed(); }
@@ -44,14 +45,15 @@ struct Transaction {
   int64_t returned() const { return ok() ? source->returned : kNever; }
 };
 
-// The longest list that was read of a key.
+// The longest list that any transaction read from a key.
 struct Longest {
   const List* list = nullptr;
   uint32_t reader = 0;       // transaction
-  uint32_t first_state = 0;  // in Steps::shown: where the empty list stands; the state of length n is n later
+  uint32_t first_state = 0;  // the position of the empty list in Steps::shown; length n is at first_state + n
 };
 
-// A read of a register whose value is both the initial one and that of a version. Its step says kUntold.
+// A read of a register whose value is the initial value and was also written, so that its source is unclear. Its step
+// says kUntold.
 struct Ambiguous {
   uint32_t reader = 0;  // transaction
   uint32_t step = 0;    // in Steps::steps
@@ -59,18 +61,18 @@ struct Ambiguous {
 };
 
 struct Steps {
-  std::string refused;      // not empty: why nothing can be judged
-  bool few_values = false;  // that is because registers take the same few values again and again
+  std::string refused;  // why the history cannot be judged, or empty
+  bool few_values = false;  // it was refused because registers are written with the same few values repeatedly
   bool on_lists = false;
   std::vector<Transaction> all;    // in order of their calls
   std::vector<Step> steps;         // transaction by transaction
   std::vector<Version> versions;   // in order of the steps
   std::vector<const Value*> keys;  // as the history names them
-  int64_t reads = 0;               // that were answered
+  int64_t reads = 0;  // the number of answered reads
   std::vector<Ambiguous> ambiguous;
 
-  // Of lists: the longest one of each key; and, for each of its states, the version that ends it. kNone: nobody
-  // appended that. A version whose place is another stands there for the second time.
+  // For lists only. `longest` has each key's longest list. `shown` has, for each prefix of it, the version of its last
+  // element, or kNone if nobody appended that. If that version's `place` differs, the element is a duplicate.
   std::vector<Longest> longest;
   std::vector<uint32_t> shown;
 
@@ -81,7 +83,7 @@ struct Steps {
   bool began_after(uint32_t transaction, uint32_t other) const {
     return all[transaction].called() > all[other].returned();
   }
-  // The step as the history has it: [f key value].
+  // The step in its original form: [f key value].
   const List& words(uint32_t transaction, size_t step) const;
 };
 

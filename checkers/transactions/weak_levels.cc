@@ -7,7 +7,7 @@
 namespace checkers::transactions {
 namespace {
 
-// The version that a read shows last; kNone: the initial state.
+// The version that a read shows (for a list, its last element); kNone for the initial state.
 uint32_t version_shown(const Steps& steps, const Step& read) {
   if (steps.on_lists) return steps.shown[steps.longest[read.key].first_state + read.what];
   return read.what == kInitial ? kNone : read.what;
@@ -42,16 +42,16 @@ class FracturedReads {
   }
 
  private:
-  // The version `missed` is before `shown`, or the reader would have missed it.
+  // Version `missed` must precede `shown`, or else `reader` would have a fractured read.
   struct Forced {
     uint32_t reader, missed, shown;
   };
 
   void look_at(uint32_t reader) {
     const auto steps = steps_.of(reader);
-    std::set<uint32_t> written;                // keys
-    std::multimap<uint32_t, uint32_t> reads;   // positions, by key
-    std::map<uint32_t, uint32_t> first_reads;  // by the transaction that they show
+    std::set<uint32_t> written;  // the keys that the transaction has written so far
+    std::multimap<uint32_t, uint32_t> reads;  // key → the steps that read it
+    std::map<uint32_t, uint32_t> first_reads;  // writer → the first step that reads from it
     for (uint32_t i = 0; i < steps.size(); ++i) {
       if (steps[i].write) written.insert(steps[i].key);
       if (written.count(steps[i].key) > 0 || steps[i].what == kUntold || steps[i].what == kOdd) continue;
@@ -97,7 +97,7 @@ class FracturedReads {
 
   const Steps& steps_;
   const Model model_;
-  std::map<std::pair<uint32_t, uint32_t>, Forced> forced_;  // by the writers of its versions
+  std::map<std::pair<uint32_t, uint32_t>, Forced> forced_;  // by the writers of `missed` and `shown`
   std::vector<Refutation> found_;
 };
 
@@ -110,7 +110,7 @@ std::vector<Refutation> fractured_reads(const Steps& steps, const Graph& certain
 std::vector<Refutation> overtaken_updates(const Steps& steps, const Model& model) {
   std::vector<Refutation> found;
   for (uint32_t transaction = 0; steps.on_lists && transaction < steps.all.size(); ++transaction) {
-    std::map<uint32_t, uint32_t> lengths;  // by key: of the list that was read since the last append
+    std::map<uint32_t, uint32_t> lengths;  // per key: the length of the list read since the last append
     for (const Step& step : steps.of(transaction)) {
       if (!step.write) {
         if (step.what < kOdd) lengths[step.key] = step.what;
