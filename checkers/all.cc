@@ -1,24 +1,34 @@
 // The table of all checkers.
 #include <iterator>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/cluster/fault_effects.h"
 #include "checkers/cluster/messages.h"
+#include "checkers/collections/checks.h"
 #include "checkers/collections/kafka.h"
-#include "checkers/common/looks.h"
+#include "checkers/counter/checks.h"
 #include "checkers/durability/durability.h"
 #include "checkers/durability/recovery.h"
 #include "checkers/judge/checker.h"
+#include "checkers/linear/checks.h"
+#include "checkers/quorum/checks.h"
+#include "checkers/reads/checks.h"
+#include "checkers/registers/checks.h"
+#include "checkers/replicas/checks.h"
+#include "checkers/sessions/checks.h"
+#include "checkers/transactions/checks.h"
 
 namespace checkers {
 namespace {
 
-bool has_patterns(const Trial& trial) { return !trial.judging.log_patterns.empty(); }
+bool has_patterns(const CheckerInput& input) { return !input.judging.log_patterns.empty(); }
 
 }  // namespace
 
 const std::vector<Checker>& table_of_checkers() {
   static const std::vector<Checker> all = {
-      {{"convergence", "after the last fault all replicas of every acknowledged key are equal, whether or not the key was read"},
+      {{"convergence",
+        "after the last fault all replicas of every acknowledged key are equal, whether or not the key was read"},
        {std::begin(kStored), std::end(kStored)},
        check_convergence},
       {{"cart",
@@ -34,7 +44,10 @@ const std::vector<Checker>& table_of_checkers() {
        check_set_full,
        {"set"}},
       {{"strong-set", "the reads of a set that only grows are linearizable"}, {kElsewhere}, check_strong_set},
-      {{"queue", "an element is dequeued only after it was enqueued, and no more often than it was enqueued"}, {"queue"}, check_queue, {"queue"}},
+      {{"queue", "an element is dequeued only after it was enqueued, and no more often than it was enqueued"},
+       {"queue"},
+       check_queue,
+       {"queue"}},
       {{"total-queue", "every acknowledged element comes out of a queue that is drained, and nothing else does"},
        {"queue"},
        check_total_queue,
@@ -93,16 +106,18 @@ const std::vector<Checker>& table_of_checkers() {
        .workloads = {"register"},
        .check = check_safe,
        .only_by_name = true},
-      {.info = {"staleness", "how many versions and how much time reads are behind, compared with the PBS formula; reported"},
+      {.info = {"staleness",
+                "how many versions and how much time reads are behind, compared with the PBS formula; reported"},
        .workloads = {"register"},
        .check = check_staleness,
        .only_by_name = true},
-      {.info = {"holders", "every acknowledged write names W different nodes that hold it; with strict quorums, only home nodes"},
+      {.info = {"holders",
+                "every acknowledged write names W different nodes that hold it; with strict quorums, only home nodes"},
        .check = check_holders,
        .has_material = names_any_holders},
       {.info = {"routing", "nodes that know the same epoch hold the same routing table"},
        .check = check_routing,
-       .has_material = tells_of_tables},
+       .has_material = has_routing_tables},
       {{"availability", "the share of operations that were answered, by side of the partition"},
        {},
        check_availability},
@@ -114,7 +129,8 @@ const std::vector<Checker>& table_of_checkers() {
       {.info = {"faults", "what the faults did, as the hosts measured it; reported"},
        .check = check_fault_effects,
        .has_material = has_measured_faults},
-      {.info = {"messages", "messages per operation and stable latencies of Maelstrom's nodes; judged if a limit is required"},
+      {.info = {"messages",
+                "messages per operation and stable latencies of Maelstrom's nodes; judged if a limit is required"},
        .check = check_messages,
        .has_material = has_counted_messages},
       {{"clock", "how far each node's clock was off, for a plot"}, {kElsewhere}, check_clock},

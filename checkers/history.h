@@ -66,8 +66,8 @@ struct TestInfo {
   std::string mode = "sloppy";            // or "strict", "lin"
   std::string merge = "observed-remove";  // or "union", "last-write-wins"
   bool segregated_carts = false;          // each item of a cart was under a key of its own
-  bool client_driven = false;  // clients sent each operation to a home node of its key, instead of to a fixed node
-  std::string storage = "lmdb";           // or "memory", "redis", "redis-everysec"
+  bool client_driven = false;    // clients sent each operation to a home node of its key, instead of to a fixed node
+  std::string storage = "lmdb";  // or "memory", "redis", "redis-everysec"
   std::string isolation;  // the promised isolation level, such as "snapshot-isolation"; empty without transactions
   bool hints = true;
   bool anti_entropy = true;
@@ -75,7 +75,7 @@ struct TestInfo {
       // Empty, or "non-expanding": each request goes to R or W home nodes chosen at random, and never to the others.
       experiment;
   std::vector<std::string> capabilities;  // dump, siblings, contexts, … (docs/files.md)
-  std::string bug;  // the planted bug, or empty
+  std::string bug;                        // the planted bug, or empty
   std::optional<double> require_availability;
   Nanos convergence_limit = std::chrono::seconds(30);
   std::vector<Promise> promises;
@@ -133,9 +133,9 @@ struct Dump {
   std::string stage;  // before-reads, after-reads, after-power-cycle
   std::vector<Record> records;
   std::vector<Record> hints;
-  std::string error;  // why the node could not be dumped, or empty
+  std::string error;     // why the node could not be dumped, or empty
   int64_t unsynced = 0;  // writes that are missing from this dump because they were not on disk yet
-  int64_t strays = 0;  // records in this dump that belong to other nodes and are being moved there
+  int64_t strays = 0;    // records in this dump that belong to other nodes and are being moved there
   // One count per poll before this dump: for how many of the differing keys this node's copy was not what the majority
   // of the key's holders have now.
   std::vector<int64_t> behind = {};
@@ -147,7 +147,7 @@ struct NodeExit {
   int code = 0;
   int signal = 0;
   bool expected = false;  // the harness killed it
-  std::string report;  // the sanitizer report or failed assertion in the node's log, if any
+  std::string report;     // the sanitizer report or failed assertion in the node's log, if any
 
   // A `report` with this prefix means that the node broke a rule of the simulator. The node has not exited.
   static constexpr const char* kBrokenRule = "A rule is broken: ";
@@ -169,7 +169,7 @@ struct History {
   std::map<std::string, Value> keys;
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
 
-  std::optional<Nanos> phase_time(std::string_view name) const;  // when the first such phase began
+  std::optional<Nanos> phase_time(std::string_view name) const;           // when the first such phase began
   const Dump* dump(std::string_view node, std::string_view stage) const;  // the last one, or null
 };
 

@@ -33,7 +33,7 @@ struct Reading {
   // Polled regularly. If it returns true, reading ends with an error.
   std::function<bool()> stop = {};
   // Called regularly with the number of bytes read, and with the total if that is known.
-  Headway::Progress progress = {};
+  ProgressMeter::Progress progress = {};
 };
 
 struct HistoryFormat {

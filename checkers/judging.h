@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/headway.h"
+#include "checkers/progress.h"
 #include "checkers/value.h"
 
 namespace checkers {
@@ -54,7 +54,7 @@ struct Judging {
   // Returns true once the caller wants checking to end early (ctrl-C), and from then on. Called from any thread.
   std::function<bool()> stop = {};
   // Receives the progress of each checker. Called from any thread.
-  Headway::Progress progress = {};
+  ProgressMeter::Progress progress = {};
 
   void run(size_t count, const Work& work) const {
     if (for_each) return for_each(count, work);

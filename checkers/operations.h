@@ -25,12 +25,12 @@ struct Operation {
   const Event* invocation = nullptr;
   const Event* completion = nullptr;  // null if the history ends before it
 
-  int64_t invoked = 0;  // index of the invocation
+  int64_t invoked = 0;        // index of the invocation
   int64_t returned = kNever;  // index of an ok or fail completion; kNever if it may still take effect
-  uint32_t key_number = 0;  // position of the key in Operations::by_key()
-  uint32_t client = 0;  // number of the process, counted in order of first use
-  uint32_t name_number = 0;  // position of f() in Operations::names()
-  int r = 0;  // the operation's own quorums if it names any, else the cluster's
+  uint32_t key_number = 0;    // position of the key in Operations::by_key()
+  uint32_t client = 0;        // number of the process, counted in order of first use
+  uint32_t name_number = 0;   // position of f() in Operations::names()
+  int r = 0;                  // the operation's own quorums if it names any, else the cluster's
   int w = 0;
   bool strict = false;
   Outcome outcome = Outcome::kInfo;
@@ -42,7 +42,7 @@ struct Operation {
   const std::string& key() const { return invocation->key; }
   const Value& argument() const { return invocation->value; }
   const Value& result() const;  // the returned value; null unless the outcome is ok
-  List values_read() const;  // for a read of a register: all siblings, the one value, or none
+  List values_read() const;     // for a read of a register: all siblings, the one value, or none
   // A field of the completion, else of the invocation; null if neither has it.
   const Value& field(std::string_view name) const;
   std::string session() const { return field("session").string(); }
@@ -86,9 +86,9 @@ class Operations {
 
   const std::vector<Operation>& all() const { return all_; }             // in order of invocation
   const std::vector<KeyOperations>& by_key() const { return by_key_; }   // in order of first use
-  uint32_t clients() const { return clients_; }  // the number of processes
+  uint32_t clients() const { return clients_; }                          // the number of processes
   const std::vector<std::string_view>& names() const { return names_; }  // the distinct values of f: read, write …
-  const std::vector<const Event*>& faults() const { return faults_; }  // the events of the nemesis
+  const std::vector<const Event*>& faults() const { return faults_; }    // the events of the nemesis
 
  private:
   uint32_t number_of(std::string_view name);

@@ -18,7 +18,7 @@ namespace checkers {
 struct EventPair {
   Event invocation;
   Event completion;         // means nothing unless completed()
-  size_t invoked_at = 0;  // position of the invocation among all events
+  size_t invoked_at = 0;    // position of the invocation among all events
   size_t completed_at = 0;  // position of the completion; 0 if the history ends before it
 
   bool completed() const { return completed_at != 0; }

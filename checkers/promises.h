@@ -17,8 +17,11 @@ struct Terms {
   bool dumps = false;   // the target shows what each replica holds
   // The harness does not know how the store replicates, and judges it only by what its target file promises.
   bool black_box = false;
-  bool contexts = false;  // writes name the versions that they supersede; otherwise a write supersedes all
-  bool by_clock = false;  // timestamps resolve conflicts of plain values, so a later write may lose to an earlier one
+  // Any store but the built-in Dynamo: a black box, or Maelstrom's nodes. Messages never describe such a store by N, R,
+  // W, siblings or sloppy quorums. This changes only wording, never a verdict.
+  bool foreign = false;
+  bool contexts = false;    // writes name the versions that they supersede; otherwise a write supersedes all
+  bool by_clock = false;    // timestamps resolve conflicts of plain values, so a later write may lose to an earlier one
   bool identified = false;  // a retry under the same identity counts once
   bool kill_loses_disk = false;
   // True if replicas catch up without being read (anti-entropy), or if no replica can have missed a write.

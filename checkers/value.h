@@ -276,7 +276,7 @@ struct Notation {
     kSequence,   // (1 2), plain: the list
     kSet,        // #{1 2}, plain: the list in an order that equal sets share
     kMap,        // a map whose keys are not all names: `keys`; plain: the map with each key as text
-    kTag,  // #inst "2026-01-01": `text` is the tag; plain: the tagged value
+    kTag,        // #inst "2026-01-01": `text` is the tag; plain: the tagged value
   };
   Kind kind;
   std::string text;

@@ -27,9 +27,9 @@ struct Evidence {
 
 // One step of a dependency cycle: an operation that must come before the next one in the cycle.
 struct Dependency {
-  std::string name;  // its name in the explanation, such as "A"
+  std::string name;   // its name in the explanation, such as "A"
   int64_t event = 0;  // the index of its invocation
-  std::string edge;  // the kind of dependency: ww, wr, rw, process or realtime
+  std::string edge;   // the kind of dependency: ww, wr, rw, process or realtime
 };
 
 // One contradiction, small enough to verify by hand.

@@ -33,7 +33,7 @@ constexpr uint64_t kLargestQuantity = 3;
 struct Style {
   Operation::Kind kind;
   const char* prefix;  // the prefix of the keys
-  const char* item;  // the name of the field that holds an item
+  const char* item;    // the name of the field that holds an item
   bool quantities;
   std::vector<std::string_view> items;
 };

@@ -14,7 +14,7 @@ using Offsets = std::map<std::string, int64_t>;  // by key
 
 constexpr int kAssignPercent = 12;
 constexpr int kSendPercent = 50;  // share of sends among the operations other than assign and commit
-constexpr int kUsualSends = 16;  // sends per key before it is retired
+constexpr int kUsualSends = 16;   // sends per key before it is retired
 constexpr uint64_t kMostAssigned = 4;
 // Limits the final polls of a key, per message and over all nodes, so that a node that ignores offsets is not polled
 // for ever.
@@ -136,7 +136,7 @@ class Kafka : public Workload {
   KeyLog keys_;
   std::map<std::string, Log> logs_;
   std::map<int64_t, Consumer> consumers_;  // by process
-  mutable int64_t final_offset_ = 0;  // passed from has_more() to the final_read() that directly follows it
+  mutable int64_t final_offset_ = 0;       // passed from has_more() to the final_read() that directly follows it
 };
 
 }  // namespace

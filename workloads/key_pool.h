@@ -25,9 +25,9 @@ class KeyPool {
     std::string prefix;    // keys are named prefix:1, prefix:2, …
     int keys_at_once = 1;  // at least 1
     int cold_percent = 25;
-    Range operations{100, 500};  // operations in the life of a key that may be read
+    Range operations{100, 500};       // operations in the life of a key that may be read
     Range cold_operations{100, 500};  // operations in the life of a cold key
-    int keys_a_slot = 0;  // this many consecutive keys share a hash tag; 0 means no hash tags
+    int keys_a_slot = 0;              // this many consecutive keys share a hash tag; 0 means no hash tags
     bool from_zero = false;           // the names begin with prefix:0
   };
   // Applies the run's `shape` to `options`. The ranges stay as they are unless the shape sets `key_life`.

@@ -7,7 +7,7 @@
 namespace workloads {
 namespace {
 
-constexpr int kCasPercent = 60;  // share of the writes that are compare-and-sets
+constexpr int kCasPercent = 60;    // share of the writes that are compare-and-sets
 constexpr int kBlindPercent = 40;  // share of the compare-and-sets that are blind
 
 // The values of a key count up from 0. A cas usually expects the last acknowledged value, so that it succeeds unless

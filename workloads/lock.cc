@@ -17,7 +17,7 @@ namespace {
 
 constexpr int kGivesBackPercent = 25;  // chance per operation; low, so that most locks are held when a fault comes
 constexpr KeyPool::Range kLockOperations{100, 300};
-constexpr int64_t kRecentOperations = 100;  // a lock that was not used in this many operations counts as retired
+constexpr int64_t kRecentOperations = 100;     // a lock that was not used in this many operations counts as retired
 constexpr const char* kUnusedLock = "lock:0";  // free at the end, even if all others are held
 
 class Lock : public Workload {
@@ -92,10 +92,10 @@ class Lock : public Workload {
  private:
   KeyPool pool_;
   KeyLog keys_;
-  std::map<std::string, int> holders_;  // per lock: acknowledged acquires minus releases
+  std::map<std::string, int> holders_;       // per lock: acknowledged acquires minus releases
   std::set<std::string> in_doubt_;           // locks with an operation of unknown outcome
   std::map<std::string, int64_t> last_use_;  // by lock: the number of its last operation
-  int64_t bound_ = 0;  // the number of operations so far
+  int64_t bound_ = 0;                        // the number of operations so far
   mutable int64_t final_holders_ = 0;
   std::map<int64_t, std::vector<std::string>> held_;  // the locks that each process holds, oldest first
 };

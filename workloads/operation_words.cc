@@ -16,7 +16,7 @@ using Words = std::vector<std::string>;
 
 constexpr size_t kLongestKey = 500;          // bytes; the node's limit, too
 constexpr int64_t kLargest = 1'000'000'000;  // of a quantity or an amount: sums of many stay far from overflow
-constexpr size_t kMostSteps = 100;  // per transaction
+constexpr size_t kMostSteps = 100;           // per transaction
 
 struct Form {
   Kind kind;

@@ -101,7 +101,7 @@ class Register : public Workload {
   KeyPool pool_;
   KeyLog keys_;
   Memory<int64_t> values_;  // the number of values that each process has written
-  Memory<int64_t> seqs_;  // the sequence numbers of identified writes
+  Memory<int64_t> seqs_;    // the sequence numbers of identified writes
 };
 
 }  // namespace
@@ -109,7 +109,8 @@ class Register : public Workload {
 WorkloadInfo registers() {
   return {.name = "register",
           .what =
-              "plain values: read the siblings and write a unique value over them, read; with --lin or --plain one value per key",
+              "plain values: read the siblings and write a unique value over them, read; with --lin or --plain one "
+              "value per key",
           .data = Operation::Kind::kRegister,
           .make = [](const Load& load) -> std::unique_ptr<Workload> {
             return std::make_unique<Register>(load, load.registers == Registers::kPlain);

@@ -117,7 +117,7 @@ class Transactions : public Workload {
 
   const Operation::Kind kind_;
   const int least_life_, most_life_;
-  const size_t longest_;  // the most steps per transaction; 0 means no extra limit
+  const size_t longest_;      // the most steps per transaction; 0 means no extra limit
   const int writes_per_key_;  // 0 means no limit
   std::vector<InUse> in_use_;
   RecentWrites<int64_t> recent_;

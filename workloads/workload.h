@@ -39,15 +39,15 @@ struct Operation {
   int64_t plus = 0;  // counter `add`: the session's running totals for this key, this operation included
   int64_t minus = 0;
   std::vector<std::string> observed;  // cart and set `remove`: the tags of its context
-  bool has_observed = false;  // whether it has a context at all
-  bool blind = false;  // register `write`: supersedes nothing; `cas`: expects a value other than the last
-  bool identified = false;  // register `write`: bind() gives it a session, if the registers are linearizable
-  bool unidentified = false;  // counter `add`: bind() gives it no session, so it must not be retried
-  bool retried = false;  // counter `add`: if the store accepts operation ids, it is sent with one and retried
-  bool plain = false;  // register: one value per key, by GET and SET
-  bool segregated = false;  // cart: each item is stored under its own key
+  bool has_observed = false;          // whether it has a context at all
+  bool blind = false;              // register `write`: supersedes nothing; `cas`: expects a value other than the last
+  bool identified = false;         // register `write`: bind() gives it a session, if the registers are linearizable
+  bool unidentified = false;       // counter `add`: bind() gives it no session, so it must not be retried
+  bool retried = false;            // counter `add`: if the store accepts operation ids, it is sent with one and retried
+  bool plain = false;              // register: one value per key, by GET and SET
+  bool segregated = false;         // cart: each item is stored under its own key
   std::vector<std::string> items;  // a read of a segregated cart: the items to read, one after another
-  bool ahead = false;  // a read that is pipelined: sent without waiting for the previous operation's reply
+  bool ahead = false;              // a read that is pipelined: sent without waiting for the previous operation's reply
   bool final = false;
 };
 
@@ -124,12 +124,12 @@ tl::expected<Operation, std::string> parse_operation(const std::vector<std::stri
 
 // Options that shape a workload's keys and operations. 0 selects the workload's default.
 struct Shape {
-  int keys_a_slot = 0;  // this many consecutive keys share a slot, through a hash tag; 0: no hash tags
-  int key_life = 0;  // a key is retired after at most this many operations; 0: after a few hundred
-  int items = 0;  // the number of different items in a cart or set; 0: all
+  int keys_a_slot = 0;           // this many consecutive keys share a slot, through a hash tag; 0: no hash tags
+  int key_life = 0;              // a key is retired after at most this many operations; 0: after a few hundred
+  int items = 0;                 // the number of different items in a cart or set; 0: all
   int unidentified_percent = 0;  // the share of a counter's increments that have no id
-  int txn_length = 0;  // the most steps per transaction; 0: the workload's default
-  int writes_per_key = 0;  // transactions and logs: a key is retired after this many writes; 0: the default
+  int txn_length = 0;            // the most steps per transaction; 0: the workload's default
+  int writes_per_key = 0;        // transactions and logs: a key is retired after this many writes; 0: the default
   friend bool operator==(const Shape&, const Shape&) = default;
 };
 
@@ -142,8 +142,8 @@ struct Load {
   CartLayout layout = CartLayout::kObject;
   Shape shape = {};
   bool cas = false;         // the store has compare-and-set
-  bool tags = true;  // reads of a set show the tags of the additions, not only the members
-  bool zeros = false;  // use 0 as a key, a value and an amount, because programs often mistake it for "none"
+  bool tags = true;         // reads of a set show the tags of the additions, not only the members
+  bool zeros = false;       // use 0 as a key, a value and an amount, because programs often mistake it for "none"
   bool half_reads = false;  // half of the operations on a single set or counter are reads, as in Maelstrom
 };
 

@@ -6,10 +6,11 @@
 #include <map>
 #include <set>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -17,6 +18,14 @@ namespace {
 struct Share {
   int64_t answered = 0;
   int64_t all = 0;
+};
+
+// Where a node is in the network.
+struct NetworkPlace {
+  std::string name;     // the key in the result's details: "halves: side of 2 of 5"
+  std::string subject;  // for sentences: "halves: the side with 2 of 5 nodes"
+
+  bool operator<(const NetworkPlace& other) const { return name < other.name; }
 };
 
 std::vector<std::string> strings(const Value& list) {
@@ -45,15 +54,17 @@ class Faults {
 
   bool paused(const std::string& node) const { return paused_.count(node) > 0; }
 
-  // Names the node's place in the network: "whole network", or for example "halves: side of 2 of 5". If the partition
-  // has no sides, it says how many nodes the node still reaches. These names are keys in the result's details.
-  std::string place(const std::string& node) const {
-    if (partition_.is_null()) return "whole network";
+  // The node's side of the partition or, if the partition has no sides, how many nodes it still reaches.
+  NetworkPlace place(const std::string& node) const {
+    if (partition_.is_null()) return {"whole network", "no partition: the nodes"};
     const std::string shape = partition_["shape"].is_string() ? partition_["shape"].string() : "partition";
     for (const Value& side : partition_["sides"].list()) {
       const std::vector<std::string> members = strings(side);
       if (std::find(members.begin(), members.end(), node) != members.end()) {
-        return fmt::format("{}: side of {} of {}", shape, members.size(), nodes_.size());
+        return {fmt::format("{}: side of {} of {}", shape, members.size(), nodes_.size()),
+                members.size() == 1
+                    ? shape + ": the isolated node"
+                    : fmt::format("{}: the side with {} of {} nodes", shape, members.size(), nodes_.size())};
       }
     }
     std::set<std::string> apart;  // a cut in either direction keeps requests from being answered
@@ -62,8 +73,9 @@ class Faults {
       if (ends.size() == 2 && ends[0] == node) apart.insert(ends[1]);
       if (ends.size() == 2 && ends[1] == node) apart.insert(ends[0]);
     }
-    return fmt::format("{}: node that reaches {} of {}", shape, nodes_.size() - std::min(nodes_.size(), apart.size()),
-                       nodes_.size());
+    const size_t reached = nodes_.size() - std::min(nodes_.size(), apart.size());
+    return {fmt::format("{}: node that reaches {} of {}", shape, reached, nodes_.size()),
+            fmt::format("{}: nodes that reach {} of {} nodes", shape, reached, nodes_.size())};
   }
 
  private:
@@ -105,10 +117,10 @@ class Seconds {
 };
 
 // Adds a finding for each node that did not answer after the last fault. Returns the number of nodes that were probed.
-int64_t judge_probes(const Trial& trial, Findings& findings) {
+int64_t judge_probes(const CheckerInput& input, Findings& findings) {
   int64_t probed = 0;
   std::set<std::string> perhaps_gone;  // nodes whose leave or removal returned an error, but may still have happened
-  for (const Event* event : trial.operations.faults()) {
+  for (const Event* event : input.operations.faults()) {
     const Effect effect = effect_of(*event);
     if ((effect == Effect::kLeaves || effect == Effect::kRemoved) && event->fields["error"].is_string()) {
       for (const Value& node : event->value["nodes"].list()) perhaps_gone.insert(node.string());
@@ -123,7 +135,8 @@ int64_t judge_probes(const Trial& trial, Findings& findings) {
       witness.events = {event->index};
       witness.replicas = {probe["node"].string()};
       witness.explanation = fmt::format(
-          "After the last fault and the final reads, {} was sent {} requests to write and read some keys, with retries. It answered {} of them; the next one failed: {}",
+          "After the last fault and the final reads, {} was sent {} requests to write and read some keys, with "
+          "retries. It answered {} of them; the next one failed: {}",
           probe["node"].string(), probe["asked"].integer(), probe["answered"].integer(), probe["error"].string());
       return witness;
     });
@@ -133,19 +146,19 @@ int64_t judge_probes(const Trial& trial, Findings& findings) {
 
 }  // namespace
 
-Result check_availability(const Trial& trial) {
-  const History& history = trial.history;
-  Result result = result_of("availability", trial.terms.availability.text);
+Result check_availability(const CheckerInput& input) {
+  const History& history = input.history;
+  Result result = result_of("availability", input.terms.availability.text);
 
   struct Open {
     const Event* invocation = nullptr;
     std::string node;
-    std::string place;
+    NetworkPlace place;
     bool paused;  // the node was paused at some moment during the operation
   };
-  constexpr size_t kRefusedTold = 6;
+  constexpr size_t kUnansweredShown = 6;
   std::vector<int64_t> refused;  // events of the first operations that were not answered
-  std::map<std::string, Share> by_place;
+  std::map<NetworkPlace, Share> by_place;
   Seconds by_second;
   std::map<int64_t, Open> open;
   Share all, to_paused;
@@ -157,7 +170,7 @@ Result check_availability(const Trial& trial) {
       to_paused.answered += answered;
       return;
     }
-    if (!answered && refused.size() < 2 * kRefusedTold) {
+    if (!answered && refused.size() < 2 * kUnansweredShown) {
       refused.push_back(operation.invocation->index);
       if (completion != nullptr) refused.push_back(completion->index);
     }
@@ -167,10 +180,10 @@ Result check_availability(const Trial& trial) {
       share->answered += answered;
     }
   };
-  Headway headway(trial.judging, "availability", history.events.size());
+  ProgressMeter progress(input.judging, "availability", history.events.size());
   bool all_seen = true;
   for (const Event& event : history.events) {
-    if (all_seen = headway.advance(); !all_seen) break;
+    if (all_seen = progress.advance(); !all_seen) break;
     if (event.process == kNemesisProcess) {
       faults.apply(event);
       for (auto& [process, operation] : open) operation.paused = operation.paused || faults.paused(operation.node);
@@ -195,8 +208,8 @@ Result check_availability(const Trial& trial) {
     Value row;
     row.set("answered", share.answered);
     row.set("operations", share.all);
-    places.set(place, std::move(row));
-    shares.push_back(fmt::format("{} {}", place, percent(share.answered, share.all)));
+    places.set(place.name, std::move(row));
+    shares.push_back(fmt::format("{} answered {}", place.subject, percent(share.answered, share.all)));
   }
   if (!by_place.empty()) {
     result.details.set("places", std::move(places));
@@ -207,7 +220,7 @@ Result check_availability(const Trial& trial) {
   if (by_place.size() > 1) result.summary += " (" + join(shares, "; ") + ")";
 
   Findings silent;
-  const int64_t probed = judge_probes(trial, silent);
+  const int64_t probed = judge_probes(input, silent);
   if (probed > 0) result.evidence.push_back({"nodes asked once all faults were over", probed});
   if (all.all == 0) {
     result.verdict = Verdict::kUnknown;
@@ -225,13 +238,13 @@ Result check_availability(const Trial& trial) {
       witness.explanation = fmt::format(
           "{} of {} operations were answered, {}, yet {:.4g} % were required: {}. These are {}.", all.answered, all.all,
           percent(all.answered, all.all), *history.test.require_availability * 100, join(shares, "; "),
-          all.all - all.answered > static_cast<int64_t>(kRefusedTold) ? "some of the unanswered operations"
-                                                                      : "the unanswered operations");
+          all.all - all.answered > static_cast<int64_t>(kUnansweredShown) ? "some of the unanswered operations"
+                                                                          : "the unanswered operations");
       result.witnesses.push_back(std::move(witness));
     }
   }
   if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported) result.verdict = Verdict::kValid;
-  if (silent.count() > 0 && !trial.starved()) {
+  if (silent.count() > 0 && !input.starved()) {
     result.summary += fmt::format("; {} did not answer after the last fault", count(silent.count(), "node"));
     silent.move_into(result);
   }

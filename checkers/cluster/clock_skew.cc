@@ -8,17 +8,18 @@
 #include <cmath>
 #include <map>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
-Result check_clock(const Trial& trial) {
+Result check_clock(const CheckerInput& input) {
   Result result = result_of("clock", "nothing is promised: the offset of each node's clock is reported");
   std::map<std::string, List> plot;  // node → [[seconds, offset in seconds], …]
   int64_t points = 0;
   double widest = 0;
-  for (const Event& event : trial.history.events) {
+  for (const Event& event : input.history.events) {
     if (event.process != kNemesisProcess) continue;
     const Value& named = event.fields["clock_offsets"];
     for (const auto& measured : (named.is_map() ? named : event.fields["clock-offsets"]).map()) {

@@ -3,11 +3,12 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/cluster/disk_exits.h"
 #include "checkers/common/members.h"
 #include "checkers/common/over_budget.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -37,9 +38,9 @@ std::string explained(const NodeExit& exit) {
 
 }  // namespace
 
-Result check_crashes(const Trial& trial) {
-  const History& history = trial.history;
-  Result result = result_of("crashes", trial.terms.crashes.text);
+Result check_crashes(const CheckerInput& input) {
+  const History& history = input.history;
+  Result result = result_of("crashes", input.terms.crashes.text);
   Findings findings;
   int64_t killed = 0, failed_disks = 0;
   const NodeExit* over_limit = nullptr;  // the first node that the harness ended for exceeding a limit
@@ -48,7 +49,7 @@ Result check_crashes(const Trial& trial) {
       if (over_limit == nullptr) over_limit = &exit;
       continue;
     }
-    const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, trial.operations.faults());
+    const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, input.operations.faults());
     const bool disk = excused || (exit.signal == 0 && exit.code == kDiskFailed);
     killed += exit.expected && !breaks_rule(exit);
     failed_disks += !exit.expected && disk;

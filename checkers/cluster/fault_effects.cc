@@ -8,7 +8,7 @@
 
 #include "checkers/common/effects.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -51,8 +51,8 @@ struct FaultEffects {
     int64_t event = 0;  // index of the record with the measurement
     std::string text;   // "pause of n2 at 1.204 s: no processes stopped"
   };
-  int64_t measured = 0;  // faults with a measurement
-  int64_t unmeasured = 0;  // faults without one
+  int64_t measured = 0;                           // faults with a measurement
+  int64_t unmeasured = 0;                         // faults without one
   std::vector<Idle> idle;                         // the measured faults that had no effect
   std::map<const FaultMeasure*, int64_t> totals;  // the sum of each measurement that occurs
 
@@ -143,14 +143,14 @@ std::string summary_of_effects(const FaultEffects& effects) {
 
 }  // namespace
 
-bool has_measured_faults(const Trial& trial) {
-  const std::vector<const Event*>& records = trial.operations.faults();
+bool has_measured_faults(const CheckerInput& input) {
+  const std::vector<const Event*>& records = input.operations.faults();
   return std::any_of(records.begin(), records.end(),
                      [](const Event* record) { return deciding_measure(*record) != nullptr; });
 }
 
-Result check_fault_effects(const Trial& trial) {
-  const FaultEffects effects = effects_in(trial.operations.faults());
+Result check_fault_effects(const CheckerInput& input) {
+  const FaultEffects effects = effects_in(input.operations.faults());
   Result result = result_of("faults", "what the faults did, as the hosts measured it; reported");
   result.verdict = Verdict::kReported;
   result.summary = summary_of_effects(effects);

@@ -6,7 +6,7 @@
 namespace checkers {
 
 struct Result;
-struct Trial;
+struct CheckerInput;
 
 // The names of measurements. They are fields in the value of a fault's `done` record.
 inline constexpr std::string_view kStoppedProcesses = "stopped_processes";
@@ -32,7 +32,7 @@ inline constexpr std::string_view kEvictions = "evictions";
 // A fault had an effect if its main measurement is above 0. For example, wiping an empty disk had no effect, although
 // the node was killed for it. Faults that one record ends count as one, such as partitions that replace each other
 // without a heal. The verdict is always `reported`, so it never changes the verdict of the run.
-bool has_measured_faults(const Trial& trial);
-Result check_fault_effects(const Trial& trial);
+bool has_measured_faults(const CheckerInput& input);
+Result check_fault_effects(const CheckerInput& input);
 
 }  // namespace checkers

@@ -5,8 +5,9 @@
 
 #include <memory>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -39,8 +40,8 @@ class Pattern {
 
 std::string pattern_error(const std::string& pattern) { return Pattern(pattern).error; }
 
-Result check_logs(const Trial& trial) {
-  const std::vector<std::string>& patterns = trial.judging.log_patterns;
+Result check_logs(const CheckerInput& input) {
+  const std::vector<std::string>& patterns = input.judging.log_patterns;
   Result result =
       result_of("logs", patterns.empty() ? "no line matches: no pattern was given"
                                          : fmt::format("no line of a node's log matches {}", join(patterns, " or ")));
@@ -55,15 +56,15 @@ Result check_logs(const Trial& trial) {
   List listed;
   int64_t lines = 0;
   size_t bytes = 0;
-  for (const NodeLog& log : trial.judging.logs) bytes += log.text.size();
-  Headway headway(trial.judging, "logs", bytes);
+  for (const NodeLog& log : input.judging.logs) bytes += log.text.size();
+  ProgressMeter progress(input.judging, "logs", bytes);
   bool going_on = true;
-  for (const NodeLog& log : trial.judging.logs) {
+  for (const NodeLog& log : input.judging.logs) {
     int64_t number = 0;
     for (size_t begin = 0; begin < log.text.size() && going_on;) {
       const size_t end = std::min(log.text.find('\n', begin), log.text.size());
       const std::string line = log.text.substr(begin, end - begin);
-      going_on = headway.advance(end + 1 - begin);
+      going_on = progress.advance(end + 1 - begin);
       begin = end + 1;
       ++lines;
       ++number;
@@ -89,7 +90,7 @@ Result check_logs(const Trial& trial) {
   result.summary = patterns.empty() ? "no pattern was given"
                    : lines == 0     ? "no log was given"
                                     : fmt::format("{} of {} in {} {}", findings.count(), count(lines, "line"),
-                                                  count(static_cast<int64_t>(trial.judging.logs.size()), "log"),
+                                                  count(static_cast<int64_t>(input.judging.logs.size()), "log"),
                                               findings.count() == 1 ? "matches" : "match");
   findings.move_into(result);
   return result;

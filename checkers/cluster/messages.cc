@@ -6,7 +6,7 @@
 
 #include "checkers/common/looks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -15,8 +15,8 @@ namespace {
 // unreliable.
 constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
 
-const Event* record_of_messages(const Trial& trial) {
-  const std::vector<const Event*>& records = trial.operations.faults();
+const Event* record_of_messages(const CheckerInput& input) {
+  const std::vector<const Event*>& records = input.operations.faults();
   const auto found =
       std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kMessagesRecord; });
   return found == records.rend() ? nullptr : *found;
@@ -28,13 +28,12 @@ double as_double(const Value& number) {
 
 }  // namespace
 
-bool has_counted_messages(const Trial& trial) { return record_of_messages(trial) != nullptr; }
+bool has_counted_messages(const CheckerInput& input) { return record_of_messages(input) != nullptr; }
 
-Result check_messages(const Trial& trial) {
-  Result result = result_of(
-      "messages", "messages per operation and stable latencies stay within the required limits");
-  const Event* record = record_of_messages(trial);
-  const std::vector<Operation>& all = trial.operations.all();
+Result check_messages(const CheckerInput& input) {
+  Result result = result_of("messages", "messages per operation and stable latencies stay within the required limits");
+  const Event* record = record_of_messages(input);
+  const std::vector<Operation>& all = input.operations.all();
   // Maelstrom counts a commit as a part of its poll, not as an operation.
   const int64_t operations =
       std::count_if(all.begin(), all.end(), [](const Operation& each) { return each.f() != "commit"; });
@@ -50,7 +49,7 @@ Result check_messages(const Trial& trial) {
   result.details.set("servers_msgs_per_op", per_operation);
   result.details.set("all_msgs_per_op", static_cast<double>(servers + clients) / static_cast<double>(operations));
   result.summary = fmt::format("{:.2f} messages between servers per operation", per_operation);
-  const Value stable = trial.history.test.workload == "set" ? stable_latencies(trial) : Value();
+  const Value stable = input.history.test.workload == "set" ? stable_latencies(input) : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
     result.summary += fmt::format("; stable latencies: median {}, max {}", duration(Nanos(stable["p50"].integer())),
@@ -76,11 +75,11 @@ Result check_messages(const Trial& trial) {
     const Value& most = counted[limit.field];
     if (most.is_null()) continue;
     const bool exceeded = !limit.figure.is_null() && as_double(limit.figure) > as_double(most);
-    if (limit.figure.is_null() || (exceeded && trial.history.lateness > kTooLateToMeasure)) {
+    if (limit.figure.is_null() || (exceeded && input.history.lateness > kTooLateToMeasure)) {
       result.verdict = Verdict::kUnknown;
       result.summary += fmt::format("; the {} could not be measured", limit.words);
       if (exceeded)
-        result.summary += " on a machine so busy that messages were " + duration(trial.history.lateness) + " late";
+        result.summary += " on a machine so busy that messages were " + duration(input.history.lateness) + " late";
     } else if (exceeded) {
       findings.add([&] {
         Witness witness;

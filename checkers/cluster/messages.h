@@ -8,7 +8,7 @@
 
 namespace checkers {
 
-struct Trial;
+struct CheckerInput;
 
 // The fields of the record kMessagesRecord (common/looks.h). The limits are present only if the run sets them.
 inline constexpr std::string_view kServerMessages = "servers";  // among nodes and services
@@ -17,11 +17,11 @@ inline constexpr std::string_view kMostMessagesPerOperation = "require_msgs_per_
 inline constexpr std::string_view kMostMedianLatency = "require_median_latency_ms";
 inline constexpr std::string_view kMostLatency = "require_max_latency_ms";
 
-bool has_counted_messages(const Trial& trial);
-Result check_messages(const Trial& trial);
+bool has_counted_messages(const CheckerInput& input);
+Result check_messages(const CheckerInput& input);
 
 // The quantiles of the stable latencies in nanoseconds, as the checker set-full computes them. Null unless the run has
 // sets that only grow.
-Value stable_latencies(const Trial& trial);
+Value stable_latencies(const CheckerInput& input);
 
 }  // namespace checkers

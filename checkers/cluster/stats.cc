@@ -6,8 +6,9 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/cluster/checks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -15,7 +16,7 @@ namespace {
 struct OutcomeCounts {
   int64_t ok = 0, fail = 0, info = 0;
   std::vector<int64_t> latencies;  // ns, of ok operations
-  uint32_t first = 0;  // the position of the first such operation
+  uint32_t first = 0;              // the position of the first such operation
 
   int64_t all() const { return ok + fail + info; }
 };
@@ -32,11 +33,11 @@ Value to_value(OutcomeCounts& counts) {
 
 }  // namespace
 
-Result check_stats(const Trial& trial) {
+Result check_stats(const CheckerInput& input) {
   std::map<std::string, OutcomeCounts> by_f;
   int64_t ok = 0;
   std::vector<OutcomeCounts*> by_number;
-  const bool all_seen = trial.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
+  const bool all_seen = input.sweep.each("stats", [&](uint32_t position, const Operation& operation) {
     if (operation.name_number == by_number.size()) by_number.emplace_back(&by_f[operation.f()])->first = position;
     OutcomeCounts& counts = *by_number[operation.name_number];
     // Count the recorded type, not Operation::outcome, which treats an unanswered read as failed.
@@ -51,22 +52,22 @@ Result check_stats(const Trial& trial) {
     return true;
   });
   Result result = result_of("stats", "nothing is promised: counts and latencies are reported");
-  const auto all = static_cast<int64_t>(trial.sweep.size());
+  const auto all = static_cast<int64_t>(input.sweep.size());
   result.verdict = ok > 0 ? Verdict::kReported : Verdict::kUnknown;
   result.evidence = {{"operations", all}, {"ok", ok}};
   result.summary =
       ok > 0 ? fmt::format("{}, {} ok", count(all, "operation"), percent(ok, all)) : "no operation succeeded";
-  const auto& named = trial.judging.only;
+  const auto& named = input.judging.only;
   const bool asked =
-      trial.history.test.workload.empty() && std::find(named.begin(), named.end(), "stats") != named.end();
+      input.history.test.workload.empty() && std::find(named.begin(), named.end(), "stats") != named.end();
   Findings findings;
   std::string never;
   for (auto& [f, counts] : by_f) {
     if (counts.ok == 0) {
       never += fmt::format("; no {} succeeded", f);
       if (asked && ok > 0 && all_seen)
-        findings.add([&trial, &name = f, &seen = counts] {
-          const Operation& first = trial.sweep.at(seen.first);
+        findings.add([&input, &name = f, &seen = counts] {
+          const Operation& first = input.sweep.at(seen.first);
           return make_witness("never succeeded", {&first},
                               fmt::format("None of {} succeeded. The first of them: {}.",
                                           count(seen.all(), name + " operation"), describe_with_end(first)));
@@ -79,7 +80,7 @@ Result check_stats(const Trial& trial) {
     }
   }
   if (ok > 0) result.summary += never;
-  if (!never.empty() && !trial.history.test.workload.empty()) result.verdict = Verdict::kUnknown;
+  if (!never.empty() && !input.history.test.workload.empty()) result.verdict = Verdict::kUnknown;
   findings.move_into(result);
   return result;
 }

@@ -2,8 +2,9 @@
 // neither create nor destroy money, so every read must show the same total.
 #include <fmt/format.h>
 
+#include "checkers/collections/checks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -40,15 +41,14 @@ class Accounts {
 
 class Banks {
  public:
-  explicit Banks(const Trial& trial)
-      : trial_(trial),
-        result_(result_of("bank",
-                          "every read shows the same total of all accounts, and no account is overdrawn")) {}
+  explicit Banks(const CheckerInput& input)
+      : input_(input),
+        result_(result_of("bank", "every read shows the same total of all accounts, and no account is overdrawn")) {}
 
   Result check() {
-    Headway headway(trial_.judging, "bank", trial_.operations.all().size());
-    for (const KeyOperations& key : trial_.operations.by_key()) {
-      if (!headway.advance(key.operations.size()) || !judge(key)) break;
+    ProgressMeter progress(input_.judging, "bank", input_.operations.all().size());
+    for (const KeyOperations& key : input_.operations.by_key()) {
+      if (!progress.advance(key.operations.size()) || !judge(key)) break;
     }
     if (!unfit_.empty()) {
       result_.summary = unfit_;
@@ -64,7 +64,7 @@ class Banks {
   std::optional<int64_t> given_total();
   void summarize();
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   Result result_;
   Findings findings_;
   std::string unfit_;
@@ -75,7 +75,7 @@ class Banks {
 
 // The total that `--initial` gives, either directly or as accounts with their balances.
 std::optional<int64_t> Banks::given_total() {
-  const std::optional<Value>& initial = trial_.judging.initial;
+  const std::optional<Value>& initial = input_.judging.initial;
   if (!initial || initial->is_int()) return initial ? std::optional(initial->integer()) : std::nullopt;
   const Accounts accounts(*initial);
   unfit_ = accounts.unfit();
@@ -118,8 +118,10 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     total_ = accounts.total();
     first_ = &read;
   } else if (accounts.total() != *total_ && first_ == nullptr) {
-    found("wrong total", fmt::format("The total of all accounts was {} at first, and transfers do not change it, yet A shows a total of {}.",
-                                     *total_, accounts.total()));
+    found("wrong total",
+          fmt::format(
+              "The total of all accounts was {} at first, and transfers do not change it, yet A shows a total of {}.",
+              *total_, accounts.total()));
   } else if (accounts.total() != *total_) {
     findings_.add([&] {
       return make_witness("wrong total", {first_, &read},
@@ -128,7 +130,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
                                       describe_with_end(*first_), describe_with_end(read), *total_, accounts.total()));
     });
   }
-  if (accounts.negative().empty() || trial_.judging.negative_balances) return;
+  if (accounts.negative().empty() || input_.judging.negative_balances) return;
   ++overdrawn_;
   found("negative balance", fmt::format("Account {} is below 0.", accounts.negative()));
 }
@@ -148,6 +150,6 @@ void Banks::summarize() {
 
 }  // namespace
 
-Result check_bank(const Trial& trial) { return Banks(trial).check(); }
+Result check_bank(const CheckerInput& input) { return Banks(input).check(); }
 
 }  // namespace checkers

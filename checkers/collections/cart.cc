@@ -11,20 +11,21 @@
 #include <unordered_set>
 
 #include "checkers/collections/cart_history.h"
+#include "checkers/collections/checks.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
+#include "checkers/input.h"
 #include "checkers/replicas/replicas.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
 
 class CartChecker {
  public:
-  CartChecker(const Trial& trial, std::string name)
-      : trial_(trial),
-        collection_(collection_of(trial.history.test)),
-        result_(result_of(std::move(name), trial.terms.lost_additions.text)) {}
+  CartChecker(const CheckerInput& input, std::string name)
+      : input_(input),
+        collection_(collection_of(input.history.test)),
+        result_(result_of(std::move(name), input.terms.lost_additions.text)) {}
 
   Result check();
 
@@ -43,7 +44,7 @@ class CartChecker {
     return collection_ == Collection::kSet ? std::string(item) : fmt::format("{} x {}", quantity, item);
   }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const Collection collection_;
   Result result_;
   Findings violations_;
@@ -173,7 +174,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   std::vector<std::string> without;
   bool judged = false;
   for (const FinalRead& final : finals_) {
-    if (trial_.lost_disks.excuse(add, final.read->end())) continue;
+    if (input_.lost_disks.excuse(add, final.read->end())) continue;
     judged = true;
     if (final.shows(addition, collection_)) continue;
     if (missed == nullptr) missed = final.read;
@@ -182,10 +183,10 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   judged_ += judged;
   if (missed == nullptr) return;
   // If the harness was starved, it may have read through some node before that node had caught up.
-  if (without.size() < finals_.size() && trial_.starved()) return;
+  if (without.size() < finals_.size() && input_.starved()) return;
   ++lost_;
   name(lost_names_, addition);
-  if (trial_.terms.lost_additions.status != Promise::Status::kPromised) return;
+  if (input_.terms.lost_additions.status != Promise::Status::kPromised) return;
   violations_.add([&] {
     const std::string everywhere = without.size() == finals_.size()
                                        ? "neither B nor any other final read shows it"
@@ -197,7 +198,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     return make_witness("lost addition", {&add, missed},
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and {}; yet {}.{}",
                                     describe_with_end(add), describe_with_end(*missed), before("A", add, "B", *missed),
-                                    hidden, everywhere, where_held(trial_.history, add.key(), addition.tag)));
+                                    hidden, everywhere, where_held(input_.history, add.key(), addition.tag)));
   });
 }
 
@@ -205,10 +206,10 @@ void CartChecker::check_returned(const Addition& addition) {
   const Operation* removal = addition.removed_by;
   if (removal == nullptr) return;
   for (const FinalRead& final : finals_) {
-    if (final.tags.count(addition.tag) == 0 || trial_.lost_disks.excuse(*removal, final.read->end())) continue;
+    if (final.tags.count(addition.tag) == 0 || input_.lost_disks.excuse(*removal, final.read->end())) continue;
     ++returned_;
     name(returned_names_, addition);
-    if (trial_.terms.returned_items.status != Promise::Status::kPromised) return;
+    if (input_.terms.returned_items.status != Promise::Status::kPromised) return;
     const Operation& shows = *final.read;
     violations_.add([&] {
       return make_witness(
@@ -239,17 +240,17 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     const Member& member = entry.second;
     const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
       return std::all_of(member.additions.begin(), member.additions.end(), [&](const Operation* add) {
-        return add->returned < remove->invoked && (trial_.terms.strict || add->node() == remove->node());
+        return add->returned < remove->invoked && (input_.terms.strict || add->node() == remove->node());
       });
     });
     if (member.additions.empty() || removal == member.removals.rend()) continue;
     const auto shows = std::find_if(finals_.begin(), finals_.end(), [&](const FinalRead& final) {
       return final.items.contains(entry.first) && (*removal)->returned < final.read->invoked &&
-             !trial_.lost_disks.excuse(*member.additions.front(), final.read->end());
+             !input_.lost_disks.excuse(*member.additions.front(), final.read->end());
     });
     if (shows == finals_.end()) continue;
     ++returned_;
-    if (trial_.terms.returned_items.status != Promise::Status::kPromised) continue;
+    if (input_.terms.returned_items.status != Promise::Status::kPromised) continue;
     violations_.add([&] {
       const Operation &add = *member.additions.back(), &remove = **removal, &read = *shows->read;
       return make_witness(
@@ -257,7 +258,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
           fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all were acknowledged before B "
                       "began{}. Then B happened before C, because {}; yet C shows {}.",
                       describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
-                      trial_.terms.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
+                      input_.terms.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
                       entry.first));
     });
   }
@@ -284,16 +285,16 @@ void CartChecker::check_finals(const CartHistory& cart) {
 }
 
 Result CartChecker::check() {
-  Headway headway(trial_.judging, result_.checker, trial_.operations.all().size());
-  for (const KeyOperations& key : trial_.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
+  ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+  for (const KeyOperations& key : input_.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_);
     in_order_.clear();
     for (const Operation* read : cart.reads()) check_contents(cart, *read);
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
     check_finals(cart);
-    if (collection_ == Collection::kSet && !trial_.terms.dumps) check_removed_members(key);
+    if (collection_ == Collection::kSet && !input_.terms.dumps) check_removed_members(key);
   }
   summarize();
   return std::move(result_);
@@ -301,7 +302,7 @@ Result CartChecker::check() {
 
 // Names why an anomaly is expected in this run: the merge mode, or else replicas that are never repaired.
 std::string CartChecker::expected_of(std::string_view merge) const {
-  const std::string& used = trial_.history.test.merge;
+  const std::string& used = input_.history.test.merge;
   return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";
 }
 
@@ -337,8 +338,8 @@ void CartChecker::summarize() {
   result_.details.set("returned items", returned_);
   result_.details.set("lost", lost_names_);
   result_.details.set("returned", returned_names_);
-  const bool lost_judged = trial_.terms.lost_additions.status == Promise::Status::kPromised;
-  const bool returned_judged = trial_.terms.returned_items.status == Promise::Status::kPromised;
+  const bool lost_judged = input_.terms.lost_additions.status == Promise::Status::kPromised;
+  const bool returned_judged = input_.terms.returned_items.status == Promise::Status::kPromised;
   dishonest_.move_into(result_);  // first, because they may be the cause of the others
   violations_.move_into(result_);
   if (result_.verdict != Verdict::kInvalid) {
@@ -367,7 +368,7 @@ void CartChecker::summarize() {
 
 }  // namespace
 
-Result check_cart(const Trial& trial) { return CartChecker(trial, "cart").check(); }
-Result check_set(const Trial& trial) { return CartChecker(trial, "set").check(); }
+Result check_cart(const CheckerInput& input) { return CartChecker(input, "cart").check(); }
+Result check_set(const CheckerInput& input) { return CartChecker(input, "set").check(); }
 
 }  // namespace checkers

@@ -91,7 +91,7 @@ void CartHistory::hide_by_blind_removals() {
 void CartHistory::hide_with_those_that_superseded() {
   struct Member {
     std::vector<std::vector<Addition*>> stretches;  // groups of additions that overlap in time
-    int64_t until = -1;  // the latest return of any addition so far
+    int64_t until = -1;                             // the latest return of any addition so far
   };
   std::unordered_map<std::string_view, Member> members;
   for (Addition& addition : additions_) {  // in order of invocation

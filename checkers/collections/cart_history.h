@@ -20,7 +20,7 @@ struct Addition {
   std::string_view item;
   int64_t quantity = 0;                   // 1 in a set
   const Operation* removed_by = nullptr;  // the first acknowledged removal that named it
-  int64_t hidden_from = kNever;  // the invocation of the first removal that may have hidden it
+  int64_t hidden_from = kNever;           // the invocation of the first removal that may have hidden it
 
   bool may_be_hidden() const { return hidden_from != kNever; }
 };

@@ -1,18 +1,19 @@
 // The checker `echo`. Each reply must equal its request; a different reply was damaged, or meant for another client.
 #include <fmt/format.h>
 
+#include "checkers/collections/checks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
-Result check_echo(const Trial& trial) {
+Result check_echo(const CheckerInput& input) {
   Result result = result_of("echo", "each answer is what was sent");
   Findings findings;
   int64_t sent = 0, answered = 0;
-  Headway headway(trial.judging, "echo", trial.operations.all().size());
-  for (const Operation& operation : trial.operations.all()) {
-    if (!headway.advance()) break;
+  ProgressMeter progress(input.judging, "echo", input.operations.all().size());
+  for (const Operation& operation : input.operations.all()) {
+    if (!progress.advance()) break;
     if (operation.f() != "echo") continue;
     ++sent;
     if (!operation.ok()) continue;

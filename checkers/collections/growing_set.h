@@ -59,7 +59,7 @@ struct Fate {
   enum class Outcome { kNeverRead, kStable, kLost } outcome = Outcome::kNeverRead;
   int64_t known = kNever;
   size_t last_present = kNone;  // the last read, by invocation, that showed the element
-  size_t last_absent = kNone;  // the last read that missed it although its addition had begun
+  size_t last_absent = kNone;   // the last read that missed it although its addition had begun
   // Some read missed the element after an earlier read had shown it.
   bool flickered = false;
 
@@ -70,8 +70,8 @@ std::vector<Fate> fates(const GrowingSet& set);
 // One reason why the reads of a set are not linearizable. Reads and elements are given by their positions.
 struct NotStrong {
   enum class Reason {
-    kMissesKnown,  // `read` misses `element`, which was acknowledged before the read began
-    kGoesBack,  // `read` misses `element`, which the earlier read `other` showed
+    kMissesKnown,   // `read` misses `element`, which was acknowledged before the read began
+    kGoesBack,      // `read` misses `element`, which the earlier read `other` showed
     kIncomparable,  // only `read` shows `element`, and only `other` shows `other_element`
     // `read` shows `other_element` but misses `element`, which was acknowledged before that addition began.
     kOutOfOrder,

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -192,9 +192,9 @@ class LogJudge {
 
 // Groups the operations that began before `until` by log. A send or commit that returned later may have taken effect,
 // but its answer is ignored.
-std::map<std::string, LogOperations> logs_in(const Trial& trial, Nanos until) {
+std::map<std::string, LogOperations> logs_in(const CheckerInput& input, Nanos until) {
   std::map<std::string, LogOperations> logs;
-  for (const Operation& operation : trial.operations.all()) {
+  for (const Operation& operation : input.operations.all()) {
     if (operation.start() >= until) break;
     if (operation.f() == "send") {
       logs[operation.argument()["key"].string()].sends.push_back(&operation);
@@ -212,16 +212,16 @@ std::map<std::string, LogOperations> logs_in(const Trial& trial, Nanos until) {
 
 }  // namespace
 
-Result check_kafka(const Trial& trial) {
+Result check_kafka(const CheckerInput& input) {
   Result result = result_of("kafka", std::string(kKafkaPromise));
-  const std::optional<Nanos> killed = trial.lost_disks.beyond(0);
+  const std::optional<Nanos> killed = input.lost_disks.beyond(0);
   const Nanos until = killed.value_or(Nanos::max());
-  const std::map<std::string, LogOperations> logs = logs_in(trial, until);
+  const std::map<std::string, LogOperations> logs = logs_in(input, until);
   Findings findings;
   int64_t judged = 0, lost = 0, unjudged = 0, polls = 0;
-  Headway headway(trial.judging, "kafka", logs.size());
+  ProgressMeter progress(input.judging, "kafka", logs.size());
   for (const auto& [key, operations] : logs) {
-    if (!headway.advance()) break;
+    if (!progress.advance()) break;
     LogJudge log(key, operations, until, findings);
     log.judge();
     judged += log.had_to_be_polled();

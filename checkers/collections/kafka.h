@@ -7,11 +7,11 @@
 
 namespace checkers {
 
-struct Trial;
+struct CheckerInput;
 
 inline constexpr std::string_view kKafkaPromise =
     "a message has one offset and an offset one message; polls miss none and do not go back, until a node is killed";
 
-Result check_kafka(const Trial& trial);
+Result check_kafka(const CheckerInput& input);
 
 }  // namespace checkers

@@ -4,10 +4,11 @@
 
 #include <algorithm>
 
+#include "checkers/collections/checks.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/formats/value_ids.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -22,13 +23,13 @@ struct Element {
 
 class Queues {
  public:
-  Queues(const Trial& trial, std::string name, const Promise& promise, bool total)
-      : trial_(trial), total_(total), result_(result_of(std::move(name), promise.text)) {}
+  Queues(const CheckerInput& input, std::string name, const Promise& promise, bool total)
+      : input_(input), total_(total), result_(result_of(std::move(name), promise.text)) {}
 
   Result check() {
-    Headway headway(trial_.judging, result_.checker, trial_.operations.all().size());
-    for (const KeyOperations& key : trial_.operations.by_key()) {
-      if (!headway.advance(key.operations.size())) break;
+    ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+    for (const KeyOperations& key : input_.operations.by_key()) {
+      if (!progress.advance(key.operations.size())) break;
       check(key);
     }
     summarize();
@@ -42,9 +43,9 @@ class Queues {
   void judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied);
   void summarize();
   // True if lost disks may have undone the operation.
-  bool may_be_undone(const Operation& operation) const { return trial_.lost_disks.excuse(operation, Nanos::max()); }
+  bool may_be_undone(const Operation& operation) const { return input_.lost_disks.excuse(operation, Nanos::max()); }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const bool total_;
   int64_t emptied_ = 0;  // the number of queues that were emptied
   Result result_;
@@ -68,7 +69,7 @@ void Queues::check(const KeyOperations& key) {
   };
   int64_t open = 0;  // dequeues that may have taken something that nobody saw
   // A user who names this checker thereby states that the queue was emptied.
-  const auto& only = trial_.judging.only;
+  const auto& only = input_.judging.only;
   bool emptied = std::find(only.begin(), only.end(), result_.checker) != only.end();
   const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
   for (const Operation* operation : key.operations) {
@@ -117,7 +118,7 @@ void Queues::judge(Element& element) {
                                element.in.begin());
   };
   size_t at_first = 0;
-  if (const auto& initial = trial_.judging.initial)
+  if (const auto& initial = input_.judging.initial)
     at_first = static_cast<size_t>(std::count(initial->list().begin(), initial->list().end(), *element.value));
   bool unexpected = false, duplicated = false;
   size_t undone = 0;  // dequeues that a lost disk may have undone, so that the element is back
@@ -186,9 +187,9 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
     findings_.add([&] {
       const Operation& in = **std::find_if(element->in.begin(), element->in.end(),
                                            [](const Operation* operation) { return operation->ok(); });
-      std::string text = fmt::format(
-          "Let A = {}. No later dequeue or drain returned this element, though A was acknowledged {}.",
-          describe_with_end(in), count(element->acknowledged, "time"));
+      std::string text =
+          fmt::format("Let A = {}. No later dequeue or drain returned this element, though A was acknowledged {}.",
+                      describe_with_end(in), count(element->acknowledged, "time"));
       if (open > 0)
         text += fmt::format(" {} of unknown outcome can have taken some of the {} that are missing, but not all.",
                             count(open, "dequeue"), missing);
@@ -204,12 +205,12 @@ void Queues::summarize() {
   result_.details.set("duplicated", std::move(duplicated_values_));
   result_.details.set("recovered", std::move(recovered_values_));
   if (total_ ? acknowledged_ > 0 : taken_ > 0) result_.verdict = Verdict::kValid;
-  const bool elsewhere = trial_.history.test.workload.empty();
-  if (total_ && emptied_ == 0 && !trial_.operations.all().empty())
-    result_.verdict = elsewhere ? Verdict::kReported : Verdict::kUnknown;
+  const bool imported = input_.history.test.workload.empty();
+  if (total_ && emptied_ == 0 && !input_.operations.all().empty())
+    result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
   result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",
                                 count(attempted_, "element"), taken_, unexpected_, duplicated_, recovered_);
-  if (unexpected_ > 0 && !trial_.judging.initial && elsewhere)
+  if (unexpected_ > 0 && !input_.judging.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
@@ -222,9 +223,11 @@ void Queues::summarize() {
 
 }  // namespace
 
-Result check_queue(const Trial& trial) { return Queues(trial, "queue", trial.terms.elements_once, false).check(); }
-Result check_total_queue(const Trial& trial) {
-  return Queues(trial, "total-queue", trial.terms.elements_kept, true).check();
+Result check_queue(const CheckerInput& input) {
+  return Queues(input, "queue", input.terms.elements_once, false).check();
+}
+Result check_total_queue(const CheckerInput& input) {
+  return Queues(input, "total-queue", input.terms.elements_kept, true).check();
 }
 
 }  // namespace checkers

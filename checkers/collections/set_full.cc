@@ -5,11 +5,12 @@
 #include <algorithm>
 
 #include "checkers/cluster/messages.h"
+#include "checkers/collections/checks.h"
 #include "checkers/collections/growing_set.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/formats/value_ids.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -18,10 +19,11 @@ bool is_among(const List& list, const Value& value) { return std::find(list.begi
 
 class GrowingSets {
  public:
-  GrowingSets(const Trial& trial, std::string name, bool strong)
-      : trial_(trial), strong_(strong), result_(result_of(std::move(name), "")) {
-    result_.promise = strong ? "sets are linearizable: each read shows exactly what was added before some moment during that read"
-                             : "an element once known is in every later read, and no read shows what nobody added";
+  GrowingSets(const CheckerInput& input, std::string name, bool strong)
+      : input_(input), strong_(strong), result_(result_of(std::move(name), "")) {
+    result_.promise =
+        strong ? "sets are linearizable: each read shows exactly what was added before some moment during that read"
+               : "an element once known is in every later read, and no read shows what nobody added";
   }
 
   Result check();
@@ -52,7 +54,7 @@ class GrowingSets {
   void name(std::string_view list, const Value& value);
   std::string named(size_t e) const { return excerpt(to_json(*elements_[e].value)); }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const bool strong_;
   bool members_ = false;
   Result result_;
@@ -158,7 +160,7 @@ void GrowingSets::load_read(const Operation& read) {
       loaded.shown.set(place);
       continue;
     }
-    if (trial_.judging.initial && is_among(trial_.judging.initial->list(), value)) continue;
+    if (input_.judging.initial && is_among(input_.judging.initial->list(), value)) continue;
     ++unexpected_;
     name("unexpected", value);
     findings_.add([&] {
@@ -280,9 +282,9 @@ void GrowingSets::report(const NotStrong& found) {
 }
 
 Result GrowingSets::check() {
-  Headway headway(trial_.judging, result_.checker, trial_.operations.all().size());
-  for (const KeyOperations& key : trial_.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
+  ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+  for (const KeyOperations& key : input_.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
     if (!fits(key)) break;
     load(key);
     judge_fates();
@@ -315,7 +317,7 @@ void GrowingSets::summarize() {
                       : fmt::format("{} stable, {} lost, {} never read", count(stable_, "element"), lost_, never_read_);
   if (unexpected_ + duplicates_ > 0)
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
-  if (unexpected_ > 0 && !trial_.judging.initial && trial_.history.test.workload.empty())
+  if (unexpected_ > 0 && !input_.judging.initial && input_.history.test.workload.empty())
     result_.summary += "; if the set was not empty at first, list its elements with --initial";
   if (strong_ && all_reads_ > 0)
     result_.summary += findings_.count() > 0
@@ -325,14 +327,14 @@ void GrowingSets::summarize() {
 
 }  // namespace
 
-Result check_set_full(const Trial& trial) { return GrowingSets(trial, "set-full", false).check(); }
+Result check_set_full(const CheckerInput& input) { return GrowingSets(input, "set-full", false).check(); }
 
-Value stable_latencies(const Trial& trial) {
-  GrowingSets sets(trial, "set-full", false);
+Value stable_latencies(const CheckerInput& input) {
+  GrowingSets sets(input, "set-full", false);
   sets.take_members();
   return sets.check().details["stable_after_ns"];
 }
 
-Result check_strong_set(const Trial& trial) { return GrowingSets(trial, "strong-set", true).check(); }
+Result check_strong_set(const CheckerInput& input) { return GrowingSets(input, "strong-set", true).check(); }
 
 }  // namespace checkers

@@ -3,13 +3,14 @@
 
 #include <algorithm>
 
+#include "checkers/collections/checks.h"
 #include "checkers/explain.h"
 #include "checkers/formats/value_ids.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
-Result check_unique_ids(const Trial& trial) {
+Result check_unique_ids(const CheckerInput& input) {
   Result result = result_of("unique-ids", "no id is handed out twice");
   Findings findings;
   ValueIds ids;
@@ -17,9 +18,9 @@ Result check_unique_ids(const Trial& trial) {
   std::vector<std::pair<const Operation*, int64_t>> first;
   int64_t attempted = 0, acknowledged = 0, duplicates = 0;
   Value low, high;
-  Headway headway(trial.judging, "unique-ids", trial.operations.all().size());
-  for (const Operation& operation : trial.operations.all()) {
-    if (!headway.advance()) break;
+  ProgressMeter progress(input.judging, "unique-ids", input.operations.all().size());
+  for (const Operation& operation : input.operations.all()) {
+    if (!progress.advance()) break;
     if (operation.f() != "generate") continue;
     ++attempted;
     if (!operation.ok()) continue;

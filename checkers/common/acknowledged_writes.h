@@ -14,7 +14,7 @@ namespace checkers {
 class AcknowledgedWrites {
  public:
   void add(const Operation& write) { begun_.push_back({&write, &write}); }  // call in order of invocation
-  void finish() {  // call after the last add()
+  void finish() {                                                           // call after the last add()
     for (size_t i = begun_.size(); i-- > 1;) {
       if (begun_[i].first->returned < begun_[i - 1].first->returned) begun_[i - 1].first = begun_[i].first;
     }

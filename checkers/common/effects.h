@@ -10,26 +10,26 @@ namespace checkers {
 
 enum class Effect {
   kNone,
-  kCut,  // packets between some nodes are dropped; see the fields `cuts` and, if present, `sides`
-  kWhole,  // ends kCut
-  kDown,  // `nodes` are down, and have lost their memory
-  kUp,  // ends kDown
-  kPaused,  // `nodes` answer nothing, but keep their memory
-  kResumed,  // ends kPaused
-  kDiskLost,  // `nodes` have lost all their data
-  kStorageLost,  // the storage server of `nodes` has lost its data, but the nodes still have it in memory
-  kStorageBack,  // ends kStorageLost: the storage server accepts writes again
-  kJoins,  // `nodes` are members once the fault is done
-  kLeaves,  // `nodes` are members until the fault is done
-  kRemoved,  // `nodes` and their data are gone for good
-  kRepliesLost,  // replies of `nodes` to clients may be lost
+  kCut,           // packets between some nodes are dropped; see the fields `cuts` and, if present, `sides`
+  kWhole,         // ends kCut
+  kDown,          // `nodes` are down, and have lost their memory
+  kUp,            // ends kDown
+  kPaused,        // `nodes` answer nothing, but keep their memory
+  kResumed,       // ends kPaused
+  kDiskLost,      // `nodes` have lost all their data
+  kStorageLost,   // the storage server of `nodes` has lost its data, but the nodes still have it in memory
+  kStorageBack,   // ends kStorageLost: the storage server accepts writes again
+  kJoins,         // `nodes` are members once the fault is done
+  kLeaves,        // `nodes` are members until the fault is done
+  kRemoved,       // `nodes` and their data are gone for good
+  kRepliesLost,   // replies of `nodes` to clients may be lost
   kRepliesHeard,  // ends kRepliesLost
-  kSlow,  // something is delayed or reordered
-  kFast,  // ends kSlow
-  kClockOff,  // the clocks of `nodes` are wrong
-  kClockTrue,  // ends kClockOff
-  kDiskBad,  // the disks of `nodes` are slow or failing
-  kDiskGood,  // ends kDiskBad
+  kSlow,          // something is delayed or reordered
+  kFast,          // ends kSlow
+  kClockOff,      // the clocks of `nodes` are wrong
+  kClockTrue,     // ends kClockOff
+  kDiskBad,       // the disks of `nodes` are slow or failing
+  kDiskGood,      // ends kDiskBad
 };
 
 // The name that histories use in the field `effect` of a fault.

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "checkers/common/effects.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {

@@ -98,9 +98,9 @@ Operations::Operations(const History& history, const Judging& judging) {
   const Defaults defaults(settings_of(history, judging));
   // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
   all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
-  Headway headway(judging, "operations", history.events.size());
+  ProgressMeter progress(judging, "operations", history.events.size());
   for (const Event& event : history.events) {
-    if (!headway.advance()) break;
+    if (!progress.advance()) break;
     if (event.process == kNemesisProcess) {
       faults_.push_back(&event);
       continue;

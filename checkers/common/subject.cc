@@ -40,7 +40,7 @@ bool contains(const List& list, std::string_view item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-std::string_view told_by_names(const Names& seen) {
+std::string_view guess_by_names(const Names& seen) {
   for (const Row& row : kRows) {
     const auto in = [](const std::vector<std::string_view>& list) {
       return [&list](std::string_view f) { return contains(list, f); };
@@ -341,7 +341,7 @@ Subject subject_of(const History& history, const std::vector<std::string_view>& 
   if (!history.test.workload.empty()) return {subject_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
-  return by_values(history, seen, {std::string(told_by_names(seen)), "its operations are " + joined(seen)});
+  return by_values(history, seen, {std::string(guess_by_names(seen)), "its operations are " + joined(seen)});
 }
 
 std::string other_than(std::string_view data, const History& history, const Subject& subject) {

@@ -9,23 +9,25 @@
 #include <set>
 #include <unordered_map>
 
+#include "checkers/counter/checks.h"
 #include "checkers/counter/counter_blame.h"
 #include "checkers/counter/counter_final.h"
 #include "checkers/counter/counter_interval.h"
 #include "checkers/counter/counter_sums.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
+#include "checkers/sessions/checks.h"
 
 namespace checkers {
 namespace {
 
 class CounterChecker {
  public:
-  explicit CounterChecker(const Trial& trial) : trial_(trial), elsewhere_(trial.history.test.workload.empty()) {
-    const std::vector<Operation>& all = trial.operations.all();
-    finals_marked_ = elsewhere_ && std::any_of(all.begin(), all.end(), [](const Operation& o) { return o.final(); });
+  explicit CounterChecker(const CheckerInput& input) : input_(input), imported_(input.history.test.workload.empty()) {
+    const std::vector<Operation>& all = input.operations.all();
+    finals_marked_ = imported_ && std::any_of(all.begin(), all.end(), [](const Operation& o) { return o.final(); });
     result_.checker = "counter";
-    result_.promise = !elsewhere_      ? trial.terms.counter_total.text
+    result_.promise = !imported_       ? input.terms.counter_total.text
                       : finals_marked_ ? "final reads show all acknowledged increments, and no read more than was sent"
                                        : "the counter behaves as one object";
     index_dumps();
@@ -48,8 +50,8 @@ class CounterChecker {
                      const Value& version);
   void summarize();
 
-  const Trial& trial_;
-  const bool elsewhere_;  // an imported history (no test record), which is judged as a linearizable counter
+  const CheckerInput& input_;
+  const bool imported_;         // an imported history (no test record), which is judged as a linearizable counter
   bool finals_marked_ = false;  // an imported history marks final reads; its other reads need only stay within bounds
   CounterReadsJudged judged_;
   int64_t perhaps_at_first_ = 0;  // a guess of the initial value, to suggest --initial
@@ -61,7 +63,7 @@ class CounterChecker {
 };
 
 void CounterChecker::index_dumps() {
-  for (const Dump& dump : trial_.history.dumps) {
+  for (const Dump& dump : input_.history.dumps) {
     if (dump.stage != "before-reads" || !dump.error.empty()) continue;
     for (const Record& record : dump.records) dumped_[record.key].emplace_back(&dump, &record);
   }
@@ -95,7 +97,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   doubled_ += off > 0;
   findings_.add([&] {
     CounterFault fault{
-        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !trial_.terms.dumps && !elsewhere_};
+        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !input_.terms.dumps && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // separate sums of increments and decrements narrow down the cause
@@ -162,9 +164,9 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   std::set<int64_t> reported;  // one wrong value through five nodes is one violation
   std::optional<CounterFinal> final;
   for (const Operation* read : reads) {
-    if (!final || trial_.lost_disks.any()) {
+    if (!final || input_.lost_disks.any()) {
       final = final_of(counter, reads, [&](const Operation& add) {
-        return trial_.terms.finals_complete && !trial_.lost_disks.excuse(add, read->end());
+        return input_.terms.finals_complete && !input_.lost_disks.excuse(add, read->end());
       });
     }
     const int64_t value = read->result().integer();
@@ -173,7 +175,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
   // Imported histories are exempt: one node of an unknown store may have seen an indeterminate increment and another
   // not.
-  if (differing != nullptr && !elsewhere_ && trial_.terms.mended && !trial_.starved()) {
+  if (differing != nullptr && !imported_ && input_.terms.mended && !input_.starved()) {
     findings_.add([&] {
       const Operation& first = *reads.front();
       return make_witness("final values differ", {&first, differing},
@@ -205,7 +207,7 @@ std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
 // of its session in every dump. Null if there is none, or if the dumps cannot show it.
 const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
   const auto dumped = dumped_.find(read.key());
-  if (!trial_.terms.identified || dumped == dumped_.end()) return nullptr;
+  if (!input_.terms.identified || dumped == dumped_.end()) return nullptr;
   std::set<std::string> sessions;
   for (const Operation* add : counter.adds()) sessions.insert(add->session());
   std::map<std::string, int64_t> held;  // session → the highest seq that any replica has
@@ -218,7 +220,7 @@ const Operation* CounterChecker::unheld(const CounterHistory& counter, const Ope
   }
   for (const Operation* add : counter.adds()) {
     if (add->ok() && (add->argument().integer() > 0) == increment && add->seq() > held[add->session()] &&
-        !trial_.lost_disks.excuse(*add, read.end()))
+        !input_.lost_disks.excuse(*add, read.end()))
       return add;
   }
   return nullptr;
@@ -272,7 +274,7 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
 // final sum leaves room for indeterminate increments.
 void CounterChecker::check_sessions(const CounterHistory& counter, std::string_view key) {
   const auto dumped = dumped_.find(key);
-  if (!trial_.terms.identified || dumped == dumped_.end()) return;
+  if (!input_.terms.identified || dumped == dumped_.end()) return;
   Sessions sessions;
   std::set<std::string> seen;  // replicas that agree are judged once
   for (const Operation* add : counter.adds()) {
@@ -292,27 +294,27 @@ void CounterChecker::check_sessions(const CounterHistory& counter, std::string_v
 void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHistory& counter) {
   const int64_t known = findings_.count();
   check_counter_reads(counter, findings_, judged_);
-  if (findings_.count() == known || trial_.judging.initial || perhaps_at_first_ != 0) return;
+  if (findings_.count() == known || input_.judging.initial || perhaps_at_first_ != 0) return;
   const Operation& read = *counter.reads().front();
   int64_t first = read.result().integer();
   for (const Operation* add : counter.adds()) first -= add->returned < read.invoked ? add->argument().integer() : 0;
   Findings none;
   CounterReadsJudged unused;
-  if (first > 0) check_counter_reads(CounterHistory(key, trial_.terms.identified, first), none, unused);
+  if (first > 0) check_counter_reads(CounterHistory(key, input_.terms.identified, first), none, unused);
   if (first > 0 && none.count() < findings_.count() - known) perhaps_at_first_ = first;
 }
 
 Result CounterChecker::check() {
-  if (result_.summary = other_than("counter", trial_.history, trial_.subject); !result_.summary.empty())
+  if (result_.summary = other_than("counter", input_.history, input_.subject); !result_.summary.empty())
     return std::move(result_);
-  Headway headway(trial_.judging, "counter", trial_.operations.all().size());
-  for (const KeyOperations& key : trial_.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
-    const int64_t initial = elsewhere_ && trial_.judging.initial ? trial_.judging.initial->integer() : 0;
-    const CounterHistory counter(key, trial_.terms.identified, initial);
+  ProgressMeter progress(input_.judging, "counter", input_.operations.all().size());
+  for (const KeyOperations& key : input_.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const int64_t initial = imported_ && input_.judging.initial ? input_.judging.initial->integer() : 0;
+    const CounterHistory counter(key, input_.terms.identified, initial);
     for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
     for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
-    if (elsewhere_ && !finals_marked_) {
+    if (imported_ && !finals_marked_) {
       judge_one_object(key, counter);
     } else {
       check_bounds(counter);
@@ -333,7 +335,7 @@ void CounterChecker::summarize() {
   result_.details.set("keys without a final read", unread_keys_);
   result_.details.set("values too low", lost_);
   result_.details.set("values too high", doubled_);
-  if (elsewhere_) {
+  if (imported_) {
     result_.evidence = {{"acknowledged increments", acknowledged_},
                         {"indeterminate increments", indeterminate_},
                         {"reads judged by the interval", judged_.by_interval},
@@ -375,6 +377,6 @@ void CounterChecker::summarize() {
 
 }  // namespace
 
-Result check_counter(const Trial& trial) { return CounterChecker(trial).check(); }
+Result check_counter(const CheckerInput& input) { return CounterChecker(input).check(); }
 
 }  // namespace checkers

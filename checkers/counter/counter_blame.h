@@ -12,18 +12,18 @@
 namespace checkers {
 
 struct CounterFault {
-  int64_t off = 0;  // how far the value is above (> 0) or below (< 0) the possible range
-  int64_t began = 0;  // adds that returned before this event had to count
-  int64_t ended = 0;  // adds that began after this event cannot have counted
-  bool surplus = true;  // whether an add may have counted that should not have
-  bool shortage = true;  // whether an add that had to count may be missing
+  int64_t off = 0;          // how far the value is above (> 0) or below (< 0) the possible range
+  int64_t began = 0;        // adds that returned before this event had to count
+  int64_t ended = 0;        // adds that began after this event cannot have counted
+  bool surplus = true;      // whether an add may have counted that should not have
+  bool shortage = true;     // whether an add that had to count may be missing
   bool may_repeat = false;  // whether the store may apply an add twice although it was sent once
 };
 
 struct CounterBlame {
   std::string anomaly;                     // "lost increment", "decrement counted twice", "sum too low" …
   std::vector<const Operation*> suspects;  // a few operations that may be the cause
-  std::string words;  // sentences about the suspects, each with a leading space; may be empty
+  std::string words;                       // sentences about the suspects, each with a leading space; may be empty
 };
 
 // Takes O(adds).

@@ -15,8 +15,8 @@
 namespace checkers {
 
 struct CounterFinal {
-  CounterSums definite;  // the sums of the adds that must count
-  CounterSums possible;  // the sums of the adds that may count
+  CounterSums definite;           // the sums of the adds that must count
+  CounterSums possible;           // the sums of the adds that may count
   std::vector<int64_t> optional;  // the deltas of the adds that may count
   int64_t definite_adds = 0;
   std::optional<std::set<int64_t>> sums;  // all subset sums of `optional`; empty if there are too many to list

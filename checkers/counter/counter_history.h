@@ -17,7 +17,7 @@ namespace checkers {
 class RunningTotal {
  public:
   void add(int64_t when, int64_t delta);  // in any order
-  void finish();  // call once, before the first before()
+  void finish();                          // call once, before the first before()
   int64_t before(int64_t when) const;     // sum of what was added at indices < when
   bool empty() const { return points_.empty(); }
 

@@ -12,7 +12,7 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kMostOpen = 24;  // the exact test is skipped with more concurrent adds than this
+constexpr size_t kMostOpen = 24;   // the exact test is skipped with more concurrent adds than this
 constexpr int64_t kWidest = 4096;  // the exact test is skipped if the interval is this wide
 
 // A sweep over the moments at which operations begin and end.
@@ -29,12 +29,12 @@ class Sweep {
  private:
   // What was known when a read began.
   struct Under {
-    CounterSums must;  // the adds acknowledged before the read began
+    CounterSums must;                    // the adds acknowledged before the read began
     std::vector<const Operation*> open;  // the adds that were open when the read began, if `few`
     bool few = true;
-    size_t begun = 0;  // the number of adds that began before the read
+    size_t begun = 0;                    // the number of adds that began before the read
     const Operation* earlier = nullptr;  // the completed read that gives the highest lower bound
-    int64_t at_least = 0;  // that lower bound
+    int64_t at_least = 0;                // that lower bound
   };
 
   void begin(const Operation& operation);
@@ -50,7 +50,7 @@ class Sweep {
 
   CounterSums acknowledged_, attempted_;
   std::vector<const Operation*> begun_;  // adds, in order of invocation
-  std::vector<const Operation*> open_;  // open adds that will be acknowledged
+  std::vector<const Operation*> open_;   // open adds that will be acknowledged
   std::vector<const Operation*> never_;  // open adds that will never be acknowledged
   std::unordered_map<const Operation*, Under> under_way_;
   // Completed reads that give lower bounds for later reads, oldest first. A newer read has the higher bound; an older

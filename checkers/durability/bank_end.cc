@@ -156,7 +156,7 @@ class BankEnd {
 
  private:
   Transfers acknowledged_, optional_, failed_;
-  Balances expected_{};  // the balances after the acknowledged transfers alone
+  Balances expected_{};          // the balances after the acknowledged transfers alone
   std::set<Balances> together_;  // the total change of each subset of `optional_`
 };
 
@@ -165,7 +165,7 @@ class BankEnd {
 void judge_bank_end(DurabilityTally& tally) {
   Transfers transfers, reads;
   std::optional<Balances> first;  // the balances in the first read
-  for (const Operation& operation : tally.trial.operations.all()) {
+  for (const Operation& operation : tally.input.operations.all()) {
     const bool answered = operation.f() == "read" && operation.ok();
     if (answered && !first) first = balances_of(operation);
     if (operation.f() == "transfer") transfers.push_back(&operation);

@@ -27,7 +27,7 @@ bool some_nodes_may_miss(const TestInfo& test) {
 }
 
 std::string durability_summary(const DurabilityTally& tally) {
-  const bool bank = tally.trial.history.test.workload == "bank";
+  const bool bank = tally.input.history.test.workload == "bank";
   if (!tally.unfit.empty()) return tally.unfit;
   if (tally.final_reads == 0) return "no final read succeeded";
   if (tally.acknowledged == 0) return "no write was acknowledged";
@@ -52,14 +52,14 @@ bool wrong_clocks_choose(const TestInfo& test, const Terms& terms) {
 }
 
 bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
-  const bool certain = wrong == reads || !trial.starved();
+  const bool certain = wrong == reads || !input.starved();
   in_doubt = in_doubt || !certain;
   return certain;
 }
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
-  if (!trial.terms.finals_complete || (missed.size() < reads && some_nodes_may_miss(trial.history.test))) {
+  if (!input.terms.finals_complete || (missed.size() < reads && some_nodes_may_miss(input.history.test))) {
     ++lost_as_expected;
     return;
   }
@@ -134,24 +134,24 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Terms& term
   return rows;
 }
 
-bool has_durability_to_judge(const Trial& trial) {
-  return !durability_rule(trial.history.test.workload, trial.terms).empty() &&
-         has_final_reads_or_row(trial, "durability");
+bool has_durability_to_judge(const CheckerInput& input) {
+  return !durability_rule(input.history.test.workload, input.terms).empty() &&
+         has_final_reads_or_row(input, "durability");
 }
 
-Result check_durability(const Trial& trial) {
-  const std::string& workload = trial.history.test.workload;
-  const std::vector<Promise> rows = durability_promises(trial.history.test, trial.terms);
+Result check_durability(const CheckerInput& input) {
+  const std::string& workload = input.history.test.workload;
+  const std::vector<Promise> rows = durability_promises(input.history.test, input.terms);
   Result result = result_of("durability", rows.empty() ? "final reads show what was acknowledged" : rows.front().text);
   if (rows.empty()) {
     result.summary = "not looked at: it judges runs of this harness on registers of one value, transactions and banks";
     return result;
   }
-  DurabilityTally tally(trial);
+  DurabilityTally tally(input);
   if (workload == "bank") {
     judge_bank_end(tally);
   } else {
-    for (const auto& [key, end] : key_ends(trial)) {
+    for (const auto& [key, end] : key_ends(input)) {
       tally.final_reads += static_cast<int64_t>(end.reads.size());
       tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
                                           [](const KeyEnd::Access& write) { return write.operation->ok(); });
@@ -167,10 +167,10 @@ Result check_durability(const Trial& trial) {
   result.summary = durability_summary(tally);
   if (tally.in_doubt) {
     result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
-                                  duration(trial.history.lateness));
+                                  duration(input.history.lateness));
   } else if (tally.unfit.empty() && tally.final_reads > 0 && tally.acknowledged > 0) {
     const bool promised = rows.front().status == Promise::Status::kPromised;
-    const bool all_excused = tally.judged == 0 && trial.lost_disks.any();
+    const bool all_excused = tally.judged == 0 && input.lost_disks.any();
     if (tally.judged > 0 || all_excused)
       result.verdict = promised && !all_excused ? Verdict::kValid : Verdict::kReported;
   }

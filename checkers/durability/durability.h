@@ -7,13 +7,13 @@
 
 #include <vector>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
 // This checker's rows of the promise table. Empty if another checker judges the workload's durability.
 std::vector<Promise> durability_promises(const TestInfo& test, const Terms& terms);
-bool has_durability_to_judge(const Trial& trial);
-Result check_durability(const Trial& trial);
+bool has_durability_to_judge(const CheckerInput& input);
+Result check_durability(const CheckerInput& input);
 
 }  // namespace checkers

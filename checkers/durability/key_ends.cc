@@ -19,11 +19,11 @@ std::vector<KeyStep> steps_of(const Operation& operation) {
   return steps;
 }
 
-std::map<std::string, KeyEnd> key_ends(const Trial& trial) {
+std::map<std::string, KeyEnd> key_ends(const CheckerInput& input) {
   std::map<std::string, KeyEnd> keys;
-  Headway headway(trial.judging, "durability", trial.operations.all().size());
-  for (const Operation& operation : trial.operations.all()) {
-    if (!headway.advance()) return {};
+  ProgressMeter progress(input.judging, "durability", input.operations.all().size());
+  for (const Operation& operation : input.operations.all()) {
+    if (!progress.advance()) return {};
     const bool final_read = operation.ok() && operation.final();
     if (writes_register(operation)) keys[operation.key()].writes.push_back({&operation, &new_value(operation)});
     if (final_read && operation.f() == "read") keys[operation.key()].reads.push_back({&operation, &operation.result()});
@@ -35,9 +35,9 @@ std::map<std::string, KeyEnd> key_ends(const Trial& trial) {
   return keys;
 }
 
-bool has_final_reads_or_row(const Trial& trial, std::string_view checker) {
-  const std::vector<Promise>& table = trial.history.test.promises;
-  const std::vector<Operation>& all = trial.operations.all();
+bool has_final_reads_or_row(const CheckerInput& input, std::string_view checker) {
+  const std::vector<Promise>& table = input.history.test.promises;
+  const std::vector<Operation>& all = input.operations.all();
   return std::any_of(table.begin(), table.end(), [checker](const Promise& row) { return row.checker == checker; }) ||
          std::any_of(all.rbegin(), all.rend(), [](const Operation& operation) { return operation.final(); });
 }

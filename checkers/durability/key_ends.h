@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
@@ -25,13 +25,13 @@ struct KeyEnd {
     const Value* value = nullptr;  // written, or shown
   };
   std::vector<Access> writes;  // in order of invocation and of steps, failed ones too
-  std::vector<Access> reads;  // the final reads that succeeded
+  std::vector<Access> reads;   // the final reads that succeeded
 };
 // The writes and final reads of each key, for registers and transactions. Empty if the caller asks to stop.
-std::map<std::string, KeyEnd> key_ends(const Trial& trial);
+std::map<std::string, KeyEnd> key_ends(const CheckerInput& input);
 
 // True if the history has final reads, or its promise table has a row for `checker`. A hand-written history may have
 // neither.
-bool has_final_reads_or_row(const Trial& trial, std::string_view checker);
+bool has_final_reads_or_row(const CheckerInput& input, std::string_view checker);
 
 }  // namespace checkers

@@ -11,10 +11,10 @@ namespace {
 struct ListElement {
   const Value* value = nullptr;
   const Operation* append = nullptr;  // the first append that did not fail, if there is one
-  int64_t may_show = 0;  // how many times the list may contain the element
+  int64_t may_show = 0;               // how many times the list may contain the element
   bool must_show = false;
   std::vector<const Operation*> missed;  // the final reads that lack the element
-  bool reported = false;  // already reported as appearing too often
+  bool reported = false;                 // already reported as appearing too often
 };
 
 void report_surplus(const std::string& key, const ListElement& element, int64_t times, const Operation& read,

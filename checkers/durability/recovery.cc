@@ -10,7 +10,7 @@
 #include "checkers/common/members.h"
 #include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 namespace {
@@ -110,18 +110,18 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
 }
 
 // The record of the write probe after the final reads, if no node acknowledged that write. Otherwise null.
-const Event* refused_write(const Trial& trial) {
-  const std::vector<const Event*>& records = trial.operations.faults();
+const Event* refused_write(const CheckerInput& input) {
+  const std::vector<const Event*>& records = input.operations.faults();
   const auto probe =
       std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kWriteProbeRecord; });
   return probe != records.rend() && (*probe)->value["node"].is_null() ? *probe : nullptr;
 }
 
 // The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
-std::string excuse_for_silence(const Trial& trial, Nanos limit) {
-  if (trial.starved())
-    return fmt::format("the harness was starved: its timers were {} late", duration(trial.history.lateness));
-  const std::optional<Nanos> lost = trial.lost_disks.beyond(0);
+std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
+  if (input.starved())
+    return fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness));
+  const std::optional<Nanos> lost = input.lost_disks.beyond(0);
   return lost && *lost < limit ? "nodes have lost their data, and may need it to recover" : "";
 }
 
@@ -129,24 +129,25 @@ std::string excuse_for_silence(const Trial& trial, Nanos limit) {
 
 Promise recovery_promise() {
   return {"recovery", Promise::Status::kPromised,
-          "after the last fault, within the nodes' time to start, some node answers for every key and some node accepts writes"};
+          "after the last fault, within the nodes' time to start, some node answers for every key and some node "
+          "accepts writes"};
 }
 
-bool has_recovery_to_judge(const Trial& trial) { return has_final_reads_or_row(trial, "recovery"); }
+bool has_recovery_to_judge(const CheckerInput& input) { return has_final_reads_or_row(input, "recovery"); }
 
-Result check_recovery(const Trial& trial) {
+Result check_recovery(const CheckerInput& input) {
   Result result = result_of("recovery", recovery_promise().text);
-  if (trial.history.test.workload.empty()) {
+  if (input.history.test.workload.empty()) {
     result.summary = "not looked at: only a run of this harness says when its faults were over";
     return result;
   }
   std::map<std::string, KeyRecovery> keys;
   std::set<std::string> answering;  // the nodes that answered a final read
-  Headway headway(trial.judging, "recovery", trial.operations.all().size());
-  for (const Operation& operation : trial.operations.all()) {
-    if (!headway.advance()) return result;
+  ProgressMeter progress(input.judging, "recovery", input.operations.all().size());
+  for (const Operation& operation : input.operations.all()) {
+    if (!progress.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());
-    if (trial.history.test.workload == "kafka") {  // in this workload the keys are inside the values
+    if (input.history.test.workload == "kafka") {  // in this workload the keys are inside the values
       if (operation.f() == "send") keys[operation.argument()["key"].string()].note(operation);
       for (const auto& [key, offset] : operation.argument().map()) {
         if (operation.final()) keys[key].note(operation);
@@ -159,10 +160,10 @@ Result check_recovery(const Trial& trial) {
     }
   }
 
-  const std::vector<std::string> nodes = members_at_end(trial.history);
-  const Nanos heal = trial.history.phase_time("heal").value_or(Nanos(0));
-  const Nanos limit = trial.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
-  const std::string excuse = excuse_for_silence(trial, limit);
+  const std::vector<std::string> nodes = members_at_end(input.history);
+  const Nanos heal = input.history.phase_time("heal").value_or(Nanos(0));
+  const Nanos limit = input.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
+  const std::string excuse = excuse_for_silence(input, limit);
   const int64_t answered =
       std::count_if(keys.begin(), keys.end(), [](const auto& key) { return key.second.answered(); });
   int64_t unanswered = 0;
@@ -186,7 +187,7 @@ Result check_recovery(const Trial& trial) {
     result.summary = fmt::format("no node answered for {} of {}: {}{}", unanswered, count(answered + unanswered, "key"),
                                  join(first), named.size() > kNamed ? ", …" : "");
     if (!excuse.empty()) result.summary += "; " + excuse;
-  } else if (const Event* probe = refused_write(trial)) {
+  } else if (const Event* probe = refused_write(input)) {
     result.summary = fmt::format("{} answered after the last fault, but no node took a write", count(answered, "key"));
     if (!excuse.empty()) result.summary += "; " + excuse;
     if (excuse.empty() && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
@@ -199,7 +200,7 @@ Result check_recovery(const Trial& trial) {
     std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),
                  [&answering](const std::string& node) { return !answering.contains(node); });
     // Idle nodes are normal for locks: only the first node that is asked can grant one.
-    if (!idle.empty() && trial.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
+    if (!idle.empty() && input.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
   }
   result.details.set("unanswered", std::move(named));
   findings.move_into(result);

@@ -11,10 +11,10 @@ namespace checkers {
 // time has no such phase.
 inline constexpr std::string_view kRecoveryLimit = "recovery-limit";
 
-struct Trial;
+struct CheckerInput;
 
 Promise recovery_promise();
-bool has_recovery_to_judge(const Trial& trial);
-Result check_recovery(const Trial& trial);
+bool has_recovery_to_judge(const CheckerInput& input);
+Result check_recovery(const CheckerInput& input);
 
 }  // namespace checkers

@@ -27,7 +27,7 @@ bool must_replace(const Access& last, const Access& write, const Operation& read
   // An unanswered attempt of a retried write may arrive at any later time. A write excused by lost disks may reappear.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
   const bool same_time =
-      tally.trial.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
+      tally.input.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
   return earlier.returned < later.invoked && !same_time;
 }
 
@@ -57,7 +57,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (source != nullptr && wrong_clocks_choose(tally.trial.history.test, tally.trial.terms)) {
+    } else if (source != nullptr && wrong_clocks_choose(tally.input.history.test, tally.input.terms)) {
       by_wrong_clock = true;
     } else {
       if (missed.empty() && source != nullptr && source->operation != last->operation) older = source->operation;

@@ -12,11 +12,11 @@
 namespace checkers {
 
 struct DurabilityTally {
-  explicit DurabilityTally(const Trial& t) : trial(t) {}
+  explicit DurabilityTally(const CheckerInput& t) : input(t) {}
 
   // True if `write` was acknowledged before `read` began, and no lost disk excuses its loss.
   bool must_last(const Operation& write, const Operation& read) const {
-    return write.ok() && write.returned < read.invoked && !trial.lost_disks.excuse(write, read.end());
+    return write.ok() && write.returned < read.invoked && !input.lost_disks.excuse(write, read.end());
   }
 
   // Records a lost write. Of the key's `reads` final reads, `missed` (not empty) do not show it. `what_it_did`
@@ -29,7 +29,7 @@ struct DurabilityTally {
   // False if only some of the final reads are wrong and the harness was starved, so that it may have read too early.
   bool is_certain(size_t wrong, size_t reads);
 
-  const Trial& trial;
+  const CheckerInput& input;
   Findings findings;
   int64_t acknowledged = 0, judged = 0, lost = 0, final_reads = 0;
   int64_t lost_as_expected = 0;  // losses that the promise table allows

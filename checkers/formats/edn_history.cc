@@ -35,8 +35,8 @@ struct EdnPiece {
   Repeats repeats;  // kept from the previous block, as pieces are reused
   std::vector<Event> events;
   std::vector<Place> places;  // the place of each event
-  size_t until = 0;  // the offset at which reading stopped
-  int64_t line = 1;  // the line number at `until`
+  size_t until = 0;           // the offset at which reading stopped
+  int64_t line = 1;           // the line number at `until`
 
   void read();
 };
@@ -99,9 +99,9 @@ class EdnHistory {
   Around around_ = Around::kBegin;
   bool keys_apart_ = false;         // an operation had `:key`
   bool without_processes_ = false;  // the first operation had no `:process`
-  Event event_;  // the event that is being read
-  unsigned has_ = 0;  // the EdnField bits of the fields of `event_` read so far
-  bool malformed_ = false;  // the last form was not valid EDN
+  Event event_;                     // the event that is being read
+  unsigned has_ = 0;                // the EdnField bits of the fields of `event_` read so far
+  bool malformed_ = false;          // the last form was not valid EDN
   PlainOperation operation_;
   bool plain_;  // parallel reading is still possible: there are threads, and all operations were plain
   std::vector<EdnPiece> pieces_;
@@ -247,7 +247,7 @@ tl::expected<bool, ReadError> EdnHistory::read_pieces(std::string_view text, siz
 // Reads block by block, so that memory holds only one block of text, or one operation if that is longer.
 tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
   std::string text, block;
-  Headway headway(how_, "bytes read", in.size());
+  ProgressMeter progress(how_, "bytes read", in.size());
   size_t wanted = 1;
   EdnReader reader(text);
   for (bool last = false; !last;) {
@@ -264,7 +264,7 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
       return tl::unexpected(place(text, line, held + bad, fmt::format("byte 0x{:02x} is no UTF-8", byte)));
     }
     reader = EdnReader(text, line, offset, &repeats_);
-    if (!headway.advance(text.size() - held)) return tl::unexpected(reader.error("interrupted while it was read"));
+    if (!progress.advance(text.size() - held)) return tl::unexpected(reader.error("interrupted while it was read"));
     const size_t known = builder_.events();
     if (plain_ && enter(reader)) {
       size_t at = reader.offset();

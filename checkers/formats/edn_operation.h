@@ -31,7 +31,7 @@ class PlainOperation {
   bool read(EdnReader& reader, Event& event);
 
   unsigned has = 0;  // the EdnField bits of the fields that were read
-  Value key;  // the value of `:key`, if present
+  Value key;         // the value of `:key`, if present
 
  private:
   std::vector<std::string_view> others_;  // the names of its other fields

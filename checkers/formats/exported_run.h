@@ -25,8 +25,8 @@ bool is_exported_run(const PackedHistory& packed);
 // What an exported run lacks compared with its history.jsonl. Each level also lacks what the levels before it lack.
 enum class Lacks {
   kNothing,
-  kDumps,  // no dumps or polls, because test.edn is missing
-  kRecords,  // no phases or exits either, because an earlier version wrote both files
+  kDumps,     // no dumps or polls, because test.edn is missing
+  kRecords,   // no phases or exits either, because an earlier version wrote both files
   kSettings,  // no settings either: an earlier version wrote history.edn, and test.edn is missing
 };
 

@@ -238,7 +238,7 @@ void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
   const Value* key = two_values ? nullptr : key_in(event);
   if (invocation == nullptr) {
     all_pairs_ = key != nullptr && event.key.empty();
-  // Only ok completions count: a failed one often has its error in place of its value.
+    // Only ok completions count: a failed one often has its error in place of its value.
   } else if (event.type == EventType::kOk) {
     all_pairs_ = key != nullptr && *key == invocation->value.list()[0];
   }

@@ -14,7 +14,7 @@ namespace checkers {
 namespace {
 
 constexpr size_t kFewElements = 3;  // the size of a step of a transaction
-constexpr size_t kFewEntries = 4;  // most maps have at most this many
+constexpr size_t kFewEntries = 4;   // most maps have at most this many
 constexpr int kMaxDepth = 64;       // deeper than any record; keeps a hostile file from exhausting the stack
 
 }  // namespace

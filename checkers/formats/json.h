@@ -32,8 +32,8 @@ class JsonReader {
   bool read(Value& out);                 // any value
   bool string(std::string_view& out);    // valid until the next call, unless it points into the text
   bool integer(int64_t& out);            // of at most 64 bits
-  bool expect(char c);  // skips whitespace first
-  bool end();  // succeeds if only whitespace is left
+  bool expect(char c);                   // skips whitespace first
+  bool end();                            // succeeds if only whitespace is left
   bool expected(std::string_view what);  // records the error "expected `what`", and returns false
 
   // The next character after space, '\0' at the end.

@@ -47,7 +47,7 @@ struct Piece {
   std::vector<Other> others;
   std::optional<JsonFailure> failure;  // the error at which reading stopped
   bool has_keys = false;               // an operation had the field "key"
-  int64_t lines = 0;  // the number of lines that read_lines() has seen
+  int64_t lines = 0;                   // the number of lines that read_lines() has seen
 
   void read_lines();
   // Reads the next object. Returns false if it is malformed.
@@ -100,8 +100,8 @@ class JsonHistory {
   explicit JsonHistory(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
 
   tl::expected<PackedHistory, ReadError> read(TextInput& in) {
-    Headway headway(how_, "bytes read", in.size());
-    if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, headway) : read_objects(in, headway))
+    ProgressMeter progress(how_, "bytes read", in.size());
+    if (auto error = has_an_object_a_line(in.head()) ? read_lines(in, progress) : read_objects(in, progress))
       return tl::unexpected(std::move(*error));
     // As in EDN, values may be [key value] pairs. The harness's own histories have a separate field for the key.
     if (!ours_ && !has_keys_ && !how_.keyed) builder_.split_keys();
@@ -109,8 +109,8 @@ class JsonHistory {
   }
 
  private:
-  std::optional<ReadError> read_lines(TextInput& in, Headway& headway);
-  std::optional<ReadError> read_objects(TextInput& in, Headway& headway);
+  std::optional<ReadError> read_lines(TextInput& in, ProgressMeter& progress);
+  std::optional<ReadError> read_objects(TextInput& in, ProgressMeter& progress);
   // Reads objects up to the end of the piece or the first malformed one. Returns the offset at which it stopped.
   size_t read_objects(Piece& piece);
   std::vector<Piece> cut(std::string_view block);
@@ -129,7 +129,7 @@ class JsonHistory {
   std::deque<Repeats> repeats_;    // by position of the piece in its block
   int64_t line_ = 1, column_ = 1;  // the position in the file of the text that is being added
   bool first_ = true;
-  bool ours_ = false;  // the file begins with the harness's test record
+  bool ours_ = false;      // the file begins with the harness's test record
   bool has_keys_ = false;  // an operation had the field "key"
   enum class Around { kBegin, kObjects, kArray, kEnd } around_ = Around::kBegin;
 };
@@ -149,14 +149,14 @@ void JsonHistory::go_on_behind(std::string_view text) {
 }
 
 // While the pieces of one block are parsed, one thread adds the previous block's pieces and fetches the next block.
-std::optional<ReadError> JsonHistory::read_lines(TextInput& in, Headway& headway) {
+std::optional<ReadError> JsonHistory::read_lines(TextInput& in, ProgressMeter& progress) {
   std::string blocks[2];
   std::vector<Piece> before;
   std::optional<ReadError> error;
   for (size_t turn = 0; !error; ++turn) {
     std::string& block = blocks[turn % 2];
     if (!in.next(block)) return add_lines(before);
-    if (!headway.advance(block.size())) return ReadError{line_, 1, "interrupted while it was read"};
+    if (!progress.advance(block.size())) return ReadError{line_, 1, "interrupted while it was read"};
     std::vector<Piece> pieces = cut(block);
     const auto work = [&](size_t i) {
       if (i > 0) return pieces[i - 1].read_lines();
@@ -219,7 +219,7 @@ size_t JsonHistory::read_objects(Piece& piece) {
 }
 
 // Reads block by block. An object that is incomplete at the end of a block is parsed again with the next block.
-std::optional<ReadError> JsonHistory::read_objects(TextInput& in, Headway& headway) {
+std::optional<ReadError> JsonHistory::read_objects(TextInput& in, ProgressMeter& progress) {
   std::string text, block;
   size_t wanted = 1;
   for (bool last = false; !last;) {
@@ -228,7 +228,7 @@ std::optional<ReadError> JsonHistory::read_objects(TextInput& in, Headway& headw
       last = !in.next(block);
       if (!last) text += block;
     }
-    if (!headway.advance(text.size() - held)) return ReadError{line_, column_, "interrupted while it was read"};
+    if (!progress.advance(text.size() - held)) return ReadError{line_, column_, "interrupted while it was read"};
     Piece piece;
     piece.text = text;
     piece.repeats = repeats_of(0);

@@ -23,9 +23,9 @@ class JsonOperation {
   // Reads the next object. kOther means that it is not an operation, and was not read to its end.
   Kind read(JsonReader& json, Event& event);
 
-  JsonFailure failure;  // set if read() returned kBroken
+  JsonFailure failure;      // set if read() returned kBroken
   size_t index_offset = 0;  // the offset of the field "index", reported if the operation contradicts earlier ones
-  bool has_key = false;  // the operation had the field "key"
+  bool has_key = false;     // the operation had the field "key"
 
  private:
   enum Field : unsigned { kType = 1, kIndex = 2, kTime = 4, kProcess = 8, kF = 16, kKey = 32, kValue = 64, kRest = 0 };
@@ -59,8 +59,8 @@ class JsonOperation {
   }
 
   size_t field_offset_ = 0;  // the offset of the field that is being read
-  bool other_ = false;  // the object's type is not that of an operation
-  Map rest_;  // the other fields; a member so that its memory is reused
+  bool other_ = false;       // the object's type is not that of an operation
+  Map rest_;                 // the other fields; a member so that its memory is reused
 };
 
 }  // namespace checkers

@@ -27,7 +27,7 @@ bool is_name(std::string_view word) {
 
 struct Found {
   size_t start = std::string_view::npos;  // the offset of PROCESS
-  bool typed = false;  // if false, the line looks like an operation but its :TYPE is invalid
+  bool typed = false;                     // if false, the line looks like an operation but its :TYPE is invalid
 };
 
 // Finds the start of the operation in a line, after any logger's prefix.
@@ -62,10 +62,10 @@ class LogReader {
   explicit LogReader(const Reading& how) : how_(how), builder_(HistoryBuilder::Clock::kSeveral, how) {}
 
   tl::expected<PackedHistory, ReadError> read(TextInput& in) {
-    Headway headway(how_, "bytes read", in.size());
+    ProgressMeter progress(how_, "bytes read", in.size());
     std::string block;
     while (in.next(block)) {
-      if (!headway.advance(block.size())) return tl::unexpected(error(0, "interrupted while it was read"));
+      if (!progress.advance(block.size())) return tl::unexpected(error(0, "interrupted while it was read"));
       std::string_view text = block;
       while (!text.empty()) {
         const size_t newline = text.find('\n');

@@ -9,10 +9,10 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kLongText = 64;  // bytes; longer strings seldom repeat
+constexpr size_t kLongText = 64;    // bytes; longer strings seldom repeat
 constexpr size_t kLongList = 4096;  // bytes; limits the memory of the cache
 constexpr size_t kBeginning = 16;   // bytes
-constexpr size_t kShortList = 3;  // elements; sharing lists this short saves nothing
+constexpr size_t kShortList = 3;    // elements; sharing lists this short saves nothing
 
 size_t hash_of(std::string_view text) { return std::hash<std::string_view>()(text); }
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
@@ -18,11 +18,12 @@ struct Checker {
   // The workloads whose runs it judges: cart, counter, register, set … Empty means all; the checker must then reach a
   // verdict on each.
   std::vector<std::string_view> workloads = {};
-  Result (*check)(const Trial&) = nullptr;
+  Result (*check)(const CheckerInput&) = nullptr;
   std::vector<std::string_view> subjects = {};  // the subjects of imported histories that it judges (subject.h)
-  std::string_view mode = {};  // the only mode in which it runs; empty means every mode
-  bool only_by_name = false;  // runs only if the user names it
-  bool (*has_material)(const Trial&) = nullptr;  // if this returns false, the checker runs only if the user names it
+  std::string_view mode = {};                   // the only mode in which it runs; empty means every mode
+  bool only_by_name = false;                    // runs only if the user names it
+  bool (*has_material)(const CheckerInput&) =
+      nullptr;          // if this returns false, the checker runs only if the user names it
   bool sweeps = false;  // on registers it uses only CheckerInput::sweep, so the history may stay packed
 };
 

@@ -13,14 +13,14 @@ bool contains(const List& list, const Item& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-bool wanted(const Checker& checker, const Trial& trial) {
-  if (!trial.judging.only.empty()) return contains(trial.judging.only, checker.info.name);
-  if (is_left_out(trial.history.test, checker.info.name)) return false;
-  if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(trial))) return false;
-  const std::string& workload = trial.history.test.workload;
+bool wanted(const Checker& checker, const CheckerInput& input) {
+  if (!input.judging.only.empty()) return contains(input.judging.only, checker.info.name);
+  if (is_left_out(input.history.test, checker.info.name)) return false;
+  if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(input))) return false;
+  const std::string& workload = input.history.test.workload;
   // An imported history has no workload, so its inferred subject selects the checkers.
-  if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, trial.subject.name);
-  const bool fits_mode = checker.mode.empty() || checker.mode == trial.history.test.mode;
+  if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, input.subject.name);
+  const bool fits_mode = checker.mode.empty() || checker.mode == input.history.test.mode;
   return fits_mode && (checker.workloads.empty() || contains(checker.workloads, workload));
 }
 
@@ -36,20 +36,20 @@ void cut_short(Result& result) {
   result.summary += "; interrupted: perhaps not all was looked at";
 }
 
-Judgement run_checkers(const Trial& trial) {
+Judgement run_checkers(const CheckerInput& input) {
   Judgement judgement;
-  judgement.subject = trial.subject;
+  judgement.subject = input.subject;
   for (const Checker& checker : table_of_checkers()) {
-    if (!wanted(checker, trial)) continue;
-    if (trial.judging.stopped()) {
+    if (!wanted(checker, input)) continue;
+    if (input.judging.stopped()) {
       judgement.results.push_back(interrupted(checker));
       continue;
     }
-    judgement.results.push_back(checker.check(trial));
-    if (trial.judging.stopped()) cut_short(judgement.results.back());
+    judgement.results.push_back(checker.check(input));
+    if (input.judging.stopped()) cut_short(judgement.results.back());
   }
-  const TestInfo& test = trial.history.test;
-  if (trial.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
+  const TestInfo& test = input.history.test;
+  if (input.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   judgement.verdict = overall(judgement.results);
   return judgement;
 }
@@ -88,18 +88,18 @@ const std::vector<CheckerInfo>& all_checkers() {
   return infos;
 }
 
-Judgement judge(const History& history, const Judging& how) { return run_checkers(Trial(history, how)); }
+Judgement judge(const History& history, const Judging& how) { return run_checkers(CheckerInput(history, how)); }
 
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
   // These few samples suffice to recognize registers, but not locks or transactions (common/subject.cc).
   const History specimens = extract(packed, specimens_of(packed.operations));
-  const Trial trial(specimens, how, &packed.operations);
-  const std::string& subject = trial.subject.name;
+  const CheckerInput input(specimens, how, &packed.operations);
+  const std::string& subject = input.subject.name;
   if (subject != "register" && subject != "cas-register" && subject != "kv") return std::nullopt;
   for (const Checker& checker : table_of_checkers()) {
-    if (!checker.sweeps && wanted(checker, trial)) return std::nullopt;
+    if (!checker.sweeps && wanted(checker, input)) return std::nullopt;
   }
-  return run_checkers(trial);
+  return run_checkers(input);
 }
 
 }  // namespace checkers

@@ -30,14 +30,12 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
             "the target cannot dump what its replicas hold, and there is only one node to read through"};
   }
   if (!terms.dumps) {
-    return {"convergence", Status::kPromised,
-            "once all faults are over, all nodes that answer a final read show the same (the target cannot dump "
-            "its replicas)"};
+    return {"convergence", Status::kPromised, "after the last fault, all nodes that answer a final read show the same"};
   }
   if (!test.experiment.empty()) {
-    return {
-        "convergence", Status::kExpected,
-        "replicas differ until a write reaches all of them, because non-expanding quorums contact no other node; versions that nobody wrote are still a violation"};
+    return {"convergence", Status::kExpected,
+            "replicas differ until a write reaches all of them, because non-expanding quorums contact no other node; "
+            "versions that nobody wrote are still a violation"};
   }
   if (!terms.mended) {
     return {"convergence", Status::kExpected,
@@ -73,10 +71,9 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
     return {"quorum-reads", Status::kExpected,
             "reads may miss acknowledged additions: last-write-wins drops what was written concurrently"};
   }
-  if (!terms.strict && terms.black_box) {
-    return {
-        "quorum-reads", Status::kExpected,
-        "stale reads are counted and described: the store promises only that all nodes show the same in the end"};
+  if (!terms.strict && terms.foreign) {
+    return {"quorum-reads", Status::kExpected,
+            "stale reads are counted and described: the store promises only that all nodes show the same in the end"};
   }
   if (!terms.strict) {
     return {"quorum-reads", Status::kExpected,
@@ -91,6 +88,11 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: conflicts between plain values are resolved by timestamps"};
   }
+  if (terms.foreign && r + w <= n)
+    return {"quorum-reads", Status::kExpected,
+            "stale reads are counted and described: the store may return old values"};
+  if (terms.foreign)
+    return {"quorum-reads", Status::kPromised, "a read reflects every write acknowledged before it began" + reduced};
   if (r + w <= n) {
     return {"quorum-reads", Status::kExpected,
             fmt::format("stale reads are counted and described: R+W = {}+{} does not exceed N = {}", r, w, n)};
@@ -106,9 +108,9 @@ Promise sessions_row(const TestInfo& test, const Terms& terms, const std::string
   if (test.mode == "lin" && reduced.empty()) {
     return {"sessions", Status::kPromised,
             fmt::format("every session keeps the four guarantees ({}): {}", four,
-                        terms.black_box ? "the store promises to be linearizable" : "MODE lin")};
+                        terms.foreign ? "the store promises to be linearizable" : "MODE lin")};
   }
-  if (terms.black_box) {
+  if (terms.foreign) {
     return {"sessions", Status::kExpected,
             fmt::format("reads that are too old for their session are counted ({}): {}", four,
                         test.mode == "lin" ? "lost memory or a lost disk may take what a session saw"
@@ -136,17 +138,45 @@ Promise availability_row(const TestInfo& test) {
                       *test.require_availability * 100)};
 }
 
+// The clause that limits a promise about single writes if the run can destroy data, or an empty string.
+std::string limit_of_writes(const TestInfo& test, const Terms& terms) {
+  constexpr const char* kUntilAKill = ", until a node is killed: nothing survives that";
+  const bool kills = terms.kill_loses_disk && expects(test, Effect::kDown);
+  if (terms.black_box && terms.kill_loses_disk) return kills ? kUntilAKill : "";
+  if (!kills && !expects(test, Effect::kDiskLost)) return "";
+  if (terms.foreign && kills && test.write_quorum <= 1) return kUntilAKill;
+  if (terms.foreign) {
+    return fmt::format(", until {} or more have {}", count(test.write_quorum, "node"),
+                       kills ? "been killed: nodes keep nothing on disk" : "lost their disks");
+  }
+  return fmt::format(
+      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not judged",
+      std::max(0, test.write_quorum - 1),
+      kills ? "are killed since (a kill loses memory storage)" : "lose their disks since (or are removed)");
+}
+
+// The clause that limits a promise about the whole history, such as linearizability, to the time before too many nodes
+// have lost their data.
+std::string limit_of_history(const Terms& terms) {
+  const bool one = terms.spare_disks == 1;
+  const char* what = terms.foreign && terms.kill_loses_disk ? (one ? "was killed" : "were killed")
+                                                            : (one ? "lost its disk" : "lost their disks");
+  return fmt::format(", until more than {} {}", count(terms.spare_disks, "node"), what);
+}
+
 Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
   const std::string text =
       test.workload == "lock"
-          ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and its return"
+          ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and "
+            "its return"
           : "every operation takes effect at one moment between its call and its return, judged per key";
   if (terms.black_box && (test.mode == "lin" || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
+  if (test.mode == "lin" && terms.foreign)
+    return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(terms))};
   if (test.mode == "lin") {
     return {"linearizable", Status::kPromised,
-            fmt::format("{}, until more than {} lost {}: a node whose disk is lost is filled again before it answers",
-                        text, count(terms.spare_disks, "node"), terms.spare_disks == 1 ? "its disk" : "their disks")};
+            text + limit_of_history(terms) + ": a node whose disk is lost is refilled before it answers"};
   }
   return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
 }
@@ -169,6 +199,7 @@ Terms::Terms(const TestInfo& test)
       strict(test.mode == "strict" || test.mode == "lin"),
       dumps(test.has("dump")),
       black_box(test.has("black-box")),
+      foreign(black_box || test.has("standard-streams")),
       contexts(test.has("contexts")),
       by_clock(test.has("sloppy") && !contexts && test.mode != "lin" && !(strict && test.has("ordered-writes"))),
       identified(test.has("operation-ids")),
@@ -176,30 +207,17 @@ Terms::Terms(const TestInfo& test)
       mended(test.experiment.empty() && (test.anti_entropy || !has_faults(test))),
       finals_complete(mended || test.mode == "lin" || test.read_quorum + test.write_quorum > replicas),
       spare_disks(replicas / 2) {
-  std::string reduced;
-  const int spare = std::max(0, test.write_quorum - 1);
   if (black_box && kill_loses_disk) {
     replicas = 1;  // as far as the harness knows, only one node held an acknowledged write
     spare_disks = 0;
-    if (expects(test, Effect::kDown)) reduced = ", until a node is killed: nothing survives that";
-  } else if (black_box && expects(test, Effect::kDiskLost)) {
-    reduced = fmt::format(", until {} or more have lost their disks", count(test.write_quorum, "node"));
-  } else if (kill_loses_disk && expects(test, Effect::kDown)) {
-    reduced = fmt::format(
-        ", as long as at most W-1 = {} of the nodes that acknowledged it are killed since (a kill loses memory "
-        "storage); other writes are not judged",
-        spare);
-  } else if (expects(test, Effect::kDiskLost)) {
-    reduced = fmt::format(
-        ", as long as at most W-1 = {} of the nodes that acknowledged it lose their disks since (or are removed); "
-        "other writes are not "
-        "judged",
-        spare);
   }
+  const std::string reduced = limit_of_writes(test, *this);
   const std::string behind =
-      fmt::format("replicas that missed something stay behind, because {}, and R+W = {}+{} does not exceed N = {}",
-                  test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
-                  test.write_quorum, replicas);
+      foreign ? "nodes that missed a write may stay behind"
+              : fmt::format(
+                    "replicas that missed something stay behind, because {}, and R+W = {}+{} does not exceed N = {}",
+                    test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
+                    test.write_quorum, replicas);
   const bool union_merge = test.merge == "union";
   const bool last_write_wins = test.merge == "last-write-wins";
   const std::string bag = test.workload == "set" ? "set" : "cart";
@@ -255,15 +273,14 @@ Terms::Terms(const TestInfo& test)
                 ". It may miss acknowledged ones: " + behind};
   counter_bounds = {"counter", Status::kPromised, "no read exceeds what was attempted before it ended"};
 
-  elements_once = {"queue", Status::kPromised, "an element is dequeued only after it was enqueued, and no more often than it was enqueued" + reduced};
+  elements_once = {
+      "queue", Status::kPromised,
+      "an element is dequeued only after it was enqueued, and no more often than it was enqueued" + reduced};
   elements_kept = {"total-queue", Status::kPromised,
                    "every acknowledged element comes out of a queue that is drained, and nothing else does" + reduced};
 
   linearizable = linearizable_row(test, *this, reduced);
-  const std::string until = black_box || reduced.empty()
-                                ? reduced
-                                : fmt::format(", until more than {} lost {}", count(spare_disks, "node"),
-                                              spare_disks == 1 ? "its disk" : "their disks");
+  const std::string until = black_box || reduced.empty() ? reduced : limit_of_history(*this);
   isolation = {test.workload == "append" ? "list-append" : "rw-register", Status::kPromised,
                fmt::format("transactions are isolated as {} demands{}", test.isolation, until)};
   lost_writes =
@@ -274,7 +291,7 @@ Terms::Terms(const TestInfo& test)
           ? Promise{"siblings", Status::kPromised,
                     "an acknowledged write is among the final siblings unless a later write was built on it" + reduced}
           : Promise{"siblings", Status::kNotJudged,
-                    "lost siblings: the target keeps one value per key, and durability judges that"};
+                    "the store keeps one value per key, so the checker durability judges lost writes"};
   honest_values = {"siblings", Status::kPromised,
                    contexts ? "no read shows a value that nobody wrote, nor one beside another that was built on it"
                             : "no read shows a value that nobody wrote"};
@@ -287,12 +304,14 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
       test.workload.empty() || std::find(std::begin(kStored), std::end(kStored), test.workload) != std::end(kStored);
   std::vector<Promise> table;
   if (stored) table = {terms.convergence, terms.power_cycle};
+  // A foreign store cannot be dumped, so rows that only say so would tell its user nothing.
+  if (terms.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
     table.insert(table.end(), {terms.lost_additions, terms.returned_items, terms.honest_items});
     if (test.segregated_carts) {
-      table.push_back(
-          {"cart", Status::kNotJudged,
-           "whether a read shows a whole cart at one moment: each item has its own key and is read separately, and is judged as above"});
+      table.push_back({"cart", Status::kNotJudged,
+                       "whether a read shows a whole cart at one moment: each item has its own key and is read "
+                       "separately, and is judged as above"});
     }
   } else if (test.workload == "counter") {
     table.insert(table.end(), {terms.counter_total, terms.counter_bounds});

@@ -17,23 +17,23 @@ using Source = checkers::Operation;
 
 class Translator {
  public:
-  explicit Translator(const Trial& trial)
-      : trial_(trial),
-        model_(trial.subject.name),
+  explicit Translator(const CheckerInput& input)
+      : input_(input),
+        model_(input.subject.name),
         transactions_(model_ == "multi-register" || model_ == "list-append") {}
 
   Translation translate(std::optional<Nanos> end) {
     if (!set_initial()) {
       out_.refused = fmt::format(
           "{}: the models are register, cas-register, multi-register, list-append, mutex, reentrant-mutex and kv",
-          model_.empty() ? "it does not show what its keys are (" + trial_.subject.why + ")"
-                         : "a " + trial_.subject.name + " cannot be checked for linearizability");
+          model_.empty() ? "it does not show what its keys are (" + input_.subject.why + ")"
+                         : "a " + input_.subject.name + " cannot be checked for linearizability");
       return std::move(out_);
     }
     if (model_ == "list-append" && !note_lists()) return std::move(out_);
-    out_.history.operations.reserve(trial_.sweep.size());
-    out_.sources.reserve(trial_.sweep.size());
-    const bool all_seen = trial_.sweep.each("linearizable: operations", [&](uint32_t position, const Source& source) {
+    out_.history.operations.reserve(input_.sweep.size());
+    out_.sources.reserve(input_.sweep.size());
+    const bool all_seen = input_.sweep.each("linearizable: operations", [&](uint32_t position, const Source& source) {
       position_ = position;
       add(source, end);
       return out_.refused.empty();
@@ -65,7 +65,7 @@ class Translator {
     operation.called = first_event();
     if (operation.returned != kOpen) operation.returned = operation.called + 1;
   }
-  int64_t first_event() const { return trial_.operations.all().front().invoked; }
+  int64_t first_event() const { return input_.operations.all().front().invoked; }
 
   // The harness's own locks ("lock") name their holder, and only the holder can release them. A mutex is only held or
   // free.
@@ -73,7 +73,7 @@ class Translator {
 
   // Returns false if the model is not supported.
   bool set_initial() {
-    const std::optional<checkers::Value>& asked = trial_.judging.initial;
+    const std::optional<checkers::Value>& asked = input_.judging.initial;
     if (model_ == "kv") {
       out_.history.initial = text(asked ? std::string_view(asked->string()) : std::string_view());
     } else if (is_lock() || model_ == "list-append") {
@@ -90,7 +90,7 @@ class Translator {
 
   // Gives each key its own initial value, by adding a write before all other operations.
   void write_first(const checkers::Value& values) {
-    if (trial_.operations.all().empty()) return;
+    if (input_.operations.all().empty()) return;
     const int64_t before = first_event();
     for (const auto& [name, value] : values.map()) {
       const int32_t of = key(name);
@@ -178,7 +178,7 @@ class Translator {
   bool fill_read(const Source& source, Operation& operation) {
     const checkers::Value* result = &source.result();
     // In the harness's own runs, a read returns the list of all siblings.
-    if (result->is_list() && trial_.history.test.workload == "register") {
+    if (result->is_list() && input_.history.test.workload == "register") {
       static const checkers::Value kNothing;
       const List& siblings = result->list();
       if (siblings.size() > 1) {
@@ -199,7 +199,7 @@ class Translator {
 
   // Returns false if an element was appended twice, because then a read cannot show which append it saw.
   bool note_lists() {
-    for (const Source& source : trial_.operations.all()) {
+    for (const Source& source : input_.operations.all()) {
       for (const checkers::Value& micro : steps_of(source).list()) {
         const List& step = micro.list();
         if (step.size() != 3 || source.failed()) continue;
@@ -269,7 +269,7 @@ class Translator {
     return false;
   }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const std::string_view model_;
   const bool transactions_;
   Translation out_;
@@ -285,6 +285,6 @@ class Translator {
 
 }  // namespace
 
-Translation translate(const Trial& trial, std::optional<Nanos> end) { return Translator(trial).translate(end); }
+Translation translate(const CheckerInput& input, std::optional<Nanos> end) { return Translator(input).translate(end); }
 
 }  // namespace checkers::linear

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "checkers/input.h"
 #include "checkers/linear/linearizability.h"
-#include "checkers/trial.h"
 
 namespace checkers::linear {
 
@@ -28,6 +28,6 @@ struct Translation {
 
 // Translates by the model that the input's subject names (subject.h). If `end` is given, operations open at that time
 // get an unknown outcome, and later ones are left out.
-Translation translate(const Trial& trial, std::optional<Nanos> end);
+Translation translate(const CheckerInput& input, std::optional<Nanos> end);
 
 }  // namespace checkers::linear

@@ -171,7 +171,7 @@ Answer check(const History& history, const Judging& how) {
   });
 
   Budget budget(how);
-  const Headway headway(how, "linearizable", history.operations.size());
+  const ProgressMeter progress(how, "linearizable", history.operations.size());
   std::vector<Judged> judged(order.size());
   std::atomic<size_t> done = 0;
   how.run(order.size(), [&](size_t i) {
@@ -181,7 +181,7 @@ Answer check(const History& history, const Judging& how) {
     } else {
       judged[order[i]] = judge_part(history, part, budget);
     }
-    headway.tell(done += part.positions.size());
+    progress.report(done += part.positions.size());
   });
 
   Answer answer;

@@ -18,14 +18,14 @@
 namespace checkers::linear {
 
 using Value = int64_t;  // what a key holds, numbered by the caller: equal numbers are equal values
-inline constexpr Value kUntold = std::numeric_limits<Value>::min();  // an unknown result, which matches any value
+inline constexpr Value kUntold = std::numeric_limits<Value>::min();    // an unknown result, which matches any value
 inline constexpr int64_t kOpen = std::numeric_limits<int64_t>::max();  // see Operation::returned
 
 // Model a lock as a register, with kCas from free to held and back.
 enum class Kind : uint8_t { kRead, kWrite, kCas, kAppend, kTransaction };
 
 struct Operation {
-  int64_t called = 0;  // A precedes B if A.returned < B.called; any clock or counter will do
+  int64_t called = 0;        // A precedes B if A.returned < B.called; any clock or counter will do
   int64_t returned = kOpen;  // kOpen: outcome unknown. It may take effect at any time from `called` on, or never
   // kRead: what it returned. kWrite, kCas: what it wrote. kAppend: the text. kTransaction: position of its first step.
   Value value = 0;
@@ -46,15 +46,15 @@ struct Step {
 struct History {
   std::vector<Operation> operations;  // in any order; sorting by `called` saves time
   std::vector<Step> steps;            // of transactions
-  std::vector<std::string> texts;  // only with kAppend: each distinct text once; values are positions in this list
-  Value initial = 0;  // the initial value of every key
+  std::vector<std::string> texts;     // only with kAppend: each distinct text once; values are positions in this list
+  Value initial = 0;                  // the initial value of every key
 };
 
 struct Violation {
   std::string anomaly;             // "stale read" …
-  int32_t key = 0;  // for keys that transactions tie together, the lowest of them
+  int32_t key = 0;                 // for keys that transactions tie together, the lowest of them
   std::vector<size_t> operations;  // positions in History::operations; `because` calls them A, B, C …
-  std::string because;  // a proof that a reader can check by hand
+  std::string because;             // a proof that a reader can check by hand
 };
 
 // A key whose search ran out of budget, or was asked to stop.

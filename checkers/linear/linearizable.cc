@@ -6,9 +6,10 @@
 
 #include "checkers/explain.h"
 #include "checkers/formats/edn.h"
+#include "checkers/input.h"
+#include "checkers/linear/checks.h"
 #include "checkers/linear/first_value.h"
 #include "checkers/linear/from_operations.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
@@ -54,6 +55,16 @@ Value details_of(const Answer& answer, const Translation& translation) {
   return details;
 }
 
+// For example "1 key is not linearizable, 2 reads returned several values".
+std::string describe_violations(const Answer& answer, const Translation& translation) {
+  const auto keys = static_cast<int64_t>(answer.violations.size());
+  const auto reads = static_cast<int64_t>(translation.siblings.size());
+  std::vector<std::string> parts;
+  if (keys > 0) parts.push_back(fmt::format("{} {} not linearizable", count(keys, "key"), keys == 1 ? "is" : "are"));
+  if (reads > 0) parts.push_back(count(reads, "read") + " returned several values");
+  return join(parts);
+}
+
 std::string how_far(const Answer& answer, const Translation& translation) {
   const linear::Undecided& first = answer.undecided.front();
   return fmt::format("{} undecided within the budget; \"{}\" is linearizable up to event {}",
@@ -62,14 +73,14 @@ std::string how_far(const Answer& answer, const Translation& translation) {
 }
 
 // Suggests --initial if another initial value would explain a violation.
-std::string hint_at_initial(const Answer& answer, const Translation& translation, const Trial& trial) {
+std::string hint_at_initial(const Answer& answer, const Translation& translation, const CheckerInput& input) {
   constexpr size_t kMostKeys = 8;
-  const std::string& model = trial.subject.name;
+  const std::string& model = input.subject.name;
   if (model.ends_with("mutex") || model == "list-append") return "";
-  if (trial.judging.initial || !trial.history.test.workload.empty()) return "";
+  if (input.judging.initial || !input.history.test.workload.empty()) return "";
   for (size_t i = 0; i < std::min(answer.violations.size(), kMostKeys); ++i) {
     const linear::Violation& violation = answer.violations[i];
-    const auto first = linear::first_value(translation.history, violation, trial.judging);
+    const auto first = linear::first_value(translation.history, violation, input.judging);
     if (!first) continue;
     std::string value;
     if (translation.history.texts.empty()) {
@@ -85,24 +96,24 @@ std::string hint_at_initial(const Answer& answer, const Translation& translation
 
 }  // namespace
 
-Result check_linearizable(const Trial& trial) {
-  const Promise& promise = trial.terms.linearizable;
+Result check_linearizable(const CheckerInput& input) {
+  const Promise& promise = input.terms.linearizable;
   Result result = result_of("linearizable", promise.text);
-  const std::optional<Nanos> end = trial.lost_disks.beyond(trial.terms.spare_disks);
-  const Translation translation = linear::translate(trial, end);
+  const std::optional<Nanos> end = input.lost_disks.beyond(input.terms.spare_disks);
+  const Translation translation = linear::translate(input, end);
   if (!translation.refused.empty()) {
     result.summary = "not judged: " + translation.refused;
     return result;
   }
   if (translation.any_time)
     result.promise = "transactions are serializable: some serial order explains all that they read";
-  const Answer answer = linear::check(translation.history, trial.judging);
+  const Answer answer = linear::check(translation.history, input.judging);
   Findings findings;
   for (const linear::Violation& violation : answer.violations) {
-    findings.add([&] { return witness_of(violation, translation, trial.sweep); });
+    findings.add([&] { return witness_of(violation, translation, input.sweep); });
   }
   for (const uint32_t read : translation.siblings) {
-    findings.add([&] { return siblings_witness(trial.sweep.at(read)); });
+    findings.add([&] { return siblings_witness(input.sweep.at(read)); });
   }
 
   const auto operations = static_cast<int64_t>(translation.history.operations.size());
@@ -113,25 +124,21 @@ Result check_linearizable(const Trial& trial) {
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));
   if (findings.count() > 0) {
-    result.summary = fmt::format("{}: {} of {} without any order", all,
-                                 count(static_cast<int64_t>(answer.violations.size()), "key"), answer.keys);
-    if (!translation.siblings.empty()) {
-      result.summary +=
-          fmt::format(", {} of several values", count(static_cast<int64_t>(translation.siblings.size()), "read"));
-    }
+    result.summary = fmt::format("{} ({})", describe_violations(answer, translation), all);
   } else if (translation.observations == 0) {
     result.summary = all + ", none of which read a value";
   } else {
-    result.summary = all + (answer.undecided.empty() ? " are linearizable" : ": no violation found");
+    result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
+                                                     : ": no violation found");
     if (answer.undecided.empty()) result.verdict = Verdict::kValid;
-    if (trial.subject.name == "reentrant-mutex" && trial.judging.model.empty()) {
+    if (input.subject.name == "reentrant-mutex" && input.judging.model.empty()) {
       result.verdict = Verdict::kUnknown;  // the user did not say that the lock is reentrant
       result.summary +=
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";
     }
   }
   if (!answer.undecided.empty()) result.summary += "; " + how_far(answer, translation);
-  result.summary += hint_at_initial(answer, translation, trial);
+  result.summary += hint_at_initial(answer, translation, input);
   if (end) result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   findings.move_into(result);
   return result;

@@ -17,7 +17,7 @@ namespace checkers::linear {
 
 struct LogRegister {
   bool applies = false;
-  std::optional<Finding> finding;  // set if a read's text is no valid sequence of appends; positions in the history
+  std::optional<Finding> finding;     // set if a read's text is no valid sequence of appends; positions in the history
   std::vector<Operation> operations;  // in the order of the positions given
   Value initial = 0;
 };

@@ -16,8 +16,8 @@
 namespace checkers::linear {
 
 enum class Nature : uint8_t {
-  kSee,  // never changes the state, like a read
-  kBlind,  // fits every state and overwrites it, like a plain write
+  kSee,     // never changes the state, like a read
+  kBlind,   // fits every state and overwrites it, like a plain write
   kAppend,  // fits every state, and extends it
   kOther,
 };
@@ -27,7 +27,7 @@ struct Item {
   int64_t returned = kOpen;
   uint32_t position = 0;  // in the operations that are judged
   int32_t needs = 0;      // RegisterModel: a state, or kAny. GeneralModel: number of its script
-  int32_t gives = 0;  // RegisterModel: the state that it leaves, or kAny if it changes nothing
+  int32_t gives = 0;      // RegisterModel: the state that it leaves, or kAny if it changes nothing
   uint32_t place = 0;     // set by the search
   Nature nature = Nature::kSee;
 
@@ -112,7 +112,7 @@ class GeneralModel {
   std::map<int32_t, size_t> cells_;
   std::vector<std::vector<Part>> scripts_;
   std::map<std::vector<Part>, int32_t> script_numbers_;
-  bool texts_ = false;  // values are texts, because there are appends
+  bool texts_ = false;                    // values are texts, because there are appends
   std::vector<std::vector<Value>> seen_;  // per cell, the values that operations saw; sorted, texts by their bytes
   std::vector<State> states_;
   std::vector<bool> dead_;  // by state

@@ -100,10 +100,10 @@ class Search {
   Words guards_;  // a guard bit above each of the used counters
 
   // The current position of the search.
-  uint32_t event_ = 0;  // the next event
-  Words now_;  // the current configuration
+  uint32_t event_ = 0;               // the next event
+  Words now_;                        // the current configuration
   std::vector<uint32_t> under_way_;  // place → item
-  Words sees_, mutes_, others_;  // bitmaps of open items: kSee; kBlind and kAppend; kOther
+  Words sees_, mutes_, others_;      // bitmaps of open items: kSee; kBlind and kAppend; kOther
 
   std::vector<Frame> frames_;
   std::vector<Try> tries_, later_, last_;

@@ -9,7 +9,7 @@ namespace checkers::linear {
 namespace {
 
 constexpr size_t kMostShown = 6;
-constexpr uint64_t kMostWork = 4'000'000;  // operations plus configurations, over all shrinking attempts
+constexpr uint64_t kMostWork = 4'000'000;         // operations plus configurations, over all shrinking attempts
 constexpr uint64_t kMostConfigurations = 20'000;  // per attempt
 
 // The operations that were called before the stuck operation returned, with the outcomes known at that moment.
@@ -145,11 +145,12 @@ Finding explain_search(const History& history, std::span<const uint32_t> positio
   if (enough <= kMostShown) {
     const Letters letters(history.operations, cast);
     if (enough == 1)
-      return {"no order", letters.cast(), "A saw a value that no operation that began before A returned can have left there."};
-    return {
-        "no order", letters.cast(),
-        fmt::format("{} already have no order among themselves: in every order that their times allow, one of them would have seen another value than it did.",
-                    letters.list(cast))};
+      return {"no order", letters.cast(),
+              "A saw a value that no operation that began before A returned can have left there."};
+    return {"no order", letters.cast(),
+            fmt::format("{} already have no order among themselves: in every order that their times allow, one of them "
+                        "would have seen another value than it did.",
+                        letters.list(cast))};
   }
   cast = answer.under_way;
   cast.erase(std::remove(cast.begin(), cast.end(), answer.stuck), cast.end());

@@ -72,9 +72,9 @@ class Register {
   std::vector<Cluster> clusters_;
   // These are used only if there is a compare-and-set. The vectors are indexed by cluster.
   std::vector<uint32_t> next_;  // the next cluster in the block
-  std::vector<bool> counts_;  // its write happened: it was acknowledged, or its value was seen
-  std::vector<bool> inside_;  // it is in a block, and is not the head
-  uint32_t orphan_ = kNone;  // the first cluster whose expected value nobody wrote
+  std::vector<bool> counts_;    // its write happened: it was acknowledged, or its value was seen
+  std::vector<bool> inside_;    // it is in a block, and is not the head
+  uint32_t orphan_ = kNone;     // the first cluster whose expected value nobody wrote
   std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two clusters that replaced the same value
 };
 
@@ -413,11 +413,11 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
     return fmt::format("{} {} of one value{}", letters.list({block.first_over, block.last_called}), one ? "is" : "are",
                        made(block));
   };
-  return {
-      is_stale ? "stale read" : "new value, then old", letters.cast(),
-      fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and {}: neither value can come wholly before the other.{}",
-                  of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
-                  letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
+  return {is_stale ? "stale read" : "new value, then old", letters.cast(),
+          fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and "
+                      "{}: neither value can come wholly before the other.{}",
+                      of_one_value(of_x), of_one_value(of_y), letters.before(of_x.first_over, of_y.last_called),
+                      letters.before(of_y.first_over, of_x.last_called), shown(letters, to_show))};
 }
 
 }  // namespace

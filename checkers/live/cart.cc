@@ -50,9 +50,9 @@ class LiveCart : public LiveChecker {
     int64_t acknowledged = kNever;
     int w = 0;
     bool strict = false;
-    int64_t hidden_from = kNever;  // the start of the first removal that may have hidden it
-    int64_t removed_by = kNever;  // the return of the first acknowledged removal that named it
-    int removed_w = 0;  // that removal's W
+    int64_t hidden_from = kNever;   // the start of the first removal that may have hidden it
+    int64_t removed_by = kNever;    // the return of the first acknowledged removal that named it
+    int removed_w = 0;              // that removal's W
     bool removed_strictly = false;  // whether that removal was strict
   };
   struct Session {
@@ -62,7 +62,7 @@ class LiveCart : public LiveChecker {
   struct Key {
     std::map<std::string, Added> additions;  // by tag
     std::map<std::string, Session> sessions;
-    std::map<int64_t, int64_t> open_reads;                       // process → when it began
+    std::map<int64_t, int64_t> open_reads;  // process → when it began
     // Open removals without a context: process → (item, start).
     std::map<int64_t, std::pair<std::string, int64_t>> looking;
     std::map<std::string, int64_t> hidden_for_good;  // per item: the start of its first removal of unknown outcome

@@ -87,7 +87,7 @@ class LiveContextReads : public LiveChecker {
   // The writes that some values cover: their own writes, and all ancestors.
   struct Covered {
     std::set<std::string> values;
-    int64_t until = -1;  // all writes that began before this event are covered too
+    int64_t until = -1;    // all writes that began before this event are covered too
     bool unknown = false;  // more writes may be covered, because some ancestors are unknown
   };
 
@@ -147,8 +147,10 @@ void LiveContextReads::judge(const Operation& read, const Key& key) {
     violated([&] {
       return make_witness(
           "stale read", {&read},
-          fmt::format("Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}, and A's quorum had to include a node that has it; yet no value that A returned is that value or was built on it.",
-                      describe_with_end(read), value, operation.invoked, operation.returned, read.invoked));
+          fmt::format(
+              "Let A = {}. \"{}\" was written from event {} to event {}, before A began at event {}, and A's quorum "
+              "had to include a node that has it; yet no value that A returned is that value or was built on it.",
+              describe_with_end(read), value, operation.invoked, operation.returned, read.invoked));
     });
   }
 }

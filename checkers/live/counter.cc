@@ -93,7 +93,8 @@ void LiveCounter::judge(const Operation& read, const Key& key, const CounterSums
   if (allowed.contains(value)) return;
   violated([&] {
     return make_witness(anomaly_of(value > allowed.high, must, key.attempted, key.failed), {&read},
-                        fmt::format("Let A = {}. When A returned (event {}), the adds so far allowed only values between {} and {}, yet A returned {}.",
+                        fmt::format("Let A = {}. When A returned (event {}), the adds so far allowed only values "
+                                    "between {} and {}, yet A returned {}.",
                                     describe_with_end(read), read.returned, allowed.low, allowed.high, value));
   });
 }

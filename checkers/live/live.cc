@@ -43,7 +43,7 @@ void LiveJudge::add(const Event& event) {
   settle(operation, defaults_);
   for (const auto& checker : checkers_) {
     checker->end(operation);
-    if (guilty_ == nullptr && checker->violation()) guilty_ = checker.get();
+    if (failed_checker_ == nullptr && checker->violation()) failed_checker_ = checker.get();
   }
   open_.erase(found);
 }

@@ -58,7 +58,7 @@ class LiveJudge {
   void add(const Event& event);
   void add(const NodeExit& exit);
   // The first checker that found a violation, or null. Once set, it does not change.
-  const LiveChecker* guilty() const { return guilty_; }
+  const LiveChecker* failed_checker() const { return failed_checker_; }
   std::vector<std::string> names() const;
   int64_t judged() const;
   size_t remembered() const;
@@ -74,13 +74,13 @@ class LiveJudge {
   const Terms terms_;
   std::vector<std::unique_ptr<LiveChecker>> checkers_;
   std::map<int64_t, std::unique_ptr<Open>> open_;  // by process
-  const LiveChecker* guilty_ = nullptr;
+  const LiveChecker* failed_checker_ = nullptr;
 };
 
 // The individual live checkers, for tests. Each function returns null if its checker does not apply to the run.
 std::unique_ptr<LiveChecker> live_counter(const TestInfo& test);
-std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);           // carts and sets
-std::unique_ptr<LiveChecker> live_register(const TestInfo& test);       // registers with one value: regular reads
+std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);      // carts and sets
+std::unique_ptr<LiveChecker> live_register(const TestInfo& test);  // registers with one value: regular reads
 // Registers: no unwritten, failed or superseded values.
 std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test);
 std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test);  // registers with siblings: strict reads

@@ -61,9 +61,9 @@ class LiveSessions : public LiveChecker {
     int64_t happened = kNever;
   };
   struct Session {
-    int64_t own = -1;  // when the session's last acknowledged write began
-    int64_t read = -1;  // when the youngest write that the session read began
-    std::string last;  // the last value that the session read
+    int64_t own = -1;                  // when the session's last acknowledged write began
+    int64_t read = -1;                 // when the youngest write that the session read began
+    std::string last;                  // the last value that the session read
     std::deque<std::string> replaced;  // values that the session read before it read another one
   };
   struct Key {

@@ -17,12 +17,12 @@ namespace {
 
 class CartReads {
  public:
-  CartReads(const Trial& trial, const CartHistory& cart, QuorumTally& tally)
-      : trial_(trial),
+  CartReads(const CheckerInput& input, const CartHistory& cart, QuorumTally& tally)
+      : input_(input),
         cart_(cart),
         tally_(tally),
-        promised_(trial.history.test.merge != "last-write-wins"),
-        removals_promised_(trial.terms.returned_items.status == Promise::Status::kPromised),
+        promised_(input.history.test.merge != "last-write-wins"),
+        removals_promised_(input.terms.returned_items.status == Promise::Status::kPromised),
         last_shown_to_(cart.additions().size()) {
     for (const Addition& addition : cart.additions()) {
       tags_.push_back(place_of(cart.find(addition.tag)));
@@ -44,12 +44,12 @@ class CartReads {
   void judge_shown_item(const Operation& read, std::string_view item);
   void report(const Operation& observer, const Addition& addition, const Missed& missed);
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const CartHistory& cart_;
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
-  std::vector<size_t> tags_;  // per addition: the position of the addition that represents its tag
+  std::vector<size_t> tags_;                     // per addition: the position of the addition that represents its tag
   std::vector<const Operation*> last_shown_to_;  // per such position: the last operation that showed the tag
   OverlappingWrites overlapping_;
   std::vector<const Addition*> by_return_;
@@ -76,7 +76,7 @@ void CartReads::judge(const Operation& observer) {
   const bool is_read = observer.f() == "read";
   std::unordered_set<std::string_view> items;
   Missed missed;
-  tally_.judged += overlapping_.before(observer, trial_.terms.replicas);
+  tally_.judged += overlapping_.before(observer, input_.terms.replicas);
   if (is_read) {
     tally_.note_answered(observer);
     for (const Value& entry : observer.result().list()) {
@@ -95,11 +95,11 @@ void CartReads::judge(const Operation& observer) {
     if (items.count(addition->item) > 0) continue;
     if (!is_read && addition->item != item) continue;
     const Operation& add = *addition->operation;
-    if (trial_.lost_disks.excuse(add, observer.end())) {
+    if (input_.lost_disks.excuse(add, observer.end())) {
       ++tally_.excused;
       continue;
     }
-    const bool judged = promised_ && quorums_overlap(observer, add, trial_.terms.replicas);
+    const bool judged = promised_ && quorums_overlap(observer, add, input_.terms.replicas);
     missed.add(add, judged);
     if (missed.must_show == &add) must_show = addition;
   }
@@ -119,7 +119,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, no removal that could have hidden {} "
                     "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.",
                     describe_with_end(add), describe_with_end(observer), before("A", add, "B", observer), addition.tag,
-                    observer.f() == "read" ? "show" : "find", why_they_meet(observer, add, trial_.terms),
+                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_.terms),
                     observer.f() == "read" ? "show" : "name", more));
   });
 }
@@ -136,16 +136,16 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   if (addition == nullptr || addition->removed_by == nullptr) return;
   if (began_after(*addition->operation, read)) return;  // not a stale read; the checker `cart` reports it
   const Operation& removal = *addition->removed_by;
-  if (removal.returned >= read.invoked || trial_.lost_disks.excuse(removal, read.end())) return;
+  if (removal.returned >= read.invoked || input_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
-  if (!removals_promised_ || !quorums_overlap(read, removal, trial_.terms.replicas)) return;
+  if (!removals_promised_ || !quorums_overlap(read, removal, input_.terms.replicas)) return;
   tally_.findings.add([&] {
     return make_witness(
         "stale read", {addition->operation, &removal, &read},
         fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, B happened before C, because {}, and C "
                     "had to reflect it, because {}; yet C shows {}.",
                     describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
-                    before("B", removal, "C", read), why_they_meet(read, removal, trial_.terms), tag));
+                    before("B", removal, "C", read), why_read_must_see(read, removal, input_.terms), tag));
   });
 }
 
@@ -154,27 +154,27 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
   if (!removals_promised_) return;
   for (const Operation* removal : cart_.silent_removals()) {
     if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
-    if (!quorums_overlap(read, *removal, trial_.terms.replicas) || cart_.beside_another(*removal)) continue;
+    if (!quorums_overlap(read, *removal, input_.terms.replicas) || cart_.beside_another(*removal)) continue;
     const Operation* last = nullptr;  // the last to return, among the additions that began before the read returned
     bool all_found = true;
     for (const Addition& addition : cart_.additions()) {
       const Operation& add = *addition.operation;
       if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
       all_found = all_found && add.returned < removal->invoked &&
-                  quorums_overlap(*removal, add, trial_.terms.replicas) &&
-                  !trial_.lost_disks.excuse(add, removal->end());
+                  quorums_overlap(*removal, add, input_.terms.replicas) &&
+                  !input_.lost_disks.excuse(add, removal->end());
       if (last == nullptr || add.returned > last->returned) last = &add;
     }
-    if (!all_found || last == nullptr || trial_.lost_disks.excuse(*removal, read.end())) continue;
+    if (!all_found || last == nullptr || input_.lost_disks.excuse(*removal, read.end())) continue;
     tally_.findings.add([&] {
       return make_witness(
           "stale read", {last, removal, &read},
           fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all of them happened before B, "
-                      "because {}; B removed all that it found and happened before C, because {}; and the quorums of "
-                      "all three had to meet, because {}; yet C shows {}.",
+                      "because {}; B removed all that it found and happened before C, because {}; and each had to "
+                      "reflect the ones before it, because {}; yet C shows {}.",
                       describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
                       before("A", *last, "B", *removal), before("B", *removal, "C", read),
-                      why_they_meet(read, *removal, trial_.terms), item));
+                      why_read_must_see(read, *removal, input_.terms), item));
     });
     return;
   }
@@ -182,12 +182,12 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
 
 }  // namespace
 
-void judge_cart_reads(const Trial& trial, QuorumTally& tally) {
-  Headway headway(trial.judging, "quorum-reads", trial.operations.all().size());
-  for (const KeyOperations& key : trial.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
-    const CartHistory cart(key, collection_of(trial.history.test));
-    CartReads(trial, cart, tally).judge();
+void judge_cart_reads(const CheckerInput& input, QuorumTally& tally) {
+  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  for (const KeyOperations& key : input.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const CartHistory cart(key, collection_of(input.history.test));
+    CartReads(input, cart, tally).judge();
   }
 }
 

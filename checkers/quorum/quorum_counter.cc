@@ -45,8 +45,8 @@ class Acknowledged {
 
 class CounterReads {
  public:
-  CounterReads(const Trial& trial, const CounterHistory& counter, QuorumTally& tally)
-      : trial_(trial), counter_(counter), tally_(tally) {
+  CounterReads(const CheckerInput& input, const CounterHistory& counter, QuorumTally& tally)
+      : input_(input), counter_(counter), tally_(tally) {
     for (const Operation* add : counter.adds()) {
       if (!add->ok()) continue;
       overlapping_.add(*add);
@@ -65,7 +65,7 @@ class CounterReads {
   int64_t required(const Operation& read, const Acknowledged& adds);
   void note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen);
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const CounterHistory& counter_;
   QuorumTally& tally_;
   OverlappingWrites overlapping_;
@@ -78,8 +78,8 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
   const size_t count = adds.count_before(read.invoked);
   for (size_t i = 0; i < count; ++i) {
     const Operation& add = *adds.adds()[i];
-    if (!quorums_overlap(read, add, trial_.terms.replicas)) continue;
-    if (trial_.lost_disks.excuse(add, read.end())) {
+    if (!quorums_overlap(read, add, input_.terms.replicas)) continue;
+    if (input_.lost_disks.excuse(add, read.end())) {
       ++tally_.excused;
     } else {
       sum += add.argument().integer();
@@ -98,7 +98,7 @@ void CounterReads::note_staleness(const Operation& read, const Acknowledged& add
 
 void CounterReads::judge(const Operation& read) {
   tally_.note_answered(read);
-  tally_.judged += overlapping_.before(read, trial_.terms.replicas);
+  tally_.judged += overlapping_.before(read, input_.terms.replicas);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
   if (value < attempted.low || value > attempted.high) return;  // not a stale read; the checker `counter` reports it
@@ -117,7 +117,7 @@ void CounterReads::judge(const Operation& read) {
     int64_t how_many = 0;
     const size_t count_before = adds.count_before(read.invoked);
     for (size_t i = 0; i < count_before; ++i) {
-      if (!quorums_overlap(read, *adds.adds()[i], trial_.terms.replicas)) continue;
+      if (!quorums_overlap(read, *adds.adds()[i], input_.terms.replicas)) continue;
       last = adds.adds()[i];
       ++how_many;
     }
@@ -131,19 +131,19 @@ void CounterReads::judge(const Operation& read) {
             "{} {}, yet it is {}.",
             count(how_many, "increment"), misses_ups ? "above" : "below", read.key(), last->returned, must,
             describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-            why_they_meet(read, *last, trial_.terms), other, misses_ups ? "least" : "most",
+            why_read_must_see(read, *last, input_.terms), other, misses_ups ? "least" : "most",
             misses_ups ? "least" : "most", must + other, value));
   });
 }
 
 }  // namespace
 
-void judge_counter_reads(const Trial& trial, QuorumTally& tally) {
-  Headway headway(trial.judging, "quorum-reads", trial.operations.all().size());
-  for (const KeyOperations& key : trial.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
-    const CounterHistory counter(key, trial.terms.identified);
-    CounterReads(trial, counter, tally).judge();
+void judge_counter_reads(const CheckerInput& input, QuorumTally& tally) {
+  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  for (const KeyOperations& key : input.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const CounterHistory counter(key, input.terms.identified);
+    CounterReads(input, counter, tally).judge();
   }
 }
 

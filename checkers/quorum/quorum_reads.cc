@@ -1,5 +1,6 @@
 // Judges strict reads against strict writes, pair by pair. All other stale reads are only counted and described.
 #include "checkers/quorum/quorum_reads.h"
+#include "checkers/quorum/checks.h"
 
 #include <fmt/format.h>
 
@@ -54,28 +55,28 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
   return false;
 }
 
-std::string why_they_meet(const Operation& read, const Operation& write, const Terms& terms) {
+std::string why_read_must_see(const Operation& read, const Operation& write, const Terms& terms) {
   if (terms.black_box) return "the store promises to be linearizable";
+  if (terms.foreign) return "the store promises that a read reflects every acknowledged write";
   return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, terms.replicas);
 }
 
-Result check_quorum_reads(const Trial& trial) {
-  const Promise& promise = trial.terms.quorum_reads;
+Result check_quorum_reads(const CheckerInput& input) {
+  const Promise& promise = input.terms.quorum_reads;
   Result result = result_of("quorum-reads", promise.text);
   QuorumTally tally;
-  const std::string& workload = trial.history.test.workload;
-  const bool elsewhere = workload.empty();
-  const std::string& data = elsewhere ? trial.subject.name : workload;
-  if (data == "register") judge_register_reads(trial, tally);
-  if (data == "counter") judge_counter_reads(trial, tally);
-  if (workload == "cart" || workload == "set") judge_cart_reads(trial, tally);
-  if (elsewhere && data != "register" && data != "counter") {
-    result.summary = "not looked at: neither a register nor a counter; " + trial.subject.why;
+  const std::string& workload = input.history.test.workload;
+  const bool imported = workload.empty();
+  const std::string& data = imported ? input.subject.name : workload;
+  if (data == "register") judge_register_reads(input, tally);
+  if (data == "counter") judge_counter_reads(input, tally);
+  if (workload == "cart" || workload == "set") judge_cart_reads(input, tally);
+  if (imported && data != "register" && data != "counter") {
+    result.summary = "not looked at: neither a register nor a counter; " + input.subject.why;
     return result;
   }
-  const bool quorums_known = !elsewhere || trial.judging.quorums.has_value();
-  if (!quorums_known)
-    result.promise = "nothing is promised: N, R and W are not known (--quorums N,R,W)";
+  const bool quorums_known = !imported || input.judging.quorums.has_value();
+  if (!quorums_known) result.promise = "nothing is promised: N, R and W are not known (--quorums N,R,W)";
 
   result.evidence = {
       {"reads judged", tally.judged}, {"reads answered before the end", tally.reads}, {"stale reads", tally.stale}};
@@ -85,7 +86,7 @@ Result check_quorum_reads(const Trial& trial) {
   if (tally.judged > 0) {
     result.verdict = Verdict::kValid;
     result.summary = fmt::format("{} judged", count(tally.judged, "read"));
-  } else if (elsewhere && tally.reads == 0) {
+  } else if (imported && tally.reads == 0) {
     result.summary = "no read was answered";
   } else if (promise.status == Promise::Status::kPromised && quorums_known) {
     result.summary = "no read began after a write that it had to reflect";

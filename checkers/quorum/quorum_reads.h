@@ -6,24 +6,24 @@
 #include <vector>
 
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
 // What one read missed.
 struct Missed {
-  int64_t versions = 0;  // the number of acknowledged writes that it missed
-  const Operation* oldest = nullptr;  // the first of them to be acknowledged
+  int64_t versions = 0;                  // the number of acknowledged writes that it missed
+  const Operation* oldest = nullptr;     // the first of them to be acknowledged
   const Operation* must_show = nullptr;  // the first of them whose quorum had to overlap the read's
 
   void add(const Operation& write, bool judged);
 };
 
 struct QuorumTally {
-  int64_t reads = 0;  // answered reads, not counting final reads
-  int64_t judged = 0;  // reads whose quorum had to overlap that of an earlier acknowledged write
-  int64_t stale = 0;  // all stale reads, whether or not they are violations
-  int64_t excused = 0;  // missed writes that lost disks excuse
+  int64_t reads = 0;      // answered reads, not counting final reads
+  int64_t judged = 0;     // reads whose quorum had to overlap that of an earlier acknowledged write
+  int64_t stale = 0;      // all stale reads, whether or not they are violations
+  int64_t excused = 0;    // missed writes that lost disks excuse
   int64_t looked_at = 0;  // pairs of a read and a write that were examined one by one
   std::vector<int64_t> versions_behind, nanos_behind;  // one entry per stale read
   struct Share {
@@ -55,10 +55,10 @@ class OverlappingWrites {
 };
 
 // Why the read had to see the write, for example `both were strict and R+W = 2+2 exceeds N = 3`.
-std::string why_they_meet(const Operation& read, const Operation& write, const Terms& terms);
+std::string why_read_must_see(const Operation& read, const Operation& write, const Terms& terms);
 
-void judge_register_reads(const Trial& trial, QuorumTally& tally);
-void judge_counter_reads(const Trial& trial, QuorumTally& tally);
-void judge_cart_reads(const Trial& trial, QuorumTally& tally);
+void judge_register_reads(const CheckerInput& input, QuorumTally& tally);
+void judge_counter_reads(const CheckerInput& input, QuorumTally& tally);
+void judge_cart_reads(const CheckerInput& input, QuorumTally& tally);
 
 }  // namespace checkers

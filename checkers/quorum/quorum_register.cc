@@ -84,10 +84,10 @@ class Ancestry {
 
 class RegisterReads {
  public:
-  RegisterReads(const Trial& trial, const RegisterHistory& history, QuorumTally& tally)
-      : trial_(trial), history_(history), tally_(tally) {
+  RegisterReads(const CheckerInput& input, const RegisterHistory& history, QuorumTally& tally)
+      : input_(input), history_(history), tally_(tally) {
     for (const Write& write : history.writes()) {
-      if (write.operation->ok() && !trial.terms.by_clock) overlapping_.add(*write.operation);
+      if (write.operation->ok() && !input.terms.by_clock) overlapping_.add(*write.operation);
     }
   }
 
@@ -106,10 +106,10 @@ class RegisterReads {
   void report(const RegisterRead& read, const Missed& missed);
   bool begin(const RegisterRead& read);
   bool meet(const Operation& read, const Operation& write) const {
-    return !trial_.terms.by_clock && quorums_overlap(read, write, trial_.terms.replicas);
+    return !input_.terms.by_clock && quorums_overlap(read, write, input_.terms.replicas);
   }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const RegisterHistory& history_;
   QuorumTally& tally_;
   OverlappingWrites overlapping_;
@@ -119,7 +119,7 @@ class RegisterReads {
 bool RegisterReads::begin(const RegisterRead& read) {
   if (read.siblings.empty() && !read.unknown.empty()) return false;
   tally_.note_answered(*read.operation);
-  tally_.judged += overlapping_.before(*read.operation, trial_.terms.replicas);
+  tally_.judged += overlapping_.before(*read.operation, input_.terms.replicas);
   return true;
 }
 
@@ -127,7 +127,7 @@ void RegisterReads::note(const RegisterRead& read, size_t position, Missed& miss
   const Operation& write = *history_.writes()[position].operation;
   ++tally_.looked_at;
   if (!write.ok() || write.returned >= read.operation->invoked) return;
-  if (trial_.lost_disks.excuse(write, read.operation->end())) {
+  if (input_.lost_disks.excuse(write, read.operation->end())) {
     ++tally_.excused;
     return;
   }
@@ -170,7 +170,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "
                                     "value or one built on it, because {}; {}.",
                                     describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
-                                    why_they_meet(b, a, trial_.terms), yet));
+                                    why_read_must_see(b, a, input_.terms), yet));
   });
 }
 
@@ -234,7 +234,7 @@ void RegisterReads::judge_by_time() {
   for (const Write& write : writes) {
     if (!write.operation->ok()) continue;
     all.add(*write.operation);
-    if (write.operation->strict && !trial_.terms.by_clock) strict[write.operation->w].add(*write.operation);
+    if (write.operation->strict && !input_.terms.by_clock) strict[write.operation->w].add(*write.operation);
   }
   all.finish();
   for (auto& [w, of_w] : strict) of_w.finish();
@@ -248,7 +248,7 @@ void RegisterReads::judge_by_time() {
     const Operation* oldest = all.first_over_after(shown_until);
     if (oldest == nullptr || oldest->returned >= read.operation->invoked) continue;
     Missed missed;
-    if (trial_.lost_disks.any()) {
+    if (input_.lost_disks.any()) {
       for (size_t position = 0; position < writes.size(); ++position) {
         if (writes[position].operation->invoked > shown_until) note(read, position, missed);
       }
@@ -267,12 +267,12 @@ void RegisterReads::judge_by_time() {
 
 }  // namespace
 
-void judge_register_reads(const Trial& trial, QuorumTally& tally) {
-  Headway headway(trial.judging, "quorum-reads", trial.operations.all().size());
-  for (const KeyOperations& key : trial.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
-    const RegisterHistory history(key, trial.judging.initial);
-    RegisterReads(trial, history, tally).judge();
+void judge_register_reads(const CheckerInput& input, QuorumTally& tally) {
+  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  for (const KeyOperations& key : input.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const RegisterHistory history(key, input.judging.initial);
+    RegisterReads(input, history, tally).judge();
   }
 }
 

@@ -82,9 +82,9 @@ class DelayedReads {
 }  // namespace
 
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
-                                const Trial& trial) {
+                                const CheckerInput& input) {
   constexpr int kMostSteps = 64;
-  const Judging& judging = trial.judging;
+  const Judging& judging = input.judging;
   const auto& operations = translation.history.operations;
   std::vector<std::vector<size_t>> positions(keys.size());
   for (size_t i = 0; i < operations.size(); ++i) {
@@ -97,12 +97,12 @@ std::vector<Delta> least_deltas(const linear::Translation& translation, const st
   of_a_step.for_each = {};  // the threads are already used for the keys
   of_a_step.time_budget /= kMostSteps;
   of_a_step.progress = {};
-  const Headway headway(judging, "least delays", keys.size());
+  const ProgressMeter progress(judging, "least delays", keys.size());
   std::atomic<size_t> done = 0;
   judging.run(keys.size(), [&](size_t i) {
-    deltas[i] = DelayedReads(translation, trial.operations, positions[i]).find(of_a_step);
+    deltas[i] = DelayedReads(translation, input.operations, positions[i]).find(of_a_step);
     deltas[i].key = keys[i];
-    headway.tell(++done);
+    progress.report(++done);
   });
   return deltas;
 }

@@ -24,6 +24,6 @@ struct Delta {
 // The least delta of each of `keys`, which must be sorted. A key takes up to 64 steps, each O(n) if values are unique.
 // Keys are judged in parallel through Judging::run.
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
-                                const Trial& trial);
+                                const CheckerInput& input);
 
 }  // namespace checkers

@@ -27,7 +27,7 @@ std::optional<Value> written(const Operation& operation) {
 
 class Key {
  public:
-  Key(const Trial& trial, const KeyOperations& key) : trial_(trial), key_(key) {}
+  Key(const CheckerInput& input, const KeyOperations& key) : input_(input), key_(key) {}
 
   // False if there is an operation that is neither read nor write: `refused` says which.
   bool gather(std::string& refused) {
@@ -75,7 +75,7 @@ class Key {
   void find_shown(const Operation& read, ReadFacts& facts) {
     shown_until_ = std::numeric_limits<int64_t>::min();
     const Value& result = read.result();
-    const bool siblings = result.is_list() && trial_.history.test.workload == "register";
+    const bool siblings = result.is_list() && input_.history.test.workload == "register";
     if (!siblings || result.list().empty()) consider(siblings ? Value() : result, read, facts);
     if (siblings) {
       for (const Value& value : result.list()) consider(value, read, facts);
@@ -83,7 +83,7 @@ class Key {
   }
 
   void consider(const Value& value, const Operation& read, ReadFacts& facts) {
-    const std::optional<Value>& asked = trial_.judging.initial;
+    const std::optional<Value>& asked = input_.judging.initial;
     const bool initial = value.is_null() || (asked ? value == *asked : is_empty_text(value));
     bool wrote = initial;
     if (initial) shown_until_ = std::max<int64_t>(shown_until_, -1);
@@ -110,9 +110,9 @@ class Key {
     facts.shown = culprit;
   }
 
-  bool is_empty_text(const Value& value) const { return trial_.subject.name == "kv" && value == Value(""); }
+  bool is_empty_text(const Value& value) const { return input_.subject.name == "kv" && value == Value(""); }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const KeyOperations& key_;
   std::vector<const Operation*> reads_;
   std::unordered_map<std::string, std::vector<const Operation*>> writers_;
@@ -123,12 +123,12 @@ class Key {
 
 }  // namespace
 
-ObservedReads look_at_reads(const Trial& trial) {
+ObservedReads look_at_reads(const CheckerInput& input) {
   ObservedReads out;
-  Headway headway(trial.judging, "reads", trial.operations.all().size());
-  for (const KeyOperations& operations : trial.operations.by_key()) {
-    if (!headway.advance(operations.operations.size())) break;
-    Key key(trial, operations);
+  ProgressMeter progress(input.judging, "reads", input.operations.all().size());
+  for (const KeyOperations& operations : input.operations.by_key()) {
+    if (!progress.advance(operations.operations.size())) break;
+    Key key(input, operations);
     if (!key.gather(out.refused)) return out;
     out.written = out.written || key.has_writers();
     key.look(out.reads);

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
@@ -18,8 +18,8 @@ struct ReadFacts {
     kRegular,  // the value of the last write before the read, or of a concurrent one
     kStale,
     kUnwritten,  // a value that nobody wrote
-    kFailed,  // a value that only a failed write wrote
-    kFuture,  // a value that was written only after the read returned
+    kFailed,     // a value that only a failed write wrote
+    kFuture,     // a value that was written only after the read returned
   } shows = Shows::kRegular;
   const Operation* read = nullptr;
   bool alone = false;  // no write was concurrent with the read
@@ -36,11 +36,11 @@ struct ReadFacts {
 
 struct ObservedReads {
   std::vector<ReadFacts> reads;  // the successful reads, key by key and in order of invocation
-  bool written = false;  // some write was attempted
-  std::string refused;  // why the operations are not reads and writes of registers, or empty
+  bool written = false;          // some write was attempted
+  std::string refused;           // why the operations are not reads and writes of registers, or empty
 };
 
 // Classifies the reads of all keys, for the subjects register, cas-register, and kv without appends. Takes O(n log n).
-ObservedReads look_at_reads(const Trial& trial);
+ObservedReads look_at_reads(const CheckerInput& input);
 
 }  // namespace checkers

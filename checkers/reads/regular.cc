@@ -6,6 +6,7 @@
 
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
+#include "checkers/reads/checks.h"
 #include "checkers/reads/register_reads.h"
 
 namespace checkers {
@@ -41,9 +42,9 @@ Witness witness_of(const ReadFacts& facts) {
                                   before("A", shown, "B", missed), before("B", missed, "C", read)));
 }
 
-Result check_reads(const Trial& trial, std::string name, std::string promise, bool only_alone) {
+Result check_reads(const CheckerInput& input, std::string name, std::string promise, bool only_alone) {
   Result result = result_of(std::move(name), std::move(promise));
-  const ObservedReads reads = look_at_reads(trial);
+  const ObservedReads reads = look_at_reads(input);
   if (!reads.refused.empty()) {
     result.summary = "not judged: " + reads.refused;
     return result;
@@ -65,7 +66,7 @@ Result check_reads(const Trial& trial, std::string name, std::string promise, bo
   result.summary =
       judged == 0 ? "no read to judge" : fmt::format("{} judged, {} wrong", count(judged, "read"), findings.count());
   if (!reads.written) result.summary += "; nobody wrote anything that they could have missed";
-  if (unwritten && !trial.judging.initial && trial.history.test.workload.empty())
+  if (unwritten && !input.judging.initial && input.history.test.workload.empty())
     result.summary += "; if keys held a value at first, pass it with --initial";
   findings.move_into(result);
   return result;
@@ -73,13 +74,13 @@ Result check_reads(const Trial& trial, std::string name, std::string promise, bo
 
 }  // namespace
 
-Result check_regular(const Trial& trial) {
-  return check_reads(trial, "regular", "a read shows the last write that completed before it began, or a concurrent write",
-                     false);
+Result check_regular(const CheckerInput& input) {
+  return check_reads(input, "regular",
+                     "a read shows the last write that completed before it began, or a concurrent write", false);
 }
 
-Result check_safe(const Trial& trial) {
-  return check_reads(trial, "safe", "a read that is concurrent with no write shows the last write before it", true);
+Result check_safe(const CheckerInput& input) {
+  return check_reads(input, "safe", "a read that is concurrent with no write shows the last write before it", true);
 }
 
 }  // namespace checkers

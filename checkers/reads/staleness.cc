@@ -7,6 +7,7 @@
 
 #include "checkers/explain.h"
 #include "checkers/linear/from_operations.h"
+#include "checkers/reads/checks.h"
 #include "checkers/reads/delta.h"
 #include "checkers/reads/pbs.h"
 #include "checkers/reads/register_reads.h"
@@ -18,6 +19,7 @@ using Shows = ReadFacts::Shows;
 
 // For several k, the share of reads that show one of the last k versions. Appends the same figures to `words`.
 Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, std::string& words) {
+  const bool foreign = Terms(test).foreign;
   List table;
   for (const int k : {1, 2, 3, 5, 10}) {
     const auto within = std::count_if(behind.begin(), behind.end(), [k](int64_t versions) { return versions < k; });
@@ -29,7 +31,7 @@ Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, s
     if (!test.nodes.empty()) {
       const double expected = within_versions(test.replicas, test.read_quorum, test.write_quorum, k);
       row.set("expected_of_quorums_that_do_not_expand", expected);
-      words += fmt::format(" ({:.3f})", expected);
+      if (!foreign) words += fmt::format(" ({:.3f})", expected);
     }
     table.push_back(std::move(row));
   }
@@ -39,16 +41,15 @@ Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, s
 // Figures about the keys that are not linearizable.
 struct Disorder {
   int64_t keys = 0;
-  int64_t inversions =
-      0;  // keys without a stale read, where a new value was seen and then an old one
+  int64_t inversions = 0;       // keys without a stale read, where a new value was seen and then an old one
   std::vector<int64_t> deltas;  // the least delta of each key (delta.h), in nanoseconds
   int64_t unexplained = 0, undecided = 0;
   bool timed = false;
 };
 
 // Returns nullopt if the operations cannot be checked for linearizability.
-std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& reads) {
-  const linear::Translation translation = linear::translate(trial, {});
+std::optional<Disorder> disorder_of(const CheckerInput& input, const ObservedReads& reads) {
+  const linear::Translation translation = linear::translate(input, {});
   if (!translation.refused.empty()) return {};
   std::vector<std::string> stale_keys;
   for (const ReadFacts& facts : reads.reads) {
@@ -57,16 +58,16 @@ std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& rea
   std::sort(stale_keys.begin(), stale_keys.end());
   Disorder disorder;
   std::vector<int32_t> keys;
-  for (const linear::Violation& violation : linear::check(translation.history, trial.judging).violations) {
+  for (const linear::Violation& violation : linear::check(translation.history, input.judging).violations) {
     const std::string& key = translation.keys[static_cast<size_t>(violation.key)];
     disorder.inversions += !std::binary_search(stale_keys.begin(), stale_keys.end(), key);
     keys.push_back(violation.key);
   }
   disorder.keys = static_cast<int64_t>(keys.size());
-  const std::vector<Event>& events = trial.history.events;
+  const std::vector<Event>& events = input.history.events;
   disorder.timed = !events.empty() && events.front().time < events.back().time;
   if (!disorder.timed) return disorder;
-  for (const Delta& delta : least_deltas(translation, keys, trial)) {
+  for (const Delta& delta : least_deltas(translation, keys, input)) {
     disorder.undecided += !delta.decided;
     disorder.unexplained += delta.decided && !delta.least;
     if (delta.least) disorder.deltas.push_back(delta.least->count());
@@ -75,7 +76,7 @@ std::optional<Disorder> disorder_of(const Trial& trial, const ObservedReads& rea
 }
 
 // Adds the deltas to `details`, and returns the part of the summary about them.
-std::string tell_delta(Disorder& disorder, Value& details) {
+std::string describe_deltas(Disorder& disorder, Value& details) {
   Value& delta = details.set("delta", Map{});
   delta.set("keys_without_order", disorder.keys);
   delta.set("nanoseconds", quantiles(disorder.deltas));
@@ -94,9 +95,9 @@ std::string tell_delta(Disorder& disorder, Value& details) {
 
 }  // namespace
 
-Result check_staleness(const Trial& trial) {
+Result check_staleness(const CheckerInput& input) {
   Result result = result_of("staleness", "nothing is promised: the staleness of reads is reported");
-  const ObservedReads reads = look_at_reads(trial);
+  const ObservedReads reads = look_at_reads(input);
   if (!reads.refused.empty()) {
     result.summary = "not looked at: " + reads.refused;
     return result;
@@ -110,7 +111,7 @@ Result check_staleness(const Trial& trial) {
     if (facts.shows == Shows::kStale) nanos_of_stale.push_back(nanos.back());
   }
   const auto all = static_cast<int64_t>(versions.size()), stale = static_cast<int64_t>(nanos_of_stale.size());
-  std::optional<Disorder> disorder = disorder_of(trial, reads);
+  std::optional<Disorder> disorder = disorder_of(input, reads);
   result.evidence = {{"reads", all}, {"stale reads", stale}};
   if (disorder) result.evidence.push_back({"keys with inversions and no stale read", disorder->inversions});
   if (all == 0) {
@@ -119,7 +120,7 @@ Result check_staleness(const Trial& trial) {
   }
   result.verdict = Verdict::kReported;
   std::string within;
-  result.details.set("within_versions", versions_table(versions, trial.history.test, within));
+  result.details.set("within_versions", versions_table(versions, input.history.test, within));
   result.details.set("versions_behind", quantiles(versions));
   result.details.set("nanoseconds_behind", quantiles(nanos));
   result.details.set("nanoseconds_behind_of_stale_reads", quantiles(nanos_of_stale));
@@ -131,7 +132,7 @@ Result check_staleness(const Trial& trial) {
   }
   result.summary += "; within the last k versions: " + within;
   if (disorder) result.summary += fmt::format("; {} with inversions alone", count(disorder->inversions, "key"));
-  if (disorder && disorder->timed) result.summary += tell_delta(*disorder, result.details);
+  if (disorder && disorder->timed) result.summary += describe_deltas(*disorder, result.details);
   return result;
 }
 

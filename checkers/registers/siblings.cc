@@ -7,18 +7,19 @@
 
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
+#include "checkers/input.h"
+#include "checkers/registers/checks.h"
 #include "checkers/registers/register_history.h"
 #include "checkers/replicas/replicas.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
 
 class SiblingsChecker {
  public:
-  explicit SiblingsChecker(const Trial& trial) : trial_(trial) {
+  explicit SiblingsChecker(const CheckerInput& input) : input_(input) {
     result_.checker = "siblings";
-    result_.promise = complete() ? trial.terms.lost_writes.text : trial.terms.honest_values.text;
+    result_.promise = complete() ? input.terms.lost_writes.text : input.terms.honest_values.text;
   }
 
   Result check();
@@ -28,9 +29,9 @@ class SiblingsChecker {
   void check_lost(const RegisterHistory& history);
   void check_returned(const RegisterHistory& history);
   void summarize();
-  bool complete() const { return trial_.terms.lost_writes.status == Promise::Status::kPromised; }
+  bool complete() const { return input_.terms.lost_writes.status == Promise::Status::kPromised; }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   Result result_;
   Findings findings_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, lost_ = 0, most_siblings_ = 0;
@@ -63,7 +64,7 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
                         describe_with_end(*write.operation), describe_with_end(operation)));
       });
     }
-    if (!trial_.terms.contexts || !stored_once(*write.operation)) continue;
+    if (!input_.terms.contexts || !stored_once(*write.operation)) continue;
     for (const size_t child : write.children) {
       if (std::find(read.siblings.begin(), read.siblings.end(), child) == read.siblings.end()) continue;
       const Operation& later = *history.writes()[child].operation;
@@ -90,14 +91,14 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
     std::vector<std::string> without;
     bool judged = false;
     for (const RegisterRead* read : finals_) {
-      if (trial_.lost_disks.excuse(operation, read->operation->end())) continue;
+      if (input_.lost_disks.excuse(operation, read->operation->end())) continue;
       judged = true;
       if (std::find(read->siblings.begin(), read->siblings.end(), i) != read->siblings.end()) continue;
       if (missed == nullptr) missed = read->operation;
       without.push_back(read->operation->node());
     }
     judged_ += judged;
-    if (missed == nullptr || (without.size() < finals_.size() && trial_.starved())) continue;
+    if (missed == nullptr || (without.size() < finals_.size() && input_.starved())) continue;
     ++lost_;
     if (!complete()) continue;
     findings_.add([&] {
@@ -109,7 +110,7 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
           fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and no client ever "
                       "wrote with a context that covered A's value; yet {}.{}",
                       describe_with_end(operation), describe_with_end(*missed), before("A", operation, "B", *missed),
-                      everywhere, where_held(trial_.history, operation.key(), write.value)));
+                      everywhere, where_held(input_.history, operation.key(), write.value)));
     });
   }
 }
@@ -122,7 +123,7 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
   std::vector<size_t> open;
   for (size_t i = 0; i < history.writes().size(); ++i) {
     const Operation& write = *history.writes()[i].operation;
-    if (!write.ok() || trial_.lost_disks.excuse(write, finals_.back()->operation->end())) continue;
+    if (!write.ok() || input_.lost_disks.excuse(write, finals_.back()->operation->end())) continue;
     open.push_back(i);
     while (!open.empty()) {
       const size_t next = open.back();
@@ -159,12 +160,12 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
 }
 
 Result SiblingsChecker::check() {
-  if (result_.summary = other_than("register", trial_.history, trial_.subject); !result_.summary.empty())
+  if (result_.summary = other_than("register", input_.history, input_.subject); !result_.summary.empty())
     return std::move(result_);
-  Headway headway(trial_.judging, "siblings", trial_.operations.all().size());
-  for (const KeyOperations& key : trial_.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
-    const RegisterHistory history(key, trial_.judging.initial);
+  ProgressMeter progress(input_.judging, "siblings", input_.operations.all().size());
+  for (const KeyOperations& key : input_.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
+    const RegisterHistory history(key, input_.judging.initial);
     finals_.clear();
     for (const RegisterRead& read : history.reads()) {
       ++reads_;
@@ -172,7 +173,7 @@ Result SiblingsChecker::check() {
       if (read.operation->final()) finals_.push_back(&read);
     }
     final_reads_ += static_cast<int64_t>(finals_.size());
-    if (trial_.terms.contexts) check_lost(history);
+    if (input_.terms.contexts) check_lost(history);
     if (complete()) check_returned(history);
   }
   summarize();
@@ -188,9 +189,9 @@ void SiblingsChecker::summarize() {
   result_.details.set("lost writes", lost_);
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
-  } else if (!trial_.terms.contexts) {
+  } else if (!input_.terms.contexts) {
     // In MODE lin this checker has no row in the promise table, because `linearizable` covers it.
-    result_.verdict = trial_.history.test.mode == "lin" || trial_.history.test.workload.empty() ? Verdict::kReported
+    result_.verdict = input_.history.test.mode == "lin" || input_.history.test.workload.empty() ? Verdict::kReported
                                                                                                 : Verdict::kValid;
     result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));
   } else if (final_reads_ == 0) {
@@ -210,6 +211,6 @@ void SiblingsChecker::summarize() {
 
 }  // namespace
 
-Result check_siblings(const Trial& trial) { return SiblingsChecker(trial).check(); }
+Result check_siblings(const CheckerInput& input) { return SiblingsChecker(input).check(); }
 
 }  // namespace checkers

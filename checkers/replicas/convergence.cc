@@ -11,9 +11,10 @@
 #include "checkers/common/members.h"
 #include "checkers/common/register_writes.h"
 #include "checkers/explain.h"
+#include "checkers/input.h"
+#include "checkers/replicas/checks.h"
 #include "checkers/replicas/convergence_times.h"
 #include "checkers/replicas/replicas.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
@@ -25,8 +26,8 @@ constexpr std::string_view kBeforeReads = "before-reads", kAfterReads = "after-r
 struct Stage {
   std::vector<const Dump*> dumps;
   std::vector<std::string> missing;  // "n3: connection refused"
-  Nanos time{0};  // the time of the first dump
-  Nanos last{0};  // the time of the last dump
+  Nanos time{0};                     // the time of the first dump
+  Nanos last{0};                     // the time of the last dump
 };
 
 Stage stage_of(const History& history, std::string_view name) {
@@ -52,9 +53,9 @@ struct KeyUse {
 
 class Convergence {
  public:
-  explicit Convergence(const Trial& trial) : trial_(trial), history_(trial.history), gone_(trial.history) {
+  explicit Convergence(const CheckerInput& input) : input_(input), history_(input.history), gone_(input.history) {
     result_.checker = "convergence";
-    result_.promise = trial.terms.convergence.text;
+    result_.promise = input.terms.convergence.text;
   }
 
   Result check();
@@ -70,7 +71,7 @@ class Convergence {
   Witness differing_witness(const KeyCopies& key, const KeyAgreement& found, int needed, const Stage& stage) const;
   Nanos healed(const Stage& stage) const;
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   const History& history_;
   RightlyGone gone_;
   std::unordered_map<std::string_view, KeyUse> uses_;
@@ -84,14 +85,14 @@ class Convergence {
 Nanos Convergence::healed(const Stage& stage) const {
   if (const auto heal = history_.phase_time("heal")) return *heal;
   Nanos last{0};
-  for (const Operation& operation : trial_.operations.all()) {
+  for (const Operation& operation : input_.operations.all()) {
     if (operation.end() < stage.time) last = std::max(last, operation.end());
   }
   return last;
 }
 
 void Convergence::note_uses(const Stage& stage) {
-  for (const Operation& operation : trial_.operations.all()) {
+  for (const Operation& operation : input_.operations.all()) {
     if (!operation.ok()) continue;
     KeyUse& use = uses_[operation.key()];
     if (operation.f() != "read") {
@@ -156,13 +157,15 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
       if (!has) witness.replicas.push_back(dump->node);
     }
     explanation += fmt::format(
-        "The last fault ended at {}, and the replicas were dumped from {} on, before anything read them. By then {} nodes should have held equal copies of \"{}\", yet at most {} did: {}.",
+        "The last fault ended at {}, and the replicas were dumped from {} on, before anything read them. By then {} "
+        "nodes should have held equal copies of \"{}\", yet at most {} did: {}.",
         seconds(healed(stage)), seconds(stage.time), needed, key.key, found.holders, who_holds_what(key, stage.dumps));
   } else {
     witness.anomaly = "update held aside";
     witness.replicas = {found.aside.dump->node};
     explanation += fmt::format(
-        "The last fault ended at {}, and the replicas were dumped from {} on. Then {} nodes held equal copies of \"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
+        "The last fault ended at {}, and the replicas were dumped from {} on. Then {} nodes held equal copies of "
+        "\"{}\", yet {} {} holds {}, which they lack and which no client removed or superseded: {}.",
         seconds(healed(stage)), seconds(stage.time), found.holders, key.key,
         found.aside.record->home.empty() ? "a further copy on" : "a hint on", found.aside.dump->node,
         describe_version(*found.update), who_holds_what(key, stage.dumps));
@@ -178,9 +181,9 @@ void Convergence::compare(const Stage& stage) {
   const int visible = std::max(1, needed - static_cast<int>(stage.missing.size()));
   int64_t unacknowledged = 0;
   const std::vector<KeyCopies> keys = by_key(stage.dumps);
-  Headway headway(trial_.judging, "convergence", keys.size());
+  ProgressMeter progress(input_.judging, "convergence", keys.size());
   for (const KeyCopies& key : keys) {
-    if (!headway.advance()) break;
+    if (!progress.advance()) break;
     const auto use = uses_.find(key.key);
     if (use == uses_.end() || use->second.acknowledged == nullptr) {
       ++unacknowledged;
@@ -205,7 +208,7 @@ void Convergence::compare(const Stage& stage) {
 // even in runs where replicas may stay behind.
 void Convergence::find_phantoms(const Stage& stage) {
   std::unordered_map<std::string_view, std::unordered_set<std::string>> attempted;
-  for (const Operation& operation : trial_.operations.all()) {
+  for (const Operation& operation : input_.operations.all()) {
     if (operation.f() == "read" || operation.f() == "remove" || operation.failed()) continue;
     auto& of_key = attempted[operation.key()];
     if (operation.argument().is_string()) of_key.insert(operation.argument().string());
@@ -240,11 +243,11 @@ void Convergence::find_phantoms(const Stage& stage) {
   };
   size_t records_of_all = 0;
   for (const Dump* dump : stage.dumps) records_of_all += dump->records.size() + dump->hints.size();
-  Headway headway(trial_.judging, "convergence: versions", records_of_all);
+  ProgressMeter progress(input_.judging, "convergence: versions", records_of_all);
   for (const Dump* dump : stage.dumps) {
     for (const auto* records : {&dump->records, &dump->hints}) {
       for (const Record& record : *records) {
-        if (!headway.advance()) return;
+        if (!progress.advance()) return;
         for (const Value& version : record.versions) {
           if (!version["entries"].is_list()) check(*dump, record, version);
           for (const Value& entry : version["entries"].list()) check(*dump, record, entry);
@@ -255,7 +258,7 @@ void Convergence::find_phantoms(const Stage& stage) {
 }
 
 void Convergence::compare_power_cycle() {
-  if (trial_.terms.power_cycle.status != Promise::Status::kPromised) return;
+  if (input_.terms.power_cycle.status != Promise::Status::kPromised) return;
   const Stage second = stage_of(history_, kAfterReads), third = stage_of(history_, kAfterPowerCycle);
   if (third.dumps.empty() || second.dumps.empty()) return;
   if (!second.missing.empty() || !third.missing.empty()) {
@@ -268,9 +271,9 @@ void Convergence::compare_power_cycle() {
   const int needed = std::min(history_.test.replicas, static_cast<int>(members_at_end(history_).size()));
   int64_t survived = 0;
   const std::vector<KeyCopies> keys = by_key(second.dumps);
-  Headway headway(trial_.judging, "convergence: power cycle", keys.size());
+  ProgressMeter progress(input_.judging, "convergence: power cycle", keys.size());
   for (const KeyCopies& before : keys) {
-    if (!headway.advance()) break;
+    if (!progress.advance()) break;
     const KeyAgreement was = agreement(before, needed, gone_);
     if (was.state != KeyState::kEqual || was.agreed == nullptr || !is_live(*was.agreed))
       continue;  // nothing to keep, or already reported by compare()
@@ -322,7 +325,7 @@ void Convergence::describe_time(const Stage& stage) {
     }
   }
   if (first != nullptr) result_.evidence.push_back({"keys that differed at the heal", first->differing});
-  result_.details.set("time_to_converge_ns", to_value(convergence_times(trial_, heal, stage.time)));
+  result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, heal, stage.time)));
   if (equal_since != nullptr && differing_.count() == 0) {
     const Nanos took = equal_since->time - heal;
     result_.details.set("converged_after_ns", static_cast<int64_t>(took.count()));
@@ -354,12 +357,12 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
 
 // Without dumps, compares the final reads through different nodes. This cannot see a replica that answers no read.
 void Convergence::check_black_box() {
-  const bool reads_are_judged = trial_.terms.linearizable.status == Promise::Status::kPromised ||
-                                trial_.terms.quorum_reads.status == Promise::Status::kPromised;
+  const bool reads_are_judged = input_.terms.linearizable.status == Promise::Status::kPromised ||
+                                input_.terms.quorum_reads.status == Promise::Status::kPromised;
   int64_t compared = 0, asked_of_several = 0;
-  Headway headway(trial_.judging, "convergence", trial_.operations.all().size());
-  for (const KeyOperations& key : trial_.operations.by_key()) {
-    if (!headway.advance(key.operations.size())) break;
+  ProgressMeter progress(input_.judging, "convergence", input_.operations.all().size());
+  for (const KeyOperations& key : input_.operations.by_key()) {
+    if (!progress.advance(key.operations.size())) break;
     const Operation* first = nullptr;
     std::set<std::string> asked;
     for (const Operation* read : key.operations) {
@@ -398,23 +401,22 @@ void Convergence::check_black_box() {
   result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
   // Keys that only a leader or one shard answers count as evidence too, because the other nodes could have disagreed.
   const bool promised =
-      trial_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
+      input_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
   result_.verdict = promised && asked_of_several > 0 ? Verdict::kValid : Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
-    result_.details.set("time_to_converge_ns", to_value(convergence_times(trial_, *heal, Nanos::max())));
+    result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, *heal, Nanos::max())));
   result_.summary = asked_of_several == 0
                         ? "nothing to compare: the target cannot be dumped, and no key was read through several nodes"
                     : compared == 0
                         ? fmt::format("each of {} is answered by one node alone", count(asked_of_several, "key"))
-                        : fmt::format("{} of final reads through different nodes compared",
-                                      count(compared, "pair"));
+                        : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
   broken_.move_into(result_);
   if (broken_.count() > 0)
     result_.summary = fmt::format("{} of final reads through different nodes differ", count(broken_.count(), "pair"));
 }
 
 Result Convergence::check() {
-  if (!trial_.terms.dumps) {
+  if (!input_.terms.dumps) {
     check_black_box();
     return std::move(result_);
   }
@@ -451,10 +453,10 @@ void Convergence::judge(const Stage& stage) {
       result_.verdict = Verdict::kUnknown;
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
     }
-  } else if (trial_.terms.convergence.status == Promise::Status::kExpected) {
+  } else if (input_.terms.convergence.status == Promise::Status::kExpected) {
     result_.verdict = Verdict::kReported;
     result_.summary += fmt::format("; {}, as expected: anti-entropy is off", differ);
-  } else if (trial_.starved()) {
+  } else if (input_.starved()) {
     result_.verdict = Verdict::kUnknown;
     result_.summary +=
         fmt::format("; {}, but the harness was starved: its timers were {} late", differ, duration(history_.lateness));
@@ -464,8 +466,8 @@ void Convergence::judge(const Stage& stage) {
         fmt::format("; {}, but copies may be on {}, whose join was not seen to end", differ, join(unseen, ", "));
   } else if (waited < history_.test.convergence_limit) {
     result_.verdict = Verdict::kUnknown;
-    result_.summary += fmt::format("; {}, but only {} after the heal, and they are allowed {}", differ, duration(waited),
-                                   duration(history_.test.convergence_limit));
+    result_.summary += fmt::format("; {}, but only {} after the heal, and they are allowed {}", differ,
+                                   duration(waited), duration(history_.test.convergence_limit));
   } else {
     differing_.move_into(result_);
     result_.summary += fmt::format("; {}, {} after the heal", differ, duration(waited));
@@ -479,6 +481,6 @@ void Convergence::judge(const Stage& stage) {
 
 }  // namespace
 
-Result check_convergence(const Trial& trial) { return Convergence(trial).check(); }
+Result check_convergence(const CheckerInput& input) { return Convergence(input).check(); }
 
 }  // namespace checkers

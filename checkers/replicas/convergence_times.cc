@@ -38,8 +38,8 @@ std::string shown(const Operation& read) {
   return join(parts);
 }
 
-void by_reads(const Trial& trial, Nanos heal, Nanos until, ConvergenceTimes& times) {
-  for (const KeyOperations& key : trial.operations.by_key()) {
+void by_reads(const CheckerInput& input, Nanos heal, Nanos until, ConvergenceTimes& times) {
+  for (const KeyOperations& key : input.operations.by_key()) {
     std::vector<const Operation*> reads;
     bool written = false;
     for (const Operation* operation : key.operations) {
@@ -62,10 +62,10 @@ void by_reads(const Trial& trial, Nanos heal, Nanos until, ConvergenceTimes& tim
 
 }  // namespace
 
-ConvergenceTimes convergence_times(const Trial& trial, Nanos heal, Nanos until) {
+ConvergenceTimes convergence_times(const CheckerInput& input, Nanos heal, Nanos until) {
   ConvergenceTimes times;
-  by_polls(trial.history, heal, until, times);
-  if (times.seen_by.empty()) by_reads(trial, heal, until, times);
+  by_polls(input.history, heal, until, times);
+  if (times.seen_by.empty()) by_reads(input, heal, until, times);
   return times;
 }
 

@@ -2,12 +2,12 @@
 // history without polls, the reads.
 #pragma once
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
 struct ConvergenceTimes {
-  std::string seen_by;  // "polls" or "reads"; empty if there were neither
+  std::string seen_by;         // "polls" or "reads"; empty if there were neither
   std::vector<int64_t> nanos;  // one time per key that differed after the heal and then converged
   int64_t never = 0;           // keys that still differed when last looked at
 };
@@ -17,7 +17,7 @@ struct ConvergenceTimes {
 //   others are not measured.
 // - With reads, a key converged at the last read that differs from its final value. Keys written after the heal are
 //   left out.
-ConvergenceTimes convergence_times(const Trial& trial, Nanos heal, Nanos until);
+ConvergenceTimes convergence_times(const CheckerInput& input, Nanos heal, Nanos until);
 
 // Returns {"seen by", "keys", "never", "p50", "p95", "p99", "max"}, with times in nanoseconds. Null if `seen_by` is
 // empty.

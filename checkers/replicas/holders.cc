@@ -6,9 +6,9 @@
 #include <set>
 
 #include "checkers/common/effects.h"
-#include "checkers/common/looks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
+#include "checkers/replicas/checks.h"
 
 namespace checkers {
 namespace {
@@ -31,8 +31,8 @@ std::set<std::string> holders_of(const Operation& write) {
 }
 
 // True if nodes join or leave during the run, which changes the home nodes of keys.
-bool members_change(const Trial& trial) {
-  const auto& faults = trial.operations.faults();
+bool members_change(const CheckerInput& input) {
+  const auto& faults = input.operations.faults();
   return std::any_of(faults.begin(), faults.end(), [](const Event* event) {
     const Effect effect = effect_of(*event);
     return effect == Effect::kJoins || effect == Effect::kLeaves || effect == Effect::kRemoved;
@@ -41,19 +41,19 @@ bool members_change(const Trial& trial) {
 
 }  // namespace
 
-bool names_any_holders(const Trial& trial) {
-  const std::vector<Operation>& all = trial.operations.all();
+bool names_any_holders(const CheckerInput& input) {
+  const std::vector<Operation>& all = input.operations.all();
   return std::any_of(all.begin(), all.end(), names_holders);
 }
 
-Result check_holders(const Trial& trial) {
+Result check_holders(const CheckerInput& input) {
   Result result = result_of("holders",
                             "a write is acknowledged once W different nodes have it on disk; in modes strict and lin "
                             "only the N homes of its key count");
   Findings findings;
   int64_t judged = 0, strict = 0;
-  const bool homes_stay = !members_change(trial);
-  for (const KeyOperations& key : trial.operations.by_key()) {
+  const bool homes_stay = !members_change(input);
+  for (const KeyOperations& key : input.operations.by_key()) {
     std::set<std::string> homes;
     const Operation* last = nullptr;
     for (const Operation* write : key.operations) {
@@ -73,10 +73,10 @@ Result check_holders(const Trial& trial) {
       if (!write->strict) continue;
       ++strict;
       // A segregated cart is spread over several keys, each with its own home nodes.
-      if (!homes_stay || trial.history.test.segregated_carts) continue;
+      if (!homes_stay || input.history.test.segregated_carts) continue;
       const size_t before = homes.size();
       homes.insert(holders.begin(), holders.end());
-      const auto most = static_cast<size_t>(trial.terms.replicas);
+      const auto most = static_cast<size_t>(input.terms.replicas);
       if (before <= most && homes.size() > most) {
         findings.add([&] {
           std::vector<const Operation*> operations = {write};

@@ -29,7 +29,7 @@ struct KeyCopies {
 std::vector<KeyCopies> by_key(const std::vector<const Dump*>& dumps);
 
 enum class KeyState {
-  kEqual,  // enough equal copies and no update elsewhere; or only tombstones
+  kEqual,      // enough equal copies and no update elsewhere; or only tombstones
   kTooFew,     // no version of the key has enough equal holders
   kHeldAside,  // enough equal holders, but `aside` holds an update that they lack
 };
@@ -38,8 +38,8 @@ struct KeyAgreement {
   KeyState state = KeyState::kEqual;
   const Record* agreed = nullptr;  // the record of the largest group of equal copies; null if no node holds the key
   int holders = 0;                 // how many are in that group
-  Copy aside;  // for kHeldAside: the copy or hint with the extra update
-  const Value* update = nullptr;  // for kHeldAside: that update, which is a version or an entry of one
+  Copy aside;                      // for kHeldAside: the copy or hint with the extra update
+  const Value* update = nullptr;   // for kHeldAside: that update, which is a version or an entry of one
 };
 
 // Decides from the clients' operations whether an update may legally be missing from the agreed copies, because it was

@@ -8,35 +8,36 @@
 #include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
 #include "checkers/explain.h"
-#include "checkers/trial.h"
+#include "checkers/input.h"
+#include "checkers/replicas/checks.h"
 
 namespace checkers {
 namespace {
 
 // A routing table as one node reported it (docs/files.md).
-struct Told {
+struct TableReport {
   const Event* event = nullptr;
   std::string node;
   int64_t epoch = 0;
   std::string digest;
 };
 
-std::vector<Told> tables_told(const Trial& trial) {
-  std::vector<Told> told;
-  for (const Event* event : trial.operations.faults()) {
+std::vector<TableReport> reported_tables(const CheckerInput& input) {
+  std::vector<TableReport> tables;
+  for (const Event* event : input.operations.faults()) {
     if (event->f != kTableRecord) continue;
     const Value& value = event->value;
-    told.push_back({event, value["node"].string(), value["epoch"].integer(), value["digest"].string()});
+    tables.push_back({event, value["node"].string(), value["epoch"].integer(), value["digest"].string()});
   }
-  return told;
+  return tables;
 }
 
-std::string describe_table(const Told& told) {
-  return fmt::format("{}'s table of epoch {} at {} (event {}), digest {}", told.node, told.epoch,
-                     seconds(told.event->time), told.event->index, told.digest);
+std::string describe_table(const TableReport& table) {
+  return fmt::format("{}'s table of epoch {} at {} (event {}), digest {}", table.node, table.epoch,
+                     seconds(table.event->time), table.event->index, table.digest);
 }
 
-Witness witness_of(std::string anomaly, const Told& a, const Told& b, std::string_view yet) {
+Witness witness_of(std::string anomaly, const TableReport& a, const TableReport& b, std::string_view yet) {
   Witness witness;
   witness.anomaly = std::move(anomaly);
   witness.events = {a.event->index, b.event->index};
@@ -47,9 +48,9 @@ Witness witness_of(std::string anomaly, const Told& a, const Told& b, std::strin
 }
 
 // The nodes that lost their disks, and so may have forgotten their tables.
-std::set<std::string> without_disks(const Trial& trial) {
+std::set<std::string> without_disks(const CheckerInput& input) {
   std::set<std::string> nodes;
-  for (const Event* event : trial.operations.faults()) {
+  for (const Event* event : input.operations.faults()) {
     const Effect effect = effect_of(*event);
     if (effect != Effect::kDiskLost && effect != Effect::kStorageLost && effect != Effect::kRemoved) continue;
     for (const Value& node : event->value["nodes"].list()) nodes.insert(node.string());
@@ -59,38 +60,38 @@ std::set<std::string> without_disks(const Trial& trial) {
 
 }  // namespace
 
-bool tells_of_tables(const Trial& trial) {
-  const auto& records = trial.operations.faults();
+bool has_routing_tables(const CheckerInput& input) {
+  const auto& records = input.operations.faults();
   return std::any_of(records.begin(), records.end(), [](const Event* event) { return event->f == kTableRecord; });
 }
 
-Result check_routing(const Trial& trial) {
+Result check_routing(const CheckerInput& input) {
   Result result = result_of("routing",
                             "nodes that know the same epoch hold the same routing table, and epochs only grow on a "
                             "node that keeps its disk");
-  const std::set<std::string> forgetful = without_disks(trial);
-  std::map<int64_t, Told> first;  // the first report of each epoch
-  std::map<int64_t, int64_t> by_epoch;  // the number of reports of each epoch
-  std::map<std::string, Told> last;  // the last report of each node
+  const std::set<std::string> forgetful = without_disks(input);
+  std::map<int64_t, TableReport> first;     // the first report of each epoch
+  std::map<int64_t, int64_t> by_epoch;      // the number of reports of each epoch
+  std::map<std::string, TableReport> last;  // the last report of each node
   Findings findings;
-  for (const Told& told : tables_told(trial)) {
-    const auto [known, is_new] = first.emplace(told.epoch, told);
-    ++by_epoch[told.epoch];
-    if (!is_new && known->second.digest != told.digest) {
+  for (const TableReport& table : reported_tables(input)) {
+    const auto [known, is_new] = first.emplace(table.epoch, table);
+    ++by_epoch[table.epoch];
+    if (!is_new && known->second.digest != table.digest) {
       findings.add([&, &other = known->second] {
-        return witness_of("two tables of one epoch", other, told,
+        return witness_of("two tables of one epoch", other, table,
                           "All nodes must hold the same table of one epoch, yet these two differ.");
       });
     }
-    const auto before = last.find(told.node);
-    const bool keeps_disk = !trial.terms.kill_loses_disk && forgetful.count(told.node) == 0;
-    if (before != last.end() && keeps_disk && told.epoch < before->second.epoch) {
+    const auto before = last.find(table.node);
+    const bool keeps_disk = !input.terms.kill_loses_disk && forgetful.count(table.node) == 0;
+    if (before != last.end() && keeps_disk && table.epoch < before->second.epoch) {
       findings.add([&, &newer = before->second] {
-        return witness_of("epoch went back", newer, told,
+        return witness_of("epoch went back", newer, table,
                           "A happened before B, and the node kept its disk, yet B is of an earlier epoch.");
       });
     }
-    last.insert_or_assign(told.node, told);
+    last.insert_or_assign(table.node, table);
   }
   int64_t compared = 0;
   for (const auto& [epoch, nodes] : by_epoch) compared += nodes > 1;

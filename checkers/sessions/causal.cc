@@ -2,9 +2,10 @@
 #include <fmt/format.h>
 
 #include "checkers/explain.h"
+#include "checkers/input.h"
 #include "checkers/sessions/causal_order.h"
+#include "checkers/sessions/checks.h"
 #include "checkers/sessions/session_history.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
@@ -13,10 +14,10 @@ using Pattern = CausalFlaw::Pattern;
 
 class Causal {
  public:
-  Causal(const Trial& trial, std::string name, bool convergent)
+  Causal(const CheckerInput& input, std::string name, bool convergent)
       : convergent_(convergent),
-        trial_(trial),
-        history_(trial),
+        input_(input),
+        history_(input),
         result_(result_of(std::move(name),
                           convergent ? "every session sees causes before effects, and all sessions agree on one order "
                                        "of concurrent writes"
@@ -36,7 +37,7 @@ class Causal {
                          std::vector<const Operation*>& mentioned) const;
 
   const bool convergent_;
-  const Trial& trial_;
+  const CheckerInput& input_;
   const SessionHistory history_;
   Result result_;
   Findings findings_;
@@ -131,8 +132,9 @@ Witness Causal::cyclic_cf(const CausalFlaw& flaw) const {
     links += fmt::format("{} must come before {}, because {} knew {}, yet showed {}'s value", letter(i), next,
                          describe_with_end(read), letter(i), next);
   }
-  return make_witness("CyclicCF", operations,
-                      fmt::format("Let {}. {}: no order of these writes is consistent with all reads.", letters, links));
+  return make_witness(
+      "CyclicCF", operations,
+      fmt::format("Let {}. {}: no order of these writes is consistent with all reads.", letters, links));
 }
 
 void Causal::report(const CausalFlaw& flaw) {
@@ -169,7 +171,7 @@ Result Causal::check() {
                                              : history_.unfit;
     return std::move(result_);
   }
-  const CausalAnswer answer = find_causal_flaws(history_, convergent_, trial_.judging);
+  const CausalAnswer answer = find_causal_flaws(history_, convergent_, input_.judging);
   report_thin_air();
   for (const CausalFlaw& flaw : answer.flaws) report(flaw);
   const auto thin = static_cast<int64_t>(history_.thin_air.size());
@@ -193,11 +195,11 @@ Result Causal::check() {
                     : all > 0                ? "bad patterns: " + join(found)
                     : answer.out_of_memory
                         ? fmt::format("stopped before all was judged: that takes more than {} MiB of memory",
-                                      trial_.judging.memory_budget_bytes >> 20)
+                                      input_.judging.memory_budget_bytes >> 20)
                     : answer.stopped ? "stopped before all was judged"
                                      : fmt::format("{} of {} judged, no bad pattern", count(answer.reads, "read"),
                                                    count(history_.sessions, "session"));
-  if (thin > 0 && !trial_.judging.initial && trial_.history.test.workload.empty())
+  if (thin > 0 && !input_.judging.initial && input_.history.test.workload.empty())
     result_.summary += "; if keys held a value at first, pass it with --initial";
   const int64_t told = findings_.count();
   findings_.move_into(result_);
@@ -207,7 +209,7 @@ Result Causal::check() {
 
 }  // namespace
 
-Result check_causal(const Trial& trial) { return Causal(trial, "causal", false).check(); }
-Result check_causal_convergent(const Trial& trial) { return Causal(trial, "causal-convergent", true).check(); }
+Result check_causal(const CheckerInput& input) { return Causal(input, "causal", false).check(); }
+Result check_causal_convergent(const CheckerInput& input) { return Causal(input, "causal-convergent", true).check(); }
 
 }  // namespace checkers

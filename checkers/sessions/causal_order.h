@@ -40,7 +40,7 @@ struct CausalFlaw {
 struct CausalAnswer {
   std::vector<CausalFlaw> flaws;  // the first few of each pattern
   int64_t cyclic_co = 0, init_reads = 0, co_reads = 0, cyclic_cf = 0;
-  int64_t reads = 0;  // the number of reads judged
+  int64_t reads = 0;     // the number of reads judged
   bool stopped = false;  // the check ended early, by request or for lack of memory
   bool out_of_memory = false;
 };

@@ -94,11 +94,11 @@ bool CausalPast::take(uint32_t session, uint32_t number) {
 // A session that reads a write that has not been replayed waits for the writer. With the steps in their order, that is
 // rare.
 bool CausalPast::follow(const Judging& judging, const std::function<void(uint32_t step)>& reached) {
-  Headway headway(judging, "causal order", history_.steps.size());
+  ProgressMeter progress(judging, "causal order", history_.steps.size());
   std::vector<std::vector<uint32_t>> waiting(sessions_);  // per session: the sessions that wait for one of its writes
   std::vector<uint32_t> runnable;
   for (uint32_t now = 0; now < history_.steps.size(); ++now) {
-    if (!headway.advance()) return false;
+    if (!progress.advance()) return false;
     out_of_memory_ = bytes() > judging.memory_budget_bytes;
     if (out_of_memory_) return false;
     runnable.push_back(history_.steps[now].session);

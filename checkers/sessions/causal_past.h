@@ -40,7 +40,7 @@ class CausalPast {
   // The clock of a replayed write: what its session knew, including the write itself.
   Clock past(uint32_t write) const { return past_[write]; }
   uint32_t rank(uint32_t write) const { return rank_[write]; }  // counted from 1; 0 if not yet replayed
-  bool is_before(uint32_t write, uint32_t other) const {  // true also if both are the same write
+  bool is_before(uint32_t write, uint32_t other) const {        // true also if both are the same write
     const SessionWrite& w = history_.writes[write];
     return clocks_.at(past(other), w.session) >= w.place;
   }

@@ -8,10 +8,10 @@ namespace checkers {
 namespace {
 
 constexpr uint32_t kNothing = 0xffffffff;
-constexpr int64_t kFlawsToldOfEach = 3;  // witnesses kept per guarantee
+constexpr int64_t kWitnessesPerGuarantee = 3;  // witnesses kept per guarantee
 
 // One action of a session: it made or read the write `write` of `key`.
-struct Deed {
+struct Action {
   uint32_t key : 31;
   uint32_t wrote : 1;
   uint32_t write;
@@ -20,7 +20,7 @@ struct Deed {
 // What the current session knows of other sessions' actions on a key. Each field is 1 + the youngest such write, or 0.
 struct Known {
   uint32_t written = 0;  // written by another session, before a write of it that this session read
-  uint32_t read = 0;  // read by another session, before such a write
+  uint32_t read = 0;     // read by another session, before such a write
 };
 
 // What the current session has done with one key so far.
@@ -36,7 +36,7 @@ class Guarantees {
  public:
   Guarantees(const SessionHistory& history, const Judging& judging)
       : history_(history),
-        headway_(judging, "sessions", history.steps.size()),
+        progress_(judging, "sessions", history.steps.size()),
         memories_(history.keys),
         known_(history.keys),
         seen_(history.sessions),
@@ -46,11 +46,11 @@ class Guarantees {
     std::vector<uint32_t> first, steps;
     sort_by_group(
         history_.sessions, history_.steps.size(), [&](size_t i) { return history_.steps[i].session; }, first, steps);
-    note_deeds(steps);
+    note_actions(steps);
     for (uint32_t session = 0; session < history_.sessions; ++session) {
       begin_session();
       for (uint32_t i = first[session]; i < first[session + 1]; ++i) {
-        if (!headway_.advance()) return std::move(answer_);
+        if (!progress_.advance()) return std::move(answer_);
         follow(steps[i]);
       }
     }
@@ -62,7 +62,7 @@ class Guarantees {
   struct Seen {
     uint32_t write = kNothing;
     uint32_t step = kNothing;
-    uint32_t learned = 0;  // the position in deeds_ up to which its actions are known
+    uint32_t learned = 0;  // the position in actions_ up to which its actions are known
   };
 
   const SessionWrite& write(uint32_t number) const { return history_.writes[number]; }
@@ -80,7 +80,7 @@ class Guarantees {
     return old;
   }
 
-  void note_deeds(const std::vector<uint32_t>& steps);
+  void note_actions(const std::vector<uint32_t>& steps);
   void begin_session();
   void follow(uint32_t number);
   void learn(uint32_t session, uint32_t write, uint32_t number);
@@ -90,11 +90,11 @@ class Guarantees {
   void add(Guarantee guarantee, SessionFlaw flaw);
 
   const SessionHistory& history_;
-  Headway headway_;
+  ProgressMeter progress_;
   SessionAnswer answer_;
-  std::vector<Deed> deeds_;              // session by session
-  std::vector<uint32_t> first_deed_;     // by session
-  std::vector<uint32_t> deed_of_write_;  // per write, its position in deeds_
+  std::vector<Action> actions_;            // session by session
+  std::vector<uint32_t> first_action_;     // by session
+  std::vector<uint32_t> action_of_write_;  // per write, its position in actions_
   // The state of the current session.
   std::vector<Memory> memories_;  // by key
   std::vector<Known> known_;      // by key
@@ -103,40 +103,41 @@ class Guarantees {
   std::vector<uint32_t> read_at_;
 };
 
-void Guarantees::note_deeds(const std::vector<uint32_t>& steps) {
-  deed_of_write_.resize(history_.writes.size());
-  first_deed_.assign(history_.sessions, 0);
+void Guarantees::note_actions(const std::vector<uint32_t>& steps) {
+  action_of_write_.resize(history_.writes.size());
+  first_action_.assign(history_.sessions, 0);
   uint32_t session = kNothing;
   for (const uint32_t number : steps) {
     const SessionStep& step = history_.steps[number];
-    if (step.session != session) first_deed_[session = step.session] = static_cast<uint32_t>(deeds_.size());
-    if (step.is_write) deed_of_write_[step.write] = static_cast<uint32_t>(deeds_.size());
-    for_each_shown(step, [&](uint32_t w) { deeds_.push_back({step.key, step.is_write, w}); });
+    if (step.session != session) first_action_[session = step.session] = static_cast<uint32_t>(actions_.size());
+    if (step.is_write) action_of_write_[step.write] = static_cast<uint32_t>(actions_.size());
+    for_each_shown(step, [&](uint32_t w) { actions_.push_back({step.key, step.is_write, w}); });
   }
 }
 
 void Guarantees::begin_session() {
   std::fill(known_.begin(), known_.end(), Known());
-  for (uint32_t other = 0; other < history_.sessions; ++other) seen_[other] = {kNothing, kNothing, first_deed_[other]};
+  for (uint32_t other = 0; other < history_.sessions; ++other)
+    seen_[other] = {kNothing, kNothing, first_action_[other]};
 }
 
 void Guarantees::add(Guarantee guarantee, SessionFlaw flaw) {
   flaw.guarantee = guarantee;
-  if (++answer_.violations[static_cast<size_t>(guarantee)] <= kFlawsToldOfEach) answer_.flaws.push_back(flaw);
+  if (++answer_.violations[static_cast<size_t>(guarantee)] <= kWitnessesPerGuarantee) answer_.flaws.push_back(flaw);
 }
 
 // The current session read a write of `session`, and so learns everything that `session` did before that write.
 void Guarantees::learn(uint32_t session, uint32_t read, uint32_t number) {
   Seen& seen = seen_[session];
-  const uint32_t until = deed_of_write_[read];
-  if (seen.write != kNothing && until <= deed_of_write_[seen.write]) return;
+  const uint32_t until = action_of_write_[read];
+  if (seen.write != kNothing && until <= action_of_write_[seen.write]) return;
   seen.write = read;
   seen.step = number;
   for (; seen.learned < until; ++seen.learned) {
-    const Deed deed = deeds_[seen.learned];
-    Known& known = known_[deed.key];
-    uint32_t& youngest = deed.wrote ? known.written : known.read;
-    youngest = std::max(youngest, deed.write + 1);
+    const Action action = actions_[seen.learned];
+    Known& known = known_[action.key];
+    uint32_t& youngest = action.wrote ? known.written : known.read;
+    youngest = std::max(youngest, action.write + 1);
   }
 }
 
@@ -205,7 +206,7 @@ void Guarantees::judge_others(uint32_t number) {
     ++answer_.judged[3];
     const uint32_t read = known.read - 1;
     if (too_old(step, read)) {
-      const bool told = answer_.violations[3] < kFlawsToldOfEach;
+      const bool told = answer_.violations[3] < kWitnessesPerGuarantee;
       const Seen& by = seen_[told ? who_read(step, read) : 0];
       add(Guarantee::kWritesFollowReads, {{}, number, read, by.step, by.write, kInitialWrite});
     }
@@ -216,8 +217,8 @@ void Guarantees::judge_others(uint32_t number) {
 uint32_t Guarantees::who_read(const SessionStep& by, uint32_t write) const {
   for (uint32_t other = 0; other < history_.sessions; ++other) {
     if (other == by.session) continue;
-    for (uint32_t i = first_deed_[other]; i < seen_[other].learned; ++i) {
-      if (!deeds_[i].wrote && deeds_[i].write == write) return other;
+    for (uint32_t i = first_action_[other]; i < seen_[other].learned; ++i) {
+      if (!actions_[i].wrote && actions_[i].write == write) return other;
     }
   }
   return 0;

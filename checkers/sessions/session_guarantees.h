@@ -43,7 +43,7 @@ struct SessionFlaw {
 struct SessionAnswer {
   std::vector<SessionFlaw> flaws;       // the first few of each guarantee
   std::array<int64_t, 4> violations{};  // per guarantee, the reads that violate it
-  std::array<int64_t, 4> judged{};  // per guarantee, the reads that could have violated it
+  std::array<int64_t, 4> judged{};      // per guarantee, the reads that could have violated it
 };
 SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging = {});
 

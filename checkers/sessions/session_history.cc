@@ -43,22 +43,22 @@ class Contents {
 
 class SessionLoader {
  public:
-  SessionLoader(const Trial& trial, SessionHistory& out) : trial_(trial), out_(out) {}
+  SessionLoader(const CheckerInput& input, SessionHistory& out) : input_(input), out_(out) {}
 
   void load() {
-    const size_t most = trial_.operations.all().size();
+    const size_t most = input_.operations.all().size();
     contents_.reserve(most);
     reads_.reserve(most);
     shown_.reserve(most);
-    for (const std::string_view name : trial_.operations.names()) {
+    for (const std::string_view name : input_.operations.names()) {
       kinds_.push_back(name == "read"    ? Kind::kRead
                        : name == "write" ? Kind::kWrite
                        : name == "cas"   ? Kind::kCas
                                          : Kind::kOther);
     }
-    Headway headway(trial_.judging, "sessions: operations", most);
-    for (const Operation& operation : trial_.operations.all()) {
-      if (!headway.advance()) out_.unfit = "interrupted before all operations were looked at";
+    ProgressMeter progress(input_.judging, "sessions: operations", most);
+    for (const Operation& operation : input_.operations.all()) {
+      if (!progress.advance()) out_.unfit = "interrupted before all operations were looked at";
       const Kind kind = kind_of(operation);
       if (kind == Kind::kRead) {
         note_read(operation, operation.result());
@@ -72,7 +72,7 @@ class SessionLoader {
       }
       if (!out_.unfit.empty()) return;
     }
-    out_.keys = static_cast<uint32_t>(trial_.operations.by_key().size());
+    out_.keys = static_cast<uint32_t>(input_.operations.by_key().size());
     settle_reads();
     arrange();
   }
@@ -82,7 +82,7 @@ class SessionLoader {
   struct Content {
     const Value* value = nullptr;
     const Operation* written_by = nullptr;  // null if nobody wrote it
-    int64_t happened = kNever;  // kNever if the write was neither acknowledged nor read
+    int64_t happened = kNever;              // kNever if the write was neither acknowledged nor read
     uint32_t write = kInitialWrite;
   };
   struct Read {
@@ -113,13 +113,13 @@ class SessionLoader {
   uint32_t session_of(const Operation& operation);
   static void sort_by_event(std::vector<Place>& places);
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   SessionHistory& out_;
   std::vector<Kind> kinds_;  // by Operation::name_number
   Contents numbers_;
   std::vector<Content> contents_;
   std::vector<Read> reads_;
-  std::vector<uint32_t> shown_;  // positions in contents_
+  std::vector<uint32_t> shown_;    // positions in contents_
   std::vector<uint32_t> written_;  // by session: how many writes so far
   std::vector<uint32_t> session_;  // by client
 };
@@ -136,8 +136,8 @@ void SessionLoader::note_write(const Operation& operation, const Value& value) {
     written.written_by = &operation;
     if (operation.ok()) written.happened = std::min(written.happened, operation.returned);
   } else if (!operation.failed()) {
-    out_.unfit = fmt::format("{} was written twice to \"{}\": each value must be written only once", excerpt(to_json(value)),
-                             operation.key());
+    out_.unfit = fmt::format("{} was written twice to \"{}\": each value must be written only once",
+                             excerpt(to_json(value)), operation.key());
   }
 }
 
@@ -174,7 +174,7 @@ bool SessionLoader::settle(const Read& read, uint32_t shown) {
   Content& content = contents_[shown];
   const Operation* written_by = content.written_by;
   if (written_by == nullptr || written_by->failed()) {
-    const std::optional<Value>& initial = trial_.judging.initial;
+    const std::optional<Value>& initial = input_.judging.initial;
     if (written_by == nullptr && (content.value->is_null() || (initial && *content.value == *initial))) return true;
     if (written_by != nullptr && began_after(*written_by, *read.operation)) written_by = nullptr;
     out_.thin_air.push_back({read.operation, written_by, excerpt(to_json(*content.value))});
@@ -213,7 +213,7 @@ void SessionLoader::sort_by_event(std::vector<Place>& places) {
 }
 
 void SessionLoader::arrange() {
-  session_.assign(trial_.operations.clients(), kNoNumber);
+  session_.assign(input_.operations.clients(), kNoNumber);
   std::vector<Place> places;
   places.reserve(contents_.size() + reads_.size());
   // The read and the write of a cas both sort at its invocation, the read first.
@@ -263,6 +263,6 @@ void SessionLoader::add_read(const Read& read, SessionStep& step) {
 
 }  // namespace
 
-SessionHistory::SessionHistory(const Trial& trial) { SessionLoader(trial, *this).load(); }
+SessionHistory::SessionHistory(const CheckerInput& input) { SessionLoader(input, *this).load(); }
 
 }  // namespace checkers

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 
 namespace checkers {
 
@@ -31,8 +31,8 @@ struct SessionStep {
   uint32_t session = 0;
   uint32_t key = 0;
   uint32_t write = kInitialWrite;  // the number of this write, or of the write that this read saw
-  uint32_t more = 0;  // the position in `siblings` of the read's other values
-  uint32_t more_count = 0;  // the number of those other values
+  uint32_t more = 0;               // the position in `siblings` of the read's other values
+  uint32_t more_count = 0;         // the number of those other values
   bool is_write = false;
 };
 
@@ -44,13 +44,13 @@ struct ThinAir {
 };
 
 struct SessionHistory {
-  explicit SessionHistory(const Trial& trial);
+  explicit SessionHistory(const CheckerInput& input);
 
   std::vector<SessionWrite> writes;  // in the order in which they began
   // Each session's steps are in session order. Across sessions, writes are sorted by invocation and reads by return.
   std::vector<SessionStep> steps;
   std::vector<uint32_t> siblings;  // numbers of writes (see SessionStep::more); empty for registers with one value
-  std::vector<ThinAir> thin_air;  // these reads are not in `steps`
+  std::vector<ThinAir> thin_air;   // these reads are not in `steps`
   uint32_t sessions = 0;
   uint32_t keys = 0;
   std::string unfit;  // why the history cannot be judged, or empty

@@ -6,21 +6,22 @@
 
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
+#include "checkers/input.h"
+#include "checkers/sessions/checks.h"
 #include "checkers/sessions/session_guarantees.h"
 #include "checkers/sessions/session_history.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
 
 class Sessions {
  public:
-  explicit Sessions(const Trial& trial)
-      : trial_(trial),
-        elsewhere_(trial.history.test.workload.empty()),
-        history_(trial),
-        result_(result_of("sessions",
-                          elsewhere_ ? "every session keeps the four guarantees" : trial.terms.sessions.text)) {}
+  explicit Sessions(const CheckerInput& input)
+      : input_(input),
+        imported_(input.history.test.workload.empty()),
+        history_(input),
+        result_(
+            result_of("sessions", imported_ ? "every session keeps the four guarantees" : input.terms.sessions.text)) {}
 
   Result check();
 
@@ -31,8 +32,8 @@ class Sessions {
   std::string why_older(const SessionFlaw& flaw) const;
   const Operation* first_to_show(uint32_t number) const;
 
-  const Trial& trial_;
-  const bool elsewhere_;  // an imported history: the user named this checker, so its violations count
+  const CheckerInput& input_;
+  const bool imported_;  // an imported history: the user named this checker, so its violations count
   const SessionHistory history_;
   Result result_;
 };
@@ -103,7 +104,7 @@ Result Sessions::check() {
     result_.summary = history_.unfit;
     return std::move(result_);
   }
-  const SessionAnswer answer = find_session_flaws(history_, trial_.judging);
+  const SessionAnswer answer = find_session_flaws(history_, input_.judging);
   int64_t judged = 0, violations = 0;
   std::vector<std::string> found;
   for (size_t g = 0; g < kGuarantees.size(); ++g) {
@@ -116,7 +117,7 @@ Result Sessions::check() {
       found.push_back(fmt::format("{} against {} ({})", answer.violations[g], name,
                                   percent(answer.violations[g], answer.judged[g])));
   }
-  const bool judge = elsewhere_ || trial_.terms.sessions.status == Promise::Status::kPromised;
+  const bool judge = imported_ || input_.terms.sessions.status == Promise::Status::kPromised;
   if (judged > 0) result_.verdict = Verdict::kValid;
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =
@@ -137,6 +138,6 @@ Result Sessions::check() {
 
 }  // namespace
 
-Result check_sessions(const Trial& trial) { return Sessions(trial).check(); }
+Result check_sessions(const CheckerInput& input) { return Sessions(input).check(); }
 
 }  // namespace checkers

@@ -23,9 +23,9 @@ WriteOrder::WriteOrder(const SessionHistory& history, CausalPast& past, std::vec
 bool WriteOrder::collect(const Judging& judging) {
   // The last edge added for each pair of key and session, to avoid adding it repeatedly.
   std::vector<std::pair<uint32_t, uint32_t>> noted(past_.uses(), {CausalPast::kNobody, CausalPast::kNobody});
-  Headway headway(judging, "order of writes", history_.sessions);
+  ProgressMeter progress(judging, "order of writes", history_.sessions);
   for (uint32_t session = 0; session < history_.sessions; ++session) {
-    if (!headway.advance()) return false;
+    if (!progress.advance()) return false;
     past_.repeat(session, [&](uint32_t number, CausalPast::Clock known) {
       const SessionStep& step = history_.steps[number];
       if (step.is_write || step.write == kInitialWrite || part(step.write) == 0) return;

@@ -48,7 +48,7 @@ class WriteOrder {
   const SessionHistory& history_;
   CausalPast& past_;
   std::vector<uint32_t> part_;  // per rank: its group of overlapping inversions; 0 if it cannot be on a cycle
-  std::vector<Edge> edges_;  // the edges that come from reads are first
+  std::vector<Edge> edges_;     // the edges that come from reads are first
   size_t read_edges_ = 0;
 };
 

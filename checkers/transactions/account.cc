@@ -90,7 +90,7 @@ size_t length_of(const Refutation& refutation) {
 }  // namespace
 
 Account::Account(const Steps& steps, const Model& asked)
-    : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), accused_(named_) {}
+    : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), in_violation_(named_) {}
 
 void Account::add(const Oddity& oddity) {
   standing_.rule_out(oddity.anomaly, Order::kFree);
@@ -100,8 +100,8 @@ void Account::add(const Oddity& oddity) {
   if (!rules_out(oddity.anomaly, Order::kFree, asked_)) return;
   // For lists only the longest read is examined, so each wrong element in it is a separate violation.
   const bool of_element = oddity.anomaly == Anomaly::kGarbageRead || oddity.anomaly == Anomaly::kDuplicateElements;
-  if (!accused_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
-  accused_[oddity.transaction] = accused_[cause] = named_[oddity.transaction] = named_[cause] = true;
+  if (!in_violation_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
+  in_violation_[oddity.transaction] = in_violation_[cause] = named_[oddity.transaction] = named_[cause] = true;
 }
 
 void Account::add(const Cycle& cycle) {
@@ -143,7 +143,7 @@ void Account::count_entries() {
     const auto touches = [&](const std::vector<bool>& marks) {
       return std::any_of(one.transactions.begin(), one.transactions.end(), [&](uint32_t each) { return marks[each]; });
     };
-    const bool counts = entry.violation && !touches(accused_);
+    const bool counts = entry.violation && !touches(in_violation_);
     const bool of_interest = one.order == Order::kFree || one.order == asked_.order;
     if (counts || (of_interest && (!entry.searched || !touches(named_)))) {
       ++counts_[name_of(one.anomaly, one.order)];
@@ -151,7 +151,7 @@ void Account::count_entries() {
     }
     if (!counts) continue;
     findings_.add([&] { return prove(steps_, one); });
-    for (const uint32_t each : one.transactions) accused_[each] = true;
+    for (const uint32_t each : one.transactions) in_violation_[each] = true;
   }
 }
 

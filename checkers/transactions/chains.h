@@ -20,10 +20,10 @@ struct Chains {
     uint32_t reader, version;
   };
 
-  std::vector<Chain> all;  // key by key; only for keys with several chains
+  std::vector<Chain> all;          // key by key; only for keys with several chains
   std::vector<uint32_t> next;      // by version: the one that replaced it in its chain, or kNone
   std::vector<uint32_t> ended_by;  // by version: the chain in `all` that it ends, or kNone
-  std::vector<Read> reads;  // for registers only
+  std::vector<Read> reads;         // for registers only
 };
 
 // True if `step` reads a register's version that is the final write of another transaction, one that took effect.

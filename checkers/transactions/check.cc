@@ -5,10 +5,12 @@
 #include <iterator>
 
 #include "checkers/explain.h"
+#include "checkers/input.h"
+#include "checkers/linear/checks.h"
 #include "checkers/transactions/account.h"
+#include "checkers/transactions/checks.h"
 #include "checkers/transactions/cycles.h"
 #include "checkers/transactions/decide.h"
-#include "checkers/trial.h"
 
 namespace checkers {
 namespace {
@@ -24,18 +26,18 @@ using transactions::Steps;
 
 // The model to judge by. The default is strict serializability; for Jepsen's long-fork, whose transactions are named
 // read and write and may see old values, it is serializability.
-Model asked_for(const Trial& trial) {
-  for (const std::string& asked : {trial.judging.isolation, trial.history.test.isolation}) {
+Model asked_for(const CheckerInput& input) {
+  for (const std::string& asked : {input.judging.isolation, input.history.test.isolation}) {
     if (const auto named = transactions::model_named(asked)) return *named;
   }
-  const auto& names = trial.operations.names();
+  const auto& names = input.operations.names();
   const bool old = std::all_of(names.begin(), names.end(), [](auto name) { return name == "read" || name == "write"; });
   return {Level::kSerializable, old ? Order::kFree : Order::kTime};
 }
 
 // Judges by the linearizability search instead, which for transactions checks strict serializability.
-Result searched(const Trial& trial, const Result& result) {
-  Result search = check_linearizable(trial);
+Result searched(const CheckerInput& input, const Result& result) {
+  Result search = check_linearizable(input);
   search.checker = result.checker;
   search.promise = result.promise;
   search.summary = "by search: " + search.summary;
@@ -43,7 +45,7 @@ Result searched(const Trial& trial, const Result& result) {
 }
 
 // Suggests --initial if all reads of unwritten values show the same value.
-std::string hint_at_first_value(const Trial& trial, const Steps& steps, const std::vector<Oddity>& oddities) {
+std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, const std::vector<Oddity>& oddities) {
   const Value* first = nullptr;
   for (const Oddity& oddity : oddities) {
     if (oddity.anomaly != transactions::Anomaly::kGarbageRead) continue;
@@ -51,14 +53,15 @@ std::string hint_at_first_value(const Trial& trial, const Steps& steps, const st
     if (first != nullptr && !(*first == shown)) return "";
     first = &shown;
   }
-  if (first == nullptr || steps.on_lists || trial.judging.initial) return "";
+  if (first == nullptr || steps.on_lists || input.judging.initial) return "";
   const char* quote = first->is_int() ? "" : "'";
   return fmt::format("; if keys held {0} at first, pass --initial {1}{0}{1}", excerpt(to_json(*first)), quote);
 }
 
 // Decides the models that the result reports on, and those that bear on the requested one. The strongest come first:
 // they leave the fewest orders to try, and if one holds, so do all that it implies.
-void decide_models(const Trial& trial, const Steps& steps, const Facts& facts, const Model& asked, Account& account) {
+void decide_models(const CheckerInput& input, const Steps& steps, const Facts& facts, const Model& asked,
+                   Account& account) {
   for (const Model& model : transactions::all_models()) {
     const bool related = implies(model, asked) || implies(asked, model);
     if (!can_be_decided(model) || !(is_common(model) || (related && !is_common(asked)))) continue;
@@ -73,24 +76,24 @@ void decide_models(const Trial& trial, const Steps& steps, const Facts& facts, c
       continue;
     }
     const bool decides_verdict = can_be_decided(asked) ? model == asked : related;
-    transactions::Budget budget(trial.judging, steps.steps.size(),
+    transactions::Budget budget(input.judging, steps.steps.size(),
                                 decides_verdict && account.standing().is_open(asked));
     account.add(model, decide(steps, facts, model, budget));
   }
 }
 
-Result judge_transactions(const Trial& trial, bool on_lists) {
-  const Model asked = asked_for(trial);
+Result judge_transactions(const CheckerInput& input, bool on_lists) {
+  const Model asked = asked_for(input);
   Result result = result_of(on_lists ? "list-append" : "rw-register",
                             fmt::format("transactions are isolated as {} demands", name_of(asked)));
-  result.summary = other_than(on_lists ? "list-append" : "multi-register", trial.history, trial.subject);
+  result.summary = other_than(on_lists ? "list-append" : "multi-register", input.history, input.subject);
   if (!result.summary.empty()) return result;
   // The linearizability search can take over only if the model is strict serializability, which is the default.
-  const bool named = !trial.judging.isolation.empty() || !trial.history.test.isolation.empty();
+  const bool named = !input.judging.isolation.empty() || !input.history.test.isolation.empty();
   const bool can_be_searched = !on_lists && (!named || asked == Model{});
-  const Steps steps = transactions::read_steps(trial, on_lists);
+  const Steps steps = transactions::read_steps(input, on_lists);
   if (!steps.refused.empty()) {
-    if (steps.few_values && can_be_searched) return searched(trial, result);
+    if (steps.few_values && can_be_searched) return searched(input, result);
     result.summary = "not judged: " + steps.refused;
     return result;
   }
@@ -98,7 +101,7 @@ Result judge_transactions(const Trial& trial, bool on_lists) {
   Account account(steps, asked);
   for (const Oddity& oddity : facts.oddities) account.add(oddity);
   for (const Cycle& cycle : find_cycles(facts.graph)) account.add(cycle);
-  decide_models(trial, steps, facts, asked, account);
+  decide_models(input, steps, facts, asked, account);
   result.evidence = {{"transactions", static_cast<int64_t>(steps.all.size())},
                      {"keys", static_cast<int64_t>(steps.keys.size())},
                      {"answered reads", steps.reads}};
@@ -109,27 +112,27 @@ Result judge_transactions(const Trial& trial, bool on_lists) {
     result.verdict = Verdict::kUnknown;
     result.summary += ", but no transaction read anything";
   }
-  result.summary += hint_at_first_value(trial, steps, facts.oddities);
+  result.summary += hint_at_first_value(input, steps, facts.oddities);
   return result;
 }
 
 // Judges the history only up to the loss of too many disks, after which acknowledged writes may legally be gone.
-Result judge_what_is_kept(const Trial& trial, bool on_lists) {
-  const std::optional<Nanos> end = trial.lost_disks.beyond(trial.terms.spare_disks);
-  if (!end) return judge_transactions(trial, on_lists);
+Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
+  const std::optional<Nanos> end = input.lost_disks.beyond(input.terms.spare_disks);
+  if (!end) return judge_transactions(input, on_lists);
   History before;
-  before.test = trial.history.test;
-  before.keys = trial.history.keys;
-  std::copy_if(trial.history.events.begin(), trial.history.events.end(), std::back_inserter(before.events),
+  before.test = input.history.test;
+  before.keys = input.history.keys;
+  std::copy_if(input.history.events.begin(), input.history.events.end(), std::back_inserter(before.events),
                [&](const Event& event) { return event.time < *end; });
-  Result result = judge_transactions(Trial(before, trial.judging), on_lists);
+  Result result = judge_transactions(CheckerInput(before, input.judging), on_lists);
   result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   return result;
 }
 
 }  // namespace
 
-Result check_list_append(const Trial& trial) { return judge_what_is_kept(trial, true); }
-Result check_rw_register(const Trial& trial) { return judge_what_is_kept(trial, false); }
+Result check_list_append(const CheckerInput& input) { return judge_what_is_kept(input, true); }
+Result check_rw_register(const CheckerInput& input) { return judge_what_is_kept(input, false); }
 
 }  // namespace checkers

@@ -51,7 +51,7 @@ class Search {
 
   // The shortest cycle through one of the first vertices of the smallest strongly connected component.
   static std::vector<Hop> shortest_in(const Graph& graph, Edges edges) {
-    const auto all = circles(graph, edges);
+    const auto all = strong_components(graph, edges);
     if (all.empty()) return {};
     const auto& smallest = *std::min_element(
         all.begin(), all.end(), [](const auto& one, const auto& other) { return one.size() < other.size(); });
@@ -147,13 +147,14 @@ Cycle named(std::vector<Hop> hops) {
 }
 
 std::vector<Cycle> find_cycles(const Graph& graph) {
-  auto all = circles(graph, kData | edges_of(Order::kTime));  // the components for the weaker orders are parts of these
+  auto all = strong_components(
+      graph, kData | edges_of(Order::kTime));  // the components for the weaker orders are parts of these
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
   std::vector<Cycle> found;
   for (const auto& circle : all) {
     const Graph part = part_of(graph, circle);
     for (const Order order : {Order::kFree, Order::kProcess}) {
-      for (std::vector<uint32_t>& vertices : circles(part, kData | edges_of(order))) {
+      for (std::vector<uint32_t>& vertices : strong_components(part, kData | edges_of(order))) {
         const Graph within = part_of(part, vertices);
         for (uint32_t& vertex : vertices) vertex = circle[vertex];
         Search(within, vertices, order, found).search();

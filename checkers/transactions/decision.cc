@@ -14,7 +14,7 @@ constexpr size_t kWorkBetweenLooks = 100'000;  // work between two readings of t
 
 Budget::Budget(const Judging& judging, size_t steps, bool promised)
     : judging_(judging),
-      headway_(judging, "orders of writes", 0),
+      progress_(judging, "orders of writes", 0),
       began_(judging.now()),
       allowance_(kLeastWork + kWorkPerStep * steps),
       promised_(promised) {}
@@ -23,8 +23,8 @@ bool Budget::spend(size_t work, size_t bytes) {
   work_ += work;
   if (work_ < next_look_ || is_spent()) return !is_spent();
   next_look_ = work_ + kWorkBetweenLooks;
-  headway_.tell(work_);
-  if (headway_.stopped()) {
+  progress_.report(work_);
+  if (progress_.stopped()) {
     why_ = "the search was interrupted";
   } else if (bytes > judging_.memory_budget_bytes) {
     why_ = fmt::format("the search needs more than its memory budget of {} MB", judging_.memory_budget_bytes >> 20);

@@ -25,7 +25,7 @@ struct Refutation {
   Order order = Order::kFree;
   Model model;
   std::vector<uint32_t> transactions;  // all transactions involved, sorted
-  std::vector<Case> cases;  // the last case is the whole proof; empty if there is no short proof
+  std::vector<Case> cases;             // the last case is the whole proof; empty if there is no short proof
 };
 
 // A model holds if there is no refutation and nothing was cut short.
@@ -49,7 +49,7 @@ class Budget {
 
  private:
   const Judging& judging_;
-  const Headway headway_;
+  const ProgressMeter progress_;
   const std::chrono::nanoseconds began_;
   const size_t allowance_;
   bool promised_;

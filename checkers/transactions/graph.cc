@@ -56,10 +56,10 @@ void Graph::finish() {
   drawn_ = {};
 }
 
-std::vector<std::vector<uint32_t>> circles(const Graph& graph, Edges edges) {
+std::vector<std::vector<uint32_t>> strong_components(const Graph& graph, Edges edges) {
   struct Place {
     uint32_t order = kUnseen;  // the order in which the vertex was discovered
-    uint32_t low = 0;  // the lowest `order` that it can reach; kUnseen once its component is complete
+    uint32_t low = 0;          // the lowest `order` that it can reach; kUnseen once its component is complete
   };
   struct Frame {
     uint32_t vertex, next;

@@ -9,12 +9,12 @@
 namespace checkers::transactions {
 
 enum class Edge : uint8_t {
-  kWw,  // the source wrote an earlier version than the target
-  kWr,  // the source wrote what the target read
-  kRw,  // the source read what the target replaced
+  kWw,       // the source wrote an earlier version than the target
+  kWr,       // the source wrote what the target read
+  kRw,       // the source read what the target replaced
   kProcess,  // the source returned before the target began, in the same process
-  kTime,  // the source returned before the target began, in any process
-  kOn,  // leaves a joint, and continues the edge that entered the joint
+  kTime,     // the source returned before the target began, in any process
+  kOn,       // leaves a joint, and continues the edge that entered the joint
 };
 
 using Edges = uint8_t;  // a set of Edge values, as bits
@@ -62,7 +62,7 @@ class Graph {
 
 // The strongly connected components with more than one vertex, using only these kinds of edges (Tarjan 1972). Each
 // component is sorted.
-std::vector<std::vector<uint32_t>> circles(const Graph& graph, Edges edges);
+std::vector<std::vector<uint32_t>> strong_components(const Graph& graph, Edges edges);
 
 // The subgraph of the sorted `vertices`. Its vertex i is vertices[i].
 Graph part_of(const Graph& graph, const std::vector<uint32_t>& vertices);

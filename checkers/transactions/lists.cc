@@ -49,11 +49,11 @@ class ListLook {
   struct Seen {
     uint32_t transaction = kNone;
     uint32_t length = kUntold;  // the length that its next read must show; kUntold if unknown
-    uint32_t read = 0;  // the length of the longest list that it read
-    uint32_t own = 0;  // the number of elements that it appended
-    uint32_t last_place = 0;  // the place of the last of them
-    bool in_row = true;  // whether they are consecutive in the list
-    uint32_t state = kNone;  // the state that it read before it appended
+    uint32_t read = 0;          // the length of the longest list that it read
+    uint32_t own = 0;           // the number of elements that it appended
+    uint32_t last_place = 0;    // the place of the last of them
+    bool in_row = true;         // whether they are consecutive in the list
+    uint32_t state = kNone;     // the state that it read before it appended
   };
 
   bool is_committed(uint32_t version, size_t place) const {

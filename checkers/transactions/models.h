@@ -86,7 +86,7 @@ class Standing {
  public:
   explicit Standing(const Model& asked);
   void rule_out(Anomaly anomaly, Order order);
-  void rule_out(const Model& model);  // also rules out all stronger models
+  void rule_out(const Model& model);   // also rules out all stronger models
   void establish(const Model& model);  // also establishes all weaker models
 
   bool holds(const Model& model) const;
@@ -94,7 +94,7 @@ class Standing {
   bool is_open(const Model& model) const { return !holds(model) && !is_broken(model); }
 
   // These three consider only the common models and the requested one.
-  std::vector<Model> strongest() const;  // the strongest models that hold
+  std::vector<Model> strongest() const;       // the strongest models that hold
   std::vector<Model> weakest_broken() const;  // the weakest models that are ruled out
   std::vector<Model> open() const;
 

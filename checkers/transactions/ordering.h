@@ -54,9 +54,9 @@ class Ordering {
 
   struct Point {
     uint64_t label = 0;                  // ascends along the order
-    uint32_t previous = 0, next = 0;  // its neighbours in the order
+    uint32_t previous = 0, next = 0;     // its neighbours in the order
     uint32_t links[2] = {kNone, kNone};  // its first link in each direction
-    uint64_t mark = 0;  // identifies the last search that visited it
+    uint64_t mark = 0;                   // identifies the last search that visited it
   };
   struct Stored {
     uint32_t from;
@@ -76,7 +76,7 @@ class Ordering {
   std::vector<Point> points_;  // includes two sentinels, before and after all others
   const uint32_t first_, last_;
   std::vector<Stored> links_;
-  std::vector<uint32_t> unused_;  // free positions in links_
+  std::vector<uint32_t> unused_;      // free positions in links_
   std::vector<uint32_t> reached_[2];  // the points that the last explore() reached, in each direction
   uint64_t marks_ = 0;
   size_t work_ = 0;

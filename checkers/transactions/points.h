@@ -44,7 +44,7 @@ class Points {
  private:
   struct Span {
     uint32_t first_writer = 0, last_writer = 0;
-    uint32_t end = kNone;  // the point for the chain's end, if it has readers
+    uint32_t end = kNone;                     // the point for the chain's end, if it has readers
     int64_t first_answer = 0, last_call = 0;  // among its first and last writer, and the readers of its last version
   };
 

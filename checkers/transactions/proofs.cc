@@ -299,7 +299,7 @@ class Argument {
     const Case* last = &refutation_.cases[whole];
     while (last->cycle.empty()) last = &refutation_.cases[last->if_first[last_side(*last)]];
     for (const Hop& hop : last->cycle) proof_.letter(hop.from);
-    const std::string because = tell(whole);
+    const std::string because = explain(whole);
     Witness witness = proof_.witness(name, "", because + "No order has both.");
     for (const Hop& hop : last->cycle)
       witness.cycle.push_back({proof_.letter(hop.from), steps_.all[hop.from].source->invoked, word_for(hop.edge)});
@@ -316,9 +316,9 @@ class Argument {
 
   int last_side(const Case& one) const { return sizes_[one.if_first[0]] < sizes_[one.if_first[1]] ? 1 : 0; }
 
-  std::string tell(uint32_t number) {
+  std::string explain(uint32_t number) {
     const Case& one = refutation_.cases[number];
-    if (!one.cycle.empty()) return tell_cycle(one.cycle);
+    if (!one.cycle.empty()) return explain_cycle(one.cycle);
     std::string text;
     for (const Chain& chain : one.chains) {
       if (chain.first == chain.last) continue;
@@ -334,7 +334,7 @@ class Argument {
       text += fmt::format("{} {} precedes {}. ", side == last ? "That cannot be, so" : "Suppose that", first,
                           proof_.write(later));
       reason_.suppose(earlier, later);
-      text += tell(one.if_first[side]);
+      text += explain(one.if_first[side]);
       reason_.forget();
     }
     return text;
@@ -366,7 +366,7 @@ class Argument {
     }
   }
 
-  std::string tell_cycle(const std::vector<Hop>& hops) {
+  std::string explain_cycle(const std::vector<Hop>& hops) {
     std::string text;
     for (size_t i = 0; i < hops.size(); ++i) {
       const uint32_t from = hops[i].from, to = hops[(i + 1) % hops.size()].from;

@@ -70,17 +70,17 @@ const Value& told_by(const Operation& operation) {
 
 class StepReader {
  public:
-  StepReader(const Trial& trial, bool on_lists) : trial_(trial) { out_.on_lists = on_lists; }
+  StepReader(const CheckerInput& input, bool on_lists) : input_(input) { out_.on_lists = on_lists; }
 
   Steps read() {
-    const std::vector<Operation>& operations = trial_.operations.all();
+    const std::vector<Operation>& operations = input_.operations.all();
     out_.all.reserve(operations.size());
     out_.steps.reserve(3 * operations.size());
     out_.versions.reserve(3 * operations.size() / 2);
-    Headway headway(trial_.judging, "transactions", operations.size());
+    ProgressMeter progress(input_.judging, "transactions", operations.size());
     for (size_t i = 0; i < operations.size(); ++i) {
       fetch_ahead(operations, i);
-      if (!headway.advance()) out_.refused = "interrupted before";
+      if (!progress.advance()) out_.refused = "interrupted before";
       if (!out_.refused.empty() || !add(operations[i])) return std::move(out_);
     }
     if (repeated_ > 0) {
@@ -168,7 +168,8 @@ class StepReader {
       const Operation& first = *out_.all[out_.versions[known].writer].source;
       if (!first.failed() && repeated_++ == 0) {
         repeats_ = fmt::format(
-            "{} is written to {} twice, at events {} and {}: each value of a key must be written once, so that a read shows which write it saw",
+            "{} is written to {} twice, at events {} and {}: each value of a key must be written once, so that a read "
+            "shows which write it saw",
             excerpt(to_json(value)), excerpt(to_json(*out_.keys[key])), first.invoked, out_.all[transaction].called());
       }
       if (first.failed()) failed_tries_.emplace(fresh, known);
@@ -199,7 +200,7 @@ class StepReader {
   }
 
   bool is_initial(uint32_t key, const Value& value) const {
-    const std::optional<Value>& initial = trial_.judging.initial;
+    const std::optional<Value>& initial = input_.judging.initial;
     if (!initial) return false;
     if (!initial->is_map()) return *initial == value;
     const Value& name = *out_.keys[key];
@@ -293,15 +294,15 @@ class StepReader {
       version->last = std::exchange(later_writer[version->key], version->writer) != version->writer;
   }
 
-  const Trial& trial_;
+  const CheckerInput& input_;
   Steps out_;
   ValueIds keys_, values_;
   VersionTable versions_;
-  std::vector<Ambiguous> initial_reads_;  // all reads of registers that show the initial value
+  std::vector<Ambiguous> initial_reads_;                 // all reads of registers that show the initial value
   std::unordered_map<uint32_t, uint32_t> failed_tries_;  // version → an earlier, failed version with the same value
-  std::vector<bool> disputed_;  // per key: whether its reads disagree; empty if none do
-  size_t repeated_ = 0;  // the number of writes that repeat a value of their key
-  std::string repeats_;  // a description of the first of them
+  std::vector<bool> disputed_;                           // per key: whether its reads disagree; empty if none do
+  size_t repeated_ = 0;                                  // the number of writes that repeat a value of their key
+  std::string repeats_;                                  // a description of the first of them
 };
 
 }  // namespace
@@ -310,6 +311,6 @@ const List& Steps::words(uint32_t transaction, size_t step) const {
   return told_by(*all[transaction].source).list()[step].list();
 }
 
-Steps read_steps(const Trial& trial, bool on_lists) { return StepReader(trial, on_lists).read(); }
+Steps read_steps(const CheckerInput& input, bool on_lists) { return StepReader(input, on_lists).read(); }
 
 }  // namespace checkers::transactions

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "checkers/input.h"
 #include "checkers/operations.h"
-#include "checkers/trial.h"
 
 namespace checkers::transactions {
 
@@ -16,7 +16,7 @@ inline constexpr uint32_t kNone = 0xffffffff;
 
 // Special values of Step::what for reads.
 inline constexpr uint32_t kInitial = 0xfffffffe;  // a register's initial state
-inline constexpr uint32_t kUntold = 0xfffffffd;  // the result of the read is unknown
+inline constexpr uint32_t kUntold = 0xfffffffd;   // the result of the read is unknown
 // A value that nobody wrote; or a list that is no prefix of the longest one.
 inline constexpr uint32_t kOdd = 0xfffffffc;
 
@@ -30,8 +30,8 @@ struct Step {
 struct Version {
   uint32_t key = 0;
   uint32_t writer = 0;  // transaction
-  uint32_t place = 0;  // for lists: its position in the longest list read, from 1; 0 if no read shows it
-  bool last = false;  // it is its transaction's last write to the key, and so may be visible to others
+  uint32_t place = 0;   // for lists: its position in the longest list read, from 1; 0 if no read shows it
+  bool last = false;    // it is its transaction's last write to the key, and so may be visible to others
 };
 
 struct Transaction {
@@ -61,14 +61,14 @@ struct Ambiguous {
 };
 
 struct Steps {
-  std::string refused;  // why the history cannot be judged, or empty
+  std::string refused;      // why the history cannot be judged, or empty
   bool few_values = false;  // it was refused because registers are written with the same few values repeatedly
   bool on_lists = false;
   std::vector<Transaction> all;    // in order of their calls
   std::vector<Step> steps;         // transaction by transaction
   std::vector<Version> versions;   // in order of the steps
   std::vector<const Value*> keys;  // as the history names them
-  int64_t reads = 0;  // the number of answered reads
+  int64_t reads = 0;               // the number of answered reads
   std::vector<Ambiguous> ambiguous;
 
   // For lists only. `longest` has each key's longest list. `shown` has, for each prefix of it, the version of its last
@@ -87,6 +87,6 @@ struct Steps {
   const List& words(uint32_t transaction, size_t step) const;
 };
 
-Steps read_steps(const Trial& trial, bool on_lists);
+Steps read_steps(const CheckerInput& input, bool on_lists);
 
 }  // namespace checkers::transactions

@@ -33,7 +33,7 @@ class FracturedReads {
     for (const auto& [writers, why] : forced_) graph.add(writers.first, writers.second, Edge::kWw);
     graph.finish();
     constexpr Edges kNoRw = only(Edge::kWw) | only(Edge::kWr);
-    for (const std::vector<uint32_t>& circle : circles(graph, kNoRw)) {
+    for (const std::vector<uint32_t>& circle : strong_components(graph, kNoRw)) {
       std::vector<Hop> cycle = shortest_cycle(part_of(graph, circle), 0, kNoRw);
       for (Hop& hop : cycle) hop.from = circle[hop.from];
       add_cycle(cycle);
@@ -49,8 +49,8 @@ class FracturedReads {
 
   void look_at(uint32_t reader) {
     const auto steps = steps_.of(reader);
-    std::set<uint32_t> written;  // the keys that the transaction has written so far
-    std::multimap<uint32_t, uint32_t> reads;  // key → the steps that read it
+    std::set<uint32_t> written;                // the keys that the transaction has written so far
+    std::multimap<uint32_t, uint32_t> reads;   // key → the steps that read it
     std::map<uint32_t, uint32_t> first_reads;  // writer → the first step that reads from it
     for (uint32_t i = 0; i < steps.size(); ++i) {
       if (steps[i].write) written.insert(steps[i].key);

@@ -143,9 +143,9 @@ void Recorder::note_live() {
   if (judge_ == nullptr) return;
   live_.judged = judge_->judged();
   live_.remembered = std::max(live_.remembered, judge_->remembered());
-  if (live_.violation || judge_->guilty() == nullptr) return;
-  live_.guilty = judge_->guilty()->name();
-  live_.violation = judge_->guilty()->violation();
+  if (live_.violation || judge_->failed_checker() == nullptr) return;
+  live_.guilty = judge_->failed_checker()->name();
+  live_.violation = judge_->failed_checker()->violation();
 }
 
 void Recorder::take(Item item, std::string* lines) {

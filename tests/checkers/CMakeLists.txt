@@ -3,6 +3,7 @@ add_executable(checkers_test
   collections/growing_set_test.cc
   collections/queue_test.cc
   corpus_test.cc
+  earlier_names_test.cc
   counter/counter_interval_test.cc
   counter/counter_property_test.cc
   common/disk_test.cc

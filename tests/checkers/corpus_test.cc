@@ -75,12 +75,12 @@ TEST_P(BadHistory, IsCondemnedByItsCheckerAloneAndForItsReason) {
     EXPECT_EQ(result.verdict == Verdict::kInvalid, result.checker == example.test["checker"].get<std::string>())
         << result.checker;
   }
-  const Result& guilty = result_of(judgement, example.test["checker"].get<std::string>());
-  ASSERT_FALSE(guilty.witnesses.empty());
-  EXPECT_GE(guilty.violations, static_cast<int64_t>(guilty.witnesses.size()));
-  EXPECT_FALSE(guilty.promise.empty());
+  const Result& failed = result_of(judgement, example.test["checker"].get<std::string>());
+  ASSERT_FALSE(failed.witnesses.empty());
+  EXPECT_GE(failed.violations, static_cast<int64_t>(failed.witnesses.size()));
+  EXPECT_FALSE(failed.promise.empty());
   std::vector<std::string> anomalies;
-  for (const Witness& witness : guilty.witnesses) {
+  for (const Witness& witness : failed.witnesses) {
     anomalies.push_back(witness.anomaly);
     EXPECT_FALSE(witness.explanation.empty());
     EXPECT_LE(witness.events.size(), 12u) << "a witness is small enough to verify by hand";
@@ -108,7 +108,8 @@ TEST_P(GoodHistory, IsNotCondemnedWhileItGoesOn) {
   LiveJudge live(example.history.test);
   for (const NodeExit& exit : example.history.exits) live.add(exit);
   for (const Event& event : example.history.events) live.add(event);
-  EXPECT_EQ(live.guilty(), nullptr) << live.guilty()->name() << ": " << live.guilty()->violation()->explanation;
+  EXPECT_EQ(live.failed_checker(), nullptr)
+      << live.failed_checker()->name() << ": " << live.failed_checker()->violation()->explanation;
 }
 
 std::vector<std::string> all_names() {

@@ -19,7 +19,7 @@ TEST(Targets, AStoreThatKeepsItsPromiseIsValidUnderFaults) {
   const Workshop workshop;
   const Ended ended = play(workshop, example_with(workshop, "", ""), "partition");
   EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-  EXPECT_NE(ended.output.find("have an order"), std::string::npos) << ended.output;
+  EXPECT_NE(ended.output.find("are linearizable"), std::string::npos) << ended.output;
   EXPECT_TRUE(workshop.processes().empty());
 }
 

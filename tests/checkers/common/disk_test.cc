@@ -1,7 +1,7 @@
 // Lost disks: what survives is promised only while fewer than W of the nodes that acknowledged a write lose them.
 #include <gtest/gtest.h>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 #include "tests/checkers/scenario.h"
 
 namespace checkers {
@@ -16,8 +16,8 @@ Scenario one_write() {
 }
 
 bool excused(const Scenario& s) {
-  const Trial trial(s.history);
-  return trial.lost_disks.excuse(trial.operations.all()[0], std::chrono::hours(1));
+  const CheckerInput input(s.history);
+  return input.lost_disks.excuse(input.operations.all()[0], std::chrono::hours(1));
 }
 
 Value nodes(const std::vector<std::string>& names) { return Value(Map{{"nodes", texts(names)}}); }

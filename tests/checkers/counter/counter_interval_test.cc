@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "checkers/trial.h"
+#include "checkers/input.h"
 #include "tests/checkers/cases.h"
 #include "tests/checkers/draws.h"
 

@@ -107,7 +107,7 @@ TEST(JepsenLog, ProcessesMayHaveNames) {
   EXPECT_EQ(h->events[2].process, 7);
   EXPECT_EQ(h->events[3].process, 6);
   ASSERT_EQ(h->notes.size(), 1u);
-  EXPECT_EQ(h->notes[0], "processes with names are told by numbers: client-a is 7, client-b is 6");
+  EXPECT_EQ(h->notes[0], "named processes are shown as numbers: client-a is 7, client-b is 6");
 }
 
 TEST(JepsenLog, MalformedLinesAreNamedByLineAndColumn) {

@@ -111,6 +111,45 @@ TEST(Promises, AStoreOfOnesOwnIsJudgedByWhatItsTargetFileSays) {
   EXPECT_TRUE(Terms(test).quorum_reads.text.ends_with("until a node is killed: nothing survives that"));
 }
 
+// The capabilities of a target file (eventual, then linearizable), of redis-server, and of Maelstrom's nodes.
+const std::vector<std::string> kForeignStores[] = {{"black-box", "sloppy"},
+                                                   {"black-box", "restart"},
+                                                   {"black-box", "restart", "one-copy"},
+                                                   {"standard-streams", "sloppy", "ordered-writes"}};
+
+// The text of all rows for a store with these capabilities, over all workloads, modes, storages and faults.
+std::string all_rows_of(const std::vector<std::string>& capabilities) {
+  std::string rows;
+  for (const char* workload : {"register", "counter", "set", "queue", "lock", "append", "txn-register", "bank"}) {
+    for (const char* mode : {"sloppy", "strict", "lin"}) {
+      for (const char* fault : {"none", "kill", "lose-disk"}) {
+        for (const int variant : {0, 1, 2, 3, 4, 5, 6, 7}) {
+          TestInfo test = info(workload, mode);
+          test.capabilities = capabilities;
+          test.nemesis = {fault};
+          test.storage = (variant & 1) != 0 ? "memory" : "disk";
+          test.read_quorum = test.write_quorum = (variant & 2) != 0 ? 1 : 2;
+          test.anti_entropy = (variant & 4) != 0;
+          for (const Promise& row : derive_promises(test)) rows += row.text + "\n";
+        }
+      }
+    }
+  }
+  return rows;
+}
+
+TEST(Promises, AForeignStoreIsNeverDescribedInDynamosTerms) {
+  const std::string of_dynamo = all_rows_of({"dump", "contexts", "sloppy"}) + all_rows_of({});
+  for (const std::vector<std::string>& capabilities : kForeignStores) {
+    const std::string rows = all_rows_of(capabilities);
+    for (const char* word :
+         {"R+W", "W-1", "N =", "sibling", "quorum", "MODE lin", "anti-entropy", "dump", "refilled"}) {
+      EXPECT_NE(of_dynamo.find(word), std::string::npos) << word;
+      EXPECT_EQ(rows.find(word), std::string::npos) << word << " in a row of " << capabilities.front();
+    }
+  }
+}
+
 TEST(Promises, KillWithMemoryStorageIsALostDiskAndSaysSo) {
   TestInfo test = info("cart");
   test.nemesis = {"partition", "kill"};

@@ -25,9 +25,9 @@ Fed feed(const History& history) {
     fed.most_remembered = std::max(fed.most_remembered, judge.remembered());
   }
   fed.judged = judge.judged();
-  if (judge.guilty() == nullptr) return fed;
-  fed.violation = judge.guilty()->violation();
-  fed.by = judge.guilty()->name();
+  if (judge.failed_checker() == nullptr) return fed;
+  fed.violation = judge.failed_checker()->violation();
+  fed.by = judge.failed_checker()->name();
   return fed;
 }
 
@@ -343,7 +343,7 @@ TEST(Live, KeysThatNobodyUsesAnyMoreCostANumberEach) {
       for (const Event& event : s.history.events) judge.add(event);
       most = std::max(most, judge.remembered());
     }
-    EXPECT_EQ(judge.guilty(), nullptr);
+    EXPECT_EQ(judge.failed_checker(), nullptr);
     return most;
   };
   EXPECT_LE(remembered_after(20'000), remembered_after(4'000) + 16'000 + 2'048);

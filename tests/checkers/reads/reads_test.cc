@@ -89,9 +89,9 @@ TEST(Reads, ShowWhatTheDefinitionsSay) {
   const uint64_t cases = number_of_cases(10'000);
   for (uint64_t seed = 0; seed < cases; ++seed) {
     const History history = random_registers(seed);
-    const Trial trial(history, {.only = {}, .model = "register"});
-    for (const ReadFacts& facts : look_at_reads(trial).reads) {
-      const Expected expected = by_definition(*facts.read, trial.operations);
+    const CheckerInput input(history, {.only = {}, .model = "register"});
+    for (const ReadFacts& facts : look_at_reads(input).reads) {
+      const Expected expected = by_definition(*facts.read, input.operations);
       ASSERT_EQ(facts.shows, expected.shows) << "seed " << seed << ", event " << facts.read->invoked;
       ASSERT_EQ(facts.versions_behind, expected.versions) << "seed " << seed << ", event " << facts.read->invoked;
       ASSERT_EQ(facts.alone, expected.alone) << "seed " << seed << ", event " << facts.read->invoked;
@@ -200,16 +200,16 @@ TEST(Staleness, DeltaIsTheLeastDelayOfReadsThatExplainsThem) {
   const uint64_t cases = number_of_cases(3'000);
   for (uint64_t seed = 0; seed < cases; ++seed) {
     const History history = random_registers(seed);
-    const Trial trial(history, {.only = {}, .model = "register"});
-    const linear::Translation translation = linear::translate(trial, {});
+    const CheckerInput input(history, {.only = {}, .model = "register"});
+    const linear::Translation translation = linear::translate(input, {});
     if (linear::has_an_order(translation.history)) {
       ++ordered;
       continue;
     }
-    const std::vector<Delta> deltas = least_deltas(translation, {0}, trial);
+    const std::vector<Delta> deltas = least_deltas(translation, {0}, input);
     ASSERT_EQ(deltas.size(), 1U);
     ASSERT_TRUE(deltas[0].decided);
-    ASSERT_EQ(deltas[0].least, least_delta_by_definition(translation, trial.sweep)) << "seed " << seed;
+    ASSERT_EQ(deltas[0].least, least_delta_by_definition(translation, input.sweep)) << "seed " << seed;
     explained += deltas[0].least.has_value();
     unexplained += !deltas[0].least.has_value();
   }

@@ -119,14 +119,14 @@ TEST(Causal, AgreesWithTheDefinitionsOfCcAndCcv) {
   size_t ccv = 0, cc_alone = 0, neither = 0;
   for_each_case(20'000, 45, [&](Choices& choices) {
     const Scenario s = random_reads_and_writes(choices);
-    const Trial trial(s.history);
-    const SessionHistory history(trial);
+    const CheckerInput input(s.history);
+    const SessionHistory history(input);
     ASSERT_EQ(history.unfit, "");
     ASSERT_TRUE(history.thin_air.empty());
     const Relation before = causal_order(history);
     const bool is_causal = causal(history, before), is_convergent = convergent(history, before);
-    ASSERT_EQ(find_causal_flaws(history, false, trial.judging).flaws.empty(), is_causal);
-    ASSERT_EQ(find_causal_flaws(history, true, trial.judging).flaws.empty(), is_convergent);
+    ASSERT_EQ(find_causal_flaws(history, false, input.judging).flaws.empty(), is_causal);
+    ASSERT_EQ(find_causal_flaws(history, true, input.judging).flaws.empty(), is_convergent);
     ++(is_convergent ? ccv : is_causal ? cc_alone : neither);
   });
   EXPECT_GT(ccv, 3'000U);
@@ -138,13 +138,13 @@ TEST(Causal, SessionsThatEndedCountLikeOthers) {
   size_t good = 0, bad = 0, most_sessions = 0;
   for_each_case(2'000, 400, [&](Choices& choices) {
     const Scenario s = random_reads_and_writes(choices, true);
-    const Trial trial(s.history);
-    const SessionHistory history(trial);
+    const CheckerInput input(s.history);
+    const SessionHistory history(input);
     most_sessions = std::max<size_t>(most_sessions, history.sessions);
     const Relation before = causal_order(history);
     const bool is_causal = causal(history, before);
-    ASSERT_EQ(find_causal_flaws(history, false, trial.judging).flaws.empty(), is_causal);
-    ASSERT_EQ(find_causal_flaws(history, true, trial.judging).flaws.empty(), convergent(history, before));
+    ASSERT_EQ(find_causal_flaws(history, false, input.judging).flaws.empty(), is_causal);
+    ASSERT_EQ(find_causal_flaws(history, true, input.judging).flaws.empty(), convergent(history, before));
     ++(is_causal ? good : bad);
   });
   EXPECT_GT(good, 100U);
@@ -176,10 +176,10 @@ TEST(Causal, FlawsAreWhatTheyClaimToBe) {
   std::set<CausalFlaw::Pattern> met;
   for_each_case(10'000, 45, [&](Choices& choices) {
     const Scenario s = random_reads_and_writes(choices);
-    const Trial trial(s.history);
-    const SessionHistory history(trial);
+    const CheckerInput input(s.history);
+    const SessionHistory history(input);
     const Relation before = causal_order(history);
-    for (const CausalFlaw& flaw : find_causal_flaws(history, true, trial.judging).flaws) {
+    for (const CausalFlaw& flaw : find_causal_flaws(history, true, input.judging).flaws) {
       met.insert(flaw.pattern);
       const auto& steps = flaw.steps;
       const auto step = [&](size_t i) { return history.steps[steps[i]]; };

@@ -133,8 +133,8 @@ TEST(Sessions, CountExactlyTheReadsThatAreTooOldForTheirSession) {
   for (const bool siblings : {false, true}) {
     for_each_case(10'000, 60, [&](Choices& choices) {
       const Scenario s = random_sessions(choices, siblings);
-      const Trial trial(s.history);
-      const SessionHistory history(trial);
+      const CheckerInput input(s.history);
+      const SessionHistory history(input);
       ASSERT_EQ(history.unfit, "");
       const std::array<int64_t, 4> expected = BruteGuarantees(history).violations();
       const SessionAnswer answer = find_session_flaws(history);

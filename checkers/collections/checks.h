@@ -1,0 +1,18 @@
+// The checkers of carts, sets, queues, banks, ids and echoes. `kafka` has a header of its own.
+#pragma once
+
+#include "checkers/input.h"
+
+namespace checkers {
+
+Result check_cart(const CheckerInput& input);
+Result check_set(const CheckerInput& input);
+Result check_set_full(const CheckerInput& input);
+Result check_strong_set(const CheckerInput& input);
+Result check_queue(const CheckerInput& input);
+Result check_total_queue(const CheckerInput& input);
+Result check_unique_ids(const CheckerInput& input);
+Result check_echo(const CheckerInput& input);
+Result check_bank(const CheckerInput& input);
+
+}  // namespace checkers

@@ -1,0 +1,73 @@
+// The input of every checker, computed once per history: the operations, the promises to judge them by, and the disks
+// that were lost.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/operations.h"
+#include "checkers/promises.h"
+#include "checkers/subject.h"
+#include "checkers/sweep.h"
+#include "checkers/verdict.h"
+
+namespace checkers {
+
+// If the harness's own timers were later than this, it was short of processor time ("starved"), and cannot tell a slow
+// store from a slow machine.
+inline constexpr Nanos kStarved = std::chrono::seconds(1);
+
+// The disks lost during the run. An acknowledged write must survive as long as fewer than W of the nodes that
+// acknowledged it lose their disks. The history does not show when a lost disk was repaired, so every loss counts until
+// the end of the run.
+class LostDisks {
+ public:
+  // `faults`: the events of the nemesis.
+  LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas, bool kill_loses_disk);
+
+  // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the
+  // acknowledging nodes, any node counts as one.
+  bool excuse(const Operation& write, Nanos until) const;
+  bool any() const { return !losses_.empty(); }
+  // The time at which more than `nodes` nodes had lost their disks, if ever. A node that lost its disk twice counts
+  // once.
+  std::optional<Nanos> beyond(int nodes) const;
+
+ private:
+  int replicas_;
+  std::vector<std::pair<Nanos, std::string>> losses_;  // (time, node), sorted
+};
+
+struct CheckerInput {
+  // If `packed` is given, `h` holds only a sample of the operations, and only `sweep` has all (see Checker::sweeps).
+  explicit CheckerInput(const History& h, Judging how = {}, const PackedOperations* packed = nullptr)
+      : history(h),
+        judging(std::move(how)),
+        terms(settings_of(h, judging)),
+        operations(h, judging),
+        sweep(operations, packed, Defaults(settings_of(h, judging)), judging),
+        subject(subject_of(h, operations.names(), judging.model)),
+        lost_disks(h, operations.faults(), terms.replicas, terms.kill_loses_disk) {}
+
+  const History& history;
+  const Judging judging;
+  const Terms terms;
+  const Operations operations;
+  const OperationSweep sweep;
+  const Subject subject;  // the data type of the keys: the model that the caller named, else inferred
+  const LostDisks lost_disks;
+
+  bool starved() const { return history.lateness > kStarved; }
+};
+
+// Returns an empty result, whose verdict is unknown.
+inline Result result_of(std::string checker, std::string promise) {
+  Result result;
+  result.checker = std::move(checker);
+  result.promise = std::move(promise);
+  return result;
+}
+
+}  // namespace checkers

@@ -1,0 +1,10 @@
+// The checker of linearizability.
+#pragma once
+
+#include "checkers/input.h"
+
+namespace checkers {
+
+Result check_linearizable(const CheckerInput& input);
+
+}  // namespace checkers
