@@ -1,5 +1,5 @@
-// Many small random cases, for comparison with brute force: tens of thousands in a second, which RapidCheck is too slow
-// for. The first are the smallest, so that the first that fails is easy to read.
+// Generates many small random cases for comparison with brute force, tens of thousands per second, which RapidCheck is
+// too slow for. The smallest cases come first, so that the first failure is easy to read.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -14,8 +14,8 @@
 
 namespace checkers {
 
-// How many cases the test at hand compares: `count`, unless the environment says ORACLE_CASES (bin/test --long does:
-// oracle_cases.cc makes RapidCheck heed it, too). It is printed, so that one sees what a result is worth.
+// The number of cases for the current test: `count`, or ORACLE_CASES from the environment (bin/test --long sets it).
+// The number is printed, to show how thorough the test was.
 inline size_t number_of_cases(size_t count) {
   if (const char* asked = std::getenv("ORACLE_CASES")) count = std::max<size_t>(1, std::strtoull(asked, nullptr, 10));
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();

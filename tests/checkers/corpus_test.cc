@@ -1,6 +1,6 @@
-// Every file under histories/: bad ones must be condemned by the checker that they name, and by no other, for the
-// anomaly that they name; good ones must get the verdicts that they name. The test record's `why` says in words what is
-// in the file.
+// Checks every file under histories/. A bad history must be rejected by the checker that it names and by no other, with
+// the anomaly that it names. A good one must get the verdicts that it names. The test record's `why` describes the
+// file.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -18,9 +18,8 @@ namespace {
 
 struct Example {
   std::string name;
-  // The first line, with what the format does not know: why, checker, anomaly, verdict, verdicts; `only`: the checkers
-  // to run, where they are not those that the history gets by itself; and `logs` (by node) and `log_patterns`, which no
-  // history holds.
+  // The file's first line, with fields that only these tests use: why, checker, anomaly, verdict, verdicts; `only`, the
+  // checkers to run instead of the default ones; and `logs` (by node) and `log_patterns` for the checker `logs`.
   nlohmann::json test;
   History history;
 };
@@ -118,8 +117,8 @@ std::vector<std::string> all_names() {
   return names;
 }
 
-// The judge is interrupted when it asks for the first time, for the second, and so on until it asks no more. What it
-// has found by then it finds without an interruption too, and what it may not have seen is not valid.
+// Interrupts checking at the first call of `stop`, then at the second, and so on. An interrupted check may find only
+// violations that the full check finds too, and must not call valid what it has not fully seen.
 void interrupt_everywhere(const History& history) {
   const Judgement whole = judge(history, {.only = all_names()});
   bool asked_enough = false;
@@ -131,7 +130,8 @@ void interrupt_everywhere(const History& history) {
                                           .progress =
                                               [&](std::string_view what, size_t done, size_t of) {
                                                 EXPECT_FALSE(what.empty());
-                                                EXPECT_TRUE(of == 0 || done <= of) << what;  // 0: nobody knows
+                                                // 0 means that the total is unknown.
+                                                EXPECT_TRUE(of == 0 || done <= of) << what;
                                               }});
     asked_enough = asked < at;
     ASSERT_EQ(cut.results.size(), whole.results.size());
@@ -140,7 +140,7 @@ void interrupt_everywhere(const History& history) {
       SCOPED_TRACE(full.checker + " interrupted at " + std::to_string(at) + ": " + part.summary);
       EXPECT_LE(part.violations, full.violations);
       EXPECT_TRUE(part.verdict != Verdict::kInvalid || full.verdict == Verdict::kInvalid);
-      // It was through before.
+      // A valid result means that this checker finished before the interruption.
       EXPECT_TRUE(part.verdict != Verdict::kValid || part.summary == full.summary);
     }
     EXPECT_TRUE(!asked_enough || told(cut) == told(whole));
@@ -165,7 +165,7 @@ TEST(Corpus, EveryCheckerHasABadHistoryOfItsOwn) {
   for (const std::string& name : names("bad")) caught.push_back(load("bad", name).test["checker"].get<std::string>());
   for (const CheckerInfo& checker : all_checkers()) {
     if (checker.name == "clock" || checker.name == "staleness" || checker.name == "faults")
-      continue;  // they never condemn
+      continue;  // these only report
     EXPECT_NE(std::find(caught.begin(), caught.end(), checker.name), caught.end()) << checker.name;
   }
 }

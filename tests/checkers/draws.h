@@ -1,4 +1,4 @@
-// What RapidCheck draws for a Scenario (see Choices): long enough for histories in which things overlap.
+// The random numbers that RapidCheck draws for a Scenario (see Choices). There are enough for overlapping operations.
 #pragma once
 
 #include <rapidcheck.h>
@@ -16,7 +16,7 @@ inline rc::Gen<std::vector<uint32_t>> draws() {
   });
 }
 
-// Places in a text, and bytes to put there.
+// Random damage for a text: positions, and the bytes to put there.
 inline rc::Gen<std::vector<std::pair<uint16_t, uint8_t>>> some_damage() {
   return rc::gen::container<std::vector<std::pair<uint16_t, uint8_t>>>(
       rc::gen::pair(generators::any_bits<uint16_t>(), generators::any_bits<uint8_t>()));

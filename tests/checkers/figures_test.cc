@@ -1,5 +1,4 @@
-// What is counted rather than judged, and availability, against the events themselves: for each invocation its
-// completion is looked for, and all that happened in between.
+// Compares the checkers `stats` and `availability` with figures computed directly from the events.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -9,7 +8,7 @@
 namespace checkers {
 namespace {
 
-// Clients of three nodes that stop and go on.
+// A random history of clients of three nodes that are paused and resumed.
 Scenario random_course(Choices& choices) {
   Scenario s("register");
   int64_t processes[] = {0, 1, 2};
@@ -40,7 +39,7 @@ size_t completion_of(const std::vector<Event>& events, size_t invocation) {
   return events.size();
 }
 
-// Once everything up to `last` has happened.
+// True if `node` is paused after event `last`.
 bool is_paused(const std::vector<Event>& events, size_t last, const std::string& node) {
   for (size_t i = last + 1; i-- > 0;) {
     if (events[i].process != kNemesisProcess || !(events[i].value["nodes"] == texts({node}))) continue;

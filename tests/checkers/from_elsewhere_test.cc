@@ -1,5 +1,5 @@
-// Histories as people bring them: as Jepsen, Maelstrom, Knossos and Elle write them, without a word of what is in them.
-// Each is judged by what it is, or not at all; where more would have to be said, the answer names the option.
+// Imported histories, as Jepsen, Maelstrom, Knossos and Elle write them, with nothing that names their data type. Each
+// must be judged as the right type or not at all; if an option is needed, the answer must name it.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -14,12 +14,12 @@ namespace {
 struct Brought {
   std::string name;
   std::string verdict;
-  std::string says;  // somewhere in the summaries or in what it is taken for
+  std::string says;  // must occur in a summary, or in the reason for the inferred subject
   std::string text;
   Judging how = {};
 };
 
-// An operation that ends at once: `f`, what it was asked and what it answered.
+// The EDN of an operation that completes at once: its `f`, its argument and its result.
 std::string done(int process, const std::string& f, const std::string& asked, const std::string& answered,
                  const std::string& more = "") {
   const std::string end = ", :process " + std::to_string(process) + more + "}\n";
@@ -202,7 +202,7 @@ std::vector<Brought> banks() {
   };
 }
 
-// What is none of the models known here, though its operations have the same names.
+// Histories whose operations have familiar names, but that fit none of the known models.
 std::vector<Brought> others() {
   return {
       {"ReentrantLock", "unknown", "--model mutex",
@@ -250,7 +250,7 @@ std::vector<Brought> others() {
   };
 }
 
-// Other things that Jepsen's tests call by the names of locks, registers, counters, sets, queues and banks.
+// Other data types that Jepsen's tests give the operation names of locks, registers, counters, sets, queues and banks.
 std::vector<Brought> other_shapes() {
   const auto granted = [](int process, const std::string& fence) {
     const std::string id = "\"id" + std::to_string(process) + "\"";

@@ -1,5 +1,5 @@
-// Jepsen's own test cases of its checkers (corpus/jepsen-checker-cases.json), judged by ours. Where ours answers
-// otherwise, it is listed here with the reason.
+// Runs Jepsen's own test cases for its checkers (corpus/jepsen-checker-cases.json) through our checkers. Each case with
+// a different answer is listed here with the reason.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -17,7 +17,7 @@ namespace {
 
 using nlohmann::json;
 
-// Which checker answers for which of Jepsen's.
+// Jepsen's checker → the corresponding one of ours.
 const std::map<std::string, std::string> kCheckers = {
     {"stats", "stats"},
     {"queue_model_check", "queue"},
@@ -29,7 +29,7 @@ const std::map<std::string, std::string> kCheckers = {
     {"pn_counter_final (maelstrom)", "counter"},
 };
 
-// "group/case": our answer, and why it is another one.
+// For "group/case": our answer, and why it differs from Jepsen's.
 struct Difference {
   std::string ours;
   std::string why;
@@ -51,7 +51,7 @@ struct JepsenCase {
   json expected;
 };
 
-// "a a' r r-" of set_full: see its legend in the file.
+// Expands the shorthand of the set_full cases, such as "a a' r r-". The JSON file has the legend.
 json spelt(const std::string& variant) {
   static const std::map<std::string, json> kEvents = {{"a", {"i", 0, "add", 0}},
                                                       {"a'", {"o", 0, "add", 0}},
@@ -86,7 +86,8 @@ std::vector<JepsenCase> cases() {
   return all;
 }
 
-// Events are a millisecond apart. Some of the cases have completions alone: these get an invocation just before them.
+// Converts a case to JSON lines, with events a millisecond apart. A completion without an invocation gets one just
+// before it.
 std::string lines(const json& history) {
   static const std::map<std::string, std::string> kTypes = {{"i", "invoke"}, {"o", "ok"}, {"f", "fail"}, {"n", "info"}};
   std::string text;
@@ -138,7 +139,8 @@ TEST_P(JepsensCase, GetsJepsensAnswerOrAStricterOne) {
   EXPECT_EQ(to_string(result.verdict), expected) << result.summary << "\n" << text;
   for (const std::string name : {"errors", "lost", "duplicated"}) {
     if (!one.expected.contains(name) || valid != false) continue;
-    if (name != "errors" && one.group == "total_queue") continue;  // lost, unexpected and duplicated add up there
+    // For total_queue, "errors" is the sum of lost, unexpected and duplicated.
+    if (name != "errors" && one.group == "total_queue") continue;
     EXPECT_GE(result.violations, static_cast<int64_t>(one.expected[name].size())) << name << "\n" << result.summary;
   }
 }

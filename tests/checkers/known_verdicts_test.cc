@@ -23,7 +23,7 @@ struct Known {
 std::vector<Known> known() {
   std::ifstream in(std::string(CORPUS_DIR) + "/verdicts.tsv");
   std::string line;
-  std::getline(in, line);  // names of the columns
+  std::getline(in, line);  // skip the header line
   std::vector<Known> all;
   while (std::getline(in, line)) {
     std::istringstream cells(line);
@@ -41,7 +41,7 @@ tl::expected<History, ReadError> read(const std::string& file) {
 
 class KnownVerdict : public testing::TestWithParam<Known> {};
 
-// Row X1.
+// Row X1 of docs/paper.md.
 TEST_P(KnownVerdict, IsReached) {
   const Known& row = GetParam();
   const auto history = read(row.file);
@@ -79,13 +79,13 @@ TEST(KnownVerdicts, AreThereForEveryKindOfHistory) {
   }
 }
 
-// Nobody has to say what is in such a file.
+// The model of each file is inferred correctly, so the user need not name it.
 TEST(KnownVerdicts, TheModelIsToldFromTheOperations) {
   for (const Known& row : known()) {
     const auto history = read(row.file);
     ASSERT_TRUE(history.has_value()) << to_string(history.error(), row.file);
     std::string told = subject_of(*history).name;
-    if (told == "register" && row.model == "cas-register") told = "cas-register";  // it happens to have no cas
+    if (told == "register" && row.model == "cas-register") told = "cas-register";  // this file happens to have no cas
     EXPECT_EQ(told, row.model) << row.file;
   }
 }

@@ -1,5 +1,5 @@
-// One knob for all comparisons with brute force: ORACLE_CASES says how many cases each has, RapidCheck's properties
-// (which print it themselves) as well as those of cases.h.
+// Makes RapidCheck's properties obey ORACLE_CASES too, so that one variable sets the number of cases for all
+// comparisons with brute force (see cases.h).
 #include <cstdlib>
 #include <string>
 

@@ -1,4 +1,5 @@
-// Chance for tests that make their own cases: the same on every machine, and far faster than RapidCheck's.
+// A random generator for tests that make their own cases. It is the same on every machine, and far faster than
+// RapidCheck's.
 #pragma once
 
 #include <cstdint>

@@ -6,11 +6,11 @@ namespace checkers {
 
 Scenario random_siblings(Choices& choices, const std::string& mode, int final_reads) {
   Choices ends({choices.below(1 << 16), choices.below(1 << 16), choices.below(1 << 16)});
-  std::vector<std::vector<std::string>> states = {{}};  // what was there, one after another
+  std::vector<std::vector<std::string>> states = {{}};  // every state of the register so far
   std::map<int64_t, std::vector<std::string>> contexts;
   int64_t written = 0;
   const auto shown = [](const std::vector<std::string>& values) { return Value(List(values.begin(), values.end())); };
-  // Mostly what is there; else what was there before, one value less, or one more.
+  // Usually the current state; sometimes an older one, or one with a value missing or added.
   const auto answer = [&](uint32_t draw) {
     const auto below = [&draw](uint32_t n) {
       const uint32_t drawn = draw % n;
@@ -51,7 +51,7 @@ Scenario random_siblings(Choices& choices, const std::string& mode, int final_re
     const uint32_t end = choices.below(12);
     if (end != 0 || choices.below(2) == 0) states.push_back(state);
     Value fields;
-    if (choices.below(16) != 0) fields.set("parents", shown(context));  // else it had none
+    if (choices.below(16) != 0) fields.set("parents", shown(context));  // otherwise the write has no context
     if (end == 1) {
       s.info(process, fields);
       process = fresh++;

@@ -6,8 +6,8 @@
 
 namespace checkers {
 
-// Three clients of a register that holds siblings, key "k": writes carry the context of what their clients had read.
-// Reads are now and then of long ago, or show too little or too much; so are up to three final ones.
+// A random history of three clients on a register with siblings, key "k". Writes carry the context of their client's
+// last read. Some reads, including the up to three final ones, are stale or show too few or too many values.
 Scenario random_siblings(Choices& choices, const std::string& mode, int final_reads = 0);
 
 }  // namespace checkers

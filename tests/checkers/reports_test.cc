@@ -1,5 +1,5 @@
-// What is reported rather than judged: latencies, availability by side, staleness, the price of a merge mode, time to
-// converge.
+// Tests the figures that are reported, not judged: latencies, availability per side, staleness, the losses of a merge
+// mode, and the time to converge.
 #include <gtest/gtest.h>
 
 #include "checkers/explain.h"
@@ -54,7 +54,7 @@ TEST(Stats, CountByOperationAndOutcomeWithLatencies) {
   EXPECT_NE(stats.summary.find("no read succeeded"), std::string::npos);
 }
 
-// Row G4: availability is reported.
+// Row G4 of docs/paper.md: availability is reported.
 TEST(Availability, IsToldBySideOfThePartition) {
   Scenario s("register");
   const auto at = [](const char* node) { return Value(Map{{"node", node}}); };
@@ -70,7 +70,7 @@ TEST(Availability, IsToldBySideOfThePartition) {
   EXPECT_EQ(result.details["places"]["halves: side of 2 of 3"]["answered"].integer(), 1);
 }
 
-// Row G4: second by second.
+// Row G4 of docs/paper.md: availability per second.
 TEST(Availability, IsToldBySecond) {
   Scenario s("register");
   const auto at = [](const char* node) { return Value(Map{{"node", node}}); };
@@ -116,7 +116,7 @@ TEST(QuorumReads, ACounterIsBehindByTheIncrementsThatItMisses) {
   EXPECT_EQ(result.details["versions_behind"]["max"].integer(), 2);
 }
 
-// Rows G2 and K1: how many were lost.
+// Rows G2 and K1 of docs/paper.md: the number of lost additions is reported.
 TEST(Cart, TheCostOfLastWriteWinsIsNamed) {
   Scenario s("cart");
   s.history.test.merge = "last-write-wins";

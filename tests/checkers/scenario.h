@@ -1,4 +1,4 @@
-// Histories told step by step: processes invoke and complete, the index and the clock advance by themselves.
+// Builds a history step by step. The test invokes and completes operations; index and time advance automatically.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,18 @@ class Scenario {
   explicit Scenario(std::string workload, std::string mode = "sloppy");
 
   Scenario& invoke(int64_t process, std::string f, std::string key, Value value = {}, Value fields = {});
-  // The value of the invocation stands unless another is given.
+  // The completion repeats the invocation's value unless another is given.
   Scenario& ok(int64_t process, Value value = {}, const Value& fields = {});
   Scenario& fail(int64_t process);
   Scenario& info(int64_t process, const Value& fields = {});
-  // By what was drawn: 0 a fail; 1 an info, after which the process goes on as `fresh`, the next number; else neither.
+  // Ends the operation as `fail` if `drawn` is 0, or as `info` if it is 1; after `info` the process gets the number
+  // `fresh`. For any other number it does nothing and returns false.
   bool ends_badly(int64_t& process, uint32_t drawn, int64_t& fresh);
   Scenario& fault(std::string f, Value value, bool done = false);
   Scenario& phase(std::string name);
   Scenario& wait(Nanos time);
 
-  // An invocation and its completion in one.
+  // Each of these adds an invocation and its completion.
   Scenario& add(int64_t process, std::string key, std::string item, int64_t quantity, std::string tag);
   Scenario& read(int64_t process, std::string key, Value result);
   Scenario& final_read(int64_t process, std::string key, std::string node, Value result);
@@ -44,7 +45,7 @@ class Scenario {
   std::map<int64_t, size_t> open_;
 };
 
-// `{"milk", {{"s1:1", 2}}}` as a read of a cart shows it.
+// One line of a cart, such as `{"milk", {{"s1:1", 2}}}`. cart() turns lines into the result of a read.
 struct Line {
   std::string item;
   std::vector<std::pair<std::string, int64_t>> tags;
@@ -59,7 +60,7 @@ const Result& result_of(const Judgement& judgement, std::string_view checker);
 // Runs one checker alone.
 Result check(const History& history, const std::string& checker);
 
-// A source of choices, drawn by RapidCheck: shrinking them shortens and simplifies the history that they drive.
+// The random choices that drive a history. When RapidCheck shrinks them, the history gets shorter and simpler.
 class Choices {
  public:
   explicit Choices(std::vector<uint32_t> draws) : draws_(std::move(draws)) {}
@@ -72,7 +73,7 @@ class Choices {
   size_t next_ = 0;
 };
 
-// A history of somebody else's: it names no workload of ours.
+// An imported history: it has no workload.
 inline Scenario elsewhere() { return Scenario(""); }
 
 }  // namespace checkers

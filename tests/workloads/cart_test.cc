@@ -57,7 +57,7 @@ TEST(Cart, RemovalsNameTagsOfTheirItemThatWereAddedBefore) {
   EXPECT_GT(without, 500);
 }
 
-// Row S2: the same operations in both layouts; a segregated cart is read by its items.
+// Row S2 of docs/paper.md: both layouts get the same operations, and a segregated cart is read item by item.
 TEST(Cart, IsDrawnAlikeInBothLayoutsAndASegregatedOneIsReadByTheItemsThatItMayHold) {
   const Driven object = drive({.workload = "cart", .seed = 6});
   const Driven segregated = drive({.workload = "cart", .seed = 6, .layout = CartLayout::kSegregated});
@@ -134,7 +134,7 @@ TEST(Cart, AProcessDoesNotNameAgainWhatItRemoved) {
       removed.insert(operation.observed.begin(), operation.observed.end());
       value.set("removed", tags);
     }
-    // A sloppy read may show nothing at all: then nothing is known.
+    // A sloppy read may be empty, after which the process knows no tags.
     if (operation.f == "read") value = checkers::List{};
     workload->completed(0, operation, EventType::kOk, value);
   }

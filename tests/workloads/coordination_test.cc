@@ -1,4 +1,4 @@
-// Locks and queues: what clients ask is legal whatever became of what they asked before.
+// Locks and queues: every operation must be legal, however the client's earlier operations ended.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -48,7 +48,7 @@ TEST(Lock, NobodyTakesWhatHeHoldsOrGivesBackWhatHeDoesNot) {
   EXPECT_GT(given_back, 1'000u);
 }
 
-// A schedule may have lost the line by which the lock was taken.
+// A shrunk schedule may lack the line that acquired the lock.
 TEST(Lock, ALineThatGivesBackWhatNobodyHoldsAsksForIt) {
   const auto locks = make_workload("lock", {});
   const Operation asked = locks->bind(3, *parse_operation({"lock.release", "lock:1"}));

@@ -34,7 +34,7 @@ TEST(Counter, TotalsAreTheSumOfWhatTheSessionMayHaveAdded) {
   EXPECT_GT(refused, 1'000);
 }
 
-// They are no part of what the session says of itself.
+// Increments without an id do not count in the session's sequence numbers.
 TEST(Counter, SomeAdditionsHaveNoIdentityIfAsked) {
   const Driven run = drive({.workload = "counter", .seed = 4, .shape = {.unidentified_percent = 30}});
   std::map<std::pair<std::string, std::string>, int64_t> seqs;
@@ -65,7 +65,7 @@ TEST(Counter, AddsBothSignsAndReadsInBetween) {
   EXPECT_GT(read, 1'000);
 }
 
-// After an unknown outcome nobody may guess the next number: the whole session is given up with its process.
+// After an unknown outcome the next sequence number is unclear, so the session ends with its process.
 TEST(Counter, ASessionEndsWithTheOperationThatStayedUnknown) {
   const Driven run = drive({.workload = "counter", .seed = 9, .info_percent = 20});
   std::map<std::string, bool> ended;

@@ -11,7 +11,7 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
-// Of carts and sets; registers and counters answer nothing that their workloads would use.
+// A correct store of carts and sets. The workloads of registers and counters do not use the answers.
 class Store {
  public:
   Value apply(const Operation& operation) {
@@ -21,7 +21,7 @@ class Store {
     if (operation.f == "read") return read(cart, set);
     const std::string& item = operation.value[set ? "member" : "item"].string();
     if (operation.f == "remove") return remove(cart[item], operation);
-    if (set) cart[item].clear();  // it keeps one addition of a member
+    if (set) cart[item].clear();  // a set keeps one addition per member
     cart[item][operation.value["tag"].string()] = operation.value["quantity"].integer();
     return operation.value;
   }

@@ -1,5 +1,5 @@
-// Drives a workload the way a run does, against a store that is always right: several processes in turn, a share of
-// operations refused, a share left unknown, whose processes are then replaced.
+// Drives a workload as a run does, against a correct store. Several processes take turns. Some operations fail, and
+// some get an unknown outcome, after which their process is replaced.
 #pragma once
 
 #include <string_view>
@@ -34,9 +34,9 @@ struct Driven {
 };
 Driven drive(const Drive& options);
 
-// Did the operation look at its key, itself or through the node?
+// True if the operation reads its key, directly or by making the node read it.
 bool reads(const Operation& operation);
-// Everything of an operation, to compare two.
+// All fields of an operation as text, for comparisons.
 std::string to_text(const Operation& operation);
 
 }  // namespace workloads

@@ -14,7 +14,7 @@ std::vector<std::string> split(const std::string& text) {
   return words;
 }
 
-// A schedule's line brings back what was drawn; what a process adds to it is its own affair.
+// A schedule's line must restore all that was drawn of an operation. What bind() adds is not in the line.
 TEST(OperationWords, SayAllThatWasDrawnOfEveryWorkloadsOperations) {
   for (const WorkloadInfo& info : all_workloads()) {
     const Driven run = drive(
@@ -44,7 +44,7 @@ TEST(OperationWords, AReadMayBeSentBehindWhatCameBefore) {
   EXPECT_FALSE(parse_operation(split("set.add s ann ahead")));
 }
 
-// The same draws, bound one after another by another workload of the same kind, are the same operations.
+// Binding the same draws in a second workload of the same kind must give the same operations.
 TEST(OperationWords, BindingWhatWasDrawnGivesTheOperationOfTheRun) {
   for (const WorkloadInfo& info : all_workloads()) {
     const auto drawing = make_workload(info.name, {.keys_at_once = 3});
@@ -59,7 +59,7 @@ TEST(OperationWords, BindingWhatWasDrawnGivesTheOperationOfTheRun) {
       ASSERT_EQ(to_text(bound), to_text(drawn));
       checkers::Value result = drawn.value;
       if (drawn.f == "read") {
-        const checkers::Map tags{{"s9:" + std::to_string(i), 1}};  // of a cart's item, or of a set's member
+        const checkers::Map tags{{"s9:" + std::to_string(i), 1}};  // the tags of a cart's item, or of a set's member
         result = checkers::List{checkers::Map{{"item", "milk"}, {"member", "ada"}, {"tags", tags}}};
       }
       drawing->completed(process, drawn, checkers::EventType::kOk, result);

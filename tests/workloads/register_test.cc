@@ -10,7 +10,7 @@ namespace {
 
 TEST(Register, EveryValueIsWrittenOnceUnderAKeyAndSomeUnderSeveral) {
   const Driven run = drive({.workload = "register", .seed = 1, .fail_percent = 30, .info_percent = 10});
-  std::set<std::pair<std::string, std::string>> values;  // by key
+  std::set<std::pair<std::string, std::string>> values;  // (key, value)
   std::set<std::string> different;
   for (const Step& step : run.steps) {
     if (step.operation.f != "write") continue;
@@ -22,7 +22,7 @@ TEST(Register, EveryValueIsWrittenOnceUnderAKeyAndSomeUnderSeveral) {
   EXPECT_LT(different.size(), values.size());
 }
 
-// Every blind write stays a sibling until someone reads: a few of them, or the key drowns.
+// Every blind write stays a sibling until someone reads the key, so a key may get only a few.
 TEST(Register, AKeyIsWrittenBlindlyAtMostThreeTimesAndThenNeverRead) {
   const Driven run = drive({.workload = "register", .seed = 5});
   std::map<std::string, int> blind;

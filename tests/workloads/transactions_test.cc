@@ -1,4 +1,4 @@
-// Transactions and transfers: what checkers rely on.
+// Properties of the transaction and bank workloads that the checkers rely on.
 #include <gtest/gtest.h>
 
 #include <map>

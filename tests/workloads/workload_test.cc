@@ -1,4 +1,4 @@
-// What holds for every workload.
+// Properties that every workload must have.
 #include "workloads/workload.h"
 
 #include <gtest/gtest.h>
@@ -91,7 +91,7 @@ TEST_P(EveryWorkload, NamesEveryKeyItWroteOnceAndReadsItFinally) {
   EXPECT_TRUE(read.final);
 }
 
-// What stands in braces is all that a store hashes of a key.
+// A store hashes only the part of a key that is in braces.
 TEST_P(EveryWorkload, PutsKeysIntoSlotsTogetherAndRetiresThemSoonIfAsked) {
   const Driven run = drive({.workload = GetParam(), .seed = 4, .shape = {.keys_a_slot = 3, .key_life = 5}});
   EXPECT_GT(run.written_keys.size(), 3'000U);
@@ -149,7 +149,7 @@ TEST(Workloads, ZeroOccursWhereItIsAskedFor) {
 
 TEST(Workloads, AnUnknownNameMakesNone) { EXPECT_EQ(make_workload("stack", {}), nullptr); }
 
-// Histories stay reproducible across compilers and versions. (Splitmix64, from its first value for this seed on.)
+// Fixed values of splitmix64, so that histories stay reproducible across compilers and versions.
 TEST(Random, DrawsTheSameEverywhere) {
   Random random(1234567);
   EXPECT_EQ(random.next(), 9709514789577493705U);
@@ -158,7 +158,7 @@ TEST(Random, DrawsTheSameEverywhere) {
 }
 
 TEST(Random, StreamsHaveNothingInCommonWhateverTheDistanceOfTheirSeeds) {
-  constexpr uint64_t kStep = 0x9e3779b97f4a7c15;  // of splitmix64's own state
+  constexpr uint64_t kStep = 0x9e3779b97f4a7c15;  // the increment of splitmix64's state
   std::set<uint64_t> drawn;
   for (const uint64_t seed : {uint64_t{1}, uint64_t{2}, 1 + kStep, 1 + 2 * kStep}) {
     Random random(seed);

@@ -1,4 +1,4 @@
-// A packed history is the same history: the same events come out of it, and the same judgement.
+// Packing must not change a history: it gives back the same events, and the same judgement.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -80,7 +80,8 @@ const std::vector<Value>& values_of_all_kinds() {
   return values;
 }
 
-// The verdict, where the history can be judged as it is.
+// Checks that the packed and the unpacked history get the same judgement. Returns the verdict, or nullopt if the
+// history cannot be judged packed.
 std::optional<Verdict> judged_both_ways(PackedHistory packed, const Judging& how = {}) {
   const std::optional<Judgement> judgement = judge_packed(packed, how);
   if (!judgement) return std::nullopt;

@@ -28,7 +28,7 @@ TEST(Value, SetReplacesInPlaceAndKeepsTheOrder) {
   EXPECT_EQ(to_json(map), R"({"b":3,"a":2})");
 }
 
-// Copies are what they were, whatever becomes of the others: as with vectors.
+// Changing a list never changes its copies, as with std::vector.
 TEST(List, ChangesAreSeenByNobodyElse) {
   constexpr uint32_t kLists = 6;
   std::vector<List> lists(kLists);
@@ -102,7 +102,7 @@ TEST(List, WhatCanStillBeChangedIsNotShared) {
   EXPECT_EQ(to_json(same), R"({"a":1})");
 }
 
-// Programs may have been written for lists that were vectors.
+// List used to be a std::vector<Value>, and existing programs may rely on that.
 TEST(List, AVectorOfValuesIsOne) {
   const std::vector<Value> vector = {1, "x"};
   const Value value(vector);

@@ -1,4 +1,4 @@
-// Carts against brute force: every read, every addition, every removal, by the rule as it is written down.
+// Compares the checks of carts with brute force, which applies the documented rule to every read, addition and removal.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -63,7 +63,7 @@ Scenario random_cart(Choices choices) {
     } else if (open.f == "remove") {
       const Value& observed = open.fields["observed"];
       Value fields;
-      if (choices.below(3) == 0) {  // the first of its two attempts may have hidden what it does not name
+      if (choices.below(3) == 0) {  // two attempts: the first may have hidden additions that the reply does not name
         fields.set("attempts", List{Value(Map{{"outcome", "info"}}), Value(Map{{"outcome", "ok"}})});
       }
       s.ok(process,
@@ -102,8 +102,8 @@ std::set<std::string> tags_in(const Operation& read) {
   return tags;
 }
 
-// Violations as the checker counts them: one for each read (or looking removal) that misses additions, one for each tag
-// that should be gone.
+// Counts violations as the checker does: one per read (or removal without a context) that misses additions, and one per
+// tag that should be gone.
 int64_t brute_violations(const Operations& operations) {
   int64_t violations = 0;
   for (const Operation& observer : operations.all()) {
@@ -146,7 +146,7 @@ RC_GTEST_PROP(CartReads, MatchTheRuleAdditionByAddition, ()) {
 RC_GTEST_PROP(CartFinals, LoseExactlyWhatWasAcknowledgedAndNoRemovalMayHaveHidden, ()) {
   Choices choices(*draws());
   Scenario s = random_cart(choices);
-  // A final read that shows nothing: lost is whatever may not be hidden.
+  // With an empty final read, every addition that no removal may have hidden is lost.
   s.final_read(1'000, "k", "n1", List{});
   const Operations operations(s.history);
   int64_t lost = 0;

@@ -1,4 +1,5 @@
-// Sets that only grow against brute force: what became of each element, and whether some order explains all reads.
+// Compares the checks of grow-only sets with brute force: the fate of each element, and whether some order explains all
+// reads.
 #include "checkers/collections/growing_set.h"
 
 #include "tests/checkers/cases.h"
@@ -6,7 +7,7 @@
 namespace checkers {
 namespace {
 
-// Clients of a linearizable set, whose reads are sometimes answered with what it held earlier, or less.
+// A random history of a linearizable set, except that some reads return an earlier state or miss elements.
 GrowingSet random_set(Choices& choices, size_t most) {
   struct Open {
     bool add = false;
@@ -96,8 +97,7 @@ TEST(GrowingSet, FatesAreThoseOfALookAtEveryReadForEveryElement) {
   });
 }
 
-// Looks for a linearization: operations one after another, none before one that was over when it began. An addition
-// that was not acknowledged may be left out.
+// Searches for a linearization by trying all orders that respect real time. An unacknowledged addition may be left out.
 bool linearizable(const GrowingSet& set, uint32_t done_adds, uint32_t done_reads) {
   const auto first_return = [&] {
     int64_t first = kNever;

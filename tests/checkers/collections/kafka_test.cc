@@ -1,4 +1,5 @@
-// Logs: one history for each anomaly, and what a log is free to do. And the figures of Maelstrom's nodes.
+// Tests the checker `kafka` with one history per anomaly and with what a log may legally do, and the checker
+// `messages`.
 #include <gtest/gtest.h>
 
 #include "checkers/formats/json.h"

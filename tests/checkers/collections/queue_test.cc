@@ -1,4 +1,4 @@
-// Queues against brute force: is there an enqueueing for each that came out? And what ids that come twice look like.
+// Compares the checkers of queues and of unique ids with brute force.
 #include "checkers/operations.h"
 #include "tests/checkers/cases.h"
 
@@ -29,7 +29,7 @@ History random_queue(Choices& choices) {
   return s.history;
 }
 
-// Matches what came out with what went in, one by one.
+// True if each dequeue in `out`, from `next` on, can be matched with its own enqueue in `in`.
 bool matches(const std::vector<const Operation*>& out, std::vector<const Operation*>& in, size_t next) {
   if (next == out.size()) return true;
   for (const Operation*& candidate : in) {
@@ -131,7 +131,7 @@ TEST(UniqueIds, AreCondemnedExactlyIfTwoAreEqual) {
     for (const Event& event : s.history.events) {
       if (event.type == EventType::kOk) given.push_back(event.value);
     }
-    int64_t twice = 0;  // ids that somebody else had before, counted once each
+    int64_t twice = 0;  // ids that were handed out more than once
     for (size_t i = 0; i < given.size(); ++i) {
       twice += std::count(given.begin(), given.begin() + static_cast<ptrdiff_t>(i), given[i]) == 1;
     }

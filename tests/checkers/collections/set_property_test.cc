@@ -1,5 +1,5 @@
-// Sets against brute force: what must be there at the end, by the rule as it is written down; and histories of replicas
-// that merge as they should, of which none may be condemned.
+// Compares the checker `set` with brute force on what must be there at the end, and checks that it accepts all
+// histories of correctly merging replicas.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -17,11 +17,11 @@ const std::vector<std::string> kMembers = {"ann", "bob", "eve"};
 
 Value added(const std::string& member, const std::string& tag) { return Map{{"member", member}, {"tag", tag}}; }
 
-// Replicas of an observed-remove set, whose state is the tags that they know of each member and which of them live.
+// Replicas of an observed-remove set. Each knows some tags per member, and which of them are live.
 class Replicas {
  public:
-  // `own`: of an identified addition, which may be made at several replicas, the tags of its session, which are all
-  // that it supersedes; else two such could supersede each other. Null: it supersedes what the replica holds.
+  // `own` is null for a plain addition, which supersedes what the replica holds. An identified addition may be made at
+  // several replicas, so it supersedes only `own`, its session's tags; otherwise two such could supersede each other.
   void add(size_t replica, const std::string& member, const std::string& tag, const std::set<std::string>* own) {
     State& state = states_[replica];
     if (state.known.count(tag) > 0) return;  // a retry
@@ -84,12 +84,12 @@ class Replicas {
   std::vector<State> states_ = std::vector<State>(kCount);
 };
 
-// Clients of such replicas; every operation takes effect, perhaps at two replicas, at some moment while it is open.
+// A random history of such replicas. Every operation takes effect while it is open, perhaps at two replicas.
 Scenario honest_history(Choices& choices) {
   Scenario s("set");
   Replicas replicas;
-  std::map<int64_t, int> effects;                    // of open operations
-  std::map<int64_t, bool> identified;                // the same
+  std::map<int64_t, int> effects;                    // per process: how often its open operation took effect
+  std::map<int64_t, bool> identified;                // per process: whether its open operation is identified
   std::map<int64_t, std::set<std::string>> tags_of;  // by process
   int64_t fresh = 10;
   std::vector<int64_t> processes = {0, 1, 2, 3};

@@ -1,4 +1,4 @@
-// Lost disks: what survives is promised only while fewer than W of the nodes that acknowledged a write lose them.
+// Lost disks: a write must survive only while fewer than W of the nodes that acknowledged it lose their disks.
 #include <gtest/gtest.h>
 
 #include "checkers/input.h"
@@ -72,7 +72,7 @@ TEST(LostDisks, AWipedDiskIsLostOnAnyStorage) {
   EXPECT_TRUE(excused(s.fault("lose-disk", nodes({"n2"}))));
 }
 
-// A node that lives on writes its image back to a Redis that came back empty.
+// A node that keeps running writes its data back to a Redis that came back empty.
 TEST(LostDisks, AWipedStorageServerIsALossOnlyIfItsNodeEndsToo) {
   using std::chrono::seconds;
   const auto ending = [](Nanos n1, Nanos n2) {

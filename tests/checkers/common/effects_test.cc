@@ -1,4 +1,4 @@
-// A fault is known by its effect, so that nobody has to know its name.
+// Checkers know a fault by its effect, not by its name.
 #include "checkers/common/effects.h"
 
 #include <gtest/gtest.h>

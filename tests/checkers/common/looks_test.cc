@@ -1,4 +1,4 @@
-// What replies say of who has acknowledged a write, and nodes of their routing tables.
+// Tests the checkers `holders` and `routing`.
 #include <gtest/gtest.h>
 
 #include "tests/checkers/scenario.h"
@@ -8,7 +8,7 @@ namespace {
 
 std::string first_anomaly(const Result& result) { return result.witnesses.empty() ? "" : result.witnesses[0].anomaly; }
 
-// A write of "k" that these nodes acknowledged; the others of them only keep a hint if `homes` are named.
+// Adds a write of "k" that `nodes` acknowledged. If `homes` is given, the other nodes keep only a hint.
 void acknowledged(Scenario& s, const std::vector<std::string>& nodes, const std::vector<std::string>& homes = {}) {
   static int64_t values = 0;
   Value fields(Map{{"acks", texts(nodes)}, {"hints", 0}});

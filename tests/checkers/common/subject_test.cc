@@ -42,7 +42,7 @@ TEST(Subject, IsTheModelWhereOneIsNamed) {
   EXPECT_EQ(subject.name, "cas-register");
 }
 
-// What is judged without being asked, in a history that says nothing of itself.
+// For a history without a test record, the inferred subject selects the checkers.
 TEST(Subject, DecidesWhichCheckersFitAHistoryWithoutATestRecord) {
   const History counter = elsewhere().invoke(0, "add", "", 1).ok(0).invoke(0, "read", "").ok(0, 5).history;
   const Judgement judgement = judge(counter);

@@ -67,7 +67,7 @@ TEST(CounterFromElsewhere, AnIndeterminateIncrementCountsEitherWayForEver) {
       << "one that failed never counts";
 }
 
-// The interval alone would let the second read pass: 5 is open all the time.
+// The interval test alone would accept the second read, because the add of 5 stays open.
 TEST(CounterFromElsewhere, WithoutDecrementsItNeverGoesBack) {
   EXPECT_EQ(
       anomaly(
@@ -94,8 +94,8 @@ TEST(CounterFromElsewhere, ReadsOfTheSameTimeMayDiffer) {
       "valid");
 }
 
-// A counter that is one object, whatever its clients do at the same time: each operation takes effect at a moment of
-// its own between its invocation and its completion; of those without an outcome some do, some do not.
+// A random history of a linearizable counter. Each operation takes effect between its invocation and its completion;
+// those of unknown outcome may or may not.
 History of_one_object(Choices& choices, bool decrements) {
   Scenario s("");
   struct Open {
@@ -118,7 +118,7 @@ History of_one_object(Choices& choices, bool decrements) {
       if (!running->second.read) value += running->second.delta;
       running->second.seen = value;
       if (running->second.read || !choices.one_in(8)) continue;
-      s.info(process);  // it happened, and nobody was told
+      s.info(process);  // the add took effect, but its outcome is unknown
       open.erase(running);
     } else {
       running->second.read ? s.ok(process, running->second.seen) : s.ok(process);
@@ -150,12 +150,12 @@ RC_GTEST_PROP(CounterFromElsewhere, AReadBeyondAllIncrementsIsCondemned, (bool d
   RC_ASSERT(counter(history).verdict == Verdict::kInvalid);
 }
 
-// Clients of a counter that is right, or nearly: reads show what was acknowledged, some of what was not, and are now
-// and then wrong by one. Increments take their time.
+// A random history of a nearly correct counter. Reads show all acknowledged adds and some open ones, and are sometimes
+// off by one.
 History nearly_right(Choices& choices, bool decrements) {
   Scenario s("");
   std::vector<int64_t> processes = {0, 1, 2, 3};
-  std::vector<int64_t> unsure;  // deltas
+  std::vector<int64_t> unsure;  // the deltas of the adds that may or may not count
   int64_t fresh = 4, sum = 0;
   while (choices.more()) {
     int64_t& process = processes[choices.below(4)];
@@ -179,7 +179,7 @@ History nearly_right(Choices& choices, bool decrements) {
   return std::move(s.history);
 }
 
-// Is the read the sum of what was acknowledged before it and of some subset of what was open while it ran?
+// True if the read is the sum of the adds acknowledged before it, plus some subset of the concurrent ones.
 bool is_a_sum(const Operation& read, const Operations& operations) {
   int64_t rest = read.result().integer();
   std::vector<int64_t> open;
@@ -200,7 +200,8 @@ bool is_a_sum(const Operation& read, const Operations& operations) {
   return false;
 }
 
-// Is it less than an earlier read and all that came wholly between the two, though nothing was taken away so far?
+// True if there was no decrement so far, and the read is less than an earlier read plus all increments wholly between
+// the two.
 bool went_back(const Operation& read, const Operations& operations) {
   for (const Operation& add : operations.all()) {
     const bool counts = add.f() == "add" && !add.failed() && add.invoked < read.returned;

@@ -69,7 +69,7 @@ RC_GTEST_PROP(CounterReads, AreStaleExactlyIfNoSubsetOfTheOpenIncrementsExplains
     }
     const int64_t value = read.result().integer();
     const auto [lowest, highest] = brute_bounds({}, attempted);
-    if (value < lowest || value > highest) continue;  // the counter checker's business
+    if (value < lowest || value > highest) continue;  // the checker `counter` reports these
     const auto [low, high] = brute_bounds(must, may);
     expected += value < low || value > high;
   }
@@ -97,7 +97,7 @@ RC_GTEST_PROP(CounterFinals, AreCondemnedExactlyIfNoSubsetOfTheIndeterminateIncr
     for (size_t i = 0; i < open.size(); ++i) sum += (subset >> i & 1) != 0 ? open[i] : 0;
     possible = possible || sum == value;
   }
-  // Reads on the way are bounded too; only the last one is compared here.
+  // Earlier reads are judged too, so mark them as failed to compare only the final one.
   History last = s.history;
   for (Event& event : last.events) {
     if (event.f == "read" && event.process != 1'000 && event.type == EventType::kOk) event.type = EventType::kFail;

@@ -42,7 +42,7 @@ TEST(Coverage, NoPromisedRowCanDoWithoutItsResultOrItsEvidence) {
 }
 
 TEST(Coverage, ToReportIsNotToJudge) {
-  Scenario s("cart");  // of the built-in store, whose nodes nobody has probed
+  Scenario s("cart");  // a run of the built-in store, without the probes after the last fault
   s.history.test.promises = derive_promises(s.history.test);
   s.add(0, "k", "milk", 1, "s0:1");
   EXPECT_EQ(check(s.history, "availability").verdict, Verdict::kReported);

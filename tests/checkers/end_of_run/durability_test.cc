@@ -35,7 +35,8 @@ Scenario random_writes(std::mt19937& random, int writes) {
   return s;
 }
 
-// What can be left by some of the writes, the acknowledged ones included, in an order that keeps to time. 0: nothing.
+// The values that the register can end with, over all orders that respect real time and include every acknowledged
+// write. 0 stands for no value.
 std::set<int64_t> last_of_all_orders(const History& history, int writes) {
   std::map<int64_t, const Event*> began, ended;
   for (const Event& event : history.events) (event.type == EventType::kInvoke ? began : ended)[event.process] = &event;

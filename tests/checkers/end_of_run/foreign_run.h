@@ -1,4 +1,4 @@
-// Histories of runs of a target file, told step by step.
+// Helpers to build histories of runs of a target file.
 #pragma once
 
 #include <string>

@@ -80,7 +80,7 @@ TEST(JepsenHistory, AKeyedCasMayBeFlat) {
 TEST(JepsenHistory, ALastLineThatBreaksOffIsLeftOut) {
   const std::string first = "{:type :invoke, :process 0, :f :read, :value nil}\n";
   const std::string last = "{:type :ok, :process 0, :f :read, :value {:a [0x1F \"ä\" \\b]}, :time 1/2}";
-  for (size_t cut = 1; cut < last.size(); ++cut) {  // wherever it breaks off
+  for (size_t cut = 1; cut < last.size(); ++cut) {  // cut the last line at every position
     const auto h = read(first + last.substr(0, cut));
     ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h") << " in " << last.substr(0, cut);
     EXPECT_EQ(h->events.size(), 1u);
@@ -141,7 +141,7 @@ TEST(JepsenHistory, WhatWeWriteComesBack) {
   for (size_t i = 0; i < back->events.size(); ++i) EXPECT_EQ(to_line(back->events[i]), to_line(s.history.events[i]));
 }
 
-// What came from Jepsen goes back to it as it was, but for `:index` and `:time` where they were missing.
+// A Jepsen history is written back unchanged, except that missing `:index` and `:time` are added.
 TEST(JepsenHistory, WhatCameFromJepsenComesBackToIt) {
   const std::string text =
       "{:index 0, :time 5, :type :invoke, :process 0, :f :txn, :value [5 [[:r :x nil] [:w \"x\" #{1 2}]]]}\n"
@@ -234,7 +234,7 @@ TEST(JepsenHistory, AByteOrderMarkAndLinesOfWindowsSayNothing) {
         "0\t:invoke\t:read\tnil\r\n0\t:ok\t:read\t[1 2]\r\n",
         "{\"type\":\"invoke\",\"process\":0,\"f\":\"read\",\"value\":null}\r\n"
         "{\"type\":\"ok\",\"process\":0,\"f\":\"read\",\"value\":[1,2]}\r\n"}) {
-    std::string returns = text;  // without newlines
+    std::string returns = text;  // the same text with '\r' as line end
     returns.erase(std::remove(returns.begin(), returns.end(), '\n'), returns.end());
     for (const std::string& written : {text, "\xEF\xBB\xBF" + text, returns}) {
       const auto h = read(written);
@@ -245,7 +245,7 @@ TEST(JepsenHistory, AByteOrderMarkAndLinesOfWindowsSayNothing) {
   }
 }
 
-// What Jepsen prints of things that have no notation; seen in the errors of many histories.
+// Jepsen prints objects that have no EDN form like this. The errors in many histories contain them.
 TEST(JepsenHistory, ObjectsAndErrorsAreKept) {
   const auto h = read(
       "{:type :info, :process :nemesis, :f :start, :value #object[clojure.core$constantly$fn__5672 0x5f2f577 \"f\"]}\n"
@@ -278,7 +278,7 @@ TEST(JepsenHistory, KeysAreTheSameWhereClojureSaysSo) {
   EXPECT_EQ(h->events[7].value, Value(List{1, 2}));
 }
 
-// Files are read in blocks of whole lines; an operation may stand on many.
+// Files are read in blocks of whole lines, and an operation may span several lines.
 TEST(JepsenHistory, BlocksEndWithinOperations) {
   constexpr int64_t kOperations = 105'000;
   std::string text = "; a comment\n[";
@@ -312,7 +312,7 @@ TEST(JepsenHistory, AnOperationMayBeLongerThanABlock) {
   EXPECT_EQ(h->events[0].value.string(), words);
 }
 
-// Megabytes of operations, each on a line, all writes of process 0; `odd` stands after half of them.
+// Megabytes of writes of process 0, one event per line, with the text `odd` in the middle.
 std::string many_lines(const std::string& odd) {
   constexpr int kOperations = 20'000;
   std::string text;
@@ -325,7 +325,7 @@ std::string many_lines(const std::string& odd) {
   return text;
 }
 
-// What came of reading, as text.
+// The history or the error that reading gives, as text.
 std::string outcome(const std::string& text, const Reading& how) {
   std::istringstream in(text);
   const auto history = read_history(in, how);
@@ -336,7 +336,7 @@ std::string outcome(const std::string& text, const Reading& how) {
   return told;
 }
 
-// Piece by piece, in whatever order, it is the same history, or the same thing is wrong at the same place.
+// Reading in pieces, in any order, gives the same history as reading sequentially, or the same error at the same place.
 TEST(JepsenHistory, PiecesReadApartAreTheSameHistory) {
   size_t most = 0;
   Reading apart;

@@ -124,7 +124,7 @@ TEST(HistoryFile, ProcessesAreCountedFromZero) {
             "h:1:18: field \"process\" must be an integer from 0, \"nemesis\" or a name, found -1");
 }
 
-// Pieces are read apart, and blocks one after another; a line may be longer than either.
+// Files are read in blocks, and blocks in parallel pieces. A line may be longer than either.
 TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
   std::string text = kTest;
   const std::string filler(300'000, 'x');
@@ -153,7 +153,8 @@ TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
 
   text += "{\"type\":oops}\n";
   EXPECT_EQ(error_of(text), "h:120002:9: expected a value, found 'o'");
-  ASSERT_GT(text.size(), TextInput::kBlock);  // the next block is read before this one is added: the first error counts
+  // The next block is parsed before this one is added, yet the first error is reported.
+  ASSERT_GT(text.size(), TextInput::kBlock);
   EXPECT_EQ(error_of(text.insert(text.find('\n') + 1, "\n7\n")), "h:3:1: expected a JSON object");
 }
 
@@ -177,7 +178,7 @@ TEST(HistoryFile, TheFormatIsToldByTheContentOrByTheCaller) {
   EXPECT_EQ(to_string(forced.error(), "h"), "h:1:2: expected a JSON object");
 }
 
-// From elle-cli an array, from `jq .` objects on many lines.
+// elle-cli writes an array, and `jq .` spreads objects over many lines.
 TEST(HistoryFile, ObjectsMayStandInAnArrayOrOnManyLines) {
   const std::string write = R"({"type":"invoke","process":0,"f":"write","value":[1,{"a":"]}"}]})";
   const std::string ok = R"({"type":"ok","process":0,"f":"write","value":[1,{"a":"]}"}]})";
@@ -214,7 +215,7 @@ TEST(HistoryFile, AnArrayMayBeLongerThanABlock) {
   EXPECT_EQ(error_of(text + "  oops]"), "h:300001:3: expected a JSON object");
 }
 
-// As in EDN; records of this harness have keys apart.
+// Imported JSON may have [key value] pairs, as EDN does. The harness's own histories have a field for the key.
 TEST(HistoryFile, AKeyMayBePartOfTheValueInHistoriesFromElsewhere) {
   const std::string pair = R"({"type":"invoke","process":"c1","f":"read","value":["x",null]})"
                            "\n"
@@ -276,7 +277,7 @@ TEST(HistoryFile, AnUnfinishedLastLineIsNoError) {
   ASSERT_TRUE(history.has_value());
   EXPECT_EQ(history->events.size(), 1u);
   EXPECT_EQ(history->notes.size(), 1u) << "and it is told";
-  for (size_t cut = 1; cut < kInvoke.size() - 1; ++cut)  // wherever it breaks off
+  for (size_t cut = 1; cut < kInvoke.size() - 1; ++cut)  // cut the line at every position
     EXPECT_TRUE(read(kTest + kInvoke.substr(0, cut)).has_value()) << kInvoke.substr(0, cut);
   EXPECT_TRUE(read(kTest + "{\"type\":\"phase\",\"name\":\"\xc3").has_value()) << "in the middle of a character";
   EXPECT_FALSE(read(kTest + kInvoke + "{\"type\":\"ok\",\"index\":1,\"ti\n").has_value())

@@ -1,4 +1,4 @@
-// The reader of JSON beside the library that it stands in for: both accept the same texts, and see the same in them.
+// Compares the JSON reader with nlohmann::json: both must accept the same texts, and read the same values.
 #include "checkers/formats/json.h"
 
 #include <gtest/gtest.h>
@@ -29,7 +29,7 @@ TEST(Json, EveryKindOfValueIsRead) {
   EXPECT_EQ(reread(" { \"a\" : [ 1 , 2 ] } "), R"({"a":[1,2]})");
 }
 
-// Strings are looked at eight bytes at a time.
+// The reader scans strings eight bytes at a time, so try every position.
 TEST(Json, EveryByteCountsAtEveryPlaceOfAString) {
   for (int byte = 0; byte < 256; ++byte) {
     for (size_t place = 1; place <= 20; ++place) {
@@ -40,7 +40,7 @@ TEST(Json, EveryByteCountsAtEveryPlaceOfAString) {
   }
 }
 
-// A value that changes a little from one text to the next, as a store's do.
+// The cache of repeats must not affect values that change a little from one text to the next, as a store's do.
 TEST(Json, WhatWasReadBeforeChangesNothing) {
   Random random(1);
   Repeats repeats;
@@ -104,7 +104,7 @@ TEST(Json, ErrorsSayWhatWasExpectedAndWhere) {
   EXPECT_EQ(reread("{\"a\":1,\"b\":2,\"a\":3}"), "1: field \"a\" appears twice");
 }
 
-// Objects with a name twice are ours to refuse.
+// True if some object has a name twice. Our reader rejects that, and nlohmann::json does not.
 bool has_name_twice(const std::string& text) {
   struct Seen : nlohmann::json_sax<nlohmann::json> {
     std::vector<std::vector<std::string>> open;

@@ -1,5 +1,4 @@
-// Readers take whatever a disk or a network did to a file: they answer with a history or with an error, and never fall
-// over.
+// The readers must handle any damage to a file: they return a history or an error, and never crash.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 

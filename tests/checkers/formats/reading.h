@@ -1,4 +1,4 @@
-// A history in a string: read as a file would be, and what is said where it cannot be.
+// Helpers to read a history from a string, and to get the error if that fails.
 #pragma once
 
 #include <sstream>

@@ -32,7 +32,7 @@ TEST(Judge, AHistoryFromElsewhereIsNeverCalledValid) {
   EXPECT_EQ(judgement.verdict, Verdict::kUnknown);
 }
 
-// An empty run must not pass: each checker of data has to say that it learnt nothing.
+// An empty run must not pass: every checker of data must answer unknown.
 TEST(Judge, NoEvidenceIsUnknown) {
   for (const std::string workload : {"cart", "counter", "register", "set", "queue", "unique-ids", "echo", "lock"}) {
     const Judgement judgement = judge(Scenario(workload, "strict").history);
@@ -45,8 +45,8 @@ TEST(Judge, NoEvidenceIsUnknown) {
   }
 }
 
-// What clients of some store did, without a word of what it promises; and the checkers that have something to judge in
-// it. All the others must say that they learnt nothing, whoever names them.
+// An imported history, and the checkers that find it valid. All other checkers must answer unknown, even if they are
+// named.
 struct Foreign {
   std::string what;
   std::function<void(Scenario&)> fill;
@@ -155,7 +155,7 @@ TEST(Judge, WhatNobodyWroteMayHaveBeenThereAtFirst) {
   EXPECT_EQ(told(Value(0)).verdict, Verdict::kValid);
   EXPECT_EQ(told(Value(7)).verdict, Verdict::kInvalid);
   EXPECT_EQ(told(Value(7)).summary.find("--initial"), std::string::npos);
-  // Stale, but written.
+  // A stale value that was written is no reason to suggest --initial.
   s.read(0, "", Value()).history.events.erase(s.history.events.begin(), s.history.events.begin() + 2);
   EXPECT_EQ(told({}).verdict, Verdict::kInvalid);
   EXPECT_EQ(told({}).summary.find("--initial"), std::string::npos);

@@ -15,7 +15,7 @@ TestInfo info(const std::string& workload, const std::string& mode = "sloppy") {
   return Scenario(workload, mode).history.test;
 }
 
-// Rows Q3 and Q4: R+W > N and strict quorums, or stale reads are to be expected.
+// Rows Q3 and Q4 of docs/paper.md: stale reads are expected unless quorums are strict and R+W > N.
 TEST(Promises, StaleReadsArePromisedAwayOnlyByStrictQuorumsThatMeet) {
   EXPECT_EQ(Terms(info("register")).quorum_reads.status, Status::kExpected);
   TestInfo strict = info("register", "strict");
@@ -50,7 +50,7 @@ TEST(Promises, NIsNeverMoreThanThereAreNodes) {
   EXPECT_EQ(Terms(test).quorum_reads.status, Status::kPromised);
 }
 
-// Row S7: the default merge and the bad ones.
+// Row S7 of docs/paper.md: what each merge mode promises.
 TEST(Promises, EachMergeModeOfCartsHasItsPrice) {
   TestInfo test = info("cart");
   EXPECT_EQ(Terms(test).lost_additions.status, Status::kPromised);
@@ -64,7 +64,8 @@ TEST(Promises, EachMergeModeOfCartsHasItsPrice) {
   EXPECT_EQ(Terms(test).honest_items.status, Status::kPromised);
 }
 
-// Row S2: each item of a segregated cart is judged as one of an object is; that a read of it be a moment is not.
+// Row S2 of docs/paper.md: a segregated cart has the same promises per item, but its reads are not promised to be
+// snapshots.
 TEST(Promises, OfSegregatedCartsAreThoseOfObjectsForEachItem) {
   TestInfo test = info("cart");
   const std::vector<Promise> object = derive_promises(test);

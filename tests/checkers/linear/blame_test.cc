@@ -1,5 +1,5 @@
-// No proof blames an operation that began after the read was over. Random clients add and write a few values, and are
-// shown any of them at any time: also those that are written only later, and those whose writes fail.
+// No proof may blame an operation that began after the read returned. Random clients add and write a few values, and
+// reads show any of them at any time, including values that are written later or whose writes fail.
 #include <gtest/gtest.h>
 
 #include <set>
@@ -74,7 +74,7 @@ class RandomClients {
   int written_ = 0;
 };
 
-// Of the operations that a witness names, one that began after all the named ones were over that saw anything.
+// Returns an operation of the witness that began after all the witness's reads had returned, or null.
 const Operation* blamed_too_late(const Operations& operations, const Witness& witness) {
   const std::set<int64_t> named(witness.events.begin(), witness.events.end());
   int64_t last_seen = -1;
@@ -101,7 +101,7 @@ TEST_P(Blame, NeverFallsOnWhatBeganAfterTheRead) {
     const Operations operations(history);
     const Judgement judgement = judge(history, how);
     for (const Witness& witness : result_of(judgement, blamer.checker).witnesses) {
-      // Causal order knows no time: its cycles and chains may run through a read of a write that stands later.
+      // Causal order ignores real time, so its cycles and chains may include a read of a later write.
       if (blamer.checker == "causal" && witness.anomaly != "ThinAir") continue;
       ++proofs;
       EXPECT_EQ(blamed_too_late(operations, witness), nullptr) << witness.anomaly << ": " << witness.explanation;

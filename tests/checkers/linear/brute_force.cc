@@ -19,7 +19,7 @@ class Orders {
   bool any() { return extend(0, {}); }
 
  private:
-  using State = std::map<int32_t, std::string>;  // what keys hold that somebody wrote to
+  using State = std::map<int32_t, std::string>;  // the values of the keys that were written
 
   std::string word(Value value) const {
     return history_.texts.empty() ? std::to_string(value) : history_.texts[static_cast<size_t>(value)];
@@ -56,7 +56,7 @@ class Orders {
     return true;
   }
 
-  // Can the operations that are not in `done` follow?
+  // True if the operations that are not in `done` can follow in some order.
   bool extend(uint32_t done, const State& state) {
     bool complete = true;
     for (size_t i = 0; i < operations_.size(); ++i) {

@@ -1,5 +1,5 @@
-// Linearizability by its definition: is there an order of the operations? For histories of a dozen operations. Shares
-// nothing with the checker but the type of a history.
+// Checks linearizability by its definition, by trying all orders. It suits histories of a dozen operations, and shares
+// only the type History with the checker.
 #pragma once
 
 #include "checkers/linear/linearizability.h"

@@ -1,5 +1,5 @@
-// The checker against brute force, on random histories of every kind of data: same verdict, and a witness that convicts
-// by itself.
+// Compares the linearizability checker with brute force on random histories of every data type. The verdicts must
+// agree, and each witness must prove its violation by itself.
 #include <gtest/gtest.h>
 
 #include <numeric>
@@ -17,7 +17,7 @@ namespace {
 using Data = Shape::Data;
 using Verdict = Answer::Verdict;
 
-// The operations of the witness have no order: with all that wrote or, if it says so, alone.
+// True if the witness's operations are not linearizable: together with all writes, or alone if the witness claims so.
 bool convicts(const History& history, const Violation& violation) {
   const bool alone = violation.because.find("among themselves") != std::string::npos;
   History part = history;
@@ -87,7 +87,7 @@ TEST(Linearizability, OfSeveralKeysIsDecidedRightly) {
   agrees_with_brute_force({.data = Data::kCas, .keys = 2, .clients = 5, .operations = 11, .crashed_in = 6}, 10'000'000);
 }
 
-// Where zones apply, the search must say the same: its rules are proven on values that zones know nothing of, too.
+// Where zones apply, the search must agree with them. This tests the search on histories too long for brute force.
 TEST(Linearizability, SearchAgreesWithZones) {
   const uint64_t cases = number_of_cases(kCases);
   uint64_t compared = 0;
@@ -112,7 +112,7 @@ TEST(Linearizability, SearchAgreesWithZones) {
   EXPECT_GT(compared, cases / 2);
 }
 
-// Whoever does not know what a register held first is told, if that is all that is amiss.
+// If only the initial value is wrong, first_value() must find one that explains the history.
 TEST(FirstValue, IsFoundWheneverOneExplainsTheRegister) {
   const uint64_t cases = number_of_cases(kCases);
   uint64_t explained = 0;
@@ -120,7 +120,7 @@ TEST(FirstValue, IsFoundWheneverOneExplainsTheRegister) {
     History history =
         random_history({.data = seed % 2 == 0 ? Data::kCas : Data::kRegister, .crashed_in = 6}, 12'000'000 + seed);
     const Value first = history.initial;
-    history.initial = -1;  // nobody said
+    history.initial = -1;  // a wrong initial value
     const Answer answer = check(history);
     if (answer.violations.empty()) continue;
     const std::optional<Value> found = first_value(history, answer.violations[0], {});

@@ -1,5 +1,4 @@
-// Transactions that append to lists, against brute force: all orders of those that may have happened, tried one after
-// another on lists.
+// Compares the linearizability of list-append transactions with brute force, which executes them in all orders.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -15,7 +14,7 @@ namespace {
 
 using Lists = std::map<std::string, List>;
 
-// Takes the steps on `lists`: what it returns. A read returns the list, an append itself.
+// Executes the steps on `lists`, and returns them with the results of the reads filled in.
 List executed(const List& steps, Lists& lists) {
   List done;
   for (const Value& step : steps) {
@@ -26,7 +25,7 @@ List executed(const List& steps, Lists& lists) {
   return done;
 }
 
-// One element of one read, if there is any, is gone.
+// Removes an element from some of the reads.
 void spoil(List& done, Random& random) {
   for (Value& step : done) {
     List list = step.list()[2].list();
@@ -36,8 +35,8 @@ void spoil(List& done, Random& random) {
   }
 }
 
-// Up to three transactions at a time, each a process of its own, of a store that keeps its promise; half of the
-// histories are then spoilt a little.
+// A random history of a correct store, with up to three concurrent transactions, each in its own process. Half of the
+// histories are then corrupted a little.
 History random_lists(Random& random) {
   constexpr int64_t kTransactions = 6;
   struct Open {
@@ -73,7 +72,7 @@ History random_lists(Random& random) {
   return s.history;
 }
 
-// Is there an order of the rest, after those that are in `lists`?
+// True if the transactions in `rest` can run in some order, starting from the state `lists`.
 bool has_list_order(const std::vector<const Operation*>& rest, const Lists& lists) {
   if (std::none_of(rest.begin(), rest.end(), [](const Operation* txn) { return txn->ok(); })) return true;
   for (size_t next = 0; next < rest.size(); ++next) {

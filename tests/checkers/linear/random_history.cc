@@ -55,7 +55,7 @@ class Store {
       client.took_effect = true;
       const bool crashes = shape_.crashed_in > 0 && random_.one_in(shape_.crashed_in);
       if (!crashes || random_.one_in(2)) take_effect(of(client));
-      if (crashes) client.busy = false;  // and never returns
+      if (crashes) client.busy = false;  // the operation never returns
       return;
     }
     of(client).returned = ++moment_;
@@ -137,7 +137,7 @@ class Store {
     }
   }
 
-  // Gives a read or a compare-and-set another value, out of those that there are.
+  // Gives a read or a compare-and-set another value that occurs in the history.
   void spoil() {
     Operation& operation = history_.operations[random_.below(static_cast<uint32_t>(history_.operations.size()))];
     const Operation& other = history_.operations[random_.below(static_cast<uint32_t>(history_.operations.size()))];

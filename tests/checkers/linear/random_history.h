@@ -1,5 +1,5 @@
-// Small random histories: operations of a store that really is linearizable, of which half are then spoilt a little, so
-// that good and bad ones differ by as little as can be.
+// Small random histories of a linearizable store. Half of them are then corrupted a little, so that good and bad
+// histories differ as little as possible.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +11,17 @@ namespace checkers::linear {
 
 struct Shape {
   enum class Data { kRegister, kCas, kLock, kLog, kTransactions } data = Data::kRegister;
-  bool unique = false;  // no value is written twice; texts come apart in one way
+  bool unique = false;  // no value is written twice, and texts split into appends in only one way
   uint32_t keys = 1;
   uint32_t clients = 4;
   uint32_t operations = 9;
-  uint32_t crashed_in = 0;  // one operation in so many has an unknown outcome
-  bool coarse = false;      // some moments are equal
+  uint32_t crashed_in = 0;  // one operation in this many has an unknown outcome
+  bool coarse = false;      // some events have equal times
 };
 
 History random_history(const Shape& shape, uint64_t seed);
 
-// For messages: one line an operation.
+// Formats a history for failure messages, one line per operation.
 std::string describe(const History& history);
 
 }  // namespace checkers::linear

@@ -1,5 +1,6 @@
-// Live checkers beside those that see the finished history: what they report is found at the end too, and where all is
-// known in time they report as much; and what they remember does not grow with the history.
+// Compares the live checkers with the checkers of the finished history. Whatever a live checker reports must be found
+// at the end too, and it must find as much where all outcomes are known in time. Its memory must not grow with the
+// history.
 #include "checkers/live/live.h"
 
 #include <functional>
@@ -31,7 +32,7 @@ Fed feed(const History& history) {
   return fed;
 }
 
-// What clients of a store that is mostly right see.
+// A random history of a store that is mostly correct.
 Scenario random_run(Choices& choices, const std::string& workload, const std::string& mode,
                     const std::function<void(Scenario&, int64_t, Choices&)>& invoke,
                     const std::function<Value(const Event&, Choices&)>& answer) {
@@ -93,7 +94,7 @@ Scenario random_register(Choices& choices, const std::string& mode) {
       });
 }
 
-// `looks`: removals that look for themselves too.
+// If `looks` is set, some removals have no context.
 Scenario random_collection(Choices& choices, const std::string& workload, const std::string& mode, bool looks) {
   const bool set = workload == "set";
   const char* const field = set ? "member" : "item";
@@ -168,7 +169,7 @@ TEST(Live, ACounterIsJudgedLiveAsAtTheEnd) {
       const History history = random_counter(choices, mode).history;
       const Fed fed = feed(history);
       const bool at_the_end = condemned(history, {"counter", "quorum-reads"});
-      // An increment that fails after a read was answered is known to the end alone.
+      // The live checker cannot know that an increment will fail after a read was answered.
       bool failed = false;
       for (const Event& event : history.events) failed = failed || event.type == EventType::kFail;
       if (fed.violation) {
@@ -193,7 +194,7 @@ TEST(Live, ARegisterWithOneValueIsJudgedLiveAsAtTheEnd) {
       if (fed.violation) {
         ASSERT_TRUE(at_the_end) << fed.by << ": " << fed.violation->explanation;
       }
-      // Regular reads are judged as sharply as at the end, and so is whether there is an order.
+      // For regular reads and linearizability, the live checkers must find all that the final check finds.
       const bool no_order = condemned(history, {"linearizable"});
       if (no_order || condemned(history, {"quorum-reads"})) {
         ASSERT_TRUE(fed.violation.has_value());
@@ -253,7 +254,7 @@ TEST(Live, CartsAndSetsAreJudgedLiveAsAtTheEnd) {
 TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
   struct Case {
     std::string workload, mode;
-    std::function<void(Scenario&, int64_t)> step;  // the n-th
+    std::function<void(Scenario&, int64_t)> step;  // adds step n to the history
   };
   const Case cases[] = {
       {"counter", "strict",
@@ -263,7 +264,7 @@ TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
          s.invoke(1, "write", "k", "v" + std::to_string(n)).ok(1);
          s.read(2, "k", List{"v" + std::to_string(n)});
        }},
-      {"register", "lin",  // never quiet
+      {"register", "lin",  // some write is always open
        [](Scenario& s, int64_t n) {
          s.invoke(1 + n % 2, "write", "k", "v" + std::to_string(n));
          if (n == 0) return void(s.read(3, "k", List{}));
@@ -275,7 +276,7 @@ TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
          s.invoke(1, "write", "k", "v" + std::to_string(n)).ok(1, {}, Map{{"parents", before}});
          s.read(2, "k", List{"v" + std::to_string(n)});
        }},
-      {"register", "strict",  // never quiet: each builds on the one but last
+      {"register", "strict",  // some write is always open, and each builds on the last but one
        [](Scenario& s, int64_t n) {
          const int64_t process = 1 + n % 2;
          s.invoke(process, "write", "k", "v" + std::to_string(n));
@@ -319,7 +320,7 @@ TEST(Live, ALostDiskExcusesWhatItMayHaveTaken) {
   EXPECT_EQ(feed(s.history).violation->anomaly, "increment counted twice") << "no lost disk makes a counter larger";
 }
 
-// What sloppy quorums promise of a register with siblings: its values are honest.
+// With sloppy quorums, live checking demands only that a register shows no unwritten, failed or superseded values.
 TEST(Live, OfSloppyRegistersOnlyValuesAreJudged) {
   EXPECT_EQ(LiveJudge(Scenario("register").history.test).names(), std::vector<std::string>{"siblings"});
   Scenario s("register");

@@ -1,5 +1,5 @@
-// What reads show of the writes before them, against the definitions written down pair by pair; and what is reported of
-// it.
+// Compares the classification of register reads with the definitions, pair by pair, and tests the figures that are
+// reported.
 #include "checkers/reads/register_reads.h"
 
 #include <gtest/gtest.h>
@@ -56,7 +56,7 @@ Expected by_definition(const Operation& read, const Operations& operations) {
     writes.push_back(&operation);
     expected.alone = expected.alone && (operation.invoked > read.returned || operation.returned < read.invoked);
   }
-  // Behind by as many versions as the write of its value that speaks for it most.
+  // The read is as many versions behind as the most favourable write of its value implies.
   std::vector<int64_t> behind;
   const auto between = [&](int64_t since) {
     int64_t count = 0;
@@ -108,7 +108,7 @@ TEST(Reads, ShowWhatTheDefinitionsSay) {
   EXPECT_GT(alone, all / 50);
 }
 
-// Each promise includes the next.
+// Linearizable implies regular, and regular implies safe.
 TEST(Reads, OfALinearizableHistoryAreRegularAndThoseAreSafe) {
   int linearizable = 0, regular = 0;
   const uint64_t cases = number_of_cases(5'000);
@@ -137,7 +137,7 @@ TEST(Staleness, IsExpectedAsTheClosedFormSays) {
   EXPECT_EQ(within_versions(3, 2, 2, 1), 1);
 }
 
-// Row S6: in ms and in versions.
+// Row S6 of docs/paper.md: staleness in milliseconds and in versions.
 TEST(Staleness, IsReportedInVersionsAndInTime) {
   Scenario s("register");
   const auto write = [&](const char* value) { s.invoke(1, "write", "k", value).ok(1); };
@@ -169,8 +169,8 @@ TEST(Staleness, TellsInversionsFromStaleReads) {
   EXPECT_EQ(result.evidence.at(2).count, 1);
 }
 
-// The least delta by its definition: of all delays that move some read before some event, the first after which there
-// is an order. Nothing if none helps.
+// The least delta by its definition: the smallest of all relevant delays that makes the history linearizable, or
+// nullopt.
 std::optional<Nanos> least_delta_by_definition(const linear::Translation& translation, const OperationSweep& sweep) {
   std::vector<Nanos> times, delays = {Nanos(0)};
   for (const uint32_t source : translation.sources) {
@@ -224,7 +224,7 @@ TEST(Staleness, TellsByHowMuchReadsAreLate) {
   s.wait(std::chrono::seconds(2));
   s.read(2, "k", texts({"a"}));
   const Result result = check(s.history, "staleness");
-  // The read must have begun before b was over.
+  // To be legal, the read would have had to begin before the write of b returned.
   const Nanos late = s.history.events[4].time - s.history.events[3].time;
   EXPECT_EQ(result.details["delta"]["nanoseconds"]["max"].integer(), late.count()) << result.summary;
   EXPECT_EQ(result.details["delta"]["keys_without_order"].integer(), 1);

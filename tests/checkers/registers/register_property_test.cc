@@ -1,4 +1,4 @@
-// Quorum reads of registers against brute force: the rule as it is written down, ancestor by ancestor.
+// Compares the quorum reads of registers with brute force, which follows the documented rule ancestor by ancestor.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -15,8 +15,7 @@ namespace {
 
 constexpr uint32_t kRegisterProcesses = 4;
 
-// Processes write on top of random earlier values (or, where `plain`, sometimes without a context) and read random
-// ones.
+// Processes write on top of random earlier values, and read random ones. `plain_in_ten` of ten writes have no context.
 Scenario random_register(Choices choices, uint32_t plain_in_ten) {
   Scenario s("register", "strict");
   std::vector<int64_t> processes = {0, 1, 2, 3};
@@ -74,7 +73,8 @@ class BruteRegister {
   }
 
  private:
-  // Is `write` the value itself, or an ancestor, or something that a plain write among these may have found?
+  // True if `write` wrote `value`, is an ancestor of it, or may have been superseded by one of these that had no
+  // context.
   bool covers(const std::string& value, const Operation& write) const {
     const Operation& own = *writes_.at(value);
     if (&own == &write) return true;
@@ -112,7 +112,7 @@ RC_GTEST_PROP(RegisterReads, WithBothKindsOfWritesMatchTheRule, ()) {
   RC_ASSERT(check(s.history, "quorum-reads").violations == brute_stale_reads(s.history));
 }
 
-// What a register with one value showed of itself, and what that read missed: write by write.
+// What a read of a single-valued register missed, computed write by write.
 struct BruteMissed {
   int64_t versions = 0;
   const Operation* oldest = nullptr;
@@ -174,7 +174,7 @@ RC_GTEST_PROP(RegisterReads, WithoutContextsWhatIsMissedIsDescribedRightly, ()) 
   RC_ASSERT(result.details["nanoseconds_behind"] == quantiles(nanos));
 }
 
-// A register in which every read is stale, each behind by more than the one before: nothing is looked at pair by pair.
+// Every read is stale, each more than the one before. The checker must not examine reads and writes pair by pair.
 TEST(RegisterReads, WithoutContextsManyStaleReadsCostNoMoreThanOthers) {
   constexpr int64_t kReads = 100'000;
   Scenario s("register", "strict");

@@ -1,4 +1,4 @@
-// Siblings against the rules as docs/verdicts.md has them, write by write and read by read.
+// Compares the checker `siblings` with the rules in docs/verdicts.md, write by write and read by read.
 #include "checkers/operations.h"
 #include "tests/checkers/cases.h"
 #include "tests/checkers/random_siblings.h"
@@ -18,7 +18,7 @@ bool built_on(const Operation& later, const Operation& write) {
   return &later != &write && std::find(parents.begin(), parents.end(), write.argument()) != parents.end();
 }
 
-// Directly or through others.
+// True if `later` was built on `write`, directly or through other writes.
 bool descends_from(const Operation& later, const Operation& write, const Writes& writes) {
   if (built_on(later, write)) return true;
   return std::any_of(writes.begin(), writes.end(), [&](const Operation* between) {

@@ -87,9 +87,8 @@ TEST(DifferingKeys, AHintForAKeyThatNobodyHoldsIsADifference) {
             Keys{"k"});
 }
 
-// Registers by the definition: some values are held, and no others beside them, by as many nodes as must hold a key;
-// and whatever else is stored of it, as a copy or as a hint, is of these or was superseded. Nothing alive is held: all
-// equal.
+// Convergence of a register by its definition. Enough nodes hold exactly the same values, and every other stored value,
+// in a copy or a hint, was superseded. If no live value is stored anywhere, the key has converged.
 bool agree_by_definition(const History& history, const std::vector<Dump>& dumps) {
   using Values = std::set<std::string>;
   std::vector<Values> copies, stored;
@@ -104,7 +103,7 @@ bool agree_by_definition(const History& history, const std::vector<Dump>& dumps)
     }
   }
   Values superseded;
-  bool anything = false;  // written without a context
+  bool anything = false;  // some write had no context, and may have superseded any value
   for (const Event& event : history.events) {
     if (event.type != EventType::kInvoke) continue;
     anything = anything || !event.fields["parents"].is_list();
@@ -119,7 +118,7 @@ bool agree_by_definition(const History& history, const std::vector<Dump>& dumps)
       });
     });
   };
-  if (copies.empty()) return nobody_knows_more({});  // hints alone: of what was superseded
+  if (copies.empty()) return nobody_knows_more({});  // only hints exist: they may hold only superseded values
   return std::any_of(copies.begin(), copies.end(), [&](const Values& held) {
     return static_cast<size_t>(std::count(copies.begin(), copies.end(), held)) >= needed && nobody_knows_more(held);
   });

@@ -10,8 +10,8 @@
 namespace checkers {
 namespace {
 
-// Sessions of a few registers. Reads show some write, mostly one that began before, now and then a later one (no clock
-// is asked); or the initial value. `ending`: many sessions end, and others go on in their place.
+// Random sessions on a few registers. A read shows the initial value or any write, usually an earlier one. If `ending`
+// is set, many sessions end and new ones take their place.
 Scenario random_reads_and_writes(Choices& choices, bool ending = false) {
   Scenario s("");
   s.history.test = TestInfo{};
@@ -152,12 +152,12 @@ TEST(Causal, SessionsThatEndedCountLikeOthers) {
   EXPECT_GT(most_sessions, 16U);
 }
 
-// Whole clocks of 2,500 sessions for 10,000 writes would be 100 MB.
+// Unshared clocks of 2,500 sessions for 10,000 writes would take 100 MB.
 TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
   Scenario s("");
   s.history.test = TestInfo{};
   for (int64_t i = 0; i < 10'000; ++i) {
-    const int64_t first = i / 40 * 10;  // ten at a time, of four writes each
+    const int64_t first = i / 40 * 10;  // ten sessions at a time, with four writes each
     s.invoke(first + i % 10, "write", "x", i).ok(first + i % 10);
     s.invoke(first + (i + 1) % 10, "read", "x").ok(first + (i + 1) % 10, i);
   }
@@ -171,7 +171,7 @@ TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
   EXPECT_NE(short_of_memory.results[0].summary.find("memory"), std::string::npos);
 }
 
-// Flaws are told as they are: steps of one key, in causal order where they must be; chains lead from one to the other.
+// The steps of each flaw must really form its pattern: the same key, in causal order, and linked by a causal chain.
 TEST(Causal, FlawsAreWhatTheyClaimToBe) {
   std::set<CausalFlaw::Pattern> met;
   for_each_case(10'000, 45, [&](Choices& choices) {

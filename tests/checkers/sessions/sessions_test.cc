@@ -1,4 +1,5 @@
-// The four session guarantees against brute force: every read, every thing that its session could have known.
+// Compares the four session guarantees with brute force: every read against everything that its session could have
+// known.
 #include "checkers/sessions/session_guarantees.h"
 
 #include "tests/checkers/cases.h"
@@ -83,7 +84,7 @@ struct BruteGuarantees {
           violated[0] = violated[0] || too_old(read, steps[i].write);
         if (steps[i].is_write || steps[i].key != read.key) continue;
         for (const uint32_t w : shown(steps[i])) violated[1] = violated[1] || too_old(read, w);
-        // a value that comes back after another one
+        // Check for a value that comes back after another one.
         const bool alone = read.more_count == 0 && steps[i].more_count == 0 && read.write != kInitialWrite;
         for (size_t j = i + 1; j < r && alone; ++j) {
           const bool between = !steps[j].is_write && steps[j].session == read.session && steps[j].key == read.key &&
@@ -113,7 +114,7 @@ struct BruteGuarantees {
     return counts;
   }
 
-  // Only if the last single value before the read is another one.
+  // Marks a violation of monotonic reads if the last single value that the session read before `r` is another value.
   void last_alone(std::array<bool, 4>& violated, size_t r, size_t /*between*/) const {
     const auto& steps = history.steps;
     for (size_t j = r; j-- > 0;) {

@@ -1,4 +1,4 @@
-// Clocks that share what they have in common, beside whole rows.
+// Compares SharedClocks with plain arrays.
 #include "checkers/sessions/shared_clocks.h"
 
 #include <gtest/gtest.h>

@@ -35,7 +35,7 @@ bool must_precede(const Tried& a, const Tried& b, Order order) {
          (order == Order::kTime || a.process == b.process);
 }
 
-// What the transaction leaves of `state`, and which keys it wrote; nothing if it cannot have seen what it saw.
+// The state after the transaction, and the keys that it wrote. nullopt if its reads do not match `state`.
 std::optional<std::pair<State, unsigned>> after(const Tried& transaction, State state, bool on_lists) {
   unsigned wrote = 0;
   for (const TriedStep& step : transaction.steps) {
@@ -73,7 +73,8 @@ class Orders {
     return false;
   }
 
-  // Of each that has started: what it leaves of the keys it wrote; and which keys others have written since.
+  // A transaction that has started: the values that it will commit, its written keys, and the keys that others wrote
+  // since.
   struct Running {
     State leaves;
     unsigned wrote = 0, since = 0;

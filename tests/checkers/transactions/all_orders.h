@@ -1,4 +1,4 @@
-// Transactions, judged by trying everything: exact, and exponential.
+// Judges transactions by trying all orders. This is exact, and takes exponential time.
 #pragma once
 
 #include <cstdint>
@@ -12,18 +12,18 @@ namespace checkers::transactions {
 struct TriedStep {
   int key = 0;
   bool write = false;
-  // What a read saw: all elements of a list, the value of a register, or nothing. What a write adds or leaves.
+  // For a read: all elements of the list, the register's value, or nothing. For a write: the value written.
   std::vector<int> value;
 };
 
 struct Tried {
   int64_t process = 0;
-  bool answered = false;  // else it may have happened, and its reads told nothing
+  bool answered = false;  // if false, it may or may not have happened, and its reads are unknown
   std::vector<TriedStep> steps;
   int64_t called = 0, returned = 0;
 };
 
-// Those that did not fail.
+// The transactions of a history that did not fail.
 std::vector<Tried> tried(const History& history);
 
 // Is there an order of the transactions, one after another, in which each read saw what it saw?

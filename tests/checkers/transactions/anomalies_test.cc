@@ -1,5 +1,5 @@
-// Small histories with the anomalies that are in them, and the strongest models that they leave:
-// corpus/transactions/anomalies.tsv.
+// Checks the small histories listed in corpus/transactions/anomalies.tsv: their anomalies, and the strongest models
+// that hold.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -15,8 +15,8 @@ namespace {
 
 struct Labelled {
   std::string file;
-  std::string anomalies;    // of strict serializability; a|b: either will do; a?: may be named as well
-  std::string by_sessions;  // the same of strong-session serializability
+  std::string anomalies;    // under strict serializability; "a|b" accepts either, and "a?" is optional
+  std::string by_sessions;  // the same under strong-session serializability
   std::string strongest;    // models that hold
   std::string why;
 };
@@ -24,7 +24,7 @@ struct Labelled {
 std::vector<Labelled> labelled() {
   std::ifstream in(std::string(CORPUS_DIR) + "/transactions/anomalies.tsv");
   std::string line;
-  std::getline(in, line);  // names of the columns
+  std::getline(in, line);  // skip the header line
   std::vector<Labelled> all;
   while (std::getline(in, line)) {
     std::istringstream cells(line);

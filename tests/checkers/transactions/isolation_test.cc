@@ -19,7 +19,7 @@ std::vector<Model> models_where(const std::function<bool(const Model&)>& fits) {
   return models;
 }
 
-// Those that all_orders.h can judge.
+// The models that all_orders.h can judge.
 std::vector<Model> executable_models() {
   return models_where([](const Model& model) {
     return model.level == Level::kSerializable || model.level == Level::kSnapshotIsolation;
@@ -35,14 +35,14 @@ bool contains(const std::vector<Model>& models, const Model& model) {
   return std::find(models.begin(), models.end(), model) != models.end();
 }
 
-// Holds verdicts against an oracle, and in the end demands that each model was both kept and broken.
+// Compares verdicts with an oracle. In the end, each model must have held in some cases and been broken in others.
 class Comparison {
  public:
   Comparison(bool on_lists, std::vector<Model> models) : on_lists_(on_lists), models_(std::move(models)) {}
   ~Comparison() {
     for (const Model& model : models_) {
       const size_t broken = broken_[name_of(model)];
-      // Some order of versions always fits read uncommitted, if reads do not show it.
+      // On registers, some order of versions always satisfies read uncommitted.
       if (!on_lists_ && model.level == Level::kReadUncommitted) continue;
       EXPECT_TRUE(testing::Test::HasFailure() || (broken > 0 && broken < cases_)) << name_of(model) << ": " << broken;
     }
@@ -55,7 +55,8 @@ class Comparison {
       SCOPED_TRACE(std::string(name_of(model)) + ": " + result.summary);
       const bool holds = contains(holding, model);
       broken_[name_of(model)] += !holds;
-      const Verdict kept = result.evidence.at(2).count > 0 ? Verdict::kValid : Verdict::kUnknown;  // by reads
+      // Evidence 2 is the number of reads.
+      const Verdict kept = result.evidence.at(2).count > 0 ? Verdict::kValid : Verdict::kUnknown;
       ASSERT_EQ(to_string(result.verdict), to_string(holds ? kept : Verdict::kInvalid));
       expect_all(result.details["strongest_that_holds"], holding, true);
       expect_all(result.details["rules_out"], holding, false);
@@ -137,7 +138,7 @@ TEST(Isolation, OfTangledRegistersHoldsExactlyIfSomeVersionOrderFits) {
   });
 }
 
-// Registers start at 2, which a transaction may write, too.
+// Registers start with the value 2, which a transaction may also write.
 TEST(Isolation, OfRegistersWhoseInitialValueIsWrittenHoldsExactlyIfSomeExecutionFits) {
   constexpr int kFirst = 2;
   Comparison comparison(false, executable_models());

@@ -31,7 +31,7 @@ TEST(LongHistories, OfCorrectStoresAreValid) {
   }
 }
 
-// Two writes of x and y, and so many transactions later a read of half of each.
+// Two transactions write x and y. After `distance` more transactions, a read sees x from one and y from the other.
 History with_fractured_read(uint32_t distance) {
   Scenario s("");
   Random random(1);
@@ -57,7 +57,7 @@ TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
   }
 }
 
-// One read, among the keys of all others, shows the value before the right one. Some order may fit even that.
+// Changes one read of a long history to the previous value. The result must be decided, though it may still be valid.
 TEST(LongHistories, WithOneWrongReadAreDecided) {
   Scenario s("");
   Random random(1);
@@ -104,7 +104,7 @@ TEST(LongHistories, AreUnknownIfTheMemoryBudgetIsTooSmall) {
   EXPECT_TRUE(result.details["strongest_that_holds"].list().empty()) << "nothing was established";
 }
 
-// A write that is under way all the time, among thousands: it is read after 500 others, and once more at the end.
+// One write stays open during thousands of transactions. It is read after 500 other writes, and again at the end.
 Result judged_with_a_lasting_write(bool replaced_between) {
   Scenario s("");
   const auto whole = [&](int64_t process, const List& asked, const List& answered) {

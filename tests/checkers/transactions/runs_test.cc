@@ -1,4 +1,4 @@
-// Transactions that a run of this harness has recorded: its test record says how they were promised to be isolated.
+// Transactions recorded by a run of the harness, whose test record names the promised isolation level.
 #include <gtest/gtest.h>
 
 #include "checkers/judging.h"
@@ -7,10 +7,10 @@
 namespace checkers {
 namespace {
 
-// A list of one step. (Of List{List{…}} compilers make one list or two.)
+// A list of one step. Compilers disagree on whether List{List{…}} is one list or two.
 List only(const List& step) { return List{Value(step)}; }
 
-// Each misses what the other wrote.
+// Two transactions, each of which misses the other's write.
 Scenario write_skew(const std::string& isolation) {
   Scenario s("append");
   s.history.test.isolation = isolation;

@@ -16,7 +16,8 @@ class SloppyStore {
   History run(uint32_t transactions) {
     Scenario s("");
     std::vector<Open> open;
-    // How bad it is: keeps its promise; old snapshots; each step by itself; old states at any time.
+    // The store's behaviour: 0 is correct, 1 uses old snapshots, 2 runs each step by itself, 3 reads old states at any
+    // time.
     const uint32_t kind = random_.below(4);
     int64_t begun = 0;
     while (begun < transactions || !open.empty()) {
@@ -70,7 +71,7 @@ class SloppyStore {
     return all;
   }
 
-  // The next step; a read shows the state so many versions ago.
+  // Runs the transaction's next step. A read shows the state from `ago` versions ago.
   void take(Open& one, size_t ago) {
     const List& step = one.steps[one.done.size()].list();
     std::vector<Value>& versions = versions_[step[1].string()];
@@ -88,7 +89,7 @@ class SloppyStore {
   Random& random_;
   const bool on_lists_;
   std::map<std::string, std::vector<Value>> versions_;
-  std::vector<int64_t> processes_;  // that are free
+  std::vector<int64_t> processes_;  // the processes that are free
   int64_t fresh_ = -1;
   int written_ = 0;
 };
@@ -101,11 +102,11 @@ Value state_after(const List& values, size_t count, bool on_lists) {
 
 // Transaction i writes i + 1.
 std::vector<List> shuffled_transactions(Random& random, bool on_lists, uint32_t transactions) {
-  constexpr size_t kMostVersions = 4;  // of a key: all their orders will be tried
+  constexpr size_t kMostVersions = 4;  // per key, because all their orders will be tried
   std::vector<List> all(transactions);
   for (const char* key : {"x", "y", "z"}) {
     List values;
-    std::vector<size_t> before;  // by transaction: how many versions
+    std::vector<size_t> before;  // per transaction: the number of versions before it
     for (uint32_t i = 0; i < transactions; ++i) {
       before.push_back(values.size());
       if (random.below(5) < 2 && values.size() < kMostVersions) values.emplace_back(int64_t{i} + 1);
@@ -155,7 +156,7 @@ class SnapshotRun {
  private:
   struct Key {
     List values;
-    std::vector<uint32_t> commits;  // of each value
+    std::vector<uint32_t> commits;  // the commit of each value
   };
   struct Open {
     uint32_t snapshot;
@@ -182,7 +183,7 @@ class SnapshotRun {
     return open;
   }
 
-  // False: the outcome is unknown.
+  // Commits or aborts the transaction. Returns false if its outcome is unknown.
   bool end(int64_t process, const Open& open) {
     const auto writes = [](const Value& step) { return step.list()[0].string() != "r"; };
     const auto key_of = [&](const Value& step) -> Key& { return keys_[static_cast<int>(step.list()[1].integer())]; };

@@ -1,4 +1,4 @@
-// Histories of transactions, made by chance or written down.
+// Generators and helpers for histories of transactions.
 #pragma once
 
 #include <string>
@@ -10,11 +10,11 @@
 
 namespace checkers::transactions {
 
-// Of a store with two keys that may show old versions, and may take each step by itself.
+// A history of a store with two keys that may show old versions, and may run each step outside its transaction.
 History sloppy_history(Random& random, bool on_lists, uint32_t transactions);
 
-// Nearly serial, but here and there two versions of a key change places or a read shows a neighbouring version. Each
-// transaction is in order by itself, as version_orders.h needs it.
+// A nearly serial history, in which some versions of a key are swapped and some reads show a neighbouring version. Each
+// transaction is consistent in itself, as version_orders.h requires.
 History shuffled_history(Random& random, bool on_lists, uint32_t transactions);
 
 // Registers with two blind writes each and a reader of each write. Readers also show writers of other keys, so that the
@@ -25,18 +25,18 @@ History tangled_history(Random& random);
 struct SnapshotStore {
   bool on_lists = false;
   uint32_t clients = 8;
-  uint32_t staleness = 0;     // a snapshot is up to so many commits old
-  bool serializable = false;  // a transaction that writes fails, too, if what it read has changed
+  uint32_t staleness = 0;     // a snapshot is up to this many commits old
+  bool serializable = false;  // also abort a writing transaction if what it read has changed
 
-  // Goes on with the scenario, on keys from `first_key` on.
+  // Appends transactions to the scenario, on keys from `first_key` on.
   void run(Scenario& s, Random& random, uint32_t transactions, int first_key = 0) const;
 };
 
-// Steps as in "w x 1, r y 2, r z nil"; of lists "append x 1, r x 1 2, r y".
+// Parses steps such as "w x 1, r y 2, r z nil", or for lists "append x 1, r x 1 2, r y".
 List steps_in(std::string_view text, bool on_lists = false);
-// A call and its answer.
+// Adds a transaction's invocation and its completion.
 void commit(Scenario& s, int64_t process, std::string_view steps, bool on_lists = false);
-// Two transactions at once, on keys and by processes of their own.
+// Adds a write skew: two concurrent transactions on fresh keys and processes.
 void add_write_skew(Scenario& s, bool on_lists = false);
 
 Result judged_as(const History& history, std::string_view model, bool on_lists = false, Judging how = {});

@@ -1,4 +1,4 @@
-// Verdicts and proofs of small histories that are written down here.
+// Verdicts and proofs of small hand-written histories.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 namespace checkers::transactions {
 namespace {
 
-// One after another, each by a process of its own.
+// Runs the transactions one after another, each in its own process.
 Scenario serially(const std::vector<std::string>& transactions, bool on_lists = false) {
   Scenario s("");
   for (size_t i = 0; i < transactions.size(); ++i) commit(s, static_cast<int64_t>(i), transactions[i], on_lists);

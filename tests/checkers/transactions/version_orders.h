@@ -1,6 +1,6 @@
-// Models by their definitions as cycles (Adya 1999; Cerone et al. 2015), judged by trying every order of each key's
-// versions. For at most 32 transactions that read a key at most once, not after they wrote it, and write it at most
-// once.
+// Judges models by their definitions as cycles (Adya 1999; Cerone et al. 2015), trying every order of each key's
+// versions. It supports at most 32 transactions. Each may read and write a key at most once, and not read it after
+// writing it.
 #pragma once
 
 #include <vector>
@@ -9,7 +9,7 @@
 
 namespace checkers::transactions {
 
-// Those of `models` that some order fits.
+// The `models` that hold under some order of versions.
 std::vector<Model> fit_some_version_order(const std::vector<Tried>& all, bool on_lists,
                                           const std::vector<Model>& models);
 
