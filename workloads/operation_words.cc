@@ -56,7 +56,7 @@ constexpr Form kForms[] = {
 tl::unexpected<std::string> expected(const Form& form) {
   std::string text = std::string(form.key) + std::string(form.operands);
   if (text.ends_with(' ')) text.pop_back();
-  return tl::unexpected(std::string(form.word) + ": expected " + (text.empty() ? "nothing behind it" : text));
+  return tl::unexpected(std::string(form.word) + ": expected " + (text.empty() ? "nothing after it" : text));
 }
 
 std::optional<int64_t> number_of(const std::string& word) {

@@ -63,10 +63,12 @@ class Queue : public Workload {
 }  // namespace
 
 WorkloadInfo queue() {
-  return {.name = "queue",
-          .what = "queues without an order: all that was put in comes out once, in the end at the latest",
-          .data = Operation::Kind::kQueue,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Queue>(load); }};
+  return {
+      .name = "queue",
+      .what =
+          "queues without an order: every element comes out once, at the latest when the queue is emptied at the end",
+      .data = Operation::Kind::kQueue,
+      .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Queue>(load); }};
 }
 
 }  // namespace workloads

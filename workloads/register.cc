@@ -121,7 +121,8 @@ WorkloadInfo registers() {
 WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";
-  info.what = "registers whose reads show every write acknowledged before: the workload register, by majorities";
+  info.what =
+      "registers whose reads show every write acknowledged before them: the workload register with majority quorums";
   info.mode = "strict";
   info.make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Register>(load, false); };
   return info;

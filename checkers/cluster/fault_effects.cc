@@ -127,7 +127,7 @@ std::string summary_of_effects(const FaultEffects& effects) {
   const auto idle = static_cast<int64_t>(effects.idle.size());
   const std::string faults = count(effects.measured, effects.unmeasured > 0 ? "measured fault" : "fault");
   std::string text = effects.none_had_any()
-                         ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store bears faults"
+                         ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store tolerates faults"
                      : idle > 0 ? fmt::format("{} of {} had no effect", idle, faults)
                                 : fmt::format("{0} of {1} had an effect", effects.measured, faults);
   constexpr size_t kNamed = 3;

@@ -13,7 +13,7 @@ namespace {
 class Accounts {
  public:
   explicit Accounts(const Value& shown) {
-    if (!shown.is_map() && !shown.is_list()) unfit_ = "a read shows no accounts: " + excerpt(to_json(shown));
+    if (!shown.is_map() && !shown.is_list()) unfit_ = "a read does not show accounts: " + excerpt(to_json(shown));
     for (const auto& [account, balance] : shown.map()) add(account, balance);
     for (size_t i = 0; i < shown.list().size(); ++i) add(std::to_string(i), shown.list()[i]);
   }
@@ -29,7 +29,8 @@ class Accounts {
     if (balance.is_null()) {
       empty_ = account;
     } else if (!balance.is_int() || __builtin_add_overflow(total_, balance.integer(), &total_)) {
-      unfit_ = fmt::format("account {} holds {}: no sum of 64 bits", account, excerpt(to_json(balance)));
+      unfit_ = fmt::format("account {} holds {}: the balances must be integers whose sum fits into 64 bits", account,
+                           excerpt(to_json(balance)));
     } else if (balance.integer() < 0) {
       negative_ = account;
     }
@@ -124,10 +125,10 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
               *total_, accounts.total()));
   } else if (accounts.total() != *total_) {
     findings_.add([&] {
-      return make_witness("wrong total", {first_, &read},
-                          fmt::format("Let A = {}, B = {}. Transfers change no total, yet all accounts together hold "
-                                      "{} in A and {} in B.",
-                                      describe_with_end(*first_), describe_with_end(read), *total_, accounts.total()));
+      return make_witness(
+          "wrong total", {first_, &read},
+          fmt::format("Let A = {}, B = {}. Transfers do not change the total, yet it is {} in A and {} in B.",
+                      describe_with_end(*first_), describe_with_end(read), *total_, accounts.total()));
     });
   }
   if (accounts.negative().empty() || input_.judging.negative_balances) return;
@@ -140,7 +141,7 @@ void Banks::summarize() {
   if (compared_ > 0) result_.verdict = Verdict::kValid;
   result_.summary = compared_ == 0 ? "no two reads with a transfer between them"
                     : findings_.count() == 0
-                        ? fmt::format("{} of the same total", count(reads_, "read"))
+                        ? fmt::format("{} showed the same total", count(reads_, "read"))
                         : fmt::format("{} in {}", count(findings_.count(), "violation"), count(reads_, "read"));
   if (overdrawn_ > 0)
     result_.summary +=

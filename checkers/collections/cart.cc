@@ -352,14 +352,14 @@ void CartChecker::summarize() {
   } else {
     result_.summary = lost_of(lost_, judged_, "addition");
     if (!lost_judged) {
-      result_.summary += fmt::format(" ({}, expected of {}){}", percent(lost_, judged_), expected_of("last-write-wins"),
-                                     example(lost_names_));
+      result_.summary += fmt::format(" ({}, expected with {}){}", percent(lost_, judged_),
+                                     expected_of("last-write-wins"), example(lost_names_));
     }
   }
   if (returned_ > 0 || !returned_judged) {
     result_.summary += fmt::format(
         "; {} came back{}", count(returned_, "removed addition"),
-        returned_judged ? "" : fmt::format(" (expected of {}){}", expected_of("union"), example(returned_names_)));
+        returned_judged ? "" : fmt::format(" (expected with {}){}", expected_of("union"), example(returned_names_)));
   }
   if (dishonest_.count() > 0)
     result_.summary += fmt::format("; {} {} from nowhere, doubled or of wrong quantity", dishonest_.count(),

@@ -237,7 +237,7 @@ Result check_kafka(const CheckerInput& input) {
     result.summary += fmt::format("; no final poll came as far as {}", count(unjudged, "other message"));
   }
   if (const int64_t others = findings.count() - lost; others > 0)
-    result.summary += "; " + count(others, "contradiction") + " of offsets";
+    result.summary += "; " + count(others, "contradiction") + " about offsets";
   if (judged > 0 && (killed || unjudged == 0)) result.verdict = Verdict::kValid;
   findings.move_into(result);
   return result;

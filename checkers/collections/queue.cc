@@ -156,9 +156,9 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
       if (!element.in.empty() && !began_after(*element.in.front(), out)) operations.push_back(element.in.front());
       return make_witness(
           "duplicate element", operations,
-          fmt::format("Let A = {}. Before A returned, {} of {} had begun that may have taken effect, "
-                      "and A is at least the {}th time that it came out.",
-                      describe_with_end(out), count(static_cast<int64_t>(before), "enqueueing"), value, before + 1));
+          fmt::format("Let A = {}. Before A returned, only {} of {} had begun without failing, yet with A it was "
+                      "dequeued {} times.",
+                      describe_with_end(out), count(static_cast<int64_t>(before), "enqueue"), value, before + 1));
     }
     if (const Operation* failed = element.failed; failed != nullptr && !began_after(*failed, out)) {
       return make_witness("failed element", {failed, &out},

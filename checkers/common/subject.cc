@@ -157,14 +157,14 @@ class Shapes {
   std::string unlike_register(std::string_view read, std::string_view write) const {
     const Value &written = asked(write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
-      return "reads return lists, and writes do not write any: --checker set-full judges a set of all writes";
+      return "reads return lists, but writes do not write lists: --checker set-full judges them as a set of all writes";
     if (read == "read" ? !asked(read).is_null() : asks_for_something(asked(read)))
       return "reads have an argument: --per-key treats it as a key, and --model register ignores it";
     if (written.is_null() && !answered(write).is_null())
       return "writes do not say what they write until they are answered";
     if (!has_same_shape(written, shown)) {
       return fmt::format(
-          "reads return other things ({}) than writes write ({}): --model register judges them as they are",
+          "reads return another kind of value ({}) than writes write ({}): --model register judges them as they are",
           in_words(shown), in_words(written));
     }
     if (answered("cas").is_bool())
@@ -205,7 +205,7 @@ class Shapes {
     for (const Event& event : history_.events) {
       const bool tells = event.type == (event.f == "add" ? EventType::kInvoke : EventType::kOk);
       if (is_client(event) && tells && !event.value.is_int() && !event.value.is_null())
-        return fmt::format("one {} carries {}, which is no integer of 64 bits", event.f, in_words(event.value));
+        return fmt::format("one {} carries {}, which is not an integer of 64 bits", event.f, in_words(event.value));
     }
     return "";
   }
@@ -287,7 +287,7 @@ Subject by_values(const History& history, const Names& seen, Subject subject) {
     name = lists ? "list-append" : "multi-register";
     subject.why += ", whose values are transactions";
     if (const Value* step = lists ? other_step(history, {"append"}) : other_step(history, {"w", "write"}))
-      unlike = fmt::format("{} is no step of a {}", to_json(*step), name);
+      unlike = fmt::format("{} is not a step of a {}", to_json(*step), name);
   } else if (name == "register" || name == "cas-register") {
     unlike = shapes.unlike_register("read", "write");
   } else if (name == "mutex") {
@@ -337,7 +337,7 @@ Subject subject_of(const History& history, const std::string& model) {
 }
 
 Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
-  if (!model.empty()) return {model, "so it was asked for"};
+  if (!model.empty()) return {model, "the option --model says so"};
   if (!history.test.workload.empty()) return {subject_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};

@@ -177,7 +177,7 @@ void judge_bank_end(DurabilityTally& tally) {
   if (reads.empty()) return;
   if (!std::all_of(transfers.begin(), transfers.end(), [](const Operation* each) { return change_of(*each); }) ||
       !std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return balances_of(*each); })) {
-    tally.unfit = fmt::format("not judged: this is no bank of the accounts 1 to {}", kBankAccounts);
+    tally.unfit = fmt::format("not judged: this is not a bank of the accounts 1 to {}", kBankAccounts);
     return;
   }
   // Take the opening balance from the first read: a store may open all its accounts with a sum other than 100.

@@ -261,7 +261,7 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
     }
     if (const size_t bad = find_no_utf8(std::string_view(text).substr(held)); bad != std::string::npos) {
       const auto byte = static_cast<unsigned char>(text[held + bad]);
-      return tl::unexpected(place(text, line, held + bad, fmt::format("byte 0x{:02x} is no UTF-8", byte)));
+      return tl::unexpected(place(text, line, held + bad, fmt::format("byte 0x{:02x} is not UTF-8", byte)));
     }
     reader = EdnReader(text, line, offset, &repeats_);
     if (!progress.advance(text.size() - held)) return tl::unexpected(reader.error("interrupted while it was read"));

@@ -417,7 +417,7 @@ EdnReader::Read EdnReader::read_set() {
   for (size_t i = 0; i < sorted.size(); ++i) {
     if (i > 0 && sorted[i].first == sorted[i - 1].first) {
       return tl::unexpected(
-          ReadError{start.line, start.column, fmt::format("{} is twice in a set", shown(sorted[i].second))});
+          ReadError{start.line, start.column, fmt::format("{} occurs twice in a set", shown(sorted[i].second))});
     }
     list.push_back(std::move(sorted[i].second));
   }
@@ -443,7 +443,7 @@ EdnReader::Read EdnReader::read_map(std::string_view keywords_in) {
     values.push_back(std::move(*value));
   }
   if (const Value* twice = find_twice(keys))
-    return tl::unexpected(ReadError{start.line, start.column, fmt::format("{} is twice in a map", shown(*twice))});
+    return tl::unexpected(ReadError{start.line, start.column, fmt::format("{} occurs twice in a map", shown(*twice))});
   Map map;
   map.reserve(keys.size());
   std::set<std::string> texts;

@@ -48,7 +48,7 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   if (event.f.empty()) {
     const Event* open = event.type != EventType::kInvoke ? open_of(event.process) : nullptr;
     if (open == nullptr && !completions_alone_ && !is_list_of_steps(event.value))
-      return "the operation has no f, and its value is no transaction";
+      return "the operation has no f, and its value is not a transaction";
     event.f = open != nullptr ? open->f : "txn";
   }
   if (event.index == kMissing && last_index_ == std::numeric_limits<int64_t>::max())
@@ -87,8 +87,8 @@ std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event)
       (event.f == "txn" || (event.key.empty() && is_list_of_steps(event.value)))) {
     completions_alone_ = true;
     history.notes.emplace_back(
-        "the history has completions alone: it does not tell when transactions began, so no real-time order is "
-        "demanded of them");
+        "the history has only completions: it does not say when transactions began, so no real-time order is demanded "
+        "of them");
   }
   if (!completions_alone_) return std::nullopt;
   if (event.type == EventType::kInvoke) {

@@ -265,7 +265,7 @@ bool JsonReader::no_character() {
     next_ = end_;
     return fail("expected the rest of a character, found the end of the line");
   }
-  return fail(fmt::format("{} is no UTF-8", found()));
+  return fail(fmt::format("{} is not UTF-8", found()));
 }
 
 bool JsonReader::hex4(uint32_t& out) {

@@ -90,7 +90,7 @@ class LogReader {
   // complete.
   std::optional<ReadError> read_line(std::string_view line, bool ended) {
     if (const size_t bad = find_no_utf8(line); bad != std::string_view::npos)
-      return error(bad, fmt::format("byte 0x{:02x} is no UTF-8", static_cast<unsigned char>(line[bad])));
+      return error(bad, fmt::format("byte 0x{:02x} is not UTF-8", static_cast<unsigned char>(line[bad])));
     const size_t start = find_operation(line).start;
     if (start == std::string_view::npos) return std::nullopt;
     auto failure = read_operation(line, start);

@@ -146,7 +146,8 @@ class Translator {
       operation.kind = f == "get" ? Kind::kRead : f == "put" ? Kind::kWrite : Kind::kAppend;
       if (f == "get" && operation.returned == kOpen) return false;
       const checkers::Value& value = f == "get" ? source.result() : source.argument();
-      if (!value.is_null() && !value.is_string()) return refuse(source.f() + " of what is no text: " + to_json(value));
+      if (!value.is_null() && !value.is_string())
+        return refuse(source.f() + " of a value that is not a string: " + to_json(value));
       operation.value = value.is_null() ? out_.history.initial : text(value.string());
     } else if (f == "read" || f == "get") {
       operation.kind = Kind::kRead;

@@ -278,7 +278,7 @@ std::string Register::shown(const Letters& letters, const std::vector<uint32_t>&
     const uint32_t proof = proof_of(cluster), writer = clusters_[cluster].writer;
     if (proof == kNone) continue;
     words += fmt::format(" {} shows {} of {}.", letters.of(proof),
-                         cluster_of(proof) == cluster ? "the value" : "a value made out of that", letters.of(writer));
+                         cluster_of(proof) == cluster ? "the value" : "a value derived from that", letters.of(writer));
   }
   return words;
 }
@@ -301,8 +301,8 @@ Finding Register::forked(uint32_t one, uint32_t other) const {
   add_proofs({one, other}, cast);
   const Letters letters(operations_, cast);
   return {"value replaced twice", letters.cast(),
-          fmt::format("{} both made their value out of the same one by {}, yet that was there only once: the first of "
-                      "them replaced it, and nobody wrote it again.{}",
+          fmt::format("{} both replaced the same value by {}, yet that value existed only once: the first of them "
+                      "replaced it, and nobody wrote it again.{}",
                       letters.list({a, b}), made_by_, shown(letters, {one, other}))};
 }
 
@@ -384,7 +384,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   std::sort(to_show.begin(), to_show.end());
   to_show.erase(std::unique(to_show.begin(), to_show.end()), to_show.end());
   const auto made = [&](const Ends& block) {
-    return block.values > 1 ? fmt::format(" or what was made out of it by {}", made_by_) : "";
+    return block.values > 1 ? fmt::format(" or a value derived from it by {}", made_by_) : "";
   };
 
   if (x == kInitial) {
@@ -410,8 +410,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   const bool is_stale = stale(x, of_x, y) || stale(y, of_y, x);
   const auto of_one_value = [&](const Ends& block) {
     const bool one = block.first_over == block.last_called;
-    return fmt::format("{} {} of one value{}", letters.list({block.first_over, block.last_called}), one ? "is" : "are",
-                       made(block));
+    return fmt::format("{} {} about one value{}", letters.list({block.first_over, block.last_called}),
+                       one ? "is" : "are", made(block));
   };
   return {is_stale ? "stale read" : "new value, then old", letters.cast(),
           fmt::format("{}, {}; each value was written only once, so it cannot return after another one. Yet {}, and "

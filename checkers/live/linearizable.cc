@@ -90,12 +90,11 @@ void LiveLinearizable::judge_read(const Operation& read, Key& key) {
   const std::string name = name_of(value);
   if (!several && key.clusters.count(name) > 0) return judge(read, key, name);
   violated([&] {
-    return make_witness(several ? "several values at once" : "stale read", {&read},
-                        fmt::format("Let A = {}. {}", describe_with_end(read),
-                                    several ? "A linearizable register has one value at a time."
-                                            : fmt::format("Nobody wrote {}, or others had replaced it for good before "
-                                                          "A began.",
-                                                          shown(name))));
+    return make_witness(
+        several ? "several values at once" : "stale read", {&read},
+        fmt::format("Let A = {}. {}", describe_with_end(read),
+                    several ? "A linearizable register has one value at a time."
+                            : fmt::format("Nobody wrote {}, or it had been overwritten before A began.", shown(name))));
   });
 }
 
@@ -121,9 +120,8 @@ void LiveLinearizable::judge(const Operation& operation, Key& key, const std::st
       return make_witness(
           "new value, then old", {&operation},
           fmt::format(
-              "Let A = {}. An operation of A's value, {}, was over at event {}, before one of {} began at event "
-              "{}; and one of {} was over at event {}, before one of {} began at event {}: neither value can "
-              "come first.",
+              "Let A = {}. An operation on A's value, {}, returned at event {}, before one on {} began at event {}; "
+              "and one on {} returned at event {}, before one on {} began at event {}: neither value can come first.",
               describe_with_end(operation), shown(value), own.first_returned, theirs, last.last_invoked, theirs,
               last.first_returned, shown(value), own.last_invoked));
     });

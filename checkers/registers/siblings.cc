@@ -201,7 +201,7 @@ void SiblingsChecker::summarize() {
   } else {
     result_.verdict = complete() ? Verdict::kValid : Verdict::kReported;
     result_.summary = lost_of(lost_, judged_, "write") +
-                      (complete() ? "" : " (expected of replicas that stay behind)") +
+                      (complete() ? "" : " (expected with replicas that stay behind)") +
                       fmt::format("; at most {} in a read", count(most_siblings_, "sibling"));
   }
   findings_.move_into(result_);

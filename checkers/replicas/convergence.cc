@@ -408,7 +408,7 @@ void Convergence::check_black_box() {
   result_.summary = asked_of_several == 0
                         ? "nothing to compare: the target cannot be dumped, and no key was read through several nodes"
                     : compared == 0
-                        ? fmt::format("each of {} is answered by one node alone", count(asked_of_several, "key"))
+                        ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
                         : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
   broken_.move_into(result_);
   if (broken_.count() > 0)

@@ -96,7 +96,7 @@ Result check_holders(const CheckerInput& input) {
   if (judged > 0) result.verdict = Verdict::kValid;
   result.summary = findings.count() > 0 ? fmt::format("{} in {}", count(findings.count(), "violation"),
                                                       count(judged, "acknowledged write"))
-                   : judged > 0         ? fmt::format("{} had W holders each", count(judged, "acknowledged write"))
+                   : judged > 0         ? fmt::format("{} named W holders each", count(judged, "acknowledged write"))
                                         : "no reply named the nodes that hold a write";
   findings.move_into(result);
   return result;

@@ -98,8 +98,8 @@ Result check_routing(const CheckerInput& input) {
   result.evidence = {{"epochs", static_cast<int64_t>(first.size())}, {"epochs compared between nodes", compared}};
   if (compared > 0) result.verdict = Verdict::kValid;
   result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")
-                   : compared > 0       ? fmt::format("one table for each of {}", count(compared, "epoch"))
-                                        : "no two nodes reported the same epoch";
+                   : compared > 0 ? fmt::format("the nodes had the same table in each of {}", count(compared, "epoch"))
+                                  : "no two nodes reported the same epoch";
   findings.move_into(result);
   return result;
 }

@@ -114,7 +114,7 @@ Result Sessions::check() {
     judged += answer.judged[g];
     violations += answer.violations[g];
     if (answer.violations[g] > 0)
-      found.push_back(fmt::format("{} against {} ({})", answer.violations[g], name,
+      found.push_back(fmt::format("{} violated {} ({})", count(answer.violations[g], "read"), name,
                                   percent(answer.violations[g], answer.judged[g])));
   }
   const bool judge = imported_ || input_.terms.sessions.status == Promise::Status::kPromised;
@@ -123,7 +123,7 @@ Result Sessions::check() {
   result_.summary =
       judged == 0 ? "no session read a key that it had written or read before"
       : violations > 0
-          ? "reads " + join(found)
+          ? join(found)
           : fmt::format("{} of {}, none too old for its session",
                         count(static_cast<int64_t>(history_.steps.size() - history_.writes.size()), "read"),
                         count(history_.sessions, "session"));

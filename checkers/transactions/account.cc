@@ -163,13 +163,14 @@ std::string Account::summary() const {
   if (!found.empty()) {
     text = fmt::format(": {}. That rules out {}", join(found), names_of(standing_.weakest_broken()));
     if (!left.empty()) text += "; what still holds is " + names_of(left);
-    if (left.empty() && open.empty()) text += "; no model is left";
+    if (left.empty() && open.empty()) text += "; no model holds";
   } else if (!left.empty()) {
-    text = ": nothing speaks against " + names_of(left);
+    text = ": the history satisfies " + names_of(left);
   }
   if (standing_.is_open(asked_)) {
-    text += fmt::format("; whether {} holds is not known: {}", name_of(asked_),
-                        cut_short_.empty() ? "it is judged only by stronger and weaker models" : cut_short_);
+    text += fmt::format(
+        "; whether {} holds is not known: {}", name_of(asked_),
+        cut_short_.empty() ? "this model can be decided only through stronger and weaker ones" : cut_short_);
   } else if (!open.empty()) {
     text += "; not decided: " + names_of(open);
   }

@@ -226,7 +226,7 @@ class Reason {
         const auto [reader, read] = first_to_show(one.key, std::max(place, next));
         const std::string writes = fmt::format("{} precedes {}", proof_.write(one.what), proof_.write(other.what));
         return fmt::format("{}, as {} {}", writes, proof_.read(reader, read),
-                           next > 0 ? "shows" : "shows: it has the first alone");
+                           next > 0 ? "shows" : "shows: it has only the first");
       }
     }
     return "of what was written";

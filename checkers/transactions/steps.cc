@@ -127,7 +127,7 @@ class StepReader {
   bool add(const Operation& operation) {
     const Value& told = told_by(operation);
     const bool answered = operation.ok() && operation.completion->value.is_list();
-    if (!told.is_list()) return refuse(fmt::format("{} is no list of steps [f key value]", excerpt(to_json(told))));
+    if (!told.is_list()) return refuse(fmt::format("{} is not a list of steps [f key value]", excerpt(to_json(told))));
     const auto transaction = static_cast<uint32_t>(out_.all.size());
     out_.all.push_back({&operation, static_cast<uint32_t>(out_.steps.size())});
     for (const Value& step : told.list()) {
@@ -144,7 +144,7 @@ class StepReader {
     const bool writes = out_.on_lists ? f == "append" : f == "w" || f == "write";
     if (!(reads && parts.size() == 2) && !((reads || writes) && parts.size() == 3))
       return refuse(fmt::format(
-          "{} is no step of a transaction on {}", excerpt(to_json(words)),
+          "{} is not a step of a transaction on {}", excerpt(to_json(words)),
           out_.on_lists ? "lists: [append key element], [r key list]" : "registers: [w key value], [r key value]"));
     const uint32_t key = keys_.id(parts[1]);
     if (key == out_.keys.size()) {
@@ -156,7 +156,7 @@ class StepReader {
     out_.reads += answered;
     out_.steps.push_back({key, answered ? add_read(key, value, transaction) : kUntold, false});
     return !out_.on_lists || value.is_list() || value.is_null() ||
-           refuse(fmt::format("{} reads what is no list", excerpt(to_json(words))));
+           refuse(fmt::format("{} reads a value that is not a list", excerpt(to_json(words))));
   }
 
   // A value may be written again if the earlier write failed. Any other repeated value makes reads ambiguous, so the

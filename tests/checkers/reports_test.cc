@@ -126,7 +126,7 @@ TEST(Cart, TheCostOfLastWriteWinsIsNamed) {
   EXPECT_EQ(result.verdict, Verdict::kReported);
   EXPECT_EQ(result.details["lost additions"].integer(), 2);
   EXPECT_NE(result.summary.find(
-                "2 of 3 additions that had to be there at the end are lost (66.7 %, expected of last-write-wins)"),
+                "2 of 3 additions that had to be there at the end are lost (66.7 %, expected with last-write-wins)"),
             std::string::npos)
       << result.summary;
 }

@@ -56,7 +56,7 @@ TEST(JepsenHistory, TransactionsNeedNoName) {
   ASSERT_TRUE(h.has_value()) << to_string(h.error(), "h");
   for (const Event& event : h->events) EXPECT_EQ(event.f, "txn");
   EXPECT_EQ(error_of("{:type :invoke, :process 0, :value [7 nil]}"),
-            "h:1:1: the operation has no f, and its value is no transaction");
+            "h:1:1: the operation has no f, and its value is not a transaction");
 }
 
 TEST(JepsenHistory, AKeyedCasMayBeFlat) {
@@ -105,7 +105,8 @@ TEST(JepsenHistory, WhatNoRunCanHaveRecordedIsRefused) {
             "h:1:1: process 0 completes read without an invocation");
   EXPECT_EQ(error_of("\n\n{:type :invoke, :process 0, :f :read}\n{:type :invoke, :process 0, :f :read}\n"),
             "h:4:1: process 0 invokes read while its read of index 0 is still open");
-  EXPECT_EQ(error_of("{:type :invoke, :process 0}"), "h:1:1: the operation has no f, and its value is no transaction");
+  EXPECT_EQ(error_of("{:type :invoke, :process 0}"),
+            "h:1:1: the operation has no f, and its value is not a transaction");
   EXPECT_EQ(error_of("{:type :maybe, :process 0, :f :read}"),
             "h:1:1: :type must be :invoke, :ok, :fail or :info, found :maybe");
   EXPECT_EQ(error_of("[{:type :invoke, :process 0, :f :read}"), "h:1:39: expected ']', found the end of the file");
@@ -217,7 +218,7 @@ TEST(JepsenHistory, TimesThatRunBackwardsAreTold) {
 }
 
 TEST(JepsenHistory, TextThatIsNoUtf8IsRefused) {
-  EXPECT_EQ(error_of("{:type :invoke,\n :f \"\xff\"}"), "h:2:6: byte 0xff is no UTF-8");
+  EXPECT_EQ(error_of("{:type :invoke,\n :f \"\xff\"}"), "h:2:6: byte 0xff is not UTF-8");
 }
 
 TEST(JepsenHistory, TheTestRecordIsOneMap) {
@@ -297,7 +298,7 @@ TEST(JepsenHistory, BlocksEndWithinOperations) {
   EXPECT_EQ(error_of(text + "  {:type :okay}]"), "h:" + line +
                                                      ":3: :type must be :invoke, :ok, :fail or :info, found "
                                                      ":okay");
-  EXPECT_EQ(error_of(text + "{:f\n\"\xff\"}]"), "h:" + std::to_string(lines + 2) + ":2: byte 0xff is no UTF-8");
+  EXPECT_EQ(error_of(text + "{:f\n\"\xff\"}]"), "h:" + std::to_string(lines + 2) + ":2: byte 0xff is not UTF-8");
   EXPECT_EQ(error_of(text + "{"), "h:" + line + ":2: expected '}', found the end of the file");
   EXPECT_EQ(error_of(text), "h:" + line + ":1: expected ']', found the end of the file");
 }

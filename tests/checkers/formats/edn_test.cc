@@ -64,9 +64,9 @@ TEST(Edn, ANamespaceThatIsNoNameIsRefused) {
 }
 
 TEST(Edn, WhatStandsTwiceIsAnError) {
-  EXPECT_EQ(json_of("{:a 1, :a 2}"), "e:1:2: :a is twice in a map");
-  EXPECT_EQ(json_of("#{[1] 2 [1]}"), "e:1:3: [1] is twice in a set");
-  EXPECT_EQ(json_of("{1 :a, 1N :b}"), "e:1:2: 1N is twice in a map") << "1 and 1N are equal";
+  EXPECT_EQ(json_of("{:a 1, :a 2}"), "e:1:2: :a occurs twice in a map");
+  EXPECT_EQ(json_of("#{[1] 2 [1]}"), "e:1:3: [1] occurs twice in a set");
+  EXPECT_EQ(json_of("{1 :a, 1N :b}"), "e:1:2: 1N occurs twice in a map") << "1 and 1N are equal";
 }
 
 TEST(Edn, ANumberTooSmallForADoubleIsZero) { EXPECT_EQ(json_of("[1e-999 -2.5e-400 1e-400M]"), "[0.0,-0.0,1e-400]"); }

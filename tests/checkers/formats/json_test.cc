@@ -92,7 +92,7 @@ TEST(Json, ErrorsSayWhatWasExpectedAndWhere) {
   EXPECT_EQ(reread("{a:1}"), "2: expected '\"', found 'a'");
   EXPECT_EQ(reread("[1 2]"), "4: expected ',' or ']', found '2'");
   EXPECT_EQ(reread("\"a\tb\""), "3: a string may not hold byte 0x09: write it as \\u0009");
-  EXPECT_EQ(reread("\"\xff\""), "2: byte 0xff is no UTF-8");
+  EXPECT_EQ(reread("\"\xff\""), "2: byte 0xff is not UTF-8");
   EXPECT_EQ(reread("\"\\x\""), "3: unknown escape: backslash and 'x'");
   EXPECT_EQ(reread("\"\\ud83e\""), "8: half a surrogate pair");
   EXPECT_EQ(reread("01"), "2: a number may not begin with 0");
