@@ -16,7 +16,6 @@
 #include "checkers/counter/counter_sums.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
-#include "checkers/sessions/checks.h"
 
 namespace checkers {
 namespace {

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# read_by_clojure.sh HARNESS TREE: what `harness convert --to edn` writes is read by Clojure's own EDN reader, as Jepsen,
-# Knossos and Elle read it, and is what they demand of a history; and what was EDN before means the same to Clojure
-# afterwards. Where JEPSEN_CLASSPATH names jepsen.history and what it needs, that library has to take each history too.
-# Exits 77 (skipped) where there is no Java or no Clojure (Debian: clojure).
+# read_by_clojure.sh HARNESS TREE: checks the output of `harness convert --to edn` with Clojure's own EDN reader, which
+# Jepsen, Knossos and Elle use. The output must be a history as they expect it, and EDN input must keep its meaning. If
+# JEPSEN_CLASSPATH names jepsen.history and its dependencies, that library must accept each history too.
+# Exits 77 (skipped) without Java or Clojure (Debian: clojure).
 set -euo pipefail
 harness=$1 tree=$2
 clojure=/usr/share/java
@@ -14,7 +14,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 mkdir "$folder/written" "$folder/before" "$folder/after"
 
-# Everything that EDN has a word for, and Jepsen's own tags.
+# Every kind of EDN value, and Jepsen's own tags.
 cat >"$folder/all-kinds.edn" <<'EDN'
 [#jepsen.history.Op{:index 0, :time 5, :type :invoke, :process 0, :f :txn, :value [[:w 2 1] [:r 0 nil]]}
  {:process 0, :type :ok, :f :txn, :value [[:w 2 1] [:r 0 #{3 :k "s"}]], :index 1, :time 6, :error [:late "why \"so\"\n\u00e4"]}
