@@ -39,11 +39,11 @@ struct Terms {
   Promise crashes;
   Promise lost_additions;  // cart, set
   Promise returned_items;  // cart, set
-  Promise honest_items;    // cart, set: nothing from nowhere, right quantities
+  Promise honest_items;    // cart, set: no invented items, and correct quantities
   Promise counter_total;   // counter
   Promise counter_bounds;  // counter: reads
   Promise lost_writes;     // register
-  Promise honest_values;   // register: nothing from nowhere, nothing superseded
+  Promise honest_values;   // register: no invented or superseded values
   Promise elements_once;   // queue
   Promise elements_kept;   // queue
   Promise linearizable;    // register, lock

@@ -269,14 +269,15 @@ static_assert(sizeof(Value) == 16);
 // An EDN value that JSON cannot express. Checkers see only `plain`; the EDN writer restores the original notation.
 struct Notation {
   enum class Kind {
-    kKeyword,    // :read, plain: its name
-    kSymbol,     // read, plain: its name
-    kCharacter,  // \a, plain: the character
-    kNumber,     // 3N, 1.5M, 1/3, and integers beyond 64 bits: `text`; plain: an integer where it fits, else a double
-    kSequence,   // (1 2), plain: the list
-    kSet,        // #{1 2}, plain: the list in an order that equal sets share
-    kMap,        // a map whose keys are not all names: `keys`; plain: the map with each key as text
-    kTag,        // #inst "2026-01-01": `text` is the tag; plain: the tagged value
+    kKeyword,    // :read; `plain` is the name as a string
+    kSymbol,     // read; `plain` is the name as a string
+    kCharacter,  // \a; `plain` is the character as a string
+    // 3N, 1.5M, 1/3, or an integer beyond 64 bits, kept in `text`; `plain` is an integer if it fits, else a double.
+    kNumber,
+    kSequence,  // (1 2); `plain` is the list
+    kSet,       // #{1 2}; `plain` is the list, in a canonical order
+    kMap,       // a map whose keys are not all keywords, kept in `keys`; `plain` is the map with each key as a string
+    kTag,       // #inst "2026-01-01": `text` is the tag; plain: the tagged value
   };
   Kind kind;
   std::string text;

@@ -19,7 +19,7 @@ namespace checkers {
 enum class Verdict { kValid, kInvalid, kUnknown, kReported };
 std::string_view to_string(Verdict verdict);
 
-// How many things were looked at that could have refuted the promise, e.g. {"reads judged", 1204}.
+// A count of the things examined that could have refuted the promise, for example {"reads judged", 1204}.
 struct Evidence {
   std::string what;
   int64_t count = 0;
@@ -34,7 +34,7 @@ struct Dependency {
 
 // One contradiction, small enough to verify by hand.
 struct Witness {
-  std::string anomaly;  // class, e.g. "lost addition", "stale read"
+  std::string anomaly;  // the kind of violation, such as "lost addition" or "stale read"
   std::string key;
   std::vector<int64_t> events;         // indices of the few events that contradict each other
   std::vector<std::string> replicas;   // nodes concerned, if any

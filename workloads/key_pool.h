@@ -16,7 +16,7 @@ namespace workloads {
 
 class KeyPool {
  public:
-  // Both ends included.
+  // A range that includes both ends.
   struct Range {
     int least = 1;
     int most = 1;

@@ -15,7 +15,7 @@ using Kind = Operation::Kind;
 using Words = std::vector<std::string>;
 
 constexpr size_t kLongestKey = 500;          // bytes; the node's limit, too
-constexpr int64_t kLargest = 1'000'000'000;  // of a quantity or an amount: sums of many stay far from overflow
+constexpr int64_t kLargest = 1'000'000'000;  // the largest quantity or amount, so that sums cannot overflow
 constexpr size_t kMostSteps = 100;           // per transaction
 
 struct Form {

@@ -340,7 +340,7 @@ void CartChecker::summarize() {
   result_.details.set("returned", returned_names_);
   const bool lost_judged = input_.terms.lost_additions.status == Promise::Status::kPromised;
   const bool returned_judged = input_.terms.returned_items.status == Promise::Status::kPromised;
-  dishonest_.move_into(result_);  // first, because they may be the cause of the others
+  dishonest_.move_into(result_);  // report these first, because they may be the cause of the others
   violations_.move_into(result_);
   if (result_.verdict != Verdict::kInvalid) {
     if (judged_ > 0) result_.verdict = lost_judged ? Verdict::kValid : Verdict::kReported;

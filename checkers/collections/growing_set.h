@@ -37,7 +37,7 @@ void for_each_bit(uint64_t word, size_t i, Visit visit) {
 
 struct GrowingSet {
   struct Add {
-    int64_t invoked = 0;            // of the first attempt that may have taken effect
+    int64_t invoked = 0;            // the invocation of the first attempt that may have taken effect
     int64_t acknowledged = kNever;  // the first acknowledgement
   };
   struct Read {

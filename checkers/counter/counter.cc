@@ -160,7 +160,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
     return;
   }
   const Operation* differing = nullptr;
-  std::set<int64_t> reported;  // one wrong value through five nodes is one violation
+  std::set<int64_t> reported;  // the same wrong value through several nodes counts as one violation
   std::optional<CounterFinal> final;
   for (const Operation* read : reads) {
     if (!final || input_.lost_disks.any()) {

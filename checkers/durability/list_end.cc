@@ -7,7 +7,7 @@
 namespace checkers {
 namespace {
 
-// What is known of one value under one key.
+// One element of a list: its append, and how the final reads show it.
 struct ListElement {
   const Value* value = nullptr;
   const Operation* append = nullptr;  // the first append that did not fail, if there is one

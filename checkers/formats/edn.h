@@ -23,7 +23,7 @@ class EdnReader {
   explicit EdnReader(std::string_view text, int64_t first_line = 1, size_t offset = 0, Repeats* repeats = nullptr)
       : text_(text), next_(offset), line_(first_line), repeats_(repeats) {}
 
-  // The next character that is neither space, comma, comment nor discarded (`#_ form`), or '\0' at the end.
+  // Returns the next character after whitespace, commas, comments and discarded forms (`#_ form`), or '\0' at the end.
   // Malformed text after `#_` is left in place; read() then reports it.
   char peek() {
     const char c = at();

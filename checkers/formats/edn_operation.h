@@ -11,7 +11,7 @@
 
 namespace checkers {
 
-// The fields that an Event has members for.
+// The fields of an operation for which Event has a member.
 struct EdnField {
   enum Name : unsigned { kOther = 0, kIndex = 1, kTime = 2, kType = 4, kProcess = 8, kF = 16, kValue = 32, kKey = 64 };
   static constexpr unsigned kNeeded = kType | kProcess;

@@ -12,7 +12,7 @@
 namespace checkers {
 namespace {
 
-// The test record, and under "records" the lines of history.jsonl that are no operations.
+// The test record, with the lines of history.jsonl that are not operations added under "records".
 Value test_with_records(const History& history, bool with_dumps) {
   List records;
   const auto add = [&records](const std::string& line) {
@@ -47,7 +47,7 @@ Value exported_test(const PackedHistory& packed) {
   return {};
 }
 
-// A history without events, from the map of test.edn or of :test.
+// Builds a history without events from the map in test.edn or in :test.
 tl::expected<History, std::string> records_of(const Value& written) {
   History history;
   Value test = as_in_json(written);

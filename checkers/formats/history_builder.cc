@@ -18,7 +18,7 @@ const Value* key_in(const Event& event) {
   return list[0].is_list() || list[0].is_map() || list[0].is_null() ? nullptr : &list[0];
 }
 
-// [key value] without its key, and [key old new] as [old new].
+// Turns [key value] into value, and [key old new] into [old new].
 Value without_key(const List& keyed) { return keyed.size() == 2 ? Value(keyed[1]) : Value(List{keyed[1], keyed[2]}); }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace checkers {
 struct JsonFailure {
   size_t offset = 0;
   std::string reason;
-  bool at_end = false;  // the text broke off
+  bool at_end = false;  // the error is that the text ended
 };
 
 class JsonOperation {

@@ -62,7 +62,7 @@ std::string TextInput::from_utf16(std::string_view units) {
     return static_cast<uint32_t>(static_cast<unsigned char>(text[at + high]) << 8 |
                                  static_cast<unsigned char>(text[at + 1 - high]));
   };
-  constexpr uint32_t kReplacement = 0xFFFD;  // half a surrogate pair is no character
+  constexpr uint32_t kReplacement = 0xFFFD;  // replaces half a surrogate pair
   std::string out;
   out.reserve(text.size() / 2);
   size_t at = 0;

@@ -27,9 +27,10 @@ enum class Kind : uint8_t { kRead, kWrite, kCas, kAppend, kTransaction };
 struct Operation {
   int64_t called = 0;        // A precedes B if A.returned < B.called; any clock or counter will do
   int64_t returned = kOpen;  // kOpen: outcome unknown. It may take effect at any time from `called` on, or never
-  // kRead: what it returned. kWrite, kCas: what it wrote. kAppend: the text. kTransaction: position of its first step.
+  // For kRead, the value returned; for kWrite and kCas, the value written; for kAppend, the text; for kTransaction, the
+  // position of its first step.
   Value value = 0;
-  Value expected = 0;  // kCas: what it replaced. kTransaction: its number of steps
+  Value expected = 0;  // for kCas, the value replaced; for kTransaction, the number of steps
   int32_t key = 0;     // numbered from 0 on
   Kind kind = Kind::kRead;
   bool failed = false;  // surely had no effect

@@ -177,7 +177,7 @@ void Search<Model>::group_crashed() {
     while (end < order.size() && Model::same(items_[order[i]], items_[order[end]])) {
       items_[order[end++]].place = static_cast<uint32_t>(crashed_.size());
     }
-    // One bit more than the counter needs: a guard, which catches the borrow when counters are compared.
+    // Each counter gets an extra guard bit, which catches the borrow when dominates() subtracts counters.
     const auto width = static_cast<uint32_t>(std::bit_width(end - i)) + 1;
     if (shift + width > 64) {
       ++word;

@@ -78,7 +78,7 @@ class Register {
   std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two clusters that replaced the same value
 };
 
-// False if the test does not apply.
+// Creates a cluster for each write. Returns false if zones do not apply.
 bool Register::gather_writes() {
   Value least = initial_, greatest = initial_;
   size_t count = 1;
@@ -226,7 +226,7 @@ std::optional<Finding> Register::find_contradiction() const {
     }
   }
   // No two zones overlap. A block with s <= f can only contradict the last zone that begins before its s.
-  size_t k = 0;  // moves little from block to block
+  size_t k = 0;  // the candidate zone; it changes little from one block to the next
   for (uint32_t i = 1; i < clusters_.size() && !zones.empty(); ++i) {
     const Cluster& block = clusters_[i];
     if (block.first_return < block.last_call || (any_cas_ && inside_[i])) continue;

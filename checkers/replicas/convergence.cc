@@ -22,7 +22,7 @@ namespace {
 constexpr std::string_view kBeforeReads = "before-reads", kAfterReads = "after-reads",
                            kAfterPowerCycle = "after-power-cycle";
 
-// The dumps of one stage, the last of each node, and the nodes that have none.
+// The last dump of each node in one stage, and the nodes that have none.
 struct Stage {
   std::vector<const Dump*> dumps;
   std::vector<std::string> missing;  // "n3: connection refused"

@@ -98,10 +98,10 @@ class CausalPast {
   bool out_of_memory_ = false;
   std::vector<uint32_t> rank_;  // by write
   uint32_t last_rank_ = 0;
-  std::vector<uint32_t> steps_of_, first_step_, step_of_write_;  // steps session by session
-  std::vector<Written> written_;                                 // session by session
+  std::vector<uint32_t> steps_of_, first_step_, step_of_write_;  // the steps, grouped by session
+  std::vector<Written> written_;                                 // grouped by session
   std::vector<uint32_t> first_write_;
-  std::vector<uint32_t> writes_on_, places_on_;  // key by key, and within these session by session
+  std::vector<uint32_t> writes_on_, places_on_;  // writes, grouped by key and then by session
   std::vector<Use> uses_;                        // key by key
   std::vector<uint32_t> first_use_;
   std::vector<uint32_t> done_;  // the number of replayed steps per session

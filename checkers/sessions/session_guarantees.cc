@@ -92,7 +92,7 @@ class Guarantees {
   const SessionHistory& history_;
   ProgressMeter progress_;
   SessionAnswer answer_;
-  std::vector<Action> actions_;            // session by session
+  std::vector<Action> actions_;            // grouped by session
   std::vector<uint32_t> first_action_;     // by session
   std::vector<uint32_t> action_of_write_;  // per write, its position in actions_
   // The state of the current session.

@@ -16,7 +16,7 @@
 
 namespace checkers {
 
-// A write that a reader knew, of rank `to`, must come before the one that it read, of the lower rank `from`.
+// A reader knew the write of rank `to` but read the write of the lower rank `from`, so `to` must come before `from`.
 struct Inversion {
   uint32_t from = 0;
   uint32_t to = 0;

@@ -30,7 +30,7 @@ std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
       if (use.written == kNone) {
         chains.reads.push_back({transaction, version});
       } else if (version != use.read) {
-        // It read two versions before it wrote. If it lost an update as well, that is reported by itself.
+        // The transaction read two versions before it wrote. If it also lost an update, that is reported separately.
         if (chains.next[use.read] == kNone) chains.reads.push_back({transaction, version});
       } else if (chains.next[version] == kNone) {
         chains.next[version] = use.written;

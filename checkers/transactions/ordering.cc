@@ -57,7 +57,7 @@ std::vector<Link> Ordering::arrange(const std::vector<int64_t>& times) {
   std::iota(by_time.begin(), by_time.end(), 0);
   std::stable_sort(by_time.begin(), by_time.end(), [&](uint32_t a, uint32_t b) { return times[a] < times[b]; });
   std::vector<Link> closing;
-  std::vector<std::pair<uint32_t, uint32_t>> waiting;  // a point, and the next link that leads to it
+  std::vector<std::pair<uint32_t, uint32_t>> waiting;  // (point, its next incoming link to follow)
   const uint64_t entered = ++marks_;
   const auto enter = [&](uint32_t point) {
     if (std::exchange(points_[point].mark, entered) != entered)

@@ -65,7 +65,7 @@ struct Steps {
   bool few_values = false;  // it was refused because registers are written with the same few values repeatedly
   bool on_lists = false;
   std::vector<Transaction> all;    // in order of their calls
-  std::vector<Step> steps;         // transaction by transaction
+  std::vector<Step> steps;         // grouped by transaction
   std::vector<Version> versions;   // in order of the steps
   std::vector<const Value*> keys;  // as the history names them
   int64_t reads = 0;               // the number of answered reads

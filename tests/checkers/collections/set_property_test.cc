@@ -157,8 +157,7 @@ RC_GTEST_PROP(Sets, ThatMergeAsTheyShouldAreNeverCondemned, ()) {
   RC_ASSERT(result.verdict != Verdict::kInvalid);
 }
 
-// Which additions may be gone: those that a removal may have taken, and those that may have been superseded by one that
-// may be gone.
+// The additions that may be gone: those that a removal may have taken, and those that one of these may have superseded.
 std::set<const Operation*> may_be_gone(const Operations& operations) {
   std::set<const Operation*> gone;
   const auto named = [](const Value& list, const Value& tag) {

@@ -25,7 +25,7 @@ Scenario random_register(Choices choices, uint32_t plain_in_ten) {
     std::set<std::string> values;
     const uint32_t count = choices.below(most + 1);
     for (uint32_t i = 0; i < count && !begun.empty(); ++i) {
-      // Mostly recent ones, or nearly every read would be stale.
+      // Prefer recent values; otherwise nearly every read would be stale.
       const auto back = std::min<size_t>(begun.size() - 1, choices.below(4));
       values.insert(begun[begun.size() - 1 - back]);
     }

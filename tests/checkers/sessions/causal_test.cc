@@ -216,7 +216,7 @@ TEST(Causal, FlawsAreWhatTheyClaimToBe) {
   EXPECT_EQ(met.size(), 4U);
 }
 
-// A clean run of one register, one operation at a time: nothing to find, however many sessions.
+// A sequential history of one register has no flaw, however many sessions it has.
 TEST(Causal, FindsNothingInAHistoryThatIsOneAfterAnother) {
   Scenario s("");
   s.history.test = TestInfo{};
