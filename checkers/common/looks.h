@@ -7,8 +7,8 @@ namespace checkers {
 
 inline constexpr std::string_view kTableRecord = "routing-table";  // which routing table a node has
 inline constexpr std::string_view kProbeRecord = "probe";          // whether a node answered after the last fault
-inline constexpr std::string_view kWriteProbeRecord =
-    "write-probe";  // whether some node accepted a write after the final reads
+// Whether some node accepted a write after the final reads.
+inline constexpr std::string_view kWriteProbeRecord = "write-probe";
 inline constexpr std::string_view kMeasurementRecord = "measurement";  // the measurements of faults that no record ends
 inline constexpr std::string_view kMessagesRecord = "messages";        // how many messages Maelstrom's nodes have sent
 

@@ -22,8 +22,8 @@ struct Checker {
   std::vector<std::string_view> subjects = {};  // the subjects of imported histories that it judges (subject.h)
   std::string_view mode = {};                   // the only mode in which it runs; empty means every mode
   bool only_by_name = false;                    // runs only if the user names it
-  bool (*has_material)(const CheckerInput&) =
-      nullptr;          // if this returns false, the checker runs only if the user names it
+  // If this returns false, the checker runs only if the user names it.
+  bool (*has_material)(const CheckerInput&) = nullptr;
   bool sweeps = false;  // on registers it uses only CheckerInput::sweep, so the history may stay packed
 };
 

@@ -47,8 +47,8 @@ class Account {
   std::vector<Entry> entries_;
   std::string cut_short_;  // why the search that could have decided the verdict ended early
   std::map<std::string, int64_t> counts_;
-  std::vector<bool> named_,
-      in_violation_;  // per transaction: whether it is part of a counted anomaly, and of a violation
+  // Per transaction: whether it is part of a counted anomaly, and of a violation.
+  std::vector<bool> named_, in_violation_;
   Findings findings_;
 };
 

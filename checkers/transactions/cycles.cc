@@ -147,8 +147,8 @@ Cycle named(std::vector<Hop> hops) {
 }
 
 std::vector<Cycle> find_cycles(const Graph& graph) {
-  auto all = strong_components(
-      graph, kData | edges_of(Order::kTime));  // the components for the weaker orders are parts of these
+  // The components for the weaker orders are parts of these.
+  auto all = strong_components(graph, kData | edges_of(Order::kTime));
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
   std::vector<Cycle> found;
   for (const auto& circle : all) {
