@@ -91,7 +91,7 @@ std::vector<Brought> transactions() {
       {"ListAppendOfOneElementTwice", "unknown", "twice",
        done(0, "txn", "[[:append 1 7]]") + done(0, "txn", "[[:append 1 7]]") +
            done(0, "txn", "[[:r 1 nil]]", "[[:r 1 [7 7]]]")},
-      {"ListsBesideRegisters", "unknown", "no step", done(0, "txn", "[[:append 1 7] [:w 2 8]]")},
+      {"ListsBesideRegisters", "unknown", "not a step", done(0, "txn", "[[:append 1 7] [:w 2 8]]")},
       {"LongForkWithoutAFork", "valid", "multi-register",
        writes + done(2, "read", asked, forked) + done(3, "read", asked, both)},
       {"LongForkMayReadWhatIsOld", "valid", "serializable",
@@ -270,7 +270,7 @@ std::vector<Brought> other_shapes() {
       {"ReadWriteLock", "unknown", "--model mutex", done(0, "acquire", ":shared") + done(1, "acquire", ":shared")},
       {"TwoNamedHolders", "invalid", "mutex", done(0, "acquire", "\"a\"") + done(1, "acquire", "\"b\"")},
       {"HolderThatCrashed", "valid", "mutex", done(0, "acquire", "\"a\"") + crashed + done(5, "acquire", "\"a\"")},
-      {"RowsWithVersions", "unknown", "other things",
+      {"RowsWithVersions", "unknown", "another kind of value",
        done(0, "write", "3") + done(1, "read", "nil", "{:value 3, :version 1}")},
       {"WritesThatChooseTheirValue", "unknown", "do not say",
        done(0, "write", "nil", "3") + done(1, "read", "nil", "3")},

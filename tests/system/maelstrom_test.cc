@@ -155,7 +155,7 @@ TEST_P(Maelstrom, TransactionsOfOneNodeAreStrictSerializable) {
   for (const char* workload : {"txn-list-append", "txn-rw-register"}) {
     const Ended ended = run(example("transactions.py"), {"--workload", workload, "--nemesis", "partition"});
     EXPECT_EQ(ended.exit_code, 0) << ended.output << ended.errors;
-    EXPECT_NE(ended.output.find("speaks against strict-serializable"), std::string::npos) << ended.output;
+    EXPECT_NE(ended.output.find("satisfies strict-serializable"), std::string::npos) << ended.output;
   }
 }
 
