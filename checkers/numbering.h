@@ -61,7 +61,7 @@ class IntegerTable {
     }
   }
 
-  std::vector<uint32_t> dense_;  // by value
+  std::vector<uint32_t> dense_;  // indexed by value
   std::vector<Entry> hashed_;    // the size is a power of two; at most half full
   size_t count_ = 0;
   size_t hashed_count_ = 0;

@@ -40,8 +40,8 @@ struct Terms {
   Promise lost_additions;  // cart, set
   Promise returned_items;  // cart, set
   Promise honest_items;    // cart, set: no invented items, and correct quantities
-  Promise counter_total;   // counter
-  Promise counter_bounds;  // counter: reads
+  Promise counter_total;   // counter: the final value
+  Promise counter_bounds;  // counter: the bounds of reads during the run
   Promise lost_writes;     // register
   Promise honest_values;   // register: no invented or superseded values
   Promise elements_once;   // queue

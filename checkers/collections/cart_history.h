@@ -32,7 +32,7 @@ class CartHistory {
   Collection collection() const { return collection_; }
 
   const std::vector<Addition>& additions() const { return additions_; }  // in order of invocation
-  const std::vector<const Operation*>& reads() const { return reads_; }  // answered ones
+  const std::vector<const Operation*>& reads() const { return reads_; }  // only those that were answered
   // Acknowledged removals without a context whose reply names all the additions that they removed.
   const std::vector<const Operation*>& looking_removals() const { return looking_removals_; }
   // Acknowledged removals without a context whose reply does not name what they removed.

@@ -106,7 +106,7 @@ void GrowingSets::load(const KeyOperations& key) {
   elements_.clear();
   reads_.clear();
   set_ = {};
-  std::vector<Element> found;  // by id
+  std::vector<Element> found;  // indexed by id
   for (const Operation* operation : key.operations) {
     if (!adds(*operation)) continue;
     const size_t id = ids_.id(element_in(operation->argument()));

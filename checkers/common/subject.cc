@@ -253,7 +253,7 @@ class Shapes {
 
  private:
   const Value* added_and_listed_twice(std::string_view add) const {
-    std::map<std::string_view, ValueIds> added, again;  // by key
+    std::map<std::string_view, ValueIds> added, again;  // indexed by key
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;
       if (event.f == add && (event.type == EventType::kOk || event.type == EventType::kInfo)) {

@@ -39,7 +39,7 @@ class CounterHistory {
   int64_t initial() const { return initial_; }
   const std::vector<const Operation*>& adds() const { return adds_; }  // ok and info, in order of invocation
   const std::vector<const Operation*>& failed() const { return failed_; }
-  const std::vector<const Operation*>& reads() const { return reads_; }  // answered ones
+  const std::vector<const Operation*>& reads() const { return reads_; }  // only those that were answered
   // The largest total that `add` may have contributed, with the sign of its delta.
   int64_t most(const Operation& add) const;
 

@@ -8,7 +8,7 @@
 namespace checkers {
 namespace {
 
-constexpr int64_t kHistoryVersion = 1;  // docs/files.md
+constexpr int64_t kHistoryVersion = 1;  // the newest format version (docs/files.md)
 
 // Reads the fields of one record; the first that has the wrong kind is kept as the error.
 class Fields {

@@ -16,7 +16,7 @@ struct Translation {
   // For each of `history.operations`, its position in the input's sweep. kNoNumber marks an added write of an initial
   // value.
   std::vector<uint32_t> sources;
-  std::vector<std::string> keys;       // by number
+  std::vector<std::string> keys;       // indexed by number
   std::deque<checkers::Value> values;  // register value n is values[n - 1]; 0 means no value
   int64_t observations = 0;            // operations whose answer could have contradicted others
   // The positions of reads that returned several values, which a register cannot hold. They are not in `history`.

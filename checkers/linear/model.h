@@ -115,7 +115,7 @@ class GeneralModel {
   bool texts_ = false;                    // values are texts, because there are appends
   std::vector<std::vector<Value>> seen_;  // per cell, the values that operations saw; sorted, texts by their bytes
   std::vector<State> states_;
-  std::vector<bool> dead_;  // by state
+  std::vector<bool> dead_;  // indexed by state
   std::unordered_map<State, int32_t, Hash> state_numbers_;
   std::deque<std::string> made_;  // texts that appends make, numbered after those of the history
   std::unordered_map<std::string, Value> text_numbers_;

@@ -33,8 +33,8 @@ struct QuorumTally {
   std::vector<Share> seconds;  // reads by the second in which they began, for the first 24 hours
   Findings findings;
 
-  // `behind` is the time from the acknowledgement of the oldest missed write to the start of the read.
   void note_answered(const Operation& read);
+  // `behind` is the time from the acknowledgement of the oldest missed write to the start of the read.
   void note_stale(const Operation& read, int64_t versions, Nanos behind);
   void note_stale(const Operation& read, const Missed& missed);
 

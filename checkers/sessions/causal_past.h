@@ -91,12 +91,12 @@ class CausalPast {
   const SessionHistory& history_;
   const uint32_t sessions_;
   SharedClocks clocks_;
-  std::vector<SharedClocks::Running> known_;   // by session
-  std::vector<Clock> past_;                    // by write
+  std::vector<SharedClocks::Running> known_;   // indexed by session
+  std::vector<Clock> past_;                    // indexed by write
   std::vector<std::vector<uint32_t>> newest_;  // per active session and key; see newest()
   size_t under_way_ = 0;
   bool out_of_memory_ = false;
-  std::vector<uint32_t> rank_;  // by write
+  std::vector<uint32_t> rank_;  // indexed by write
   uint32_t last_rank_ = 0;
   std::vector<uint32_t> steps_of_, first_step_, step_of_write_;  // the steps, grouped by session
   std::vector<Written> written_;                                 // grouped by session

@@ -93,12 +93,12 @@ class Guarantees {
   ProgressMeter progress_;
   SessionAnswer answer_;
   std::vector<Action> actions_;            // grouped by session
-  std::vector<uint32_t> first_action_;     // by session
+  std::vector<uint32_t> first_action_;     // indexed by session
   std::vector<uint32_t> action_of_write_;  // per write, its position in actions_
   // The state of the current session.
-  std::vector<Memory> memories_;  // by key
-  std::vector<Known> known_;      // by key
-  std::vector<Seen> seen_;        // by session
+  std::vector<Memory> memories_;  // indexed by key
+  std::vector<Known> known_;      // indexed by key
+  std::vector<Seen> seen_;        // indexed by session
   // Per write: the last step, in any session so far, that showed it as the only value.
   std::vector<uint32_t> read_at_;
 };

@@ -36,7 +36,7 @@ class Contents {
     uint32_t number = 0;
   };
   ValueIds values_;
-  std::vector<First> first_;  // by value
+  std::vector<First> first_;  // indexed by value
   IntegerTable others_;
   uint32_t size_ = 0;
 };
@@ -121,7 +121,7 @@ class SessionLoader {
   std::vector<Read> reads_;
   std::vector<uint32_t> shown_;    // positions in contents_
   std::vector<uint32_t> written_;  // by session: how many writes so far
-  std::vector<uint32_t> session_;  // by client
+  std::vector<uint32_t> session_;  // indexed by client
 };
 
 uint32_t SessionLoader::content(const Operation& operation, const Value& value) {

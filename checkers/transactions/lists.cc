@@ -199,7 +199,7 @@ class ListLook {
   std::vector<Oddity>& found_;
   std::vector<uint32_t> next_;      // by state: the version that came next, if a read shows it
   std::vector<uint32_t> updaters_;  // by state: the transaction that read it and then appended
-  std::vector<Seen> seen_;          // by key
+  std::vector<Seen> seen_;          // indexed by key
   ByKey tail_writers_, tail_readers_;
 };
 

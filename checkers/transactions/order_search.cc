@@ -378,7 +378,7 @@ class OrderSearch {
   Ordering ordering_;
   std::vector<Link> missed_;
   std::vector<uint32_t> sorted_;  // chains, key by key, in their order at the last pass
-  std::vector<bool> set_aside_;   // by chain
+  std::vector<bool> set_aside_;   // indexed by chain
   std::vector<Choice> choices_;
   uint32_t proven_ = 0;  // the number of choices, at the start of choices_, that pruning has proven
   bool pruned_ = false, stuck_ = false;

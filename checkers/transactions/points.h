@@ -59,7 +59,7 @@ class Points {
   const Model model_;
   const uint32_t each_;  // points per transaction
   uint32_t size_;
-  std::vector<Span> spans_;  // by chain
+  std::vector<Span> spans_;  // indexed by chain
 };
 
 }  // namespace checkers::transactions

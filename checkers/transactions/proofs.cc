@@ -415,7 +415,7 @@ class Argument {
   const Refutation& refutation_;
   Proof proof_;
   Reason reason_;
-  std::vector<Size> sizes_;  // by case
+  std::vector<Size> sizes_;  // indexed by case
 };
 
 }  // namespace

@@ -39,7 +39,7 @@ class Window {
  private:
   const Ordering& ordering_;
   std::vector<uint32_t> points_, places_;
-  std::vector<std::bitset<kWindow>> reached_;  // by place
+  std::vector<std::bitset<kWindow>> reached_;  // indexed by place
 };
 
 class Pruning {
@@ -57,7 +57,7 @@ class Pruning {
   bool pass() {
     constexpr size_t kStride = kWindow / 2;
     const std::vector<uint32_t> order = ordering_.in_order();
-    std::vector<uint32_t> strides(order.size());  // by point
+    std::vector<uint32_t> strides(order.size());  // indexed by point
     for (size_t i = 0; i < order.size(); ++i) strides[order[i]] = static_cast<uint32_t>(i / kStride);
     std::vector<std::vector<uint32_t>> chains(order.size() / kStride + 1);  // per window: the chains with a point in it
     for (uint32_t chain = 0; chain < points_.chains(); ++chain) {

@@ -97,7 +97,7 @@ class RegisterLook {
   const Steps& steps_;
   Graph& graph_;
   std::vector<Oddity>& found_;
-  std::vector<Seen> seen_;                  // by key
+  std::vector<Seen> seen_;                  // indexed by key
   std::vector<uint32_t> updaters_;          // by version: the transaction that read it and then wrote the key
   std::vector<uint32_t> initial_updaters_;  // by key: the same for the initial state
   std::vector<std::pair<uint32_t, uint32_t>> initial_readers_;  // key and transaction

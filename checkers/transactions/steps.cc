@@ -289,7 +289,7 @@ class StepReader {
   }
 
   void find_last_versions() {
-    std::vector<uint32_t> later_writer(out_.keys.size(), kNone);  // by key
+    std::vector<uint32_t> later_writer(out_.keys.size(), kNone);  // indexed by key
     for (auto version = out_.versions.rbegin(); version != out_.versions.rend(); ++version)
       version->last = std::exchange(later_writer[version->key], version->writer) != version->writer;
   }

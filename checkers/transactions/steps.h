@@ -29,7 +29,7 @@ struct Step {
 // One write: a value of a register, or an element of a list. Each value is written only once per key.
 struct Version {
   uint32_t key = 0;
-  uint32_t writer = 0;  // transaction
+  uint32_t writer = 0;  // the number of a transaction
   uint32_t place = 0;   // for lists: its position in the longest list read, from 1; 0 if no read shows it
   bool last = false;    // it is its transaction's last write to the key, and so may be visible to others
 };
@@ -48,14 +48,14 @@ struct Transaction {
 // The longest list that any transaction read from a key.
 struct Longest {
   const List* list = nullptr;
-  uint32_t reader = 0;       // transaction
+  uint32_t reader = 0;       // the number of a transaction
   uint32_t first_state = 0;  // the position of the empty list in Steps::shown; length n is at first_state + n
 };
 
 // A read of a register whose value is the initial value and was also written, so that its source is unclear. Its step
 // says kUntold.
 struct Ambiguous {
-  uint32_t reader = 0;  // transaction
+  uint32_t reader = 0;  // the number of a transaction
   uint32_t step = 0;    // in Steps::steps
   uint32_t version = 0;
 };
