@@ -14,7 +14,7 @@ using node::Replica;
 
 namespace {
 
-// A long run of a test makes millions: what was sent so long ago is not asked about any more.
+// Bounds the audit's memory. A long run sends millions of copies, and old ones are no longer acknowledged.
 constexpr size_t kMostRemembered = 1 << 20;
 
 uint64_t hash_of(std::string_view request, int receiver) { return hash64(request, static_cast<uint64_t>(receiver)); }
@@ -41,7 +41,7 @@ uint64_t hash_of(const node::Content& content) {
   return hash;
 }
 
-// The beginning of what paxos.h writes down.
+// The first fields of the Paxos state that a node stores (node/reconfiguration/paxos.h).
 struct Vote {
   uint64_t epoch = 0;
   node::Ballot promised = {};
@@ -89,19 +89,20 @@ void Audit::on_persist(int node, const node::Persist& persist) {
   }
 }
 
-// ---- On disk first
+// ---- Rule: on disk first
 
 void Audit::on_copy_kept(int node, std::string_view request) {
   const auto asked = copies_.find(hash_of(request, node));
-  // Who has left forgets everything, and nobody counts on what it says.
+  // A node that has left the cluster erases its data, and nobody relies on its acknowledgements.
   if (asked == copies_.end() || outside_.count(node) > 0) return;
-  const bool kept =
-      std::any_of(asked->second.begin(), asked->second.end(), [&](const Copy& copy) { return keeps(node, copy); });
+  const bool kept = std::any_of(asked->second.begin(), asked->second.end(),
+                                [&](const Copy& copy) { return has_on_disk(node, copy); });
   if (!kept) broke_(node, "acknowledged a copy of a write that is not on its disk");
 }
 
-// As a record, or as hints for whomever: they may have been readdressed.
-bool Audit::keeps(int node, const Copy& copy) {
+// Whether the node's disk has the copy, in its record or in hints. Hints for any node count, because a hint may have
+// been readdressed.
+bool Audit::has_on_disk(int node, const Copy& copy) {
   const Disk& disk = disk_of_(node);
   const std::string* record = disk.find(node::Table::kRecords, copy.key);
   if (record != nullptr && asked_.read(copy.delta)) {
@@ -122,7 +123,7 @@ bool Audit::keeps(int node, const Copy& copy) {
 void Audit::on_vote(int node, const node::Message& message) {
   node::Ballot told;
   if (const auto* promise = std::get_if<node::Promise>(&message.body)) {
-    if (promise->promised != promise->ballot) return;  // a refusal
+    if (promise->promised != promise->ballot) return;  // a refusal promises nothing
     told = promise->ballot;
   } else if (const auto* accepted = std::get_if<node::Accepted>(&message.body)) {
     if (accepted->promised != accepted->ballot) return;
@@ -131,40 +132,41 @@ void Audit::on_vote(int node, const node::Message& message) {
   const auto promised = promised_.find(hash_of(told.proposer, told.round, static_cast<uint64_t>(node)));
   const std::string* bytes = disk_of_(node).find(node::Table::kState, node::Paxos::kStateKey);
   const Vote kept = bytes == nullptr ? Vote{} : read_vote(*bytes);
-  // By the time that the disk has it, the node may vote on the next table.
+  // The disk may already hold the node's vote on a later table, which also covers this one.
   const bool on_disk = promised != promised_.end() &&
                        (kept.epoch > promised->second || (kept.epoch == promised->second && kept.promised >= told));
   if (!on_disk) broke_(node, "told of a promise or a vote that is not on its disk");
 }
 
-// ---- One name each
+// ---- Rule: unique names
 
 void Audit::on_record(int node, std::string_view storage_key, const std::string& bytes) {
   Record record;
   if (!Record::decode(bytes, record)) return broke_(node, "writes down what is no record");
   const uint64_t key = hash64(storage_key);
   for (const node::Sibling& sibling : record.siblings) {
-    if (!sibling.dot.actor.is_incarnation()) continue;  // a client named it
-    name(node, hash_of(sibling.dot.actor, sibling.dot.n, key), hash_of(sibling.content), "two updates by one dot");
+    if (!sibling.dot.actor.is_incarnation()) continue;  // the client chose this dot, not the node
+    check_unique(node, hash_of(sibling.dot.actor, sibling.dot.n, key), hash_of(sibling.content),
+                 "two updates by one dot");
   }
   for (const node::Tally& tally : record.tallies) {
     if (!tally.actor.is_incarnation()) continue;
-    name(node, hash_of(tally.actor, tally.n, key + 1), hash_of({}, tally.plus, tally.minus),
-         "two running totals by one number");
+    check_unique(node, hash_of(tally.actor, tally.n, key + 1), hash_of({}, tally.plus, tally.minus),
+                 "two running totals by one number");
   }
   if (record.linear.empty()) return;
   const std::optional<std::string>& value = record.linear.value;
-  name(node, hash_of(record.linear.tag.actor, record.linear.tag.counter, key + 2), value ? hash64(*value) : 0,
-       "two linearizable writes by one tag");
+  check_unique(node, hash_of(record.linear.tag.actor, record.linear.tag.counter, key + 2), value ? hash64(*value) : 0,
+               "two linearizable writes by one tag");
 }
 
-void Audit::name(int node, uint64_t name, uint64_t content, const char* what) {
+void Audit::check_unique(int node, uint64_t name, uint64_t content, const char* what) {
   if (contents_.size() == kMostRemembered) contents_.clear();
   const auto known = contents_.try_emplace(name, content).first;
   if (known->second != content) broke_(node, std::string("knows ") + what);
 }
 
-// ---- One table each
+// ---- Rule: one table per epoch
 
 void Audit::on_table(int node, const std::string& bytes) {
   node::Reader r(bytes);
@@ -181,14 +183,15 @@ void Audit::on_table(int node, const std::string& bytes) {
     broke_(node, "has another routing table of epoch " + std::to_string(table.epoch));
 }
 
-// What a majority has lost may be decided anew.
+// Forgets each table that a majority of its members no longer has on disk, because its epoch may be decided again.
 void Audit::on_lost_disk() {
-  std::vector<uint64_t> heard;  // by node: the highest epoch that its disk tells of, as a table or as a vote
+  std::vector<uint64_t> heard;  // for each node, the highest epoch of a table or vote on its disk
   for (int node = 0; node < static_cast<int>(nodes_.size()); ++node) {
     heard.push_back(0);
     for (const char* key : {Replica::kTableKey, node::Paxos::kStateKey}) {
       const std::string* bytes = disk_of_(node).find(node::Table::kState, key);
-      if (bytes != nullptr) heard.back() = std::max(heard.back(), node::Reader(*bytes).u64());  // both begin with it
+      // Both encodings begin with the epoch.
+      if (bytes != nullptr) heard.back() = std::max(heard.back(), node::Reader(*bytes).u64());
     }
   }
   std::erase_if(tables_, [&](const auto& known) {

@@ -1,10 +1,10 @@
-// Rules that hold between nodes at every moment, whatever their clients see. The world sees each message and each disk,
-// so it notices at once what a client would notice only if it read the right key at the right node in time, or if a
+// Invariants between the nodes that must hold at every moment. The simulator sees every message and every disk, so it
+// notices a violation at once. A client would notice only if it read the right key at the right node in time, or if a
 // node died at the worst moment.
 //
-//   On disk first    what a node says it keeps is on its disk: a copy of a write, a promise or a vote on routing tables
-//   One name each    the name that a node gives to an update (a dot, a running total, a tag) names no other one, ever
-//   One table each   no two routing tables of one epoch are written down
+//   On disk first         a node acknowledges a copy of a write, a Paxos promise or a vote only once it is on its disk
+//   Unique names          a node never gives the same name (dot, number of a running total, tag) to two updates
+//   One table per epoch   nodes never store two different routing tables for the same epoch
 #pragma once
 
 #include <cstdint>
@@ -31,15 +31,15 @@ class Audit {
   Audit(DiskOf disk_of, Broke broke, std::vector<std::string> nodes)
       : disk_of_(std::move(disk_of)), broke_(std::move(broke)), nodes_(std::move(nodes)) {}
 
-  // Returns the copy of a write that it is, if it is one for a home of the key.
+  // Checks a message. If it carries a copy of a write to a home of the key, returns that write.
   std::optional<node::WriteRequest> on_send(int from, int to, const node::Packet& packet);
-  void on_persist(int node, const node::Persist& persist);  // on its way to the disk
+  void on_persist(int node, const node::Persist& persist);  // called before the write is durable
   void on_lost_disk();
 
  private:
   struct Copy {
-    std::string key;    // of storage
-    std::string delta;  // encoded
+    std::string key;    // the storage key
+    std::string delta;  // the encoded record
   };
   struct Table {
     uint64_t hash = 0;
@@ -49,18 +49,18 @@ class Audit {
   void on_vote(int node, const node::Message& message);
   void on_record(int node, std::string_view storage_key, const std::string& bytes);
   void on_table(int node, const std::string& bytes);
-  bool keeps(int node, const Copy& copy);
-  void name(int node, uint64_t name, uint64_t content, const char* what);
+  bool has_on_disk(int node, const Copy& copy);
+  void check_unique(int node, uint64_t name, uint64_t content, const char* what);
 
   const DiskOf disk_of_;
   const Broke broke_;
   const std::vector<std::string> nodes_;
-  std::unordered_map<uint64_t, std::vector<Copy>> copies_;  // by request and receiver
-  std::unordered_map<uint64_t, uint64_t> contents_;         // of what has a name
-  std::map<uint64_t, Table> tables_;                        // by epoch
-  std::set<int> outside_;                                   // nodes that are no members, or not yet
-  std::unordered_map<uint64_t, uint64_t> promised_;         // by ballot and node: the epoch that it is about
-  node::EncodedRecord held_, asked_;                        // kept for their memory
+  std::unordered_map<uint64_t, std::vector<Copy>> copies_;  // keyed by the hash of request and receiver
+  std::unordered_map<uint64_t, uint64_t> contents_;         // hash of an update's name -> hash of its content
+  std::map<uint64_t, Table> tables_;                        // keyed by epoch
+  std::set<int> outside_;                                   // nodes that have left or have not yet joined
+  std::unordered_map<uint64_t, uint64_t> promised_;         // hash of ballot and node -> the promise's epoch
+  node::EncodedRecord held_, asked_;                        // scratch space, reused to save allocations
 };
 
 }  // namespace harness::sim

@@ -1,8 +1,8 @@
-// The two clocks of a simulated node. Its monotonic clock may run fast or slow, and then its timers do; its wall clock
-// runs with it and may besides be off by any amount, and jump.
+// The two clocks of a simulated node. The monotonic clock may run fast or slow, and the node's timers with it. The wall
+// clock runs at the same rate, but may also be off by any amount, and may jump.
 //
-// Left out: a monotonic clock that stands still while the machine is suspended (a pause of the node keeps it running,
-// as SIGSTOP does), leap seconds.
+// Not modelled: leap seconds, and a monotonic clock that stops while the machine is suspended. It keeps running while
+// the node is paused, as it does under SIGSTOP.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace harness::sim {
 
 class Clock {
  public:
-  // Wall clock at the beginning of the world: 2023-11-14.
+  // The wall time at which every simulation starts: 2023-11-14.
   static constexpr node::WallTime kEpoch{1'700'000'000'000};
 
   // What this clock shows when the world's time is `now`.
@@ -21,7 +21,7 @@ class Clock {
   node::WallTime wall(node::Instant now) const {
     return kEpoch + std::chrono::duration_cast<node::WallTime>(monotonic(now)) + skew_;
   }
-  // The world's time at which this clock will show `shown`, or a little later.
+  // The world's time at which the monotonic clock will show `shown`, rounded up.
   node::Instant when(node::Instant shown) const {
     const node::Duration wanted = shown - shown_;
     if (drift_ppm_ == 0) return since_ + wanted;
@@ -29,7 +29,7 @@ class Clock {
   }
 
   void set_skew(std::chrono::milliseconds skew) { skew_ = skew; }
-  // So many millionths too fast from now on; negative: too slow.
+  // From now on the clock runs fast by `ppm` parts per million, or slow if `ppm` is negative.
   void set_drift(node::Instant now, int64_t ppm) {
     shown_ = monotonic(now);
     since_ = now;
@@ -39,7 +39,7 @@ class Clock {
  private:
   static constexpr int64_t kMillion = 1'000'000;
   static constexpr node::Duration kRounding{2};
-  // duration * share / whole, without the product, which would not fit into 64 bits after hours.
+  // Computes duration * share / whole without forming the product, which would overflow 64 bits after some hours.
   static node::Duration part(node::Duration duration, int64_t share, int64_t whole) {
     return node::Duration(duration.count() / whole * share + duration.count() % whole * share / whole);
   }

@@ -1,13 +1,16 @@
-// A simulated disk. What the node asked for becomes durable in batches, each all or nothing, in order, one after
-// another (the group commit of a storage thread); a crash keeps what was durable, and perhaps the batch that was on its
-// way, whose success nobody heard of: it is in the memory of the kernel, and the next crash takes it away unless the
-// node syncs what it finds at its start.
+// A simulated disk. Writes become durable in atomic batches, one batch after another, like the group commit of a
+// storage thread. A crash keeps what was durable, and perhaps also the batch that was being synced. Such a batch is
+// only in the kernel's page cache: the next crash loses it, unless the node syncs its files when it starts.
 //
-// Faults: held (no batch is taken up: a disk that hangs), slow (each sync takes longer), broken (every sync fails:
-// full, or an I/O error), torn (a crash leaves the beginning of the batch that was on its way, as a store without
-// atomic batches would: the record at which the power failed is gone, not garbled, as behind a checksum). Left out:
-// disks that say that they have synced and have not, bits that rot, reads that fail; the node reads its disk only at
-// its start.
+// Faults:
+//   held     the disk hangs, and starts no batch
+//   slow     each sync takes longer
+//   broken   every sync fails, as on a full disk or after an I/O error
+//   torn     a crash keeps only the first writes of the batch that was being synced. The write at which the power
+//            failed is missing, not garbled, as if a checksum had rejected it
+//
+// Not modelled: disks that claim to have synced but have not, bit rot, and failing reads. The node reads its disk only
+// when it starts.
 #pragma once
 
 #include <cstddef>
@@ -32,46 +35,47 @@ class Disk {
     waiting_.push_back(std::move(persist));
   }
 
-  // Takes up the next batch. False if there is nothing to do, or a batch is still on its way, or the disk is held.
+  // Starts syncing the waiting writes as one batch. Returns false if there are none, a sync is running, or the disk is
+  // held.
   bool begin_sync();
-  // The batch is durable. Returns the number through which everything is.
+  // Makes the batch durable. Returns the number of its last write.
   uint64_t finish_sync();
-  // So many writes of the batch on its way survive, from its first on; kAll of it.
+  // The first `survivors` writes of the batch being synced survive the crash. kAll keeps the whole batch.
   void crash(size_t survivors);
   static constexpr size_t kAll = SIZE_MAX;
-  // What survived the last crash is on disk.
+  // Makes the writes that survived the last crash durable, as a node does when it starts.
   void sync_found() { unsynced_.clear(); }
   size_t batch() const { return syncing_.size(); }
   const std::vector<Persist>& syncing() const { return syncing_; }
 
-  // While held, no batch is taken up.
+  // A held disk starts no batch.
   void hold(bool held) {
     if (held && !held_) disturbed_ += waiting_.size();
     held_ = held;
   }
-  // From now on every sync fails for this reason; empty: it works again.
+  // From now on every sync fails with this reason. An empty reason repairs the disk.
   void breaks(std::string reason) { broken_ = std::move(reason); }
   const std::string& broken() const { return broken_; }
   void slow_down(int factor) { slowness_ = factor; }
   int slowness() const { return slowness_; }
-  // Writes since the last call that were held back, slowed down, or lost to a failing or torn sync.
+  // How many writes were held back, slowed down, or lost to a failing or torn sync since the last call.
   uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
   void count_lost(size_t writes) { disturbed_ += writes; }
 
-  void replace(const std::vector<StoredItem>& image);  // what was on its way is gone, too
+  void replace(const std::vector<StoredItem>& image);  // also discards pending writes
   void erase() { replace({}); }
-  // A copy of what is durable now, to be put back later.
+  // Saves a copy of the durable contents, which put_back_image() restores.
   void keep_image() { kept_ = durable_; }
   void put_back_image() {
     durable_ = kept_;
     unsynced_.clear();
   }
-  // The first number that is not durable; 0 if all are.
+  // The number of the first write that is not yet durable, or 0 if all are.
   uint64_t first_pending() const;
   std::vector<StoredItem> image() const;
-  // What is durable under this key; null: nothing.
+  // The durable value of this key, or null.
   const std::string* find(node::Table table, const std::string& key) const;
-  // The same, or what is on its way there.
+  // Like find(), but also sees pending writes.
   const std::string* latest(node::Table table, const std::string& key) const;
 
  private:
@@ -81,7 +85,7 @@ class Disk {
   using Items = std::map<Where, std::string>;
   Items durable_;
   Items kept_;
-  std::map<Where, std::optional<std::string>> unsynced_;  // what was there before
+  std::map<Where, std::optional<std::string>> unsynced_;  // the old values of keys that a crash left unsynced
   std::vector<Persist> waiting_;
   std::vector<Persist> syncing_;
   bool held_ = false;

@@ -11,7 +11,7 @@ enum NetworkPurpose : uint64_t { kMessageLoss, kDoubling, kLatency };
 
 Duration Delay::of(uint64_t drawn) const {
   const double share =
-      static_cast<double>(draw(drawn, {kLatency}) >> 11) / static_cast<double>(uint64_t{1} << 53);  // below 1
+      static_cast<double>(draw(drawn, {kLatency}) >> 11) / static_cast<double>(uint64_t{1} << 53);  // in [0, 1)
   const double factor = distribution == Distribution::kConstant  ? 1
                         : distribution == Distribution::kUniform ? 2 * share
                                                                  : -std::log1p(-share);

@@ -1,10 +1,12 @@
-// The simulated network between nodes. Whether and when a message arrives is a hash of the seed and of the message's
-// identity (world.h), never the next number of a stream: one message more or less leaves all others where they were.
+// The simulated network between nodes. Whether and when a message arrives depends on a hash of the seed and the
+// message's identity (world.h), not on a random number stream. So adding or removing one message changes no other
+// message.
 //
-// Modelled: latency between two bounds, loss, doubling, cuts in one direction, links that are slower by a fixed time,
-// arrival in order for each pair of nodes (as over one TCP connection) or in any order. Left out: bandwidth and its
-// queues; that TCP loses the rest of a connection too when it loses something (here each message is lost by itself,
-// which is more than TCP does, and which nodes must bear all the same); partly transmitted messages.
+// Modelled: latency between two bounds, loss, duplication, one-way cuts, links that are slower by a fixed time, and
+// delivery either in order for each pair of nodes (as over one TCP connection) or in any order.
+//
+// Not modelled: bandwidth and its queues, and partly transmitted messages. Each message is lost independently, whereas
+// TCP would lose the rest of the connection too. Nodes must tolerate this harsher model.
 #pragma once
 
 #include <cstddef>
@@ -20,11 +22,11 @@ namespace harness::sim {
 using node::Duration;
 using node::Instant;
 
-// A time that messages take beside that of the network itself, as Maelstrom draws it.
+// A delay that is added to the network's own latency, with the distributions that Maelstrom offers.
 struct Delay {
   enum class Distribution { kConstant, kUniform, kExponential };
   std::chrono::milliseconds mean{0};
-  Distribution distribution = Distribution::kConstant;  // any other lets messages overtake each other
+  Distribution distribution = Distribution::kConstant;  // the other distributions reorder messages
 
   Duration of(uint64_t drawn) const;
   friend bool operator==(const Delay&, const Delay&) = default;
@@ -33,10 +35,10 @@ struct Delay {
 struct NetworkSetup {
   Duration shortest = std::chrono::microseconds(200);
   Duration longest = std::chrono::milliseconds(2);
-  Share drawn = {};  // of the messages, and of the syncs (world.h): the others take the shortest time
+  Share drawn = {};  // the share of messages and syncs that take a random time; the rest take the minimum
   int lost_percent = 0;
   int doubled_percent = 0;
-  bool in_order = true;  // per pair of nodes; else each message is as late as it was drawn
+  bool in_order = true;  // keeps the order of messages between each pair of nodes
   Delay delay = {};
 };
 
@@ -47,23 +49,23 @@ class Network {
   // Nodes are numbered from 0.
   void resize(int nodes);
 
-  // When the message arrives: never, once, or twice. A message to oneself is never lost.
+  // The times at which a message arrives: never, once or twice. A message from a node to itself is never lost.
   struct Arrivals {
     int count = 0;
     Instant at[2] = {};
   };
   Arrivals send(Instant now, uint64_t identity, int from, int to);
 
-  // Cuts are directed. What is under way over a cut is lost.
+  // Cuts one direction of a link. Messages in flight in that direction are lost too.
   void cut(int from, int to) { link(from, to).cut = true; }
   void heal();
   bool is_cut(int from, int to) const { return links_[at(from, to)].cut; }
-  // What goes from one node to the other takes so much longer; 0: as usual.
+  // Adds `by` to the latency of one direction of a link. 0 restores the usual latency.
   void slow(int from, int to, Duration by) { link(from, to).extra = by; }
   void set(const NetworkSetup& setup) { setup_ = setup; }
   const NetworkSetup& setup() const { return setup_; }
 
-  // Messages since the last call: those that were lost, doubled or overtook another; those that took a slow link.
+  // Counts since the last call. Disturbed messages were lost, duplicated or reordered; delayed ones took a slow link.
   uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
   uint64_t take_delayed() { return std::exchange(delayed_, 0); }
 

@@ -1,4 +1,4 @@
-// Does to the hosts what is wanted at once, on the loop's own thread: where nothing blocks, nobody has to wait.
+// A HostsWorker that does its work at once on the loop's thread. Simulated hosts never block, so no thread is needed.
 #pragma once
 
 #include <utility>

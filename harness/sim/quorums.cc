@@ -14,14 +14,14 @@ using node::Record;
 
 namespace {
 
-constexpr size_t kCopiesRemembered = 4096;  // of a key
+constexpr size_t kCopiesRemembered = 4096;  // per key
 
-// Nearly every write is answered before so many others of its key are sent.
+// The start of the last 64 copies. Nearly every write is answered before 64 more copies of its key are sent.
 auto recent(const std::deque<std::string>& copies) {
   return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies));
 }
 
-// A field of what META adds to a reply, which is an array of names and values.
+// Returns one field of the metadata that META appends to a reply. The metadata is a RESP array of names and values.
 std::string_view field(std::string_view reply, std::string_view name) {
   const std::string before = "\r\n" + std::string(name) + "\r\n$";
   const size_t at = reply.rfind(before);
@@ -30,7 +30,7 @@ std::string_view field(std::string_view reply, std::string_view name) {
   return reply.substr(begin, reply.find("\r\n", begin) - begin);
 }
 
-// The value that GET was answered with, with META.
+// The value in the reply to a GET with META.
 std::string value_in(std::string_view reply) {
   constexpr std::string_view kBefore = "*2\r\n$";
   size_t length = 0;
@@ -41,15 +41,15 @@ std::string value_in(std::string_view reply) {
   return error == std::errc() && begin + length <= reply.size() ? std::string(reply.substr(begin, length)) : "";
 }
 
-// Does the delta carry out this command?
-bool is_of(const Record& delta, const Command& command) {
+// Whether the delta contains the effect of this command.
+bool contains_effect(const Record& delta, const Command& command) {
   if (command.identified()) {
     const node::Claim* claim = delta.linear.find(command.session);
     const node::Tally* tally = delta.find(command.session);
     return delta.context.contains(node::Dot{command.session, command.seq}) ||
            (tally != nullptr && tally->n == command.seq) || (claim != nullptr && claim->seq == command.seq);
   }
-  if (command.value.empty()) return false;  // nothing to know it by
+  if (command.value.empty()) return false;  // neither an identity nor a value identifies the command
   return delta.linear.value == command.value ||
          std::any_of(delta.siblings.begin(), delta.siblings.end(), [&](const node::Sibling& sibling) {
            const auto* plain = std::get_if<node::PlainValue>(&sibling.content);
@@ -59,7 +59,7 @@ bool is_of(const Record& delta, const Command& command) {
 
 }  // namespace
 
-// ---- Who owns what
+// ---- Which nodes own a key
 
 void Quorums::on_start(const node::Options& options) {
   if (epoch_ == 0 && options.join.empty()) use(node::RoutingTable::first(options));
@@ -89,12 +89,12 @@ uint64_t Quorums::stored_epoch(int node) const {
   return node::RoutingTable::decode(r).epoch;
 }
 
-bool Quorums::is_whole(int node) const {
+bool Quorums::is_complete(int node) const {
   if (const auto late = refetching_.find(node); late != refetching_.end() && late->second <= epoch_) return false;
   return outdated_.count(node) == 0 && disk_of_(node).find(node::Table::kState, node::Recovery::kWhole) != nullptr;
 }
 
-// ---- Who has what
+// ---- Which nodes have a write
 
 void Quorums::on_copy(const node::WriteRequest& write) {
   std::deque<std::string>& copies = copies_[node::StoredKey::of(write.key).bytes];
@@ -107,7 +107,7 @@ Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& d
   Spread spread;
   for (const node::NodeIndex owner : layout_.at(key.slot()).owners.front()) {
     const int node = node_of_member_[owner];
-    if (node < 0 || !is_whole(node)) continue;
+    if (node < 0 || !is_complete(node)) continue;
     const std::string* record = disk_of_(node).find(node::Table::kRecords, key.bytes);
     if (record == nullptr) {
       ++spread.lacking;
@@ -126,7 +126,7 @@ Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& d
   return spread;
 }
 
-bool Quorums::stands(const Write& write) {
+bool Quorums::is_on_quorum(const Write& write) {
   const size_t owners = layout_.at(write.key.slot()).owners.front().size();
   return std::any_of(write.deltas.begin(), write.deltas.end(), [&](const std::string& delta) {
     return spread(write.key, delta).lacking + std::min(write.needed, owners) <= owners;
@@ -152,14 +152,14 @@ void Quorums::on_old_disk(int node) {
 void Quorums::check_all(int node, const char* since) {
   for (auto& [key, writes] : acknowledged_) {
     std::erase_if(writes, [&](const Write& write) {
-      if (stands(write)) return false;
+      if (is_on_quorum(write)) return false;
       broke_(node, std::string(since) + ", and more than N-W owners lack an acknowledged write");
       return true;
     });
   }
 }
 
-// ---- What happens
+// ---- Events
 
 void Quorums::on_persist(int node, const node::Persist& persist) {
   if (persist.table == node::Table::kRecords && !persist.value) {
@@ -174,14 +174,14 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
     pending = {persist.number, "has a new routing table"};
   } else if (persist.key == node::Recovery::kWhole) {
     outdated_.erase(node);
-    const bool again = !ever_whole_.insert(node).second;
+    const bool again = !ever_complete_.insert(node).second;
     if (again && (in_transition_ || stored_epoch(node) < epoch_))
       refetching_[node] = in_transition_ ? UINT64_MAX : epoch_;
     pending = {persist.number, "has filled its disk"};
   }
 }
 
-// The owners have agreed to forget a tombstone, and what it had seen goes with it.
+// The owners have agreed to erase a tombstone. The writes that it covers need not be on any disk from now on.
 void Quorums::on_erased(int node, const node::StoredKey& key) {
   const auto& owners = layout_.at(key.slot()).owners.front();
   const bool owns =
@@ -205,13 +205,15 @@ void Quorums::on_synced(int node, uint64_t through) {
   check_all(node, pending.what);
 }
 
-// A coordinator that owns the key sends itself no copy, and a retry may have been carried out under a name of its own.
+// Adds the owners' stored records that contain the command. The sent copies may not be enough: a coordinator that owns
+// the key sends itself no copy, and a retry may have been carried out under another name.
 void Quorums::add_held(Write& write, const Command& command) {
   for (const node::NodeIndex owner : layout_.at(write.key.slot()).owners.front()) {
     const int node = node_of_member_[owner];
     const std::string* bytes = node < 0 ? nullptr : disk_of_(node).find(node::Table::kRecords, write.key.bytes);
     Record record;
-    if (bytes != nullptr && Record::decode(*bytes, record) && is_of(record, command)) write.deltas.push_back(*bytes);
+    if (bytes != nullptr && Record::decode(*bytes, record) && contains_effect(record, command))
+      write.deltas.push_back(*bytes);
   }
 }
 
@@ -231,20 +233,21 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (copies == copies_.end()) return;
   const auto add_copy = [&](const std::string& delta) {
     Record record;
-    if (!Record::decode(delta, record) || !is_of(record, *command)) return;
+    if (!Record::decode(delta, record) || !contains_effect(record, *command)) return;
     if (reads) record.linear.claims.clear();
     write.deltas.push_back(reads ? record.encode() : delta);
   };
   const std::deque<std::string>& sent = copies->second;
   std::for_each(recent(sent), sent.end(), add_copy);
   if (write.deltas.empty()) return;
-  if (!stands(write)) add_held(write, *command);
-  if (!stands(write)) std::for_each(sent.begin(), recent(sent), add_copy);  // the recent ones may only have seen it
-  if (!stands(write)) {
+  if (!is_on_quorum(write)) add_held(write, *command);
+  // The recent copies may be later writes that only mention this one in their context, so try the older copies too.
+  if (!is_on_quorum(write)) std::for_each(sent.begin(), recent(sent), add_copy);
+  if (!is_on_quorum(write)) {
     return broke_(node, reads ? "showed what is not on a majority in MODE lin"
                               : "acknowledged a write that more than N-W owners lack");
   }
-  // Else the disks that had it were lost before anybody heard of it.
+  // If every disk that had the write was lost before the acknowledgement arrived, there is nothing left to watch.
   if (!lost(write)) acknowledged_[write.key.bytes].push_back(std::move(write));
 }
 

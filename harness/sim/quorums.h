@@ -1,15 +1,16 @@
-// Why an acknowledged write is not missed: W of the N owners of its key have it, and a quorum of R meets one of them.
-// That must stay so while disks are lost and filled again, and while members come and go, whether anybody reads then or
-// not. So here is a rule for the disks alone, in strict quorums and MODE lin (a sloppy one may find the write with a
-// stand-in):
+// Checks the quorum invariant directly on the disks. A read finds every acknowledged write because W of the key's N
+// owners have it, and any R owners include one of those. That must stay true while disks are lost and refilled and
+// while members come and go, whether or not a client reads at that moment. The rule is:
 //
-//   From its acknowledgement on, at most N-W of the owners lack a write. Those who know that they miss something, for
-//   they are filling a lost disk, do not count; they answer no such read.
+//   From its acknowledgement on, at most N-W of the owners lack a write. Owners that are refilling a lost disk do not
+//   count, because they answer no strict reads.
 //
-// What a read of MODE lin has shown is held to the same: it is on a majority.
+// The rule applies to strict quorums and MODE lin, but not to sloppy quorums, whose writes may be on fallbacks. In MODE
+// lin, a value that a read has returned must also be on a majority.
 //
-// It is looked at when a write is acknowledged, and again for all of them whenever a table comes into force, or a node
-// says that it is whole. A write that no owner has any more is given up: more disks were lost than W-1.
+// A write is checked when it is acknowledged. All writes are checked again whenever a node stores a new routing table
+// or declares its disk refilled. A write that no owner has any more is no longer checked: more than W-1 disks were
+// lost.
 #pragma once
 
 #include <cstdint>
@@ -32,56 +33,57 @@ class Quorums {
       : disk_of_(std::move(disk_of)), broke_(std::move(broke)), nodes_(std::move(nodes)), pending_(nodes_.size()) {}
 
   void on_start(const node::Options& options);
-  void on_copy(const node::WriteRequest& write);  // is sent to somebody
+  void on_copy(const node::WriteRequest& write);  // a copy of a write is sent to a home
   void on_persist(int node, const node::Persist& persist);
   void on_synced(int node, uint64_t through);
   void on_lost_disk();
-  void on_old_disk(int node);  // the disk is an older image of itself
+  void on_old_disk(int node);  // the node's disk was replaced by an older backup
   void on_answer(int node, const node::Words& request, const std::string& reply);
 
  private:
   struct Write {
     node::StoredKey key;
-    // Encoded; more than one if it may have been one of several: a client's operation is known by its name or value.
+    // The encoded deltas that may be this write. Several can match, because a client's operation is recognised only by
+    // its identity or its value.
     std::vector<std::string> deltas;
-    size_t needed = 0;  // W
+    size_t needed = 0;  // the write quorum, W
   };
   void use(const node::RoutingTable& table);
   void add_held(Write& write, const node::Command& command);
   void on_erased(int node, const node::StoredKey& key);
   void check_all(int node, const char* since);
-  // How many owners lack it, of those that say they are whole; and whether any has it.
+  // Among the owners whose disks are complete: how many lack a write, and whether any has it.
   struct Spread {
     size_t lacking = 0;
     bool somewhere = false;
   };
   Spread spread(const node::StoredKey& key, const std::string& delta);
-  bool stands(const Write& write);
+  bool is_on_quorum(const Write& write);
   bool lost(const Write& write);
-  bool is_whole(int node) const;
+  bool is_complete(int node) const;
   uint64_t stored_epoch(int node) const;
 
   const Audit::DiskOf disk_of_;
   const Audit::Broke broke_;
   const std::vector<std::string> nodes_;
-  std::set<int> outdated_;  // nodes whose disks do not know yet that they lack something
-  std::set<int> ever_whole_;
+  std::set<int> outdated_;  // nodes that run on an old backup and have not yet refilled it
+  std::set<int> ever_complete_;
   bool in_transition_ = false;
-  // Nodes that began with another disk during a change, with the epoch that ends it. If that comes before they have
-  // fetched all again, they answer no read of it (node/reconfiguration/transfer.h): they count from their next table
-  // on.
+  // Nodes that refilled their disk during a membership change, each with the epoch that ends the change. If that epoch
+  // begins before such a node has fetched everything again, the node answers no reads in it
+  // (node/reconfiguration/transfer.h). It counts as an owner again from its next routing table on.
   std::map<int, uint64_t> refetching_;
   uint64_t epoch_ = 0;
   node::Directory directory_;
   node::Layout layout_;
-  std::vector<int> node_of_member_;                        // by number in the directory
-  std::map<std::string, std::deque<std::string>> copies_;  // deltas that were sent lately, by key of storage
+  std::vector<int> node_of_member_;                        // directory index -> node number, or -1
+  std::map<std::string, std::deque<std::string>> copies_;  // recently sent deltas, keyed by storage key
   std::map<std::string, std::vector<Write>> acknowledged_;
   struct Pending {
-    uint64_t number = 0;  // in the journal; 0: nothing
+    uint64_t number = 0;  // the write's number in the journal, or 0 if there is none
     const char* what = "";
   };
-  std::vector<Pending> pending_;  // by node: what is on its way to the disk, after which all is looked at
+  std::vector<Pending> pending_;  // for each node, a pending write whose sync triggers check_all()
   node::EncodedRecord held_, asked_;
 };
 

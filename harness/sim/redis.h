@@ -1,7 +1,7 @@
-// A simulated Redis with appendfsync always: the commands that a node's storage uses, and the states in which a real
-// one refuses them or does not keep its word. A test sends the same commands to a real one, and compares.
+// A simulated Redis with `appendfsync always`. It has the commands that a node's storage uses, and the states in which
+// a real Redis refuses them or loses data. tests/harness/sim/redis_test.cc compares it with a real one.
 //
-// Left out: other databases than 0, expiry, the memory that clients' buffers take.
+// Not modelled: databases other than 0, expiry, and the memory of client buffers.
 #pragma once
 
 #include <cstdint>
@@ -21,25 +21,25 @@ class Redis {
   using Keys = std::map<std::string, Hash>;  // a string is a hash with one field, whose name is empty
 
   struct State {
-    bool evicts = false;  // maxmemory-policy allkeys-lru, and memory is full: each transaction costs the largest key
-    bool lazy = false;    // no-appendfsync-on-rewrite yes, and a rewrite runs: nothing is synced
-    std::string refusal = {};  // the error that every write gets; MASTERDOWN: every read, too
+    bool evicts = false;       // allkeys-lru with full memory: each transaction evicts the largest key
+    bool lazy = false;         // no-appendfsync-on-rewrite during a rewrite: nothing is synced
+    std::string refusal = {};  // if set, every write fails with this error; MASTERDOWN also fails reads
     size_t room = SIZE_MAX;    // maxmemory, in bytes of fields and values
   };
   const State& state() const { return state_; }
   void set(State state);
 
   bool running() const { return running_; }
-  void start(node::Instant loaded);  // answers LOADING until then
-  void kill();                       // as by a power failure: connections and what was not synced are gone
+  void start(node::Instant loaded);  // answers LOADING until the time `loaded`
+  void kill();                       // like a power failure: loses connections and unsynced data
   bool serves(node::Instant now) const { return running_ && now >= loaded_ && state_.refusal.empty(); }
   const Keys& on_disk() const { return synced_ ? *synced_ : keys_; }
-  void replace_disk(Keys keys);  // while it does not run
-  void evict();                  // the largest key
+  void replace_disk(Keys keys);  // only while Redis is down
+  void evict();                  // evicts the largest key
 
-  int64_t connect(node::Instant now);  // while it runs; returns the client's id
+  int64_t connect(node::Instant now);  // only while Redis runs; returns the client's id
   void close(int64_t client) { clients_.erase(client); }
-  // Nothing: the connection is closed.
+  // Returns the reply, or nothing if the client's connection is closed.
   std::optional<node::RedisReply> execute(node::Instant now, int64_t client, const Words& words);
 
   static size_t bytes_of(const Keys& keys);
@@ -64,7 +64,7 @@ class Redis {
   node::Instant loaded_{0};
   int starts_ = 0;
   Keys keys_;
-  std::optional<Keys> synced_;  // while it is lazy
+  std::optional<Keys> synced_;  // the keys on disk; set only while `lazy`, when they differ from keys_
   std::map<int64_t, Client> clients_;
   int64_t last_client_ = 0;
 };

@@ -24,7 +24,7 @@ RedisHost::RedisHost(World& world, int node, node::RedisOptions options)
     : world_(world),
       node_(node),
       options_(std::move(options)),
-      timer_(world.make_timer(World::kLastRank, [this] { go_on(); })) {
+      timer_(world.make_timer(World::kLastRank, [this] { next_attempt(); })) {
   world_.store_in(node_, this);
 }
 
@@ -56,7 +56,7 @@ void RedisHost::node_ends() {
   stage_ = Stage::kDown;
   due_ = false;
   world_.disarm(timer_);
-  mirror();
+  copy_redis_to_disk();
 }
 
 void RedisHost::start_redis() {
@@ -71,10 +71,10 @@ void RedisHost::kill_redis(bool lose_data) {
     commands_left_.reset();
   }
   redis_.kill();
-  hurt_ = true;
+  needs_check_ = true;
   if (lose_data) redis_.replace_disk({});
   emptied_ = emptied_ || lose_data;
-  if (stage_ != Stage::kRunning) mirror();
+  if (stage_ != Stage::kRunning) copy_redis_to_disk();
 }
 
 void RedisHost::take_disk() {
@@ -115,7 +115,7 @@ bool RedisHost::inflict(Fault fault) {
   }
   redis_.set(std::move(state));
   if (restarts) start_redis();
-  hurt_ = true;
+  needs_check_ = true;
   return restarts;
 }
 
@@ -124,13 +124,14 @@ void RedisHost::count_if_failed(const RedisKeeper::Try& tried) {
   if (badly_set && (!tried || tried->has_value())) ++failed_tries_;
 }
 
-// Mostly within the few commands of a batch, sometimes deep in an image that is written back.
+// Makes the next attempt break off after a random number of commands. Usually that is within the few commands of a
+// batch, sometimes deep in an image that is being written back.
 void RedisHost::break_off_soon() {
   const uint64_t drawn = world_.draw_now(kLastCommand, node_);
   commands_left_ = (drawn >> 8) % (drawn % 2 == 0 ? 8 : 64);
 }
 
-// For half an image more than the node needs.
+// Sets maxmemory to one and a half times the size of the node's data.
 void RedisHost::make_room(const std::vector<Persist>& batch) {
   constexpr size_t kLeastRoom = 1024;
   Redis::State state = redis_.state();
@@ -142,10 +143,10 @@ void RedisHost::make_room(const std::vector<Persist>& batch) {
 
 void RedisHost::batch_is_due() {
   due_ = world_.disk(node_).batch() > 0;
-  go_on();
+  next_attempt();
 }
 
-void RedisHost::go_on() {
+void RedisHost::next_attempt() {
   if (world_.paused(node_)) return world_.arm(timer_, now() + std::chrono::milliseconds(10));
   stage_ == Stage::kRunning ? try_commit() : try_start();
 }
@@ -180,8 +181,9 @@ void RedisHost::try_commit() {
   const std::vector<Persist>& batch = due_ ? world_.disk(node_).syncing() : kNoBatch;
   const bool undisturbed = redis_.running() && !commands_left_;
   if (tight_) make_room(batch);
-  // Only where the node can notice it at once: of a table that goes while it cannot, nothing is promised.
-  const bool evicts = undisturbed && !hurt_ && redis_.serves(now()) && std::exchange(to_evict_, false);
+  // Evicts only when the node can notice it at once. The node promises nothing about a table that is evicted while it
+  // cannot.
+  const bool evicts = undisturbed && !needs_check_ && redis_.serves(now()) && std::exchange(to_evict_, false);
   if (evicts) {
     redis_.evict();
     ++evictions_;
@@ -194,13 +196,13 @@ void RedisHost::try_commit() {
   }
   world_.arm(timer_, now() + tried->value_or(RedisKeeper::kSilence));
   if (tried->has_value()) return;
-  if (hurt_ || evicts) check_disk(batch);
-  hurt_ = is_unsafe();
+  if (needs_check_ || evicts) check_disk(batch);
+  needs_check_ = is_unsafe();
   emptied_ = due_ = false;
   if (!batch.empty()) world_.batch_is_durable(node_);
 }
 
-// ---- What was acknowledged, and what Redis has
+// ---- Comparing acknowledged writes with Redis's contents
 
 Redis::Keys RedisHost::acknowledged(const std::vector<Persist>& batch) const {
   Redis::Keys keys;
@@ -226,7 +228,7 @@ void RedisHost::check_disk(const std::vector<Persist>& batch) {
   }
 }
 
-void RedisHost::mirror() {
+void RedisHost::copy_redis_to_disk() {
   std::vector<StoredItem> image;
   for (const node::Table table : node::kTables) {
     const auto hash = redis_.on_disk().find(hash_of_table(table));
@@ -253,7 +255,7 @@ void RedisHost::close() {
 void RedisHost::send(const Command& words) {
   if (commands_left_ == 0u) return;
   std::optional<node::RedisReply> reply = redis_.execute(now(), client_, {words.begin(), words.end()});
-  const bool last = commands_left_ && --*commands_left_ == 0;  // carried out, and not answered
+  const bool last = commands_left_ && --*commands_left_ == 0;  // the last command is executed but not answered
   if (reply && !last) replies_.push_back(std::move(*reply));
 }
 

@@ -1,15 +1,14 @@
-// A simulated node that stores in a simulated Redis, through the code that a real one uses
+// A simulated node that stores its data in a simulated Redis, through the same code as a real node
 // (node/runtime/redis_keeper.h).
 //
-// The node's disk in the world stands for what was acknowledged: a batch is durable there when the keeper says so.
-// While the node is down it holds what Redis does. Two rules are watched:
-//   - whenever the keeper says that it is done, the disk of Redis holds exactly what was acknowledged;
-//   - the node gives up only on a Redis that is away, or at its start on one whose settings it must refuse. Such a
-//   start
-//     is tried again, as by a supervisor.
+// The node's disk in the World holds what was acknowledged: a batch becomes durable there when the RedisKeeper reports
+// success. While the node is down, that disk mirrors Redis. Two rules are checked:
+//   - Whenever the keeper reports success, Redis's disk holds exactly what was acknowledged.
+//   - The node gives up only if Redis is unreachable, or at its start if Redis has unsafe settings. A failed start is
+//     retried, as a supervisor would do.
 //
-// A try takes no time. So that a crash of either side can fall into one, it comes after a last try that breaks off
-// behind a drawn number of commands.
+// An attempt to store takes no virtual time, so no crash could fall into one. Therefore each crash of the node or of
+// Redis is preceded by a last attempt, which breaks off after a random number of commands.
 #pragma once
 
 #include <deque>
@@ -32,14 +31,15 @@ class RedisHost : private StorageServer, private node::RedisLink {
   RedisHost(const RedisHost&) = delete;
   RedisHost& operator=(const RedisHost&) = delete;
 
-  void start_node();  // after Redis, and as soon as its storage is open
+  void start_node();  // starts Redis first, and the node as soon as its storage is open
   void kill_node();
   void start_redis();
   void kill_redis(bool lose_data);
-  void take_disk();           // both are down, and the node's disk in the world was replaced: Redis has the same
-  bool inflict(Fault fault);  // true if that has restarted Redis
+  void take_disk();           // copies the node's disk in the World to Redis; both must be down
+  bool inflict(Fault fault);  // returns whether the fault restarted Redis
 
-  // Since the last call: the node's tries to start or to store that failed while Redis was badly set; evicted tables.
+  // Counts since the last call: attempts to start or store that failed while Redis was misconfigured, and evicted
+  // tables.
   uint64_t take_failed_tries() { return std::exchange(failed_tries_, 0); }
   uint64_t take_evictions() { return std::exchange(evictions_, 0); }
 
@@ -56,14 +56,14 @@ class RedisHost : private StorageServer, private node::RedisLink {
   Instant now() const override { return world_.now(); }
   void log(const std::string& /*text*/) override {}
 
-  void go_on();
+  void next_attempt();
   void try_start();
   void try_commit();
   void count_if_failed(const node::RedisKeeper::Try& tried);
   void break_off_soon();
   void make_room(const std::vector<Persist>& batch);
   void check_disk(const std::vector<Persist>& batch);
-  void mirror();
+  void copy_redis_to_disk();
   Redis::Keys acknowledged(const std::vector<Persist>& batch) const;
   bool is_unsafe() const { return redis_.state().evicts || redis_.state().lazy; }
 
@@ -74,17 +74,17 @@ class RedisHost : private StorageServer, private node::RedisLink {
   Redis redis_;
   std::unique_ptr<node::RedisKeeper> keeper_;
   Stage stage_ = Stage::kDown;
-  bool due_ = false;  // the batch that the disk is at
+  bool due_ = false;  // the disk's current batch waits to be committed
 
   int64_t client_ = 0;
   std::deque<node::RedisReply> replies_;
-  std::optional<uint64_t> commands_left_;  // of a try that breaks off
+  std::optional<uint64_t> commands_left_;  // commands until the current attempt breaks off
 
   bool tight_ = false;
   bool to_evict_ = false;
-  bool unplugged_ = false;  // the connection outlives the node
-  bool emptied_ = false;    // Redis has lost its data, and not got it back yet
-  bool hurt_ = false;       // since its disk was last compared
+  bool unplugged_ = false;    // Redis does not notice when the node's connection closes
+  bool emptied_ = false;      // Redis has lost its data, and has not got it back yet
+  bool needs_check_ = false;  // a fault has struck since Redis's disk was last checked
   uint64_t failed_tries_ = 0;
   uint64_t evictions_ = 0;
 };

@@ -1,5 +1,5 @@
-// What the world remembers by a hash, for a while: when it holds so much, it forgets all, which is the same in every
-// run. Looked up only, never gone through. A flat table, for a million events a second ask it.
+// A bounded map from hashes to numbers. When it is full it forgets everything, which happens at the same point in every
+// run. It is a flat open-addressing table, because the simulator looks up a million events per second.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace harness::sim {
 
 class Remembered {
  public:
-  // What is remembered of this, to be changed at will; else `first` from now on.
+  // Returns the value for `hash`, after inserting `first` if there is none.
   uint64_t& at(uint64_t hash, uint64_t first) {
     if (count_ >= kMost) *this = {};
     if (2 * count_ >= slots_.size()) grow();
@@ -42,7 +42,7 @@ class Remembered {
     slots_ = std::move(larger);
   }
 
-  std::vector<Slot> slots_;  // a power of two of them, at most half of them taken
+  std::vector<Slot> slots_;  // the size is a power of two, and at most half of the slots are taken
   size_t count_ = 0;
 };
 

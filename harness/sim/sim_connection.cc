@@ -41,8 +41,9 @@ class SimConnection : public Connection {
     timeout_ = timeout;
     done_ = std::move(done);
     written_ = false;
-    if (behind_ && behind_->sent) behind_.reset();  // nobody waits for it
-    // The client and the moment: what names an operation in a schedule. Zero is for what no operation causes.
+    if (behind_ && behind_->sent) behind_.reset();  // nobody waits for that earlier reply any more
+    // A schedule identifies an operation by its client and its time, so the cause is a hash of those. Requests that
+    // belong to no operation have cause 0.
     cause_ =
         client_ == 0 ? 0 : draw(client_, {static_cast<uint64_t>(node_), static_cast<uint64_t>(world_.now().count())});
     world_.arm(deadline_, world_.now() + timeout);
@@ -89,7 +90,7 @@ class SimConnection : public Connection {
 
   void arrive() {
     if (!world_.running(node_)) return lose("connection refused");
-    // What was an open connection to a former life has been reset since, while nothing was under way on it.
+    // Reconnects if the node has restarted, which reset the idle connection.
     if (connected_ == 0 || starts_ != world_.starts(node_)) {
       connected_ = ids_++;
       starts_ = world_.starts(node_);
@@ -142,7 +143,8 @@ class SimConnection : public Connection {
     auto parsed = reader.next();
     if (!parsed || !*parsed) return lose("broken reply");
     outcome_ = {true, std::move(**parsed), {}, ""};
-    // What was sent behind it begins now, and its client says so at this moment.
+    // If a request was pipelined behind this one, the reply takes no time: the node starts that request now, and the
+    // client must record its start at the same moment.
     world_.arm(end_, world_.now() + (behind_ ? Duration{0} : latency(kBack)));
   }
 
@@ -163,7 +165,7 @@ class SimConnection : public Connection {
     finish();
   }
 
-  // `done` may send the next request or destroy this connection: nothing is touched after it.
+  // `done` may send the next request or destroy this connection, so no member may be used after it.
   void finish() {
     world_.disarm(deadline_);
     const Done done = std::exchange(done_, nullptr);
@@ -183,8 +185,8 @@ class SimConnection : public Connection {
   std::chrono::milliseconds timeout_{0};
   Done done_;
   bool written_ = false;    // the request has reached the node
-  ClientId connected_ = 0;  // as which client; 0: not connected
-  uint64_t starts_ = 0;     // the life of the node that it is connected to
+  ClientId connected_ = 0;  // the id under which the node knows this connection, or 0 if not connected
+  uint64_t starts_ = 0;     // World::starts() of the node at the time of connecting
   uint64_t cause_ = 0;
   struct Behind {
     Request request;

@@ -1,5 +1,5 @@
-// Connections between the clients of a simulated run and its nodes. Clients and nodes are never cut off from each
-// other; each way takes some hundred microseconds, drawn for the client and the moment.
+// Connections between the clients of a simulated run and its nodes. Partitions never separate clients from nodes. Each
+// direction takes 50 to 500 microseconds, chosen by a hash of the client and the time.
 #pragma once
 
 #include <memory>
@@ -19,7 +19,7 @@ class SimConnector : public Connector {
   World& world_;
   SimHosts& hosts_;
   uint64_t seed_;
-  ClientId next_ = 1;  // of the nodes' clients: a number for each time that something connects
+  ClientId next_ = 1;  // the client id for the next new connection
 };
 
 }  // namespace harness::sim

@@ -1,4 +1,4 @@
-// The loop of a simulated run: from event to event of the world, on its virtual time.
+// The event loop of a simulated run. It jumps from one event of the World to the next, on virtual time.
 #pragma once
 
 #include <vector>
@@ -17,15 +17,15 @@ class SimLoop : public Loop {
                  SteadyClock::time_point deadline = SteadyClock::time_point::max()) override;
   void post(Call call) override;
   void on_tick(Call call) override { tick_call_ = std::move(call); }
-  // Virtual time waits for whoever needs it.
+  // Virtual time stands still during a callback, so the loop is never late.
   std::chrono::nanoseconds lateness() const override { return std::chrono::nanoseconds(0); }
   std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) override;
 
-  // A phase that waits for something longer than this waits for ever: an error of the harness.
+  // A phase that waits longer than this is assumed to wait forever, which is a bug in the harness.
   static constexpr std::chrono::hours kLongestWait{24};
 
  protected:
-  // Lets the next thing happen, if it does by then; else it is then, and false.
+  // Runs the next event that is due by `end`. If there is none, advances to `end` and returns false.
   virtual bool advance(Instant end) { return world_.advance(end); }
 
  private:

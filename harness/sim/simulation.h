@@ -1,4 +1,4 @@
-// Everything that a simulated run plays in.
+// The environment of a simulated run: the World, with its loop, hosts and connections.
 #pragma once
 
 #include <functional>
@@ -15,29 +15,28 @@
 
 namespace harness::sim {
 
-// Who lives in a world where it is not the cores of nodes.
+// Lets a simulation run other programs than node cores, for example Maelstrom nodes.
 struct Inhabitants {
   SimHosts::MakeProgram program = nullptr;
-  std::function<std::unique_ptr<SimLoop>(World&)> loop = nullptr;  // none: virtual time
+  std::function<std::unique_ptr<SimLoop>(World&)> loop = nullptr;  // null for the usual loop on virtual time
 };
 
 class Simulation {
  public:
   Simulation(const WorldSetup& setup, int nodes, const Inhabitants& inhabitants = {});
 
-  // Called on the loop for every node that ended.
+  // Sets a callback that the loop calls whenever a node exits.
   void on_exit(std::function<void(const ProcessEnd&)> call) { on_exit_ = std::move(call); }
   Environment environment() { return {*loop_, connector_, hosts_, worker_}; }
   World& world() { return world_; }
 
-  // The run has passed its budget (budget.h), and has to end.
+  // Whether the run has exceeded its budget (budget.h) and must end.
   bool over_budget() const { return world_.over_budget().has_value(); }
-  // After the last phase: if nodes are in a long exchange, lets them go on until it ends or passes the budget. Without
-  // this a slow livelock would pass in a short run.
+  // Call after the last phase. If nodes are in a long exchange of messages, lets it continue until it ends or exceeds
+  // the budget. Otherwise a short run would miss a slow livelock.
   void finish_long_exchanges();
 
-  // What nodes did that their contract forbids (node/wire/effects.h), and a budget that was passed, as exits with
-  // reports.
+  // Reports violations of the nodes' contract (node/wire/effects.h) and an exceeded budget, in the form of node exits.
   std::vector<checkers::NodeExit> broken_contracts() const;
 
  private:

@@ -18,7 +18,7 @@ namespace {
 
 enum WorldPurpose : uint64_t { kNetwork = 100, kLife, kSync, kCrash, kLinkBreaks, kLinkReturns };
 
-// Of what happens at one moment: after all calls.
+// Among events with the same time, those of nodes come after all timers.
 constexpr uint16_t kNodesRank = 0xffff;
 
 uint64_t hash_of(const Words& words) {
@@ -27,7 +27,7 @@ uint64_t hash_of(const Words& words) {
   return hash;
 }
 
-// A node tries to connect to another once in so long (node/runtime/peer_link.h).
+// The interval at which a node retries a broken link (node/runtime/peer_link.h).
 constexpr Duration kRetryLink = std::chrono::milliseconds(200);
 
 constexpr std::array kKinds = {"start", "stored",    "request",        "client-gone", "refused",    "message",
@@ -106,7 +106,7 @@ void World::hang_up(int node, ClientId client) {
     question = theirs ? questions_.erase(question) : std::next(question);
   }
   if (!running(node)) return;
-  // Not at once: perhaps the node's effects are being carried out just now.
+  // Delivered as a later event, because the caller may be in the middle of carrying out the node's effects.
   Event& event = schedule(now_, kNodesRank, Event::Kind::kGone, node);
   event.starts = machine(node).starts;
   event.number = client;
@@ -165,7 +165,7 @@ void World::start(int node) {
   m.exit_code.reset();
   m.core = m.make ? m.make() : std::make_unique<Core>(m.options);
   if (write_changes_) m.changes.emplace(m.options);
-  // A planted bug of the adapter: a node that comes back takes its old actor id.
+  // The planted bug kReuseActor makes a restarted node take its first actor id again.
   const uint64_t birth = m.options.bug == node::Bug::kReuseActor ? 1 : m.starts;
   const auto bits = [&](uint64_t half) { return draw(setup_.seed, {kLife, static_cast<uint64_t>(node), birth, half}); };
   if (m.options.bug != node::Bug::kServeUnsynced) m.disk.sync_found();
@@ -216,7 +216,7 @@ void World::slow_down_disk(int node, int factor) {
   Machine& m = machine(node);
   const bool faster = factor < m.disk.slowness();
   m.disk.slow_down(factor);
-  // What it is at it goes on with at its new pace.
+  // A sync that is already running restarts at the faster speed.
   if (faster && m.core != nullptr && m.disk.batch() > 0) await_sync(node);
 }
 
@@ -307,7 +307,7 @@ void World::happen(Event& event) {
   if (event.kind == Event::Kind::kCall) {
     const Timer& timer = timers_[event.starts];
     if (timer.armed != event.number) return;
-    const Call call = timer.call;  // it may drop its timer
+    const Call call = timer.call;  // a copy, because the call may drop its timer
     return call();
   }
   Machine& m = machine(event.node);
@@ -326,9 +326,9 @@ void World::happen(Event& event) {
       return;
     }
     case Event::Kind::kLinkBroken:
-      if (network_.is_cut(event.from, event.node)) return;  // nobody hears of it
+      if (network_.is_cut(event.from, event.node)) return;  // the cut hides the broken connection
       m.broken_links.insert(event.from);
-      if (running(event.from)) link_changes(event.node, event.from, true);  // it is back already
+      if (running(event.from)) link_changes(event.node, event.from, true);  // the peer has already restarted
       return input(event.node, node::LinkChanged{name_of(event.from), false});
     case Event::Kind::kLinkUp:
       if (!running(event.from) || m.broken_links.count(event.from) == 0) return;
@@ -341,7 +341,7 @@ void World::happen(Event& event) {
       if (event.number == m.alarm) input(event.node, node::Alarm{});
       return;
     case Event::Kind::kSynced:
-      if (event.number != m.syncs || m.disk.batch() == 0) return;  // the disk has failed since
+      if (event.number != m.syncs || m.disk.batch() == 0) return;  // the sync was rescheduled or has failed
       if (!m.disk.broken().empty()) {
         m.disk.count_lost(m.disk.batch());
         return fail_disk(event.node, m.disk.broken());
@@ -423,7 +423,7 @@ void World::carry_out(int node, node::Effects effects) {
       send(node, std::move(*message));
     } else if (auto* reply = std::get_if<node::Reply>(&effect)) {
       answer(node, *reply);
-      if (m.core == nullptr || m.starts != starts) return;  // who heard the reply has ended the node
+      if (m.core == nullptr || m.starts != starts) return;  // the reply's callback has killed the node
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
       note("persist", {persist->number, hash64(persist->key), persist->value ? hash64(*persist->value) : 0});
       if (persist->number != ++m.last_persist) broke(node, "numbered its writes to disk with a gap");
@@ -459,7 +459,7 @@ uint64_t World::identity_of(int from, int to, std::string_view kind, uint64_t ca
   return draw(identity, {++occurrences_.at(identity, 0)});
 }
 
-// The how-manieth of these at this moment.
+// Counts the messages with this identity at the current time, and returns this one's number, starting at 1.
 uint32_t World::occurrence_now(uint64_t identity) {
   if (moment_ != now_) occurrences_now_.clear();
   moment_ = now_;
@@ -494,7 +494,8 @@ void World::send(int node, node::Send send) {
   const int to = found->second;
   if (to != node && !node::contains(machine(node).links, send.to)) return;
   const std::string_view kind = node::kind_of(send.packet);
-  // The id of the request at its coordinator, which is new when the operation first gets there.
+  // A message carries its request's id at the coordinator. The first message with a new id links that id to the
+  // operation that is being handled, and later messages inherit the same cause.
   const std::string_view id = node::cause_of(send.packet);
   const bool background = id.find_first_not_of('\0') == std::string_view::npos;
   const uint64_t cause = background ? 0 : causes_.at(hash64(id), cause_);

@@ -1,16 +1,15 @@
-// Several node cores in one deterministic world: a queue of events in the order of their time, a network, a disk and a
-// pair of clocks for each node. Time is virtual: nothing ever sleeps. Same setup and same calls, same events; the
-// rolling hash of all of them proves it.
+// A deterministic simulation of several node cores: one queue of timed events, a network, and a disk and two clocks for
+// each node. Time is virtual, so nothing ever sleeps. The same setup and the same calls give the same events, which a
+// rolling hash over all events proves.
 //
-// A crash loses what the disk had not made durable, every message under way from or to the node, and its connections:
-// its clients notice at once, other nodes as soon as a packet takes to them, unless it is cut off, and they are
-// connected again soon after it is back. A pause loses nothing: what arrives meanwhile waits in the node's sockets. A
-// cut breaks no connection either.
+// A crash loses the node's writes that are not yet durable, all messages in flight from or to it, and its connections.
+// Its clients notice at once. Other nodes notice after one network latency, unless a cut hides it, and they reconnect
+// soon after the node restarts. A pause loses nothing: input waits in the node's sockets. A cut breaks no connection.
 //
-// What is drawn for a message (its latency, its loss) is a hash of the seed and of what the message is: the client's
-// operation that caused it, sender, receiver, kind, and the how-manieth of these it is. So an operation that is taken
-// out of a schedule takes its messages along and leaves all others as they were. Messages that no operation caused
-// (heartbeats, anti-entropy, handoff) are told apart by the moment at which they were sent, and so are syncs.
+// The random choices for a message (latency, loss) are a hash of the seed and the message's identity: the client
+// operation that caused it, sender, receiver, kind, and its number among the messages that agree in all of these. So
+// removing an operation from a schedule removes its messages and changes no others. Syncs, and messages that no
+// operation caused (heartbeats, anti-entropy, handoff), are identified by their time instead.
 #pragma once
 
 #include <array>
@@ -44,17 +43,17 @@ struct WorldSetup {
   NetworkSetup network = {};
   Duration shortest_sync = std::chrono::microseconds(100);
   Duration longest_sync = std::chrono::milliseconds(2);
-  bool audited = false;                              // the rules of audit.h and quorums.h are watched, too
-  std::optional<BudgetSetup> budget = std::nullopt;  // none: nodes may go on without end
-  int first_number = 1;                              // in the name of node 0
+  bool audited = false;                              // also checks the invariants of audit.h and quorums.h
+  std::optional<BudgetSetup> budget = std::nullopt;  // without a budget, nodes may run forever
+  int first_number = 1;                              // the number in node 0's name: 1 gives "n1"
 };
 
-// What a node stores in, where that is more than a disk (redis_host.h).
+// A server in which a node stores its data instead of writing to its disk directly (redis_host.h).
 class StorageServer {
  public:
   virtual ~StorageServer() = default;
-  virtual void batch_is_due() = 0;  // it answers, now or later, with World::batch_is_durable or fail_disk
-  virtual void node_ends() = 0;     // it says by World::replace_disk what is left
+  virtual void batch_is_due() = 0;  // must lead to World::batch_is_durable() or fail_disk(), now or later
+  virtual void node_ends() = 0;     // must report the surviving data through World::replace_disk()
 };
 
 class World {
@@ -62,30 +61,31 @@ class World {
   using Ticket = uint64_t;
   using Call = std::function<void()>;
 
-  // Nodes 0, 1, … with these options; none of them runs yet. Their names are those of name_of().
+  // Creates nodes 0, 1, … with these options, but starts none. The options must use the names that name_of() gives.
   World(const WorldSetup& setup, std::vector<node::Options> nodes);
   virtual ~World() = default;
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
-  // What the node is started with from its next start on. `program`: makes what runs there; none: a node's core with
-  // these options.
+  // Sets the options for the node's next start. `program` creates what runs on the node; if it is null, a node core
+  // runs.
   using MakeProgram = std::function<std::unique_ptr<Program>()>;
   void configure(int node, node::Options options, MakeProgram program = nullptr);
 
   int size() const { return static_cast<int>(machines_.size()); }
   static std::string name(int node) { return "n" + std::to_string(node + 1); }
-  std::string name_of(int node) const { return name(node + setup_.first_number - 1); }  // in this world
+  std::string name_of(int node) const { return name(node + setup_.first_number - 1); }  // honours first_number
   Instant now() const { return now_; }
   uint64_t hash() const { return hash_; }
-  uint64_t events() const { return events_done_; }  // steps of cores so far
+  uint64_t events() const { return events_done_; }  // how many steps the nodes have taken
 
   // ---- Clients
-  // `reply`: called once, with the encoded reply, or null if the connection broke; perhaps before submit returns.
-  // `cause`: names the operation for the draws of its messages; 0: none.
+  // Sends a request to a node. `reply` is called once, possibly before submit() returns, with the encoded reply, or
+  // with null if the connection broke. `cause` identifies the operation in the random choices for its messages; 0 means
+  // none.
   using OnReply = std::function<void(const std::string* reply)>;
   Ticket submit(int node, Words words, ClientId client, OnReply reply, uint64_t cause = 0);
-  // The client closes its connection: it hears no reply any more.
+  // Closes the client's connection. Its pending replies are dropped.
   void hang_up(int node, ClientId client);
 
   // ---- Faults
@@ -94,17 +94,18 @@ class World {
   void slow(int from, int to, Duration by) { network_.slow(from, to, by); }
   void set_network(const NetworkSetup& setup) { network_.set(setup); }
   const NetworkSetup& network() const { return network_.setup(); }
-  uint64_t cut_messages() const { return cut_messages_; }  // that were lost at a cut so far
-  // What faults did since the last call (network.h, disk.h).
+  uint64_t cut_messages() const { return cut_messages_; }  // how many messages cuts have dropped so far
+  // How many messages and writes were affected by faults since the last call (network.h, disk.h).
   uint64_t take_disturbed_messages() { return network_.take_disturbed(); }
   uint64_t take_delayed_messages() { return network_.take_delayed(); }
   uint64_t take_disturbed_writes(int node) { return machine(node).disk.take_disturbed(); }
   void crash(int node);
-  void start(int node);  // with a new life; nothing happens if it has neither peers nor a cluster to join
+  void start(int node);  // does nothing if the node runs, or has neither peers nor a cluster to join
   void lose_disk(int node) { replace_disk(node, {}, true); }
-  // Of a node that is down. `lost`: by a fault, which excuses what is missing.
+  // Replaces the disk of a node that is down. `lost` means that a fault did it, so the invariants excuse missing data.
   void replace_disk(int node, const std::vector<StoredItem>& image, bool lost);
-  // A backup of its disk is made now; or the latest one is put back, if the node is down. Without any: an empty disk.
+  // copy_disk() makes a backup of the node's disk. put_back_disk() restores the latest backup while the node is down,
+  // or empties the disk if there is none.
   void copy_disk(int node) { machine(node).disk.keep_image(); }
   void put_back_disk(int node);
   void pause(int node);
@@ -113,20 +114,20 @@ class World {
   void set_drift(int node, int64_t ppm) { machine(node).clock.set_drift(now_, ppm); }
   void hold_disk(int node) { machine(node).disk.hold(true); }
   void release_disk(int node);
-  void slow_down_disk(int node, int factor);     // a sync takes so many times as long; 1: as usual
-  void fail_disk(int node, std::string reason);  // what is not durable now never will be
-  // Every sync fails from now on; empty: the disk works again.
+  void slow_down_disk(int node, int factor);     // multiplies the duration of each sync by `factor`
+  void fail_disk(int node, std::string reason);  // loses pending writes, and reports the failure to the node
+  // From now on every sync fails with this reason. An empty reason repairs the disk.
   void break_disk(int node, std::string reason) { machine(node).disk.breaks(std::move(reason)); }
-  // A crash leaves a part of the batch that was being synced.
+  // While `torn` is set, a crash keeps only a part of the batch that was being synced.
   void tear_disk(int node, bool torn) { machine(node).torn = torn; }
-  // As if it had come from the network.
+  // Hands a packet to the node as if it had come from the network.
   void deliver(int node, node::Packet packet) { input(node, node::PeerMessage{std::move(packet)}); }
 
-  // How often it has been started: connections to an earlier life are broken.
+  // How often the node has been started. A connection made at an earlier count is broken.
   uint64_t starts(int node) const { return machine(node).starts; }
   bool running(int node) const { return machine(node).core != nullptr; }
   bool paused(int node) const { return machine(node).paused; }
-  // Of the node's Halt, if it ended by itself.
+  // The exit code, if the node halted by itself.
   std::optional<int> exit_code(int node) const { return machine(node).exit_code; }
   // Called when a node ends by itself.
   void on_halt(std::function<void(int node, const node::Halt&)> call) { on_halt_ = std::move(call); }
@@ -135,34 +136,34 @@ class World {
   void store_in(int node, StorageServer* server) { machine(node).server = server; }
   const Disk& disk(int node) const { return machine(node).disk; }
   void batch_is_durable(int node, uint64_t cause = 0);
-  // A number that depends on the seed, these two, and the moment.
+  // A pseudo-random number that depends only on the seed, the purpose, the node and the current time.
   uint64_t draw_now(uint64_t purpose, int node) const;
 
   // ---- Time
-  // The next event, if it comes by then; else it is then, and false.
+  // Runs the next event that is due by `until`. If there is none, advances to `until` and returns false.
   bool advance(Instant until);
-  // When the next event is due; far away if there is none.
+  // The time of the next event, or Instant::max() if there is none.
   Instant next() const { return queue_.empty() ? Instant::max() : queue_.front().at; }
-  // What a program has done without an input.
+  // Carries out effects that a program produced on its own, not in response to an input.
   void take(int node, node::Effects effects);
-  // Runs events until the condition holds; false if it does not within the limit.
+  // Runs events until the condition holds. Returns false if it does not hold within the limit.
   bool await(const std::function<bool()>& condition, Duration limit);
   void run_for(Duration time);
 
-  // Calls of the world's inhabitants. A timer calls once each time that it is armed. Of what happens at the same
-  // moment, calls of lower rank come first, and messages, syncs and alarms last.
+  // Timers for clients, faults and other users of the World. A timer fires once each time it is armed. Among events
+  // with the same time, timers of lower rank come first, and the nodes' messages, syncs and alarms last.
   using TimerId = size_t;
   TimerId make_timer(uint16_t rank, Call call);
-  void arm(TimerId timer, Instant at);  // replaces
+  void arm(TimerId timer, Instant at);  // cancels any earlier arming
   void disarm(TimerId timer) { ++timers_[timer].armed; }
   void drop_timer(TimerId timer);
   static constexpr uint16_t kLastRank = 0xfffe;
 
   // ---- The budget
-  // Once it is passed, nodes take no more inputs. Time and timers go on, so that the run can come to its end.
+  // Once the budget is exceeded, nodes get no more input. Time and timers go on, so that the run can finish.
   struct OverBudget {
-    int node = 0;      // whose step passed it
-    std::string what;  // Budget::check(), and when and where
+    int node = 0;      // the node whose step exceeded the budget
+    std::string what;  // the message of Budget::check(), with the time and place
   };
   const std::optional<OverBudget>& over_budget() const { return over_budget_; }
   const std::optional<Budget>& budget() const { return budget_; }
@@ -178,25 +179,26 @@ class World {
   void watch(std::function<void(int from, int to, const node::Packet& packet)> watcher) {
     watcher_ = std::move(watcher);
   }
-  // Rules that cores broke: of their contract (node/wire/effects.h), and those of audit.h.
+  // The rules that nodes have broken: their contract (node/wire/effects.h), and the invariants of audit.h and
+  // quorums.h.
   const std::vector<std::string>& violations() const { return violations_; }
-  void broke(int node, const std::string& rule);  // the rest of a sentence about the node
-  // What becomes of each node's data (node/change_log.h), in the world's time. Before nodes are started.
+  void broke(int node, const std::string& rule);  // records a violation; `rule` follows the node's name in the message
+  // Passes each node's change log (node/change_log.h), with the world's times, to `write`. Call before starting nodes.
   void log_changes(std::function<void(int node, std::string_view bytes)> write) { write_changes_ = std::move(write); }
-  // One line for each event, as it goes into the hash: what to compare where two hashes differ.
+  // Passes one line to `tracer` for each event that goes into the hash. Compare these lines when two hashes differ.
   void trace(std::function<void(const std::string& line)> tracer) { tracer_ = std::move(tracer); }
 
  private:
   struct Machine {
     node::Options options;
     MakeProgram make;
-    std::unique_ptr<Program> core;  // null: not running
+    std::unique_ptr<Program> core;  // null while the node is down
     std::optional<node::ChangeLog> changes;
     uint64_t starts = 0;
-    std::vector<std::string> links;  // what the core asked for: no other messages leave
-    std::set<int> broken_links;      // to these nodes
+    std::vector<std::string> links;  // the peers that the node asked to connect to; messages to others are dropped
+    std::set<int> broken_links;      // the peers whose link is currently broken
     bool paused = false;
-    std::vector<std::pair<node::Input, uint64_t>> sockets;  // what arrived during a pause, with its cause
+    std::vector<std::pair<node::Input, uint64_t>> sockets;  // input that arrived during a pause, with its cause
     Disk disk;
     StorageServer* server = nullptr;
     bool torn = false;
@@ -210,20 +212,20 @@ class World {
     enum class Kind : uint8_t { kDeliver, kLinkBroken, kLinkUp, kAlarm, kSynced, kGone, kCall };
     Kind kind = Kind::kCall;
     int node = 0;
-    uint64_t starts = 0;  // of the node; an event of a former life is void
-    uint64_t number = 0;  // of the alarm, the sync, the client; how often the timer was armed
+    uint64_t starts = 0;  // the node's start count, so that a restart voids the event; for kCall, the timer's id
+    uint64_t number = 0;  // the alarm's or sync's number, the client's id, or the timer's `armed` count
     int from = 0;
     uint64_t from_starts = 0;
     uint64_t cause = 0;
-    uint32_t depth = 0;  // of a message in its exchange (budget.h)
+    uint32_t depth = 0;  // a message's position in its chain of messages (budget.h)
     node::Packet packet;
   };
-  // The queue holds small things; the events themselves lie still.
+  // An entry of the queue. It is small, so that heap operations are cheap; the event itself stays in events_.
   struct Due {
     Instant at;
     uint64_t order;  // rank, then the order of scheduling
     size_t event;
-    friend bool operator<(const Due& a, const Due& b) {  // of a heap: the first is the greatest
+    friend bool operator<(const Due& a, const Due& b) {  // reversed, so that the earliest entry tops the heap
       return a.at != b.at ? a.at > b.at : a.order > b.order;
     }
   };
@@ -263,7 +265,7 @@ class World {
   WorldSetup setup_;
   Network network_;
   std::vector<Machine> machines_;
-  std::unordered_map<std::string, int> node_of_name_;  // and of address
+  std::unordered_map<std::string, int> node_of_name_;  // keyed by name and by address
   Instant now_{0};
   uint64_t events_done_ = 0;
 
@@ -274,19 +276,19 @@ class World {
   std::vector<Timer> timers_;
   std::vector<TimerId> free_timers_;
 
-  std::vector<bool> answered_;            // by ticket
-  std::map<Ticket, Question> questions_;  // open ones, whose clients still listen
+  std::vector<bool> answered_;            // indexed by ticket
+  std::map<Ticket, Question> questions_;  // unanswered requests whose clients are still connected
 
-  uint64_t cause_ = 0;      // of the step that is being carried out
-  Remembered causes_;       // by request id
-  Remembered occurrences_;  // of messages of one operation that are otherwise alike
-  // Of those that no operation caused, at one moment: few.
+  uint64_t cause_ = 0;      // the operation that caused the current step
+  Remembered causes_;       // hash of a request id -> the operation that caused the request
+  Remembered occurrences_;  // counts an operation's messages that are otherwise identical
+  // The same count for messages that no operation caused. It covers only the current time, so the list stays short.
   std::vector<std::pair<uint64_t, uint32_t>> occurrences_now_;
   Instant moment_{-1};
 
   std::optional<Budget> budget_;
   std::optional<OverBudget> over_budget_;
-  const Event* arriving_ = nullptr;  // the message that a node takes in just now
+  const Event* arriving_ = nullptr;  // the message that is being delivered, or null
 
   uint64_t hash_ = 0;
   uint64_t cut_messages_ = 0;
