@@ -8,7 +8,7 @@ namespace {
 
 using Id = FaultEvent::Action;
 
-// A node that lost its disk has its vote on changes of members back after so long, unless others hinder it.
+// A node that lost its disk regains its vote on membership changes within this time, unless other faults delay it.
 constexpr Millis kVoteComesBack{2'000};
 
 }  // namespace

@@ -1,5 +1,5 @@
-// A schedule of faults while it is drawn. Nemeses add to it one after the other: first those that lose disks, then
-// those that kill, then all others. Each keeps out of the way of what is there already.
+// A schedule of faults under construction. Nemeses add to it in turn: first those that lose disks, then those that
+// kill, then all others. Each avoids conflicts with the faults that are already there.
 #pragma once
 
 #include <string_view>
@@ -15,35 +15,38 @@ class Draft {
 
   const Settings& settings;
 
-  // `start` on the nodes of each strike when it begins, `end` when it ends. `victims`: how many nodes, where none
-  // is named.
+  // For each strike, adds the action `start` on its nodes at its beginning, and `end` at its end. `victims` is the
+  // number of nodes for actions that name none.
   void add(const std::vector<Strike>& strikes, FaultEvent::Action start, FaultEvent::Action end, int victims = 0);
   void add(FaultEvent fault) { faults_.push_back(std::move(fault)); }
   // Nemeses that draw later treat the span like the repair of a disk, and do not strike in it.
   void reserve(Span span) { reserved_.push_back(span); }
   const std::vector<FaultEvent>& faults() const { return faults_; }
 
-  // Who is down when: killed, or without a disk.
+  // When which nodes are down, because they were killed or lost their disk.
   const std::vector<Strike>& deaths() const { return deaths_; }
-  // Those, and who is paused.
+  // When which nodes are down or paused.
   const std::vector<Strike>& absences() const { return absences_; }
 
-  // A kill loses the disk too, as nodes keep everything in memory.
+  // True if nodes store in memory, so that a kill also loses their data.
   bool kills_lose_disks() const { return settings.max_lost_disks > 0; }
-  // Time that a lost disk's contents get to come back, free of any fault.
+  // The fault-free time in which a lost disk is refilled.
   Millis repair_time() const;
-  // Disks that may be lost at once: W-1, so that every acknowledged write is on one more; and where members come and
-  // go, less than half of those that may be left, so that a majority knows what was agreed on.
+  // How many disks may be lost at once. At most W-1, so that every acknowledged write survives on one disk. If members
+  // come and go, also fewer than half of the smallest membership, so that a majority remembers the agreed routing
+  // table.
   size_t most_lost_disks() const;
-  // The nodes whose disks may be lost. Where members come and go they are the same few all through the run: those of a
-  // majority must keep what was agreed on, and how soon a wiped disk has its vote back depends on what else goes on.
+  // The nodes whose disks may be lost. If members come and go, these are the same few nodes for the whole run: a
+  // majority must keep the agreed routing table, and a wiped node may need any length of time to regain its vote.
   Nodes may_lose_disks() const;
 
-  // ---- When not to strike: spans in order of time.
-  std::vector<Span> repairs() const;  // disks that were lost are being repaired
-  // No kill may strike from the loss of a disk to its repair; and if kills lose disks themselves, so long before.
+  // ---- Times at which faults must not strike, sorted by their start
+  std::vector<Span> repairs() const;  // while lost disks are being refilled
+  // No kill may strike between the loss of a disk and the end of its repair. If kills lose data themselves, none may
+  // strike within one repair time before the loss either.
   std::vector<Span> no_kills() const;
-  // `spans`, and, with so much time before each, the deaths of all nodes at once: nobody is left to strike then.
+  // `spans`, plus the times at which all nodes are dead and none is left to strike. Each of those starts `before`
+  // earlier.
   std::vector<Span> and_nobody_left(std::vector<Span> spans, Millis before = Millis(0)) const;
 
  private:
@@ -51,7 +54,7 @@ class Draft {
 
   std::vector<FaultEvent> faults_;
   std::vector<Strike> deaths_;
-  std::vector<Strike> losses_;  // of disks, in order of time
+  std::vector<Strike> losses_;  // lost disks, sorted by time
   std::vector<Strike> absences_;
   std::vector<Span> reserved_;
 };

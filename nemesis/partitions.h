@@ -1,5 +1,5 @@
-// Shapes of partitions, as lists of directed cuts. Pure functions of the order in which the nodes are given: whoever
-// wants a random partition shuffles first.
+// Shapes of partitions, as lists of directed cuts. Each is a pure function of the order of the nodes: shuffle them
+// first to get a random partition.
 #pragma once
 
 #include <string>
@@ -11,31 +11,32 @@
 namespace nemesis {
 
 struct Partition {
-  std::vector<Cut> cuts;  // in order, each once
-  // Groups that still talk among themselves; empty where that means nothing.
+  std::vector<Cut> cuts;  // sorted, without duplicates
+  // Groups of nodes that can still talk among themselves. Empty if the shape has no such groups.
   std::vector<std::vector<std::string>> sides;
 };
 
-// The first node alone, against all others. From 2 nodes on.
+// Cuts the first node off from all others. Needs at least 2 nodes.
 Partition isolate_one(const std::vector<std::string>& nodes);
 
-// The first half against the rest; of an odd number the first half is the smaller. From 2 nodes on.
+// Cuts the first half off from the rest. With an odd number the first half is the smaller. Needs at least 2 nodes.
 Partition halves(const std::vector<std::string>& nodes);
 
-// Nodes on a ring, each talking with its nearest neighbours, just far enough to see a majority (itself included), and
-// no two nodes see the same one. From 4 nodes on; with 3 everybody would see everybody.
+// Puts the nodes on a ring. Each reaches just enough neighbours to see a majority (itself included), and no two nodes
+// see the same majority. Needs at least 4 nodes, because with 3 all would see each other.
 Partition majorities_ring(const std::vector<std::string>& nodes);
 
-// Two halves that cannot talk, and the first node between them, which talks with both. From 3 nodes on.
+// Two halves that cannot talk to each other, while the first node talks to both. Needs at least 3 nodes.
 Partition bridge(const std::vector<std::string>& nodes);
 
-// Nothing that the first `senders` nodes send reaches the others; what the others send arrives. 0 < senders < all.
+// Drops everything that the first `senders` nodes send to the others, but nothing in the other direction.
+// Needs 0 < senders < nodes.size().
 Partition one_way(const std::vector<std::string>& nodes, size_t senders);
 
-// The least number of nodes for a shape of partition_shapes() (nemesis.h), by name.
+// The minimum number of nodes for the shape with this name (see partition_shapes() in nemesis.h).
 size_t least_nodes(std::string_view shape);
 
-// The names in "halves,bridge". Each comma has one on either side, which may be empty.
+// Splits a list such as "halves,bridge" at its commas. Empty names are kept.
 std::vector<std::string> shapes_in(const std::string& list);
 
 }  // namespace nemesis

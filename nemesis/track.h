@@ -1,4 +1,4 @@
-// When a nemesis strikes, and whom: what all draws of faults have in common.
+// Helpers that all nemeses use to choose when to strike, and which nodes.
 #pragma once
 
 #include <optional>
@@ -19,32 +19,33 @@ struct Span {
 };
 bool overlap(const Span& a, const Span& b);
 
-// A fault of one nemesis: from its start to its undoing, on some nodes.
+// One fault of a nemesis: the time from its start to its undoing, and the nodes that it strikes.
 struct Strike {
   Span span;
   Nodes nodes;
 };
 
-// Between 3/4 and 5/4 of `mean`.
+// A random duration between 3/4 and 5/4 of `mean`.
 Millis around(Millis mean, workloads::Random& random);
 
-// Own draws for each nemesis: adding one to a run leaves what the others draw alone.
+// Each nemesis has its own random stream, so that adding one to a run does not change the numbers that the others draw.
 workloads::Random random_of(std::string_view nemesis, uint64_t seed);
 
 Nodes shuffled(Nodes nodes, workloads::Random& random);
-// `count` of them, in the order of `nodes`.
+// Chooses `count` nodes at random, and returns them in their original order.
 Nodes choose(const Nodes& nodes, size_t count, workloads::Random& random);
 size_t largest_minority(size_t count);
-// One node or a minority, equally often.
+// Returns 1 or the size of the largest minority, each with probability 1/2.
 size_t one_or_minority(size_t count, workloads::Random& random);
 // The victims of one strike, as Settings::aim says; without an aim, `count` of the candidates.
 Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, workloads::Random& random);
 int between(int least, int most, workloads::Random& random);  // both included
-// Those that none of the strikes hits in this span.
+// The nodes that none of the strikes hits during this span.
 Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span);
 
-// When one nemesis strikes: the first time at about `first`, then once an interval, for about `length` each, never into
-// `blocked` (in order of time), with room between two strikes for the cluster to heal, and over before the time limit.
+// Chooses the times at which one nemesis strikes: first at about `first`, then once per interval, each time for about
+// `length`. Strikes avoid the spans in `blocked`, which must be sorted by time. They leave the cluster time to heal in
+// between, and end before the time limit.
 class Track {
  public:
   Track(const Settings& settings, Millis first, Millis length, std::vector<Span> blocked, workloads::Random& random)
@@ -54,7 +55,7 @@ class Track {
         random_(random),
         next_(around(first, random)) {}
 
-  // Nothing: there is no time left.
+  // The next strike's span, or nothing if no time is left.
   std::optional<Span> next();
   void not_before(Millis time) { next_ = std::max(next_, time); }
 

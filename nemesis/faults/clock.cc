@@ -15,7 +15,7 @@ void draw_clocks(Draft& draft) {
     const Nodes nodes = choose(settings.nodes, count, random);
     const bool jumps = random.chance(60);
     FaultEvent wrong = event_of(span->from, jumps ? Id::kSkewClock : Id::kDriftClock, nodes);
-    // Up to a minute off; or up to 20 % too fast or too slow, far beyond what a crystal does.
+    // A jump of up to a minute, or a drift of up to 20 %, which is far more than a real crystal drifts.
     if (jumps) {
       wrong.clock_skew = Millis(between(-60'000, 60'000, random));
     } else {

@@ -20,7 +20,7 @@ void add_custom(Draft& draft, const CustomFault& fault, const Strike& strike) {
   if (fault.stops_node) add(strike.span.to, Id::kRestart);
 }
 
-// The faults take turns. A store's administration tends to fail while other faults are in force, so those keep away.
+// The target file's faults take turns. Admin commands tend to fail during other faults, so each reserves its time.
 void draw_custom(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("custom", settings.seed);

@@ -8,7 +8,7 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A failing or torn disk ends a node and brings it back: not while others come back without theirs.
+// A failing or torn disk takes its node down, so it must not strike while other nodes are refilling lost disks.
 void draw_disks(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("disk", settings.seed);
@@ -20,7 +20,7 @@ void draw_disks(Draft& draft) {
     if (living.empty()) continue;
     const Nodes nodes = aimed(settings, living, one_or_minority(settings.nodes.size(), random), random);
     draft.add(event_of(span->from, kind, nodes));
-    // A torn batch shows at a crash alone.
+    // A torn batch has an effect only in a crash.
     if (kind == Id::kTearDisk) draft.add(event_of((span->from + span->to) / 2, Id::kKill, nodes));
     draft.add(event_of(span->to, Id::kGoodDisk, nodes));
     const bool ended = kind == Id::kFailDisk || kind == Id::kTearDisk;

@@ -6,7 +6,7 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// Replies of a minority, or of all nodes.
+// Drops replies of the largest minority, or of all nodes.
 void draw_lost_replies(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("drop-acks", settings.seed);

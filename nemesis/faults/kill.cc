@@ -23,7 +23,7 @@ size_t nodes_to_kill(const Settings& settings, Random& random) {
 void draw_kills(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("kill", settings.seed);
-  // Later than the other faults: a crash loses what a partition or a pause has left half done.
+  // Kills start later than other faults, so that they hit work that a partition or a pause has left half done.
   Track track(settings, settings.interval * 5 / 8, settings.interval / 4, draft.no_kills(), random);
   const Nodes nodes = draft.kills_lose_disks() ? draft.may_lose_disks() : settings.nodes;
   std::vector<Strike> kills;
@@ -32,7 +32,7 @@ void draw_kills(Draft& draft) {
     const bool free_to_aim = settings.kill_targets.empty() && !draft.kills_lose_disks();
     kills.push_back({*span, free_to_aim || settings.aim == kLeader ? aimed(settings, nodes, count, random)
                                                                    : choose(nodes, count, random)});
-    // The second half of the pause is for faults that may not strike into the repair.
+    // Waits for the repair, and then leaves room for the faults that may not strike during a repair.
     if (draft.kills_lose_disks())
       track.not_before(span->to + draft.repair_time() + around(settings.interval / 2, random));
   }

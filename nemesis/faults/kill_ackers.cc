@@ -8,7 +8,7 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// Whom it hits is seen only when it strikes: nobody is named.
+// The schedule names no nodes, because the victims are known only when the fault strikes.
 void draw_kills_of_ackers(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("kill-ackers", settings.seed);

@@ -8,11 +8,11 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// The storage server under a node that lives on, with or without its data. Nodes wait for it, but not for ever. A node
-// that dies before it has written its data back has lost its disk: it is left alone so long.
+// The longest outage of a storage server. A node waits for its storage, but not forever.
 constexpr Millis kLongestWithoutStorage{2'000};
 
-// Some deaths cannot be foreseen. Where members come and go, a majority must keep its disks all the same.
+// A node that dies before it has written its data back to an emptied server has lost its disk, and not every death can
+// be foreseen. So if members come and go, only nodes whose disks may be lost can lose their storage.
 bool may_lose_storage(const Draft& draft, const std::string& node) {
   const Nodes few = draft.may_lose_disks();
   return draft.settings.spares.empty() || (draft.most_lost_disks() > 0 && std::count(few.begin(), few.end(), node) > 0);
@@ -21,7 +21,7 @@ bool may_lose_storage(const Draft& draft, const std::string& node) {
 void draw_kills_of_storage(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("kill-storage", settings.seed);
-  const Millis alone = settings.interval / 2;  // that a node is spared after its storage is back
+  const Millis alone = settings.interval / 2;  // how long a node must stay alive after its storage is back
   Track track(settings, settings.interval * 3 / 8, std::min(settings.interval / 4, kLongestWithoutStorage),
               draft.and_nobody_left(draft.repairs(), alone), random);
   std::vector<Strike> kills, losses;

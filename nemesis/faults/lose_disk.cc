@@ -11,8 +11,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A node may take a copy that is hardly older than its disk for the disk (node/reconfiguration/introductions.h), and
-// other faults may hinder it from telling others how old that is.
+// The minimum age of a restored backup. A node may mistake a very recent backup for its current disk
+// (node/reconfiguration/introductions.h), and other faults may delay telling its peers that disk's age.
 constexpr Millis kSurelyOlder{3'000};
 
 constexpr char kLoseDisk[] = "lose-disk", kOldDisk[] = "old-disk", kLoseMany[] = "lose-many-disks";
@@ -21,7 +21,7 @@ void draw_losses(Draft& draft, std::string_view name, const Nodes& nodes, size_t
                  Id action = Id::kLoseDisk) {
   const Settings& settings = draft.settings;
   Random random = random_of(name, settings.seed);
-  // Old disks come back between other losses, which leave room for them; each has its time for the repair.
+  // If old-disk is active too, other losses leave gaps for it. Each loss gets its own repair time.
   const bool leaves_room =
       action != Id::kOldDisk && std::count(settings.nemeses.begin(), settings.nemeses.end(), kOldDisk) > 0;
   const Millis room = leaves_room ? 2 * draft.repair_time() + settings.interval : Millis(0);
@@ -37,7 +37,7 @@ void draw_losses(Draft& draft, std::string_view name, const Nodes& nodes, size_t
   }
   draft.add(losses, action, Id::kRestart);
   if (action != Id::kOldDisk) return;
-  // The copy is made between the repair after the loss before it and its own loss.
+  // Each backup is made after the repair of the previous loss, and at least kSurelyOlder before it is restored.
   Millis earliest(0);
   for (const Strike& loss : losses) {
     const Millis latest = std::max(earliest, loss.span.from - kSurelyOlder);
@@ -57,7 +57,7 @@ void draw_old_disks(Draft& draft) {
   draw_losses(draft, "old-disk", nodes, 1, std::min(draft.most_lost_disks(), nodes.size()), Id::kOldDisk);
 }
 
-// Beyond what is promised to survive: as many disks as acknowledge a write, or more, up to all but one.
+// Loses more disks than writes are promised to survive: at least W, and up to all but one.
 void draw_many_losses(Draft& draft) {
   const Nodes& nodes = draft.settings.nodes;
   const size_t least = std::min(static_cast<size_t>(draft.settings.write_quorum), nodes.size());

@@ -8,7 +8,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A removal loses a disk: there are at most W-1, and none where other disks are lost, whose repair it could meet.
+// A removal loses a disk, so a run has at most W-1 of them. It has none if other faults lose disks too, because a
+// removal could fall into their repair.
 int most_removals(const Draft& draft) {
   const std::vector<std::string>& others = draft.settings.nemeses;
   const bool disks_are_lost = draft.kills_lose_disks() || any_of(others, &Nemesis::loses_disks) ||
@@ -16,9 +17,9 @@ int most_removals(const Draft& draft) {
   return disks_are_lost ? 0 : draft.settings.write_quorum - 1;
 }
 
-// Nodes join, one or two at once, leave, and are removed when they have died for good. A change takes its own time: the
-// next one waits for it, nobody knows how long. With `at_ack` each comes when a write is acknowledged, and whoever
-// acknowledged it is the one to go: nobody is named.
+// Nodes join (one or two at once), leave, or die for good and are removed. A change takes an unknown time, and the next
+// one waits for it. With `at_ack`, each change starts when a write is acknowledged. The node that goes is then one that
+// acknowledged the write, so the schedule does not name it.
 void draw_changes(Draft& draft, bool at_ack) {
   const Settings& settings = draft.settings;
   Random random = random_of(at_ack ? "change-at-ack" : "membership", settings.seed);

@@ -6,7 +6,7 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A node is never paused and dead at once: resuming would find another process than the one that was paused.
+// A node is never paused and dead at once, because the resume would then reach a different process than the pause did.
 void draw_pauses(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("pause", settings.seed);

@@ -8,7 +8,7 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// Every node has its turn, whatever the interval is, and comes back before the next one goes.
+// Shortens the interval if needed, so that every node gets upgraded. Each node is back before the next one goes down.
 void draw_upgrades(Draft& draft) {
   Settings paced = draft.settings;
   paced.interval = std::min(paced.interval, paced.time_limit * 3 / 4 / static_cast<int>(paced.nodes.size()));
@@ -19,7 +19,7 @@ void draw_upgrades(Draft& draft) {
     const std::optional<Span> span = track.next();
     if (!span) break;
     draft.add(event_of(span->from, Id::kUpgrade, {node}));
-    // Who is dead already comes back with the new program.
+    // A node that is already dead needs no kill: its restart uses the new program.
     if (!without({node}, draft.deaths(), *span).empty()) restarts.push_back({*span, {node}});
   }
   draft.add(restarts, Id::kKill, Id::kRestart);

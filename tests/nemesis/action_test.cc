@@ -16,7 +16,7 @@ TEST(Actions, EachStandsAtThePlaceOfItsNumber) {
   EXPECT_EQ(info(Id::kRemove).name, "remove") << "the last one";
 }
 
-// Else heal() would leave it as it is, or undo for ever.
+// Otherwise heal() would leave a fault in force, or would never finish undoing.
 TEST(Actions, WhatBeginsSomethingIsEndedByAnActionThatBeginsNothing) {
   for (const Action& action : all_actions()) {
     if (action.in_force.empty()) continue;

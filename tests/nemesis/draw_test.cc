@@ -53,7 +53,7 @@ std::vector<FaultEvent> only(const std::vector<FaultEvent>& events, std::set<Act
   return chosen;
 }
 
-// Plays a schedule and asks `look` about the state after every event.
+// The state of a cluster while a schedule is played. play() shows it to `look` after every event.
 struct Cluster {
   std::set<std::string> dead;
   std::set<std::string> paused;
@@ -125,7 +125,7 @@ TEST(Draw, EveryNemesisStrikesInTheFirstIntervalAndAgain) {
       const auto starts = only(drawn(settings), {action});
       ASSERT_GE(starts.size(), 3U) << name << ", seed " << seed;
       EXPECT_GE(starts[0].at, settings.interval / 8) << name << ", seed " << seed;
-      // Kills come later than the others, so that they meet what those have left half done.
+      // Kills start later than other faults, so that they hit work that those have left half done.
       const bool kills = name.rfind("kill", 0) == 0;
       EXPECT_LE(starts[0].at, kills ? settings.interval : settings.interval / 2) << name << ", seed " << seed;
     }
@@ -230,7 +230,7 @@ TEST(Draw, TwoNodesArePartitionedOnlyInShapesThatTheyCanTake) {
   }
 }
 
-// PROMISES: an acknowledged write survives while at most W-1 disks are lost before repair is complete.
+// An acknowledged write is promised to survive only if at most W-1 disks are lost before repair is complete.
 TEST(Draw, LostDisksAreFewAndRepairedInTimeWithoutFaults) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     Settings settings = settings_for({"partition", "kill", "pause"}, seed);
@@ -251,7 +251,7 @@ TEST(Draw, LostDisksAreFewAndRepairedInTimeWithoutFaults) {
   }
 }
 
-// What members agree on must stay on the disks of a majority, however long a wiped one takes to get its vote back.
+// The agreed routing table must stay on a majority of disks, however long a wiped node takes to regain its vote.
 TEST(Draw, WhereMembersComeAndGoTheDisksOfAMajorityAreNeverWiped) {
   size_t losses = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -274,7 +274,7 @@ TEST(Draw, WhereMembersComeAndGoTheDisksOfAMajorityAreNeverWiped) {
   EXPECT_GE(losses, 10 * kSeeds);
 }
 
-// The same of disks that are lost on purpose, whatever else is asked for.
+// The same limits hold for disks that lose-disk wipes, in combination with any other nemeses.
 TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     Settings settings = settings_for(kAll, seed, 3 + seed % 4);
@@ -284,7 +284,7 @@ TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
     std::set<std::string> wiped;
     size_t losses = 0;
     play(drawn(settings), [&](const FaultEvent& event, const Cluster& cluster) {
-      if (event.action == Action::kCopyDisk) return;  // which harms nobody
+      if (event.action == Action::kCopyDisk) return;  // a backup is no fault
       EXPECT_GE(event.at, faultless_until) << to_line(event) << ", seed " << seed;
       if (event.action == Action::kLoseDisk || event.action == Action::kOldDisk) {
         ++losses;
@@ -301,7 +301,7 @@ TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
   }
 }
 
-// Else a node could take the copy for its disk, and rightly so.
+// A node cannot tell a very recent backup from its current disk.
 TEST(Draw, OldDisksAreCopiedLongBeforeTheyComeBack) {
   size_t put_back = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -321,7 +321,7 @@ TEST(Draw, OldDisksAreCopiedLongBeforeTheyComeBack) {
   EXPECT_GE(put_back, kSeeds);
 }
 
-// The image would go with the node before it is written back.
+// Killing the node would lose its in-memory image before it is written back to the storage.
 TEST(Draw, ANodeWhoseStorageIsAwayIsNotKilled) {
   bool keeps = false, loses = false;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -361,7 +361,7 @@ TEST(Draw, SoManyAckersAreKilledAsAWriteCanSpare) {
   }
 }
 
-// Whom it hits is seen when it strikes; who joins is known before.
+// The node that goes is known only when the fault strikes. The nodes that join are known in advance.
 TEST(Draw, ChangesAtAnAcknowledgementNameNobodyWhoGoes) {
   int joins = 0, others = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
