@@ -6,7 +6,7 @@
 #include "harness/bench/bench.h"
 #include "harness/report/terminal.h"
 #include "harness/search/fuzz/campaign.h"
-#include "harness/session/run.h"
+#include "harness/session/run_error.h"
 #include "harness/systems/all.h"
 
 namespace harness {

@@ -117,7 +117,7 @@ TypedFlags flags_of(const SlaRun& run, const BenchFlags& flags) {
   return typed;
 }
 
-Words words_of(const SlaRun& run, const BenchFlags& flags) {
+Words arguments_of_sla_run(const SlaRun& run, const BenchFlags& flags) {
   Words words;
   for (const auto& [name, value] : flags_of(run, flags)) {
     words.push_back("--" + name);
@@ -195,7 +195,8 @@ std::optional<std::string> under_faults(const BenchFlags& flags, const Words& ne
     for (const std::string mode : {"sloppy", "strict"}) {
       progress.print_line(fmt::format("{}, {}", nemesis, mode));
       Served seen;
-      if (auto wrong = serve(seen, words_of({.nemesis = nemesis, .mode = mode}, flags), nanoseconds(0), scratch)) {
+      if (auto wrong =
+              serve(seen, arguments_of_sla_run({.nemesis = nemesis, .mode = mode}, flags), nanoseconds(0), scratch)) {
         return wrong;
       }
       print_agreement(terminal, nemesis, mode, seen);
@@ -215,7 +216,7 @@ std::optional<std::string> by_coordination(const BenchFlags& flags, const Scratc
   for (int turn = 1; turn <= kTurns; ++turn) {
     for (auto& [who, served] : {std::pair("server", &server), std::pair("client", &client)}) {
       progress.print_line(fmt::format("{}-driven, turn {} of {}", who, turn, kTurns));
-      const Words words = words_of({.coordination = who, .clients = kFew, .seed = turn}, flags);
+      const Words words = arguments_of_sla_run({.coordination = who, .clients = kFew, .seed = turn}, flags);
       if (auto wrong = serve(*served, words, kConnected, scratch)) return wrong;
     }
   }

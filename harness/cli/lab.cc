@@ -33,8 +33,8 @@ using lab::Grade;
 using lab::StepGrade;
 using lab::Work;
 
-constexpr int kIndent = 4;
-constexpr int kWidth = Terminal::kTextColumns + kIndent;  // wide enough for text that is wrapped already
+constexpr int kLabIndent = 4;
+constexpr int kLabWidth = Terminal::kTextColumns + kLabIndent;  // wide enough for text that is wrapped already
 
 constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
 constexpr std::chrono::seconds kCheckTime{18};     // with the clean-up, a check ends within 20 s
@@ -156,7 +156,7 @@ void print_text(Terminal& terminal, const std::string& text) {
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("#")) continue;
     if (++printed > kMostLines) return terminal.print_line("    …");
-    terminal.print_line(line.empty() ? "" : std::string(kIndent, ' ') + wrap(line, kIndent, kWidth));
+    terminal.print_line(line.empty() ? "" : std::string(kLabIndent, ' ') + wrap(line, kLabIndent, kLabWidth));
   }
 }
 

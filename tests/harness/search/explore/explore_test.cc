@@ -35,7 +35,7 @@ TEST(Explore, TheCleanNodeIsRightInEveryOrder) {
   }
 }
 
-// Each bug, the case that shows it, and the length of the shortest way.
+// For each bug: the case that reveals it, and the fewest steps that lead to the violation.
 struct Shown {
   Bug bug;
   ExploreSettings settings;
@@ -70,7 +70,7 @@ TEST(Explore, FindsTheShortestWayToEachBugThatThisSpaceHas) {
   }
 }
 
-// Nothing that they do wrong is done here: their nodes are those without a bug, state by state.
+// These bugs never take effect in an exploration, so it must visit exactly as many states as without a bug.
 TEST(Explore, WhatTakesTimeOrOtherMembersIsNotInThisSpace) {
   size_t beyond = 0;
   const ExploreSettings cases[] = {tiny("set", 2, "w1 w1", TinyFault::kCrash),
@@ -92,7 +92,7 @@ TEST(Explore, WhatTakesTimeOrOtherMembersIsNotInThisSpace) {
   EXPECT_EQ(beyond, 13 * std::size(cases));
 }
 
-// Who was restarted hears of the others again, and coordinates.
+// A restarted node must learn that the others are up, or it could not coordinate writes.
 TEST(Explore, ARestartedNodeTakesWritesAgain) {
   const Explored explored = explore(tiny("set", 2, "w1 w1", TinyFault::kCrash, Bug::kReuseRequestIds));
   const auto restart = std::find_if(explored.steps.begin(), explored.steps.end(),

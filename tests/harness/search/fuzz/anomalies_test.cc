@@ -1,6 +1,5 @@
-// Row G8: the trade-offs, counted.
-// What the modes of the store are known to cost, in small: where an anomaly is to be expected it is counted, and where
-// it must not happen it is looked for and not found.
+// Row G8 of docs/paper.md: the known trade-offs of the store's modes, in short runs. An anomaly must be counted in the
+// modes that allow it. In the other modes it must be looked for and not found.
 #include "harness/search/fuzz/anomalies.h"
 
 #include <gtest/gtest.h>
@@ -79,8 +78,8 @@ TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) 
   EXPECT_LT(one[Anomaly::kUnanswered].count, linear[Anomaly::kUnanswered].count) << "what it is paid with";
 }
 
-// Row Q4: sloppy quorums show stale reads although R+W > N; nobody is blamed for them, and it is said which mode it
-// was.
+// Row Q4 of docs/paper.md: sloppy quorums show stale reads although R+W > N. These are no violation, and the verdict
+// names the mode.
 TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   RunSettings settings = of("register");
   const Played played = played_under_partitions(settings, 1);
@@ -95,7 +94,7 @@ TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   EXPECT_EQ(count_anomalies(played_under_partitions(settings, 1), settings)[Anomaly::kStale].count, 0);
 }
 
-TEST(Anomalies, OfSeveralRunsAddUp) {
+TEST(Anomalies, CountsOfSeveralRunsAddUp) {
   AnomalyCounts sum = under_partitions(of("cart"), 1);
   const AnomalyCounts first = sum, second = under_partitions(of("cart"), 2);
   sum += second;

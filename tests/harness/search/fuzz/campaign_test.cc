@@ -68,7 +68,7 @@ TEST(Campaign, FindsAPlantedBugAndMakesItSmallEnoughToRead) {
   const FoundClass& found = state.found.front();
   ASSERT_TRUE(found.smallest) << found.problem;
   EXPECT_LE(found.smallest->lines_after, 8u) << nemesis::to_text(found.smallest->schedule);
-  // What is kept is a schedule that says everything: it fails in the same way by itself.
+  // The folder holds the shrunk schedule with its header, the explanation and the history.
   const auto kept = nemesis::parse_schedule(fake::read_file(found.folder / "schedule.txt"));
   ASSERT_TRUE(kept);
   EXPECT_EQ(nemesis::to_text(*kept), nemesis::to_text(found.smallest->schedule));

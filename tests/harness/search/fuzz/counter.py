@@ -9,7 +9,7 @@ RETRY_MS = 200
 
 
 class Counter:
-    """The total, what others have not confirmed, and what of theirs is counted already."""
+    """Keeps the total, its own additions that others have not confirmed, and their additions that it has counted."""
 
     def __init__(self) -> None:
         self.name = ""
@@ -19,18 +19,18 @@ class Counter:
         self.counted: set[tuple[str, str]] = set()
 
     def send(self, dest: str, body: dict[str, Any]) -> None:
-        """A line of JSON."""
+        """Writes a message as a line of JSON."""
         print(json.dumps({"src": self.name, "dest": dest, "body": body}), flush=True)
 
     def tell_others(self) -> None:
-        """All that they may have missed, and again after a while."""
+        """Sends all unconfirmed additions, and arranges to do so again later."""
         for other, deltas in self.unconfirmed.items():
             if deltas:
                 self.send(other, {"type": "deltas", "deltas": deltas})
         self.send("clock", {"type": "sleep", "ms": RETRY_MS})
 
     def handle(self, source: str, body: dict[str, Any]) -> None:
-        """One message."""
+        """Handles one message."""
         reply = {"type": body["type"] + "_ok", "in_reply_to": body.get("msg_id")}
         match body["type"]:
             case "init":

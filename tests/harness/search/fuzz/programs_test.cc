@@ -1,4 +1,4 @@
-// Programs of somebody else's, searched for failures as the built-in node is.
+// Fuzzing of users' programs that speak Maelstrom's protocol.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 class Programs : public testing::Test {
  protected:
-  // The program in that file, with another text at one place.
+  // Makes a copy of the program in which one piece of text is replaced.
   std::string changed(const std::string& file, const std::string& from, const std::string& to) const {
     std::string text = fake::read_file(file);
     const size_t at = text.find(from);
@@ -27,7 +27,7 @@ class Programs : public testing::Test {
     return program;
   }
 
-  // A broadcast that says everything once.
+  // A broadcast that sends each message only once, and never retries.
   std::string forgetful() const {
     return changed(broadcast_, "self.send(other, {", "heard.update(missing)\n                self.send(other, {");
   }
@@ -99,7 +99,7 @@ TEST_F(Programs, OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk)
   for (const FoundClass& found : state.found) EXPECT_FALSE(found.smallest) << to_text(found.failure);
 }
 
-// Who ended, how, and what it had to say comes before all that follows from it.
+// The crash is reported before its consequences, with the node, its exit status and its last output.
 TEST_F(Programs, OneThatCrashesIsFoundWithItsLastWords) {
   const auto explained = [this](const std::string& instead) {
     const std::string program = changed(counter_, "self.total += body[\"delta\"]", instead);
@@ -141,7 +141,7 @@ TEST_F(Programs, WhereTwoRunsDifferIsSaidInWords) {
                 "; the second time, what came next was from n2 at 1.500 s: " + again.line);
   EXPECT_EQ(difference_between(&first, nullptr),
             "1.500 s after the start n1 wrote " + first.line + ", and the second time nothing more");
-  // Of a long line the part that differs.
+  // For a long line, only the part that differs is shown.
   again = first;
   again.line = std::string(1000, 'x') + "here";
   maelstrom::Said other = again;

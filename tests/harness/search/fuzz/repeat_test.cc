@@ -14,13 +14,13 @@ using namespace std::chrono_literals;
 const FailureClass kLost{"cart", "lost addition"};
 const FailureClass kOther{"convergence", "replicas differ"};
 
-// A world where a run shows the bug in each third play, if it has these two lines.
+// A fake system: a schedule with the two necessary lines shows the bug in every third run.
 struct FlakyWorld {
   std::vector<FailureClass> play(const RunSettings& run) {
     ++plays;
     std::set<std::string> items;
     for (const auto& operation : run.schedule->operations) items.insert(operation.operation.value["item"].string());
-    std::vector<FailureClass> failures = {kOther};  // whatever it is, that is not what we look for
+    std::vector<FailureClass> failures = {kOther};  // every run also fails in a class that is not the wanted one
     if (items.count("item3") > 0 && items.count("item17") > 0 && plays % 3 == 0) failures.push_back(kLost);
     return failures;
   }

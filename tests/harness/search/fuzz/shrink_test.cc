@@ -102,8 +102,8 @@ TEST(Shrink, APartitionKeepsOnlyTheDirectionThatMatters) {
   EXPECT_EQ(shrunk.settings.nodes, 3) << "nodes that no line names are gone";
 }
 
-// It fails with all its lines under its own luck, or with one of them under every eighth.
-TEST(Shrink, TriesOtherLuckWhereARunHangsOnIt) {
+// The run fails under its own seed only with all its lines. Under every eighth seed, one line is enough.
+TEST(Shrink, TriesOtherSeedsIfAFailureDependsOnTheSeed) {
   RunSettings drawn = long_run();
   drawn.cluster.seed = 7;
   const size_t all = lines_of(*drawn.schedule);
@@ -120,7 +120,7 @@ TEST(Shrink, TriesOtherLuckWhereARunHangsOnIt) {
       << "real processes have the luck that they have";
 }
 
-TEST(Shrink, DrawsNoOtherLuckForARunThatFailsUnderAny) {
+TEST(Shrink, KeepsTheSeedOfARunThatFailsUnderEverySeed) {
   std::set<uint64_t> seeds;
   const Shrunk shrunk = shrink(
       long_run(),
@@ -134,7 +134,7 @@ TEST(Shrink, DrawsNoOtherLuckForARunThatFailsUnderAny) {
   EXPECT_LE(seeds.size(), 5u) << "its own, and a few to see that they do not matter";
 }
 
-TEST(Shrink, BeginsWithTheKeyThatTheJudgeNamed) {
+TEST(Shrink, BeginsWithTheKeyThatTheCheckerNamed) {
   std::vector<RunSettings> tried;
   shrink(
       long_run(),
@@ -143,13 +143,13 @@ TEST(Shrink, BeginsWithTheKeyThatTheJudgeNamed) {
         return has_item(*run.schedule, "item30");  // of key cart:2
       },
       {.suspect = "cart:2"}, nullptr);
-  // The first candidate has all lines, and less time to become convergence.
+  // The first candidate has all lines, and a shorter convergence limit.
   ASSERT_GE(tried.size(), 2u);
   for (const auto& operation : tried[1].schedule->operations) EXPECT_EQ(operation.operation.key, "cart:2");
 }
 
-TEST(Shrink, LeavesATimeOfItsOwnToThoseMessagesThatMustHaveIt) {
-  // One message whose hash is 37, in a world where a part says which have a time that is drawn.
+TEST(Shrink, KeepsRandomLatenciesOnlyForTheMessagesThatNeedThem) {
+  // The run fails only while the message with hash 37 is among those that get a random latency.
   const Shrunk shrunk = shrink(
       long_run(),
       [](const RunSettings& run) {

@@ -94,7 +94,7 @@ TEST(PlacementSearch, HomesAreThreeDifferentMembers) {
   EXPECT_NE(has({"first", "a", "b"}).find(", a and b\n"), std::string::npos);
 }
 
-// As where places depend on the order of the list, or on a hash that is another one in each process.
+// Nodes disagree if homes depend on the order of the members, or on a hash that differs from process to process.
 TEST(PlacementSearch, AllNodesMustFindTheSame) {
   const Homes by_position = [](const Names& members, const std::string&) {
     return Names(members.begin(), members.begin() + 3);

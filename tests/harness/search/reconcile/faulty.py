@@ -79,7 +79,7 @@ def textbook(request: Json) -> Json:
 
 
 def laws(request: Json) -> Json:
-    """The largest number so far, but for one law. Deltas are ignored."""
+    """Keeps the largest number so far, and breaks one law on purpose. Deltas are ignored."""
     state = request.get("state") or 0
     if request["op"] == "operations":
         return {"operations": [] if FAULT == "no-operations" else [1, 2, 3]}

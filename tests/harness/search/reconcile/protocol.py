@@ -8,7 +8,7 @@ Json = dict[str, Any]
 
 
 def serve(description: Json | None, answer: Callable[[Json], Json]) -> None:
-    """Without a description, `answer` gets that request too, as in a program that is older than it."""
+    """Without a description, "describe" goes to `answer` too, as in a program that does not know that request."""
     for line in sys.stdin:
         request = json.loads(line)
         described = description if request["op"] == "describe" else None

@@ -1,4 +1,4 @@
-// The parts of a search. What the command says of whole programs is in table.py.
+// Unit tests of the reconcile search. table.py tests the whole command with real programs.
 #include <gtest/gtest.h>
 
 #include "harness/search/reconcile/model.h"
@@ -66,7 +66,7 @@ TEST(ReconcileCoverage, CountsConcurrentPairs) {
   EXPECT_EQ(coverage.concurrent_pairs, 3);
 }
 
-// The node, but a merge takes the other side's state.
+// The node's reconciler with a bug: a merge returns the other side's state.
 class Overwriter : public Reconciler {
  public:
   Json describe() override { return nullptr; }

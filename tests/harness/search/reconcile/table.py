@@ -8,9 +8,9 @@ class Row:
     program: str  # a file of this folder, of docs/examples/reconcile or of tests/crdts, with arguments; "": the node
     flags: str = ""
     exit_code: int = 0
-    says: list[str] = field(default_factory=list)  # on the terminal; lines are joined by a space
-    most_steps: int = 0  # of the smallest history; it must fail again when its file is replayed
-    mended: str = ""  # a program that passes the same search, and that history
+    says: list[str] = field(default_factory=list)  # texts that must be printed; lines are joined by a space
+    most_steps: int = 0  # limit on the smallest history, which must fail again when its file is replayed
+    mended: str = ""  # a fixed program, which must pass the same search and that history
 
 
 def wrong(program: str, flags: str, most_steps: int, *says: str, mended: str = "") -> Row:
@@ -51,7 +51,7 @@ ROWS = {
     "Starter.Go": Row("counter.go", FEW),
     "Starter.Cpp": Row("counter.cc", FEW),
     "Starter.Laws": Row("user.py", FEW, says=["all laws hold"]),
-    # Each model has a liar.
+    # For each model, a wrong program that it must catch.
     "Liar.AddWins": wrong("right.py other-bias", SET, 4),
     "Liar.RemoveWins": wrong("right.py other-bias", "--kind remove-wins-set", 4),
     "Liar.TwoPhase": wrong("right.py other-bias", "--kind two-phase-set", 3),
