@@ -29,7 +29,7 @@ struct Servers {
   std::vector<Server> processes;  // of the nodes, or the one redis-server
   std::vector<Server> beneath;    // the Redis servers in which the nodes store, if any
 
-  double cpu() const;     // processor time of all so far, in seconds
+  double cpu() const;     // seconds of processor time that all these servers have used
   double memory() const;  // of the processes, resident, in bytes
 };
 
@@ -74,7 +74,7 @@ class Apart {
   cpu_set_t halves_[2] = {};
 };
 
-// Writes every key of the plan, so that reads and writes cost from the beginning what they cost later.
+// Writes every key of the plan once, so that the measurement does not begin on an empty store.
 Result<void> fill(LoadPlan plan);
 
 double median(std::vector<double> values);

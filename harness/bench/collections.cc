@@ -102,7 +102,7 @@ History growing_sets(int64_t additions) {
   return std::move(out.history);
 }
 
-// The same with carts: tags, a final read.
+// Like growing_sets(), but with carts, whose additions have tags.
 History carts(int64_t additions) {
   Writer out;
   out.history.test.workload = "cart";

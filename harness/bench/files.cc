@@ -73,8 +73,8 @@ void write_register_file(EventFile& file, int64_t operations) {
   }
 }
 
-// Ten clients on one cart after another, 1,000 operations each: half of them add something, half read all. The last one
-// reads.
+// Ten clients on one cart after another, 1,000 operations each: half of them add something, half read all. A cart's
+// last operation is a read.
 void write_cart_file(EventFile& file, int64_t operations) {
   constexpr size_t kItems = 10, kClients = 10;
   constexpr int64_t kOperations = 1'000;  // on one cart

@@ -1,4 +1,4 @@
-// Histories for bin/bench checkers: what clients that are always busy see of a register that really is linearizable.
+// Histories for bin/bench checkers. They come from a linearizable register whose clients always have an operation open.
 #pragma once
 
 #include <cstdint>

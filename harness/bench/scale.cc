@@ -108,7 +108,7 @@ class GossipingNodes {
 
 struct Spreading {
   int rounds = 0;
-  double kib_a_node = 0;  // sent, on average
+  double kib_a_node = 0;  // KiB that a node sends, on average
 };
 
 // The worst case: one node knows the new table, and its announcement reached nobody. In every round each node gossips

@@ -258,7 +258,7 @@ Attempt try_function(const StepContext& context, const Step& step, const Words& 
 }
 
 Attempt try_merge(const StepContext& context, const Step& step) {
-  // A merge that hangs is noticed while there is time left to shrink its history.
+  // The timeout is short enough to leave time for shrinking the history of a merge that hangs.
   const double timeout = std::clamp(std::chrono::duration<double>(time_left(context)).count() / 2, 3.0, 10.0);
   return try_function(context, step,
                       {"fuzz", "reconcile", "--reconciler", shell_quoted(context.work.program), "--histories",
@@ -326,7 +326,7 @@ void make_runnable(const fs::path& program) {
   if (whole && text.starts_with("#!")) std::ofstream(program) << replaced(text, "\r\n", "\n");
 }
 
-// With another role, the node's own part would do the work of the exercise.
+// Checks that the part loads and has the exercise's role. Otherwise the node's built-in part would do the work.
 std::string check_part(const Exercise& exercise, const Work& work) {
   if (work.program.empty()) return fmt::format("{} names no program", Work::kFile);
   const auto part = load_isolated_part(work.program);

@@ -245,7 +245,7 @@ Cost::Count tombstones_left(const mend::Plug* part) {
   return scene.items(Table::kRecords);
 }
 
-// The next three return what went wrong, or null.
+// The next three functions are variants of the scene "copies". Each returns what went wrong, or null.
 
 // n4 must fetch from two of the old homes, and reaches only n1.
 const char* join_that_stalls(const mend::Plug* part) {

@@ -114,7 +114,7 @@ class Grader {
     fs::permissions(room, fs::perms::owner_all);
     const std::string header = text_of(exercise_.folder / "start/c++" / kPartHeader);
     Limits limits{settings_.time};
-    limits.processes *= static_cast<uint64_t>(jobs_);  // each runs a cluster of its own
+    limits.processes *= static_cast<uint64_t>(jobs_);  // each job runs a cluster of its own
     cgroups_.enter(std::to_string(number), gibibytes() << 30);
     const auto sandbox = enter_sandbox(original, room, hidden_, limits, namespaces_);
     if (!sandbox) return report("error", sandbox.error());

@@ -22,7 +22,7 @@ struct StepGrade {
 struct Grade {
   std::string name;     // of the folder or archive; the whole path if two submissions have one name
   std::string problem;  // why not all steps could be tested, for example a compiler error
-  std::string student;  // whose task it solves, if the exercise is personal
+  std::string student;  // the student's name in lab.toml, if each student has another task
   std::string prediction;
   std::vector<StepGrade> steps;  // those that were tried, or ran out of time
   int earned() const;
