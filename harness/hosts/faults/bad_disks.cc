@@ -16,7 +16,7 @@ class BadDiskFaults : public RealFault {
 
   Status prepare(Action /*action*/) override {
     if (mounted_) return {};
-    const Status possible = probe_injectors(hosts_, "disk").and_then([this] { return start_injectors(hosts_); });
+    Status possible = probe_injectors(hosts_, "disk").and_then([this] { return start_injectors(hosts_); });
     if (!possible) return possible;
     // The probe may have made a user namespace, which these hosts may lack.
     const RealHosts::Site& site = hosts_.sites().front();

@@ -36,7 +36,7 @@ Status start_injectors(RealHosts& hosts) {
     if (site.machine->pid(name).value_or(0) != 0) continue;
     // Files and packets differ from run to run, so a fixed seed would not repeat anything.
     const std::string seed = std::to_string(std::chrono::steady_clock::now().time_since_epoch().count());
-    const Status started = hosts.start_helper(*site.machine, name, injector_command(site, "serve", {seed}));
+    Status started = hosts.start_helper(*site.machine, name, injector_command(site, "serve", {seed}));
     if (!started) return started;
   }
   return {};
