@@ -39,7 +39,7 @@ struct FaultEvent {
     kFastLinks,
     kNarrowLinks,  // from now on exactly these links have little bandwidth
     kWideLinks,
-    kResetConnections,  // all that these nodes have with other nodes
+    kResetConnections,  // resets all connections between these nodes and other nodes
     kSkewClock,
     kDriftClock,
     kTrueClock,
@@ -140,7 +140,7 @@ FaultEvent event_of(Millis at, FaultEvent::Action action, std::vector<std::strin
 std::string_view to_string(FaultEvent::Action action);
 bool aims_at_leader(const FaultEvent& event);
 bool changes_members(FaultEvent::Action action);
-bool kills(FaultEvent::Action action);  // nodes, and leaves their disks alone
-bool wipes(FaultEvent::Action action);  // what nodes have stored may be gone after it
+bool kills(FaultEvent::Action action);  // whether the action kills nodes but leaves their disks alone
+bool wipes(FaultEvent::Action action);  // whether the action may destroy stored data
 
 }  // namespace nemesis

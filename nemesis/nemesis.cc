@@ -13,7 +13,7 @@ namespace {
 
 constexpr Millis kLeastInterval{100};
 
-// Empty, or why the name is none of `infos`.
+// An error if `name` is not in `infos`, or else empty.
 template <typename Infos>
 std::string unknown_name(const char* what, const std::string& name, const Infos& infos) {
   std::vector<std::string_view> names;
@@ -57,7 +57,7 @@ std::string what_does_not_fit(const Settings& settings) {
   return "";
 }
 
-// Whatever loses a disk comes first, deaths come next; the others keep out of their way.
+// Nemeses that lose disks are drawn first, then those that kill. The others then avoid those faults.
 std::vector<const Nemesis*> in_order_of_drawing(const std::vector<std::string>& names) {
   std::vector<const Nemesis*> order;
   for (const Nemesis& nemesis : all_nemeses()) {

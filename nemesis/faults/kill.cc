@@ -29,9 +29,11 @@ void draw_kills(Draft& draft) {
   std::vector<Strike> kills;
   while (const std::optional<Span> span = track.next()) {
     const size_t count = std::min(nodes_to_kill(settings, random), nodes.size());
-    const bool free_to_aim = settings.kill_targets.empty() && !draft.kills_lose_disks();
-    kills.push_back({*span, free_to_aim || settings.aim == kLeader ? aimed(settings, nodes, count, random)
-                                                                   : choose(nodes, count, random)});
+    Nodes victims =
+        settings.kill_targets.empty() ? aimed(settings, nodes, count, random) : choose(nodes, count, random);
+    if (draft.kills_lose_disks())
+      victims.resize(std::min(victims.size(), static_cast<size_t>(settings.max_lost_disks)));
+    kills.push_back({*span, victims});
     // Waits for the repair, and then leaves room for the faults that may not strike during a repair.
     if (draft.kills_lose_disks())
       track.not_before(span->to + draft.repair_time() + around(settings.interval / 2, random));
