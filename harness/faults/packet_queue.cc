@@ -32,11 +32,16 @@ iphdr header_of(std::string_view packet) {
 
 tl::expected<std::unique_ptr<PacketQueue>, std::string> PacketQueue::create(uint64_t seed) {
   std::unique_ptr<PacketQueue> queue(new PacketQueue(seed));
-  if (const auto opened = queue->open(); !opened) return tl::make_unexpected(opened.error());
+  queue->handle_ = nfq_open();
+  if (queue->handle_ == nullptr) return errno_error("opening a socket to netfilter");
+  nfnl_rcvbufsiz(nfq_nfnlh(queue->handle_), kSocketBytes);
+  queue->raw_socket_ = Fd(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
+  if (!queue->raw_socket_) return errno_error("opening a raw socket");
   return queue;
 }
 
-tl::expected<void, std::string> PacketQueue::open() {
+tl::expected<void, std::string> PacketQueue::open_queue() {
+  if (queue_ != nullptr) return {};
   const auto on_packet = [](nfq_q_handle*, nfgenmsg*, nfq_data* data, void* self) {
     unsigned char* payload = nullptr;
     const auto size = static_cast<size_t>(std::max(0, nfq_get_payload(data, &payload)));
@@ -44,22 +49,27 @@ tl::expected<void, std::string> PacketQueue::open() {
     static_cast<PacketQueue*>(self)->take(id, {reinterpret_cast<const char*>(payload), size});
     return 0;
   };
-  handle_ = nfq_open();
-  queue_ = handle_ != nullptr ? nfq_create_queue(handle_, kQueueNumber, on_packet, this) : nullptr;
+  queue_ = nfq_create_queue(handle_, kQueueNumber, on_packet, this);
   if (queue_ == nullptr || nfq_set_mode(queue_, NFQNL_COPY_PACKET, kMaxPacketBytes) < 0) {
     return errno_error("NFQUEUE is not available (kernel module nfnetlink_queue)");
   }
   nfq_set_queue_maxlen(queue_, kMaxHeldPackets);
-  nfnl_rcvbufsiz(nfq_nfnlh(handle_), kSocketBytes);
-  raw_socket_ = Fd(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW));
-  if (!raw_socket_) return errno_error("opening a raw socket");
   return {};
 }
 
-PacketQueue::~PacketQueue() {
-  if (!queued_.empty()) (void)queue_packets_from({});
+// The kernel drops what is still in a queue that is closed.
+void PacketQueue::close_queue() {
+  if (queue_ == nullptr) return;
+  receive();
   deliver_until(Clock::time_point::max());
-  if (queue_ != nullptr) nfq_destroy_queue(queue_);
+  nfq_destroy_queue(std::exchange(queue_, nullptr));
+  held_.clear();
+  links_.clear();
+}
+
+PacketQueue::~PacketQueue() {
+  close_queue();
+  if (!queued_.empty()) (void)queue_packets_from({});
   if (handle_ != nullptr) nfq_close(handle_);
 }
 
@@ -70,14 +80,12 @@ tl::expected<uint64_t, std::string> PacketQueue::set(const std::string& name, co
   for (const auto& [other, active] : active_) {
     if (other != name) wanted.insert(active.impairment.from.begin(), active.impairment.from.end());
   }
-  // Removing a rule may drop the packets that are held, so they go first.
   if (wanted.empty()) {
-    receive();
-    deliver_until(Clock::time_point::max());
-    links_.clear();
+    close_queue();
+  } else if (const auto opened = open_queue(); !opened) {
+    return tl::make_unexpected(opened.error());
   }
-  // iptables is slow, so a rule that is no longer needed stays until the last impairment ends.
-  if (!wanted.empty()) wanted.insert(queued_.begin(), queued_.end());
+  wanted.insert(queued_.begin(), queued_.end());
   if (wanted != queued_) {
     if (const auto changed = queue_packets_from(wanted); !changed) return tl::make_unexpected(changed.error());
     queued_ = std::move(wanted);

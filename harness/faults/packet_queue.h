@@ -2,7 +2,8 @@
 // this process (NFQUEUE), which works without netem and without root outside a user namespace.
 //
 // The rule stands in the table mangle, so a packet that is accepted here still meets the rules of a partition. It has
-// --queue-bypass, so packets pass untouched once this process is gone.
+// --queue-bypass, so packets pass untouched while the queue is closed, and once this process is gone. Since iptables is
+// slow, rules are only added, and a heal just closes the queue.
 #pragma once
 
 #include <chrono>
@@ -66,15 +67,16 @@ class PacketQueue {
   };
 
   explicit PacketQueue(uint64_t seed) : random_(seed) {}
-  tl::expected<void, std::string> open();
+  tl::expected<void, std::string> open_queue();
+  void close_queue();
   void receive();
   void take(uint32_t id, std::string_view packet);
   void deliver_until(Clock::time_point time);
 
   sim::Random random_;
   nfq_handle* handle_ = nullptr;
-  nfq_q_handle* queue_ = nullptr;
-  Fd raw_socket_;  // sends duplicates
+  nfq_q_handle* queue_ = nullptr;  // null while there is no impairment
+  Fd raw_socket_;                  // sends duplicates
   std::map<std::string, Active> active_;
   Addresses queued_;  // by the rules that are in force
   std::map<uint32_t, Link> links_;

@@ -55,9 +55,10 @@ Probed probe_disk() {
 }
 
 Probed probe_packet_queue() {
-  return enter_own_network().and_then([] { return PacketQueue::create(0); }).and_then([](const auto&) {
-    return queue_packets_from({htonl(INADDR_LOOPBACK)});
-  });
+  return enter_own_network()
+      .and_then([] { return PacketQueue::create(0); })
+      .and_then([](const auto& queue) { return queue->set("probe", {.from = {htonl(INADDR_LOOPBACK)}}); })
+      .map([](uint64_t) {});
 }
 
 Probed probe_resets() { return enter_own_network().and_then(reset_own_connection); }

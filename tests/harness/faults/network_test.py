@@ -104,12 +104,14 @@ class Network(ServerTest):
         self.tell("disturb 100 0 0 10.0.0.3")
         self.assertEqual(self.exchange(10), list(range(10)))
 
-    def test_a_cut_still_cuts_and_other_rules_stay(self) -> None:
+    def test_a_cut_still_cuts_and_the_rules_are_as_before_at_the_end(self) -> None:
         shell(f"iptables -A INPUT -s {PEER} -j DROP; iptables -t mangle -A PREROUTING -s 10.0.0.9 -j DROP")
         before = shell("iptables -t mangle -S")
         self.tell(f"disturb 0 100 1 {PEER}")
         self.assertEqual(self.exchange(10), [])
         self.assertEqual(self.tell("disturb 0 0 0"), 10)
+        self.server.terminate()
+        self.assertEqual(self.server.wait(), 0)
         self.assertEqual(shell("iptables -t mangle -S"), before)
 
     def test_the_heal_delivers_what_is_held(self) -> None:
@@ -125,11 +127,12 @@ class Network(ServerTest):
         self.server.wait()
         self.assertEqual(self.exchange(3), [0, 1, 2])
 
-    def test_a_server_that_is_asked_to_end_removes_its_rules(self) -> None:
-        self.tell(f"delay 1 0 {PEER}")
-        self.server.terminate()
-        self.assertEqual(self.server.wait(), 0)
-        self.assertNotIn("DYNAMOCS", shell("iptables -t mangle -S"))
+    def test_a_fault_bites_again_after_a_heal(self) -> None:
+        for _ in range(2):
+            self.tell(f"disturb 100 0 0 {PEER}")
+            self.assertEqual(self.exchange(3), [])
+            self.tell("disturb 0 0 0")
+            self.assertEqual(self.exchange(3), [0, 1, 2])
 
     def test_ssh_is_spared(self) -> None:
         self.tell(f"disturb 100 0 0 {PEER}")
