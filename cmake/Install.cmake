@@ -6,7 +6,7 @@ include(CMakePackageConfigHelpers)
 set(scripts ${PROJECT_SOURCE_DIR}/cmake)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
-install(TARGETS harness harness-faults dynamo-node RUNTIME COMPONENT programs)
+install(TARGETS harness harness-agent harness-faults dynamo-node RUNTIME COMPONENT programs)
 # The target files that go by name (harness/systems/all.cc).
 foreach(target etcd mongodb nats postgresql redis-everysec redis-sentinel zookeeper)
   install(DIRECTORY docs/examples/${target} DESTINATION share/dynamocs/targets USE_SOURCE_PERMISSIONS COMPONENT programs

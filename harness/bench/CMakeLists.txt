@@ -1,5 +1,6 @@
 target_sources(harness_cli PRIVATE
   bench.cc
+  hosts.cc
   beside.cc
   checkers.cc
   cluster.cc

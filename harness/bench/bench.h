@@ -29,7 +29,10 @@ struct BenchFlags {
   std::string browser;               // report: a program that opens a page and prints how fast it was
   std::string program;               // maelstrom: the node to run; node: the version to compare with
   std::string porcupine;             // checkers: a program that judges the same histories (beside.h)
+  std::string hosts;                 // hosts: the file that names them
+  std::string ssh_config;            // hosts
 };
+int bench_hosts(const BenchFlags& flags);
 int bench_run(const BenchFlags& flags);
 int bench_bugs(const BenchFlags& flags);
 int bench_ring(const BenchFlags& flags);

@@ -127,6 +127,14 @@ CarryOut add_bench(CLI::App& app) {
       ->type_name("COUNT")
       ->check(CLI::Range(1, 100));
 
+  CLI::App* hosts = add("hosts", "how long a cut, a heal and a pause take on other machines", bench_hosts);
+  hosts->add_option("--hosts", f.hosts, "one host on each line (bin/bench makes five on this machine, as root)")
+      ->type_name("FILE");
+  hosts->add_option("--ssh-config", f.ssh_config, "ssh reads this instead of ~/.ssh/config")->type_name("FILE");
+  hosts->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 21)")
+      ->type_name("COUNT")
+      ->check(CLI::Range(1, 1000));
+
   add("scale", "what gossip and a change of members cost as clusters grow", bench_scale);
 
   add("report", "how soon the report of a large run is written, and how fast it is in a browser", bench_report)

@@ -14,8 +14,10 @@
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
 #include "harness/run/node_log.h"
+#include "harness/session/real_testbed.h"
 #include "harness/session/session.h"
 #include "harness/session/store.h"
+#include "harness/settings/subjects.h"
 #include "harness/systems/all.h"
 #include "harness/systems/client.h"
 
@@ -23,7 +25,7 @@ namespace harness {
 
 namespace {
 
-// What is wrong, and whose fault it is.
+// What is wrong. The exit code says whether the file or the nodes are to blame.
 struct Trouble {
   int exit_code = 0;
   std::string sentence;
@@ -34,7 +36,7 @@ tl::unexpected<Trouble> trouble(int exit_code, std::string sentence) {
   return tl::unexpected(Trouble{exit_code, std::move(sentence)});
 }
 
-// One operation after another, each at the next node: what goes wrong then is no matter of luck.
+// Sends one operation at a time, each to the next node, so that a failure does not depend on timing.
 class InTurn : public Operations {
  public:
   InTurn(workloads::Workload& workload, size_t nodes) : workload_(workload), nodes_(nodes) {}
@@ -55,7 +57,7 @@ class InTurn : public Operations {
   workloads::Random random_{1};
 };
 
-// Were there reads, and did each answer as if nobody had ever written?
+// True if there were reads, and all of them found an empty key.
 bool finds_nothing(const checkers::History& history) {
   bool read = false;
   for (const checkers::Event& event : history.events) {
@@ -67,8 +69,8 @@ bool finds_nothing(const checkers::History& history) {
   return read;
 }
 
-// A cluster as `harness run` starts it, without faults, and what clients do to it: some operations of each workload,
-// then a read of all keys through every node. The same checkers judge what came out.
+// Starts a cluster as `harness run` does, without faults. Sends some operations of each workload, reads all keys
+// through every node, and has the usual checkers judge the history.
 class TargetCheck {
  public:
   TargetCheck(const System& system, std::vector<RunSettings> workloads, Session& session)
@@ -91,7 +93,7 @@ class TargetCheck {
       const std::string address = fmt::format("{}:{}", host.ip, host.port);
       if (listening.empty()) listening = address;
       if (accepts_connections(host)) continue;
-      silent_ = {host.name};  // the others may only wait for this one
+      silent_ = {host.name};  // the other nodes may just be waiting for this one
       return trouble(kHarnessFailed, fmt::format("{}. Nothing listens at {}, the {{ip}}:{{port}} of {}",
                                                  started.error(), address, host.name));
     }
@@ -139,7 +141,7 @@ class TargetCheck {
                    .write_quorum = run.cluster.write_quorum,
                    .mode = run.cluster.mode}) {}
 
-    // The error: no node carried out a kind of operation, and why.
+    // Fails if some kind of operation succeeds at no node.
     Tried operate() {
       constexpr int kOperations = 50;  // at each node: enough to draw every kind
       constexpr std::chrono::seconds kLimit{5};
@@ -223,14 +225,16 @@ class TargetCheck {
   std::vector<std::string> silent_;  // nodes that did not get ready
 };
 
-// One for each kind of data that the system takes.
-tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& system) {
+// The settings of a run for each kind of data that the store takes.
+tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& system, TypedFlags typed) {
+  typed.insert({{"nemesis", "none"}, {"seed", "1"}});
   std::vector<RunSettings> all;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {
     const std::string name(workload.name);
     if (name != workloads::name_of(workload.data)) continue;
     if (!system.check(system.traits().settings, name, system.traits().nodes)) continue;
-    auto settings = settings_of({{"workload", name}, {"nemesis", "none"}, {"seed", "1"}}, system);
+    typed["workload"] = name;
+    auto settings = settings_of(typed, system);
     if (!settings) return tl::unexpected(settings.error());
     all.push_back(std::move(*settings));
   }
@@ -252,22 +256,64 @@ std::string keep_logs(const std::filesystem::path& scratch, const std::filesyste
   return "all logs: see " + shown(kept);
 }
 
-int check_target(const std::string& file, const std::filesystem::path& store, bool json) {
+// The programs that a host needs for a node.
+std::vector<std::string> programs_of(const System& system, const RunSettings& settings) {
+  const Launch launch = system.launch(settings.cluster, {Host{}}, 0);
+  std::vector<std::string> programs;
+  for (const Launch::Words& command : {launch.node, launch.storage, launch.sidecar}) {
+    if (command.empty()) continue;
+    programs.push_back(command.front());
+    // A node with a user of its own is started by `unshare … -- PROGRAM`.
+    const auto dashes = std::find(command.begin(), command.end() - 1, "--");
+    if (command.front().ends_with("/unshare") && *dashes == "--") programs.push_back(dashes[1]);
+  }
+  return programs;
+}
+
+// Prints a line for each host that was named, also for those that this store does not need.
+Tried try_hosts(const System& system, const RunSettings& settings, Terminal& terminal) {
+  const Scratch scratch("hosts");
+  SshOptions options = ssh_options(settings, scratch.path());
+  options.settings = settings.ssh;
+  options.wants_root = true;
+  std::vector<std::string> unusable;
+  for (const HostSurvey& host :
+       survey_hosts(options, programs_of(system, settings), this_program().parent_path() / "harness-faults")) {
+    std::string state = host.obstacle.empty() ? "ready" : host.obstacle;
+    for (const std::string& drawback : host.drawbacks) state += "; " + drawback;
+    terminal.print_line(fmt::format("  host {}: {}", host.label, state));
+    if (!host.obstacle.empty()) unusable.push_back(host.label);
+  }
+  if (unusable.empty()) return {};
+  return trouble(kBadArguments, fmt::format("no node can run on {}", fmt::join(unusable, ", ")));
+}
+
+void print_problem(const System& system, const Tried& tried) {
+  print_json(checkers::Map{{"target", system.name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
+}
+
+int check_target(const std::string& file, TypedFlags typed, const std::filesystem::path& store, bool json) {
   const auto system = make_system(file, node_program());
   if (!system) return complain(kBadArguments, system.error());
   if ((*system)->can(Capability::kStandardStreams)) {
     return complain(kBadArguments, fmt::format("{} is no target file: it needs harness run --bin", file));
   }
-  auto workloads = all_settings(**system);
+  typed["target"] = file;
+  auto workloads = all_settings(**system, std::move(typed));
   if (!workloads) return complain(kBadArguments, workloads.error());
   const Signals signals;
+  Terminal terminal(json ? stderr : stdout);
+  const std::string hosts = hosts_arguments(workloads->front().ssh);
+  if (const Tried usable = hosts.empty() ? Tried() : try_hosts(**system, workloads->front(), terminal); !usable) {
+    if (json) print_problem(**system, usable);
+    return complain(usable.error().exit_code, usable.error().sentence);
+  }
   const Scratch scratch("target");
   Session::Options options{.nodes = scratch.path()};
   options.watcher.note = [](const std::string& text) { complain(0, text); };
   const auto session = Session::create(workloads->front(), **system, std::move(options));
   if (!session) return complain(session.error().exit_code, session.error().message);
   const int nodes = workloads->front().nodes;
-  Terminal terminal(json ? stderr : stdout);
   TargetCheck check(**system, std::move(*workloads), **session);
   Tried tried = check.start();
   if (tried && !Signals::interrupted()) {
@@ -275,18 +321,16 @@ int check_target(const std::string& file, const std::filesystem::path& store, bo
     tried = check.try_workloads(terminal);
   }
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
-  if (json) {
-    print_json(
-        checkers::Map{{"target", (*system)->name()}, {"problem", tried ? checkers::Value() : tried.error().sentence}});
-  }
+  if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());
+  if (json) print_problem(**system, tried);
   if (!tried) {
     return complain(tried.error().exit_code,
                     fmt::format("{}{}\n{}", tried.error().sentence, log_ends(scratch.path(), check.suspects()),
                                 keep_logs(scratch.path(), store)));
   }
   const std::string_view fault = nodes > 1 ? "partition" : "kill";  // one node cannot be cut off
-  terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}", (*system)->name(),
-                                  program_name(), shell_quoted(file), fault));
+  terminal.print_line(fmt::format("  {} works. Now with faults: {} run --target {} --nemesis {}{}", (*system)->name(),
+                                  program_name(), shell_quoted(file), fault, hosts));
   return 0;
 }
 
@@ -299,17 +343,22 @@ CarryOut add_target(CLI::App& app) {
   CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and say what is wrong");
   check->footer(R"(Examples
   harness target check ./mystore.toml
+  harness target check dynamo --hosts hosts.txt     what each host lacks, then the same check there
 
 Exit codes
-  0 works    254 the file, or a program that it names    255 the nodes
+  0 works    254 the file, a program that it names, or a host    255 the nodes
 )");
   check->add_option("FILE", *file, "a target file")->required()->type_name("");
   check->add_option("--store", *store, "folder for the logs of a check that fails")
       ->type_name("DIR")
       ->capture_default_str();
+  auto typed = std::make_shared<TypedFlags>();
+  add_run_flags(*check, *typed, [](const RunFlag& flag) {
+    return flag.name == "hosts" || flag.name == "nodes" || flag.name.starts_with("ssh-");
+  });
   const CLI::Option* json =
       check->add_flag("--json")->description("results on standard output, everything else on standard error");
-  return [file, store, json] { return check_target(*file, *store, json->count() > 0); };
+  return [file, typed, store, json] { return check_target(*file, *typed, *store, json->count() > 0); };
 }
 
 }  // namespace harness

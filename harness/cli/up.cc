@@ -36,6 +36,10 @@ int up_command(const TypedFlags& flags, const std::string& listen) {
   if (!system) return complain(kBadArguments, system.error());
   auto settings = settings_of(flags, **system);
   if (!settings) return complain(kBadArguments, settings.error());
+  if (!settings->ssh.hosts.empty()) {
+    return complain(kBadArguments,
+                    "up runs its nodes on this machine; for other hosts use run --dashboard --keep-running");
+  }
   const bool with_load = flags.contains("rate") || flags.contains("workload") || flags.contains("concurrency");
   const Signals signals;
   Terminal terminal(stdout);

@@ -20,3 +20,4 @@ add_library(harness_hosts STATIC
   posix.cc
   real_hosts.cc)
 target_link_libraries(harness_hosts PUBLIC harness_base nemesis fmt::fmt Threads::Threads)
+add_subdirectory(ssh)

@@ -1,5 +1,5 @@
-// A helper program (ip, iptables-restore) run to its end with a text as its input. Started and finished apart, so that
-// several run at once. What it has started ends with it.
+// Runs a short command, such as ip or iptables-restore, with a text as its input, and collects its output. Starting and
+// finishing are separate, so that several commands can run at once. A command's descendants end with it.
 #pragma once
 
 #include <chrono>
@@ -17,8 +17,8 @@ class Command {
   struct Options {
     std::vector<std::string> argv;        // argv[0] is a path
     std::string input = {};               // its standard input
-    int network_namespace = -1;           // run there; -1: here
-    std::vector<int> inherited_fds = {};  // which it shall have under the same numbers
+    int network_namespace = -1;           // -1: that of this process
+    std::vector<int> inherited_fds = {};  // stay open under the same numbers
   };
   static tl::expected<Command, std::string> start(const Options& options);
 
@@ -26,7 +26,7 @@ class Command {
   bool ends_within(std::chrono::milliseconds limit);
   void kill() { process_.kill(); }
 
-  // Waits for the end. What it wrote to standard output, or an error with its exit status and what it wrote.
+  // Waits for the end, and returns standard output and error as one text. If it failed, the error has that text too.
   tl::expected<std::string, std::string> finish();
 
  private:

@@ -1,4 +1,4 @@
-// Small things around system calls that every file of hosts/ needs.
+// Small helpers for the files of this folder.
 #pragma once
 
 #include <string>

@@ -96,6 +96,7 @@ Value to_value(const RunFacts& facts) {
   value.set("seed", std::to_string(facts.seed));  // as text: JSON readers round numbers above 2^53
   value.set("directory", facts.directory.string());
   value.set("hosts", facts.hosts);
+  if (!facts.lost.empty()) value.set("lost", checkers::List(facts.lost.begin(), facts.lost.end()));
   value.set("complete", facts.complete);
   value.set("interrupted_by", facts.interrupted_by.empty() ? Value() : Value(facts.interrupted_by));
   value.set("set_up_ms", Milliseconds(facts.set_up).count());

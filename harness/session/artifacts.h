@@ -18,7 +18,8 @@ struct RunFacts {
   std::string command;  // that repeats it
   uint64_t seed = 0;
   std::filesystem::path directory;
-  std::string hosts;                        // LocalHosts::describe
+  std::string hosts;                        // Hosts::describe
+  std::vector<std::string> lost;            // Session::lost
   bool complete = false;                    // every phase was gone through
   std::string interrupted_by;               // a signal, or empty
   std::chrono::nanoseconds set_up{0};       // from the start of the process to the first operation

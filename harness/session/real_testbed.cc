@@ -1,18 +1,75 @@
 #include "harness/session/real_testbed.h"
 
+#include <algorithm>
+#include <cassert>
 #include <utility>
 
+#include "harness/base/program.h"
+#include "harness/hosts/faults/real_fault.h"
 #include "harness/hosts/local/local_hosts.h"
+#include "harness/systems/all.h"
+#include "harness/systems/dynamo/settings.h"
+#include "nemesis/nemesis.h"
 
 namespace harness {
+namespace {
 
-tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(const RunSettings& settings,
-                                                                         const System& system,
-                                                                         const std::filesystem::path& directory,
-                                                                         OnExit on_exit) {
-  auto hosts = LocalHosts::create(
-      {.count = settings.nodes + settings.cluster.spares, .directory = directory, .memory_mb = settings.memory_mb});
-  if (!hosts) return tl::unexpected(RunError{kHarnessFailed, hosts.error()});
+bool has_faults_that_need_root(const RunSettings& settings) {
+  std::vector<nemesis::FaultEvent::Action> actions;
+  if (settings.schedule) {
+    for (const nemesis::FaultEvent& fault : settings.schedule->faults) actions.push_back(fault.action);
+  } else {
+    for (const std::string& name : settings.nemeses) {
+      const auto& drawn = nemesis::find_nemesis(name)->actions;
+      actions.insert(actions.end(), drawn.begin(), drawn.end());
+    }
+  }
+  return std::any_of(actions.begin(), actions.end(), [](nemesis::FaultEvent::Action action) {
+    const RealFaultInfo* fault = find_real_fault(action);
+    return fault != nullptr && fault->needs_root;
+  });
+}
+
+// Our own programs, those that the user names, and the folder of a target file.
+std::vector<std::filesystem::path> files_to_ship(const RunSettings& settings) {
+  namespace fs = std::filesystem;
+  std::vector<fs::path> files = {node_program(), this_program().parent_path() / "harness-faults"};
+  if (!settings.upgrade_from.empty()) files.push_back(fs::absolute(settings.upgrade_from));
+  if (const std::string& mend = dynamo_of(settings.cluster).mend; !mend.empty()) files.emplace_back(mend);
+  if (const fs::path target = target_file_of(settings.target); !target.empty()) files.push_back(target.parent_path());
+  return files;
+}
+
+}  // namespace
+
+SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path& logs) {
+  SshOptions options{.settings = settings.ssh,
+                     .logs = logs,
+                     .agent = this_program().parent_path() / "harness-agent",
+                     .shipped = files_to_ship(settings),
+                     // On a dashboard the user may ask for any fault.
+                     .wants_root = settings.dashboard || has_faults_that_need_root(settings),
+                     .memory_mb = settings.memory_mb};
+  const size_t needed = static_cast<size_t>(settings.nodes) + static_cast<size_t>(settings.cluster.spares);
+  assert(needed <= settings.ssh.hosts.size() && "the settings are valid");
+  options.settings.hosts.resize(needed);
+  return options;
+}
+
+tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
+    const RunSettings& settings, const System& system, const std::filesystem::path& directory, OnExit on_exit,
+    const std::function<void(const std::string&)>& note) {
+  tl::expected<std::unique_ptr<RealHosts>, std::string> hosts;
+  if (settings.ssh.hosts.empty()) {
+    hosts = LocalHosts::create(
+        {.count = settings.nodes + settings.cluster.spares, .directory = directory, .memory_mb = settings.memory_mb});
+  } else {
+    SshOptions options = ssh_options(settings, directory);
+    options.note = note;
+    hosts = connect_hosts(options);
+  }
+  if (!hosts)
+    return tl::unexpected(RunError{settings.ssh.hosts.empty() ? kHarnessFailed : kBadArguments, hosts.error()});
   return std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
 }
 

@@ -1,10 +1,12 @@
 // Nodes as real processes on hosts, in real time.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <tl/expected.hpp>
 
 #include "harness/base/event_loop.h"
+#include "harness/hosts/ssh/ssh_hosts.h"
 #include "harness/run/hosts_thread.h"
 #include "harness/session/run_error.h"
 #include "harness/session/testbed.h"
@@ -12,13 +14,16 @@
 
 namespace harness {
 
+// How a run with these settings logs in to its hosts, and what it copies to them.
+SshOptions ssh_options(const RunSettings& settings, const std::filesystem::path& logs);
+
 class RealTestbed : public Testbed {
  public:
-  // The calling process must have one thread, because it enters the network of the hosts. The nodes keep their data
-  // and logs in `directory`.
-  static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(const RunSettings& settings, const System& system,
-                                                                     const std::filesystem::path& directory,
-                                                                     OnExit on_exit);
+  // The calling process must have one thread, because it enters the network of local hosts. The nodes' logs go to
+  // `directory`, and so does the data of local nodes. `note` is told what is odd about a host.
+  static tl::expected<std::unique_ptr<RealTestbed>, RunError> create(
+      const RunSettings& settings, const System& system, const std::filesystem::path& directory, OnExit on_exit,
+      const std::function<void(const std::string&)>& note);
   RealTestbed(std::unique_ptr<Hosts> hosts, const RunSettings& settings, const System& system, OnExit on_exit);
 
   Environment environment() override { return {loop_, *connector_, *hosts_, worker_}; }

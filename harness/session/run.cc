@@ -216,6 +216,7 @@ RunFacts Run::facts(const checkers::History& history) const {
   facts.seed = settings().cluster.seed;
   facts.directory = directory_;
   facts.hosts = session_->environment().hosts.describe();
+  facts.lost = session_->lost();
   facts.complete = session_->is_complete();
   facts.interrupted_by = Signals::name();
   facts.set_up = phases().clients().first_sent() - began_;
@@ -236,6 +237,7 @@ std::vector<std::string> Run::notes() const {
     notes.push_back(
         fmt::format("Interrupted by {}: the run did not reach its end, so it cannot be valid.", Signals::name()));
   }
+  for (const std::string& lost : session_->lost()) notes.push_back("The verdict is unknown, because " + lost);
   if (session_->testbed().over_budget()) {
     notes.emplace_back("The run used up its budget (docs/fuzzing.md), and is judged only up to that point.");
   }

@@ -46,7 +46,7 @@ Session::Status Session::set_up(Options options) {
     simulated_ = made->get();
     testbed_ = std::move(*made);
   } else {
-    auto made = RealTestbed::create(settings_, system_, options.nodes, on_exit);
+    auto made = RealTestbed::create(settings_, system_, options.nodes, on_exit, note_);
     if (!made) return tl::unexpected(made.error());
     real_loop = &(*made)->loop();
     testbed_ = std::move(*made);
@@ -85,7 +85,8 @@ Session::Status Session::set_up(Options options) {
 // Adds what every session needs: it ends on ctrl-C or when the testbed says so, and its dashboard hears everything.
 Phases::Watcher Session::extend(Phases::Watcher watcher) {
   watcher.interrupted = [this, also = std::move(watcher.interrupted)] {
-    return Signals::interrupted() || testbed_->over_budget() || !testbed_->refusal().empty() || (also && also());
+    return Signals::interrupted() || !lost_.empty() || testbed_->over_budget() || !testbed_->refusal().empty() ||
+           (also && also());
   };
   if (!settings_.dashboard) return watcher;
   for (auto* tell : {&watcher.note, &watcher.fault}) {
@@ -110,7 +111,9 @@ RunError Session::failure(std::string message) const {
 }
 
 Session::Status Session::start_nodes() {
-  if (auto started = phases_->start_nodes(); !started) return tl::unexpected(failure(started.error()));
+  const auto started = phases_->start_nodes();
+  if (!lost_.empty()) return tl::unexpected(failure(lost_.front()));
+  if (!started) return tl::unexpected(failure(started.error()));
   return {};
 }
 
@@ -152,11 +155,18 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   checkers::Judgement judgement = checkers::judge(history, how);
   const bool cut_short = !complete_ || how.stopped();
   if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
+  // A lost host looks like a node that does not recover, so a violation proves nothing either.
+  if (!lost_.empty()) judgement.verdict = checkers::Verdict::kUnknown;
   return judgement;
 }
 
 void Session::node_ended(const ProcessEnd& end) {
   constexpr size_t kLogTailLines = 15;
+  if (end.lost) {
+    note_(end.why);
+    if (!finished_) lost_.push_back(end.why);
+    return;
+  }
   if (finished_) {
     if (!end.expected) note_(fmt::format("node {} ended by itself", end.host));
     return;

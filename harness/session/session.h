@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <tl/expected.hpp>
+#include <vector>
 
 #include "checkers/verdict.h"
 #include "harness/run/phases.h"
@@ -60,6 +61,8 @@ class Session {
   Dashboard* dashboard() const { return dashboard_.get(); }            // null if there is none
   bool is_complete() const { return complete_; }                       // every phase ran to its end
   const std::string& first_crashed() const { return first_crashed_; }  // the first node that exited by itself, or empty
+  // A sentence for each host, or program of the harness, that was lost. The run then ends, and its verdict is unknown.
+  const std::vector<std::string>& lost() const { return lost_; }
 
  private:
   Status set_up(Options options);
@@ -83,6 +86,7 @@ class Session {
   bool complete_ = false;
   bool finished_ = false;
   std::string first_crashed_;
+  std::vector<std::string> lost_;
   std::set<std::string> reported_;  // nodes whose crash report is in the history
 };
 

@@ -2,9 +2,11 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <charconv>
 #include <filesystem>
 
+#include "harness/base/shell.h"
 #include "harness/settings/subjects.h"
 
 namespace harness {
@@ -113,11 +115,91 @@ Checked check_members(const RunSettings& s, const System& system) {
   return check_range("nodes, those that join included,", s.nodes + s.cluster.spares, 1, kMaxNodes);
 }
 
+Checked check_hosts(const RunSettings& s, const System& system) {
+  const SshSettings& ssh = s.ssh;
+  if (ssh.hosts.empty()) {
+    if (ssh.config.empty() && ssh.lease == SshSettings().lease) return {};
+    return tl::unexpected(
+        fmt::format("{} has no effect without --hosts", ssh.config.empty() ? "--ssh-lease" : "--ssh-config"));
+  }
+  if (s.sim) return tl::unexpected(std::string("simulated nodes run inside the harness, and on no other hosts"));
+  if (system.can(Capability::kStandardStreams)) {
+    return tl::unexpected(fmt::format("nodes of {} talk through the harness, and run on no other hosts", s.target));
+  }
+  if (!ssh.config.empty() && access(ssh.config.c_str(), R_OK) != 0) {
+    return tl::unexpected(fmt::format("--ssh-config {}: there is no such file, or it cannot be read", ssh.config));
+  }
+  if (const int needed = s.nodes + s.cluster.spares; static_cast<size_t>(needed) > ssh.hosts.size()) {
+    if (s.cluster.spares == 0)
+      return tl::unexpected(fmt::format("{} nodes need {} hosts, not {}", needed, needed, ssh.hosts.size()));
+    return tl::unexpected(
+        fmt::format("{} nodes and {} that join need {} hosts, not {}: write --hosts FILE with a smaller --nodes COUNT",
+                    s.nodes, s.cluster.spares, needed, ssh.hosts.size()));
+  }
+  return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
+}
+
+// Each host gets a node, but a target file knows best how many nodes its store has.
+Checked read_hosts(RunSettings& s, const std::string& file) {
+  auto hosts = read_hosts_file(file);
+  if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
+  const int count = static_cast<int>(hosts->size());
+  s.nodes = s.derived_quorums ? std::min(s.nodes, count) : count;
+  s.ssh.hosts = std::move(*hosts);
+  s.ssh.hosts_file = file;
+  return {};
+}
+
+// A comma makes it a list of hosts, so that a misspelt number is not taken for the name of one.
+RunFlag nodes_flag() {
+  RunFlag flag = rows::number({"nodes", "COUNT", kClusterFlags,
+                               "nodes, each a process on a host of its own (default 5); or hosts for ssh: n1,n2,n3"},
+                              &RunSettings::nodes, rows::kAlwaysWritten);
+  flag.read = [read_count = flag.read](RunSettings& s, const std::string& typed) -> Checked {
+    if (typed.find(',') == std::string::npos) return read_count(s, typed);
+    if (!s.ssh.hosts_file.empty())
+      return tl::unexpected(fmt::format("--nodes {} and --hosts both name hosts: take one of them", typed));
+    auto hosts = parse_host_names(typed);
+    if (!hosts) return tl::unexpected(fmt::format("--nodes {}: {}", typed, hosts.error()));
+    s.nodes = static_cast<int>(hosts->size());
+    s.ssh.hosts = std::move(*hosts);
+    return {};
+  };
+  return flag;
+}
+
 }  // namespace
 
+// Hosts are not written to schedules, which can be replayed anywhere. --nodes is read after --hosts.
 std::vector<RunFlag> node_count_flags() {
-  return {rows::number({"nodes", "COUNT", kClusterFlags, "nodes, each a process on a host of its own (default 5)"},
-                       &RunSettings::nodes, rows::kAlwaysWritten)};
+  std::vector<RunFlag> table = {
+      {.name = "hosts",
+       .argument = "FILE",
+       .group = kClusterFlags,
+       .help = "run the nodes on other machines, over ssh; one host on each line (docs/hosts.md)",
+       .read = read_hosts},
+      nodes_flag()};
+  std::vector<FlagRow<SshSettings>> ssh = {
+      rows::text({"ssh-config", "FILE", kClusterFlags, "with --hosts: ssh reads this instead of ~/.ssh/config"},
+                 &SshSettings::config),
+      rows::duration({"ssh-lease", "TIME", kClusterFlags,
+                      "with --hosts: after this much silence a host is lost, and cleans up by itself (default 15s)"},
+                     &SshSettings::lease)};
+  for (FlagRow<SshSettings>& row : ssh) row.write = nullptr;
+  rows::append(table, ssh, &RunSettings::ssh);
+  return table;
+}
+
+std::string hosts_arguments(const SshSettings& ssh) {
+  if (ssh.hosts.empty()) return "";
+  std::vector<std::string> names;
+  for (const SshHost& host : ssh.hosts) names.push_back(host.destination);
+  if (names.size() == 1) names.emplace_back();
+  std::string words = ssh.hosts_file.empty() ? " --nodes " + shell_quoted(fmt::format("{}", fmt::join(names, ",")))
+                                             : " --hosts " + shell_quoted(ssh.hosts_file);
+  if (!ssh.config.empty()) words += " --ssh-config " + shell_quoted(ssh.config);
+  if (ssh.lease != SshSettings().lease) words += " --ssh-lease " + to_flag(ssh.lease);
+  return words;
 }
 
 std::vector<RunFlag> cluster_flags() {
@@ -154,7 +236,7 @@ Checked check_cluster(const RunSettings& s, const System& system) {
                       check_word("merge", s.cluster.merge, {"observed-remove", "union", "last-write-wins"}),
                       check_time("request-timeout", s.cluster.request_timeout, Millis(10), Millis(60'000)),
                       check_range("memory-mb", s.memory_mb, 0, 1 << 20), check_upgrade(s), check_world(s, system),
-                      check_members(s, system)});
+                      check_members(s, system), check_hosts(s, system)});
 }
 
 std::vector<std::string> storage_server(const RunSettings& settings, const System& system) {

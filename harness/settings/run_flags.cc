@@ -190,10 +190,12 @@ std::string command_line(const RunSettings& settings, const System& system) {
     const bool must_say = flag.name == "workload" || flag.name == "nemesis" || flag.name == "seed" ||
                           (flag.name == "target" && flag.value != "dynamo");
     const bool as_usual = flag.name == "target" || std::find(usual.begin(), usual.end(), flag) != usual.end();
-    if (as_usual && !must_say) continue;
+    const bool hosts_decide = flag.name == "nodes" && !settings.ssh.hosts.empty();  // the usual number is theirs
+    if (hosts_decide ? settings.ssh.hosts_file.empty() : as_usual && !must_say) continue;
     line += " --" + flag.name;
     if (!flag.value.empty()) line += " " + shell_quoted(flag.value);
   }
+  line += hosts_arguments(settings.ssh);
   if (settings.sim) line += " --sim";
   if (settings.schedule) line += " --schedule " + shell_quoted(without_links(settings.schedule_file));
   return line;

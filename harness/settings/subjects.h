@@ -19,6 +19,8 @@ inline constexpr std::string_view kOutputFlags = "Output";
 // cluster.cc: the nodes, and where they run.
 std::vector<RunFlag> node_count_flags();
 std::vector<RunFlag> cluster_flags();
+// The flags that name the hosts of a run, each after a space; empty if it runs on this machine.
+std::string hosts_arguments(const SshSettings& ssh);
 Checked check_cluster(const RunSettings& settings, const System& system);
 // The command of the storage server under each node; empty if there is none.
 std::vector<std::string> storage_server(const RunSettings& settings, const System& system);

@@ -86,6 +86,12 @@ tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view 
   return tl::unexpected(fmt::format("unknown target \"{}\": it is one of {}, or a file NAME.toml", name, known));
 }
 
+fs::path target_file_of(std::string_view name) {
+  if (const auto shipped = shipped_targets(); shipped.contains(name)) return shipped.find(name)->second;
+  const fs::path file(name);
+  return file.extension() == ".toml" || file.has_parent_path() ? fs::absolute(file) : fs::path();
+}
+
 std::vector<FlagRow<ClusterSettings>> store_flags() { return dynamo_flags(); }
 
 }  // namespace harness

@@ -24,6 +24,9 @@ const std::vector<SystemInfo>& all_systems();
 tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
                                                                const std::filesystem::path& node_binary);
 
+// The target file that `name` stands for, as an absolute path; empty if it stands for none.
+std::filesystem::path target_file_of(std::string_view name);
+
 // The flags that stores add to `harness run`.
 std::vector<FlagRow<ClusterSettings>> store_flags();
 

@@ -3,6 +3,7 @@ add_subdirectory(faults)
 add_subdirectory(search/explore)
 add_subdirectory(search/fuzz)
 add_subdirectory(hosts/local)
+add_subdirectory(hosts/ssh)
 add_subdirectory(maelstrom)
 add_subdirectory(search/placement)
 add_subdirectory(search/reconcile)
@@ -39,6 +40,7 @@ add_executable(harness_test
   run/recorder_test.cc
   run/routes_test.cc
   settings/settings_test.cc
+  settings/hosts_flags_test.cc
   settings/foreign_store_test.cc
   session/store_test.cc
   sim/audit_test.cc

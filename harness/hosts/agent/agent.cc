@@ -52,6 +52,12 @@ AgentAnswer read_piece(const std::string& path, off_t offset) {
   return bytes;
 }
 
+std::string read_clocks() {
+  constexpr std::chrono::nanoseconds kUnit{1};
+  return fmt::format("{} {}", std::chrono::steady_clock::now().time_since_epoch() / kUnit,
+                     std::chrono::system_clock::now().time_since_epoch() / kUnit);
+}
+
 class Agent {
  public:
   Agent(const Channel& channel, const AgentSetup& setup)
@@ -114,6 +120,7 @@ class Agent {
     }
     if (verb == "finish") return processes_.finish(request.at(2), std::chrono::milliseconds(number(3))).map(nothing);
     if (verb == "pid") return std::to_string(pid_of(request.at(2)));
+    if (verb == "clocks") return read_clocks();
     if (verb == "run") return run(request, place);
     if (verb == "put") return write_piece(request.at(2), number(3), static_cast<mode_t>(number(4)), request.at(5));
     if (verb == "fetch") return read_piece(request.at(2), number(3));

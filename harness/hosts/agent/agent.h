@@ -6,7 +6,7 @@
 //   start  MACHINE PROCESS ARG…                      run    MACHINE INPUT ARG…              ok OUTPUT
 //   signal MACHINE PROCESS SIGNAL         ok COUNT   put    MACHINE PATH OFFSET MODE BYTES
 //   finish MACHINE PROCESS MILLISECONDS              fetch  MACHINE PATH OFFSET             ok BYTES
-//   pid    MACHINE PROCESS                ok PID
+//   pid    MACHINE PROCESS                ok PID     clocks MACHINE                         ok "STEADY WALL" (ns)
 //
 // Before or between answers the agent reports ends: {"ended", PROCESS, CODE, SIGNAL, EXPECTED, WHY}.
 #pragma once

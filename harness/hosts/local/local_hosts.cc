@@ -18,7 +18,7 @@ namespace {
 using Way = LocalHosts::Way;
 
 constexpr int kMaxHosts = 250;        // of 10.0.0.1 …
-constexpr uint16_t kNodePort = 7000;  // in a namespace of its own every port is free
+constexpr uint16_t kNodePort = 7000;  // every port is free in a new namespace
 constexpr uint16_t kStoragePort = 6379;
 constexpr int kBacklog = 128;
 
@@ -59,7 +59,7 @@ tl::expected<std::pair<Fd, uint16_t>, std::string> bind_to_free_port(const std::
   return std::pair(std::move(socket), ntohs(address.sin_port));
 }
 
-// Names, directories and the sockets to the outside, which belong to the network that this process still is in.
+// Makes names, directories, and the sockets behind outside_port. This process must still be in the user's network.
 tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Options& options,
                                                            std::vector<Fd>& listeners) {
   std::error_code error;

@@ -1,17 +1,17 @@
-// Hosts on this machine, one for each node: a network namespace with an address of its own, joined to the others by
-// a routed star whose hub drops what a partition cuts (iptables, FORWARD); and a process that runs in it.
+// Hosts on this machine, one for each node. Each is a network namespace with an address of its own. A hub joins them
+// (star.h), and its firewall drops what a partition cuts. There are three ways to make them:
 //
-//   rootless   user namespace of our own: no privileges needed, nothing to clean up outside it
+//   rootless   in a user namespace, which needs no privileges
 //   root       the same without the user namespace
-//   loopback   neither is possible: all nodes on 127.0.0.x, no partitions (they are refused, not pretended)
+//   loopback   if neither is possible: all nodes listen on 127.0.0.x, and partitions are refused
 //
-// Must be created while the process has one thread (setns(2) into a user namespace), and by the thread that lives
-// longest (the nodes die with it). Afterwards this process lives in the hub's network namespace, in the rootless way as
-// root of its own user namespace: it reaches every node at its address. People outside reach node i at
-// 127.0.0.1:outside_port through a listening socket that was opened before and that the node inherits (`--listen-fd`).
+// Create them while the process has one thread, because setns(2) into a user namespace demands it. That thread must
+// live longest, because the nodes die with it. Afterwards this process is in the hub's network namespace and reaches
+// every node at its address. Other programs reach a node at 127.0.0.1:outside_port, through a listening socket that was
+// opened before and that the node inherits (`--listen-fd`).
 //
-// Nothing is left behind on any way out: nodes are subprocesses of a warden process (warden.h) that dies with this one,
-// and they die with it, paused ones too; the namespaces go with their last process, the rules with the hub's.
+// Nothing is left behind, however this process ends. The warden (warden.h) dies with it and takes all nodes along. The
+// namespaces and their firewall rules go with their last process.
 #pragma once
 
 #include <memory>
@@ -29,8 +29,8 @@ class LocalHosts : public RealHosts {
   struct Options {
     int count = 5;
     std::filesystem::path directory;  // node directories and logs go here
-    bool allow_loopback = true;       // else an error where neither kind of namespace is possible
-    // This way or an error. None: the first that works of root (only as root), rootless, loopback.
+    bool allow_loopback = true;       // if false, it is an error that no namespaces can be made
+    // Tries only this way. By default the first that works is taken: root (if we are root), rootless, loopback.
     std::optional<Way> way = std::nullopt;
     // In MiB, for all processes of a node together, and the same for its storage server; 0: kDefaultNodeMemoryMb. A
     // node that uses more is killed: its end is not expected, and ProcessEnd::why and its log say so.

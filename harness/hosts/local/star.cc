@@ -9,21 +9,21 @@
 namespace harness {
 namespace {
 
-constexpr char kGateway[] = "169.254.0.1";  // link-local: on every link, never in anybody's way
+constexpr char kGateway[] = "169.254.0.1";  // the hub's address on every link
 
-// Settings of a fresh namespace, made before it has links. Kernels without one of them work as well, only slower or
-// with chatter, so a refusal is no error.
+// Configures a new namespace before it has links. A kernel that lacks one of these settings still works, so errors are
+// ignored.
 void tune_namespace(bool hub) {
   const auto set = [](const char* name, const char* value) {
     (void)write_proc(fmt::format("/proc/sys/net/{}", name), value);
   };
-  // Cuts are IPv4 rules; nothing may pass beside them.
+  // Cuts are IPv4 rules, which IPv6 would bypass.
   set("ipv6/conf/all/disable_ipv6", "1");
   set("ipv6/conf/default/disable_ipv6", "1");
   // Retransmissions back off no further than a second: after a cut of 8 s connections resume at 8.8 s, not at 13.5 s.
   set("ipv4/tcp_rto_max_ms", "1000");
   if (!hub) return;
-  // The address of every link's end is the same, so a source filter could only be wrong.
+  // The hub has the same address on all links, so reverse path filtering would drop good packets.
   set("ipv4/conf/all/rp_filter", "0");
   set("ipv4/conf/default/rp_filter", "0");
 }

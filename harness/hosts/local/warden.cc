@@ -36,12 +36,12 @@ uint64_t namespaces_of(Way way) {
   return 0;
 }
 
-// fork() into new namespaces. The C library does not hear of it, which is harmless in a process of one thread.
+// Like fork(), into new namespaces. This bypasses the C library, which is harmless in a process with one thread.
 pid_t fork_into(uint64_t namespaces) {
   return static_cast<pid_t>(syscall(SYS_clone, namespaces | SIGCHLD, 0, 0, 0, 0));
 }
 
-// errno of fork_into(), in words: those of the C library mean something else here.
+// Explains the errno of fork_into(). The usual text would mislead: ENOSPC is not about a disk here.
 std::string why_refused() {
   if (errno == ENOSPC)
     return "this machine's limit of namespaces is reached (sysctl user.max_user_namespaces and the like)";
@@ -50,7 +50,7 @@ std::string why_refused() {
   return errno_text("making namespaces");
 }
 
-// Root inside is the caller outside: what nodes write belongs to whoever started the harness.
+// Maps root in the user namespace to the caller, so that the files of nodes belong to whoever started the harness.
 Status become_root_inside(uid_t user, gid_t group) {
   const std::pair<const char*, std::string> maps[] = {{"/proc/self/setgroups", "deny"},
                                                       {"/proc/self/uid_map", fmt::format("0 {} 1", user)},
@@ -68,7 +68,8 @@ Status become_root_inside(uid_t user, gid_t group) {
 
 constexpr const char* kNoProc = "/proc cannot be mounted";
 
-// For the process namespace of the caller, in mounts of its own. Later mounts of the machine still arrive there.
+// Mounts the /proc of the caller's process namespace, in a new mount namespace that still sees later mounts of the
+// machine.
 bool mount_own_proc() {
   return unshare(CLONE_NEWNS) == 0 && mount("none", "/", nullptr, MS_REC | MS_SLAVE, nullptr) == 0 &&
          mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
@@ -127,7 +128,7 @@ class WardenProcess {
     reset_signals();
     signal(SIGPIPE, SIG_IGN);
     prctl(PR_SET_NAME, "warden");
-    prctl(PR_SET_PDEATHSIG, SIGKILL);  // had the harness died before this, the socket would say so
+    prctl(PR_SET_PDEATHSIG, SIGKILL);  // if the harness has died already, the closed socket ends the warden
   }
 
   void close_inherited() {

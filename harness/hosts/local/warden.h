@@ -7,7 +7,7 @@
 // - It mounts the /proc of that namespace, so that nodes find their own ids there. Where that is refused, as in
 //   containers that hide parts of /proc, there is no process namespace, and the keepers alone clean up (base/keeper.h).
 // - It has one thread, so it may fork at any time and enter namespaces, whichever thread of the harness asks for it.
-// - A way of making hosts that this machine refuses fails here, and leaves the harness itself untouched.
+// - If this machine refuses a kind of namespace, the warden fails, and the harness can still try another kind.
 //
 // It is a fork of the harness without exec, and serves as the agent (agent/agent.h) of all hosts and of the hub.
 #pragma once

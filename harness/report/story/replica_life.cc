@@ -156,6 +156,13 @@ void find_homes(const RoutingTables& tables, const std::string& key, KeyLife& li
   }
 }
 
+// How far the clock of a node on another machine was ahead of the harness's: the file n1.clock beside n1.changes.
+Nanos clock_offset(std::filesystem::path change_log) {
+  int64_t nanoseconds = 0;
+  std::ifstream(change_log.replace_extension(".clock")) >> nanoseconds;
+  return Nanos(nanoseconds);
+}
+
 }  // namespace
 
 tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
@@ -175,7 +182,7 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
     std::ifstream file(path, std::ios::binary);
     const std::string log(std::istreambuf_iterator<char>(file), {});
     if (!file) return tl::unexpected(fmt::format("{}: it cannot be read", path.string()));
-    if (auto read = NodeLog(node, names, lives, zero).read(log, tables); !read) {
+    if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(log, tables); !read) {
       return tl::unexpected(fmt::format("{}: {}", path.string(), read.error()));
     }
   }

@@ -1,0 +1,22 @@
+target_sources(harness_hosts PRIVATE host_list.cc login.cc own_rules.cc shipping.cc ssh_hosts.cc ssh_machine.cc)
+
+# The agent is copied to other hosts, so it is small and needs no library there. It compiles its few sources again,
+# without sanitizers, which cannot be linked statically.
+set(base ${PROJECT_SOURCE_DIR}/harness/base)
+add_executable(harness-agent agent_main.cc own_rules.cc ../agent/agent.cc ../agent/channel.cc ../agent/processes.cc
+  ../command.cc ${base}/confinement.cc ${base}/keeper.cc ${base}/process_tree.cc ${base}/subprocess.cc
+  ${base}/system_calls.cc)
+foreach(property COMPILE_OPTIONS LINK_OPTIONS)
+  get_property(options TARGET harness-agent PROPERTY ${property})
+  list(FILTER options EXCLUDE REGEX sanitize)
+  set_property(TARGET harness-agent PROPERTY ${property} ${options})
+endforeach()
+target_compile_options(harness-agent PRIVATE -fPIC -Os -ffunction-sections)
+target_link_options(harness-agent PRIVATE -s LINKER:--gc-sections)
+target_link_libraries(harness-agent PRIVATE fmt::fmt-header-only)
+# Some distributions have no static C library by default. Hosts then need the same libraries as this machine.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -static-pie HAVE_STATIC_PIE)
+if(HAVE_STATIC_PIE)
+  target_link_options(harness-agent PRIVATE -static-pie)
+endif()

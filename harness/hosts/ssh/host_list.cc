@@ -1,0 +1,94 @@
+#include "harness/hosts/ssh/host_list.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <fstream>
+#include <sstream>
+
+namespace harness {
+namespace {
+
+bool is_destination(const std::string& word) {
+  const auto allowed = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("._-@:/[]").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  return !word.empty() && word.front() != '-' && std::all_of(word.begin(), word.end(), allowed);
+}
+
+// Returns an error, or empty.
+std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
+  if (!is_destination(host.destination)) {
+    return fmt::format("\"{}\" is no host: write NAME, USER@NAME or ssh://USER@NAME:PORT", host.destination);
+  }
+  in_addr parsed{};
+  if (!host.address.empty() && inet_pton(AF_INET, host.address.c_str(), &parsed) != 1) {
+    return fmt::format("\"{}\" is no IPv4 address", host.address);
+  }
+  const auto same = [&host](const SshHost& other) { return other.destination == host.destination; };
+  if (std::any_of(hosts.begin(), hosts.end(), same)) return fmt::format("{} is named twice", host.destination);
+  hosts.push_back(std::move(host));
+  return "";
+}
+
+// Undoes what editors add: a byte order mark, UTF-16 (host names are ASCII), and other line ends.
+std::string plain_text(std::string_view bytes) {
+  std::string text(bytes);
+  if (bytes.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
+    const size_t low = bytes.front() == '\xFF' ? 0 : 1;
+    text.clear();
+    for (size_t i = 2; i + 1 < bytes.size(); i += 2) text += bytes[i + 1 - low] == '\0' ? bytes[i + low] : '?';
+  }
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\r') text[i] = text[i + 1] == '\n' ? ' ' : '\n';
+  }
+  return text;
+}
+
+}  // namespace
+
+HostList parse_hosts(std::string_view text) {
+  std::vector<SshHost> hosts;
+  std::istringstream lines(plain_text(text));
+  int number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    ++number;
+    std::istringstream words(line.substr(0, line.find('#')));
+    SshHost host;
+    std::string more;
+    if (!(words >> host.destination)) continue;
+    words >> host.address >> more;
+    const std::string error = more.empty()
+                                  ? add_host(hosts, std::move(host))
+                                  : fmt::format("\"{}\" is too much: write a host, and perhaps its address", more);
+    if (!error.empty()) return tl::unexpected(fmt::format("line {}: {}", number, error));
+  }
+  if (hosts.empty()) return tl::unexpected(std::string("it names no host: write one on each line"));
+  return hosts;
+}
+
+HostList read_hosts_file(const std::filesystem::path& file) {
+  constexpr size_t kLargest = 1 << 20;
+  std::ifstream in(file, std::ios::binary);
+  std::string text(kLargest + 1, '\0');
+  in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!in.is_open() || in.bad()) return tl::unexpected(std::string("there is no such file, or it cannot be read"));
+  if (in) return tl::unexpected(fmt::format("it has more than {} bytes", kLargest));
+  text.resize(static_cast<size_t>(in.gcount()));
+  return parse_hosts(text);
+}
+
+HostList parse_host_names(std::string_view list) {
+  std::vector<SshHost> hosts;
+  std::istringstream names{std::string(list)};
+  for (std::string name; std::getline(names, name, ',');) {
+    if (std::string error = add_host(hosts, {name}); !error.empty()) return tl::unexpected(std::move(error));
+  }
+  if (hosts.empty()) return tl::unexpected(std::string("it names no host"));
+  return hosts;
+}
+
+}  // namespace harness

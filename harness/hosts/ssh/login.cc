@@ -1,0 +1,203 @@
+#include "harness/hosts/ssh/login.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
+#include "harness/hosts/machine.h"
+#include "harness/hosts/ssh/protocol.h"
+
+namespace harness {
+namespace {
+
+constexpr std::chrono::milliseconds kLookForInterrupt{100};
+constexpr std::chrono::seconds kLastWordsLimit{2};
+constexpr size_t kMostChatter = 1 << 20;  // bytes
+constexpr size_t kLongestQuote = 200;
+
+// The user's login shell may be of any family. They all pass on one line in single quotes that has no ! in it.
+std::string login_command(const SshLogin::Options& options) {
+  // Root's folder outlives only an agent that was killed, and then rules may be left that only root can remove.
+  const std::string wants_root = options.wants_root ? "true" : fmt::format("[ -d {} ]", agent_folder(0));
+  return fmt::format(
+      "exec sh -c 'echo; echo {} $(uname -s) $(uname -m) $SSH_CONNECTION; read size || exit; "
+      "copy=$(mktemp {}XXXXXX) || exit; trap \"rm -f $copy\" EXIT; "
+      "timeout {} head -c $size >$copy && [ $(wc -c <$copy) = $size ] && chmod 700 $copy || exit; sudo=; "
+      "if {} && [ $(id -u) -ne 0 ] && sudo -n true </dev/null >/dev/null 2>&1; then sudo=\"sudo -n\"; fi; "
+      "$sudo $copy --serve {} {} {}'",
+      kHostMarker, kAgentCopy, Machine::kRunLimit.count(), wants_root, options.machine, options.lease.count(),
+      options.memory_mb);
+}
+
+std::vector<std::string> ssh_command(const std::string& ssh, const SshLogin::Options& options) {
+  std::vector<std::string> argv = {ssh, "-T", "-x", "-a"};
+  if (!options.config.empty()) argv.insert(argv.end(), {"-F", options.config.string()});
+  const auto lease_seconds = std::chrono::ceil<std::chrono::seconds>(options.lease).count();
+  // BatchMode: ssh asks nothing, so it refuses a host key that the user's configuration would have it ask about.
+  for (const std::string& option : std::vector<std::string>{
+           "BatchMode=yes", "ConnectTimeout=15", "ControlMaster=no", "ClearAllForwardings=yes", "RemoteCommand=none",
+           "ServerAliveInterval=1", fmt::format("ServerAliveCountMax={}", lease_seconds + 1)}) {
+    argv.insert(argv.end(), {"-o", option});
+  }
+  argv.insert(argv.end(), {"--", options.destination, login_command(options)});
+  return argv;
+}
+
+std::string last_line_of(const std::string& text) {
+  const std::string trimmed = text.substr(0, text.find_last_not_of("\r\n ") + 1);
+  return trimmed.substr(trimmed.find_last_of("\r\n") + 1, kLongestQuote);
+}
+
+}  // namespace
+
+SshLogin::SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors)
+    : options_(std::move(options)), ssh_(std::move(ssh)), socket_(std::move(socket)), errors_(std::move(errors)) {}
+
+tl::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Options& options) {
+  const std::string program = find_program("ssh");
+  if (program.empty())
+    return tl::unexpected(std::string("ssh is not on PATH here: install the package openssh-client"));
+  int sockets[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
+  Fd ours(sockets[0]);
+  Fd theirs(sockets[1]);
+  Fd errors(memfd_create("ssh", MFD_CLOEXEC));
+  if (!errors) return errno_error("memfd_create");
+  auto ssh = Subprocess::start(ssh_command(program, options),
+                               {.input = theirs.get(), .output = theirs.get(), .errors = errors.get()});
+  if (!ssh) return tl::unexpected(ssh.error());
+  theirs.close();
+  auto login = std::make_unique<SshLogin>(options, std::move(*ssh), std::move(ours), std::move(errors));
+  if (const Status started = login->start_agent(); !started) return tl::unexpected(started.error());
+  return login;
+}
+
+Status SshLogin::start_agent() {
+  std::ostringstream agent;
+  if (!(agent << std::ifstream(options_.agent, std::ios::binary).rdbuf())) {
+    return tl::unexpected(fmt::format("the agent {} cannot be read", options_.agent.string()));
+  }
+  const auto host = await_line(kHostMarker);
+  if (!host) return tl::unexpected(host.error());
+  std::string system, architecture, client;
+  std::istringstream(*host) >> system >> architecture >> client >> client >> facts_.address >> facts_.ssh_port;
+  utsname own{};
+  uname(&own);
+  if (system != own.sysname || architecture != own.machine) {
+    return tl::unexpected(fmt::format("it runs {} on {}, and the programs that would be copied to it are for {} on {}",
+                                      system, architecture, own.sysname, own.machine));
+  }
+  const auto sent = channel().send_bytes(fmt::format("{}\n{}", agent.view().size(), agent.view()), kLoginLimit);
+  if (!sent) return tl::unexpected(why_refused(sent.error()));
+
+  const auto greeting = await_line(kAgentMarker);
+  if (!greeting) return tl::unexpected(greeting.error());
+  int version = 0;
+  std::istringstream(*greeting) >> version >> facts_.user_id;
+  if (version == kAgentVersion) return {};
+  (void)close();
+  return tl::unexpected(fmt::format("the agent {} speaks version {}, and this harness version {}: install both again",
+                                    options_.agent.string(), version, kAgentVersion));
+}
+
+// Returns the rest of the next line that begins with `marker`.
+tl::expected<std::string, std::string> SshLogin::await_line(std::string_view marker) {
+  std::string line;
+  std::chrono::milliseconds silent{0};
+  for (size_t received = 0; received < kMostChatter;) {
+    if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
+    const auto byte = channel().receive_bytes(1, kLookForInterrupt);
+    if (!byte) {
+      silent += kLookForInterrupt;
+      if (byte.error() == Channel::Failure::kSilent && silent < kLoginLimit) continue;
+      return tl::unexpected(why_refused(byte.error()));
+    }
+    ++received;
+    if (*byte != "\n") {
+      line += *byte;
+      continue;
+    }
+    if (line.starts_with(marker)) return line.substr(marker.size());
+    if (facts_.chatter.empty()) facts_.chatter = line.substr(0, kLongestQuote);
+    line.clear();
+  }
+  return tl::unexpected(
+      fmt::format("the login prints more than {} bytes, beginning with \"{}\": silence the shell's start-up files",
+                  kMostChatter, facts_.chatter));
+}
+
+// The exit code of ssh, which is that of the agent if the connection held.
+std::optional<int> SshLogin::await_exit(std::chrono::milliseconds limit) {
+  const auto deadline = std::chrono::steady_clock::now() + limit;
+  while (!ssh_.has_ended() && std::chrono::steady_clock::now() < deadline) {
+    pollfd events[] = {{.fd = ssh_.fd(), .events = POLLIN, .revents = 0}};
+    poll(events, 1, static_cast<int>(kLookForInterrupt.count()));
+  }
+  const bool ended = ssh_.has_ended();
+  const Subprocess::End end = ssh_.kill();
+  return ended && end.signal == 0 ? std::optional(end.code) : std::nullopt;
+}
+
+std::string SshLogin::complaints() const {
+  constexpr off_t kMost = 16'384;
+  const off_t size = lseek(errors_.get(), 0, SEEK_END);
+  std::string text(static_cast<size_t>(std::clamp<off_t>(size, 0, kMost)), '\0');
+  const ssize_t read = pread(errors_.get(), text.data(), text.size(), size - static_cast<off_t>(text.size()));
+  text.resize(static_cast<size_t>(std::max<ssize_t>(read, 0)));
+  return text;
+}
+
+std::string SshLogin::why_refused(Channel::Failure failure) {
+  constexpr int kSshFailed = 255;
+  if (failure == Channel::Failure::kSilent) {
+    return fmt::format("the login was silent for {} s: does the shell's start-up file wait for input?",
+                       kLoginLimit.count());
+  }
+  const std::optional<int> code = await_exit(kLastWordsLimit);
+  const std::string said = complaints();
+  const auto says = [&said](std::string_view words) { return said.find(words) != std::string::npos; };
+  const std::string by_hand = fmt::format(
+      "ssh {}{}", options_.config.empty() ? "" : "-F " + shell_quoted(options_.config) + " ", options_.destination);
+  if (code != kSshFailed) {
+    const std::string words = said.empty() ? facts_.chatter : last_line_of(said);
+    return "the agent did not start: " + (words.empty() ? "the login ended without a word" : words);
+  }
+  if (says("HOST IDENTIFICATION HAS CHANGED")) {
+    return fmt::format("its host key is not the one that ssh knows: `{}` says more", by_hand);
+  }
+  if (says("Host key verification failed")) {
+    return fmt::format("its host key is unknown: run `{}` once, and check the fingerprint", by_hand);
+  }
+  if (says("Permission denied")) {
+    return fmt::format("the login was refused: `{}` must work without a password or passphrase", by_hand);
+  }
+  return "ssh cannot connect: " + last_line_of(said);
+}
+
+std::string SshLogin::abandon(Channel::Failure failure) {
+  (void)await_exit(failure == Channel::Failure::kClosed ? kLastWordsLimit : std::chrono::seconds(0));
+  if (failure == Channel::Failure::kSilent) return fmt::format("it did not answer within {}", to_flag(options_.lease));
+  if (failure == Channel::Failure::kGarbled) return "something else than the agent wrote to the connection";
+  const std::string said = last_line_of(complaints());
+  return said.empty() ? "the connection ended" : fmt::format("the connection ended ({})", said);
+}
+
+Status SshLogin::close() {
+  shutdown(socket_.get(), SHUT_WR);
+  const std::optional<int> code = await_exit(Machine::kRunLimit);
+  if (code == 0) return {};
+  const std::string said = last_line_of(complaints());
+  return tl::unexpected(said.empty() ? "the agent did not confirm its end" : said);
+}
+
+}  // namespace harness

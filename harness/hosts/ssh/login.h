@@ -1,0 +1,65 @@
+// One connection by OpenSSH's client, at whose other end the agent runs.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "harness/base/subprocess.h"
+#include "harness/hosts/agent/channel.h"
+#include "harness/hosts/posix.h"
+
+namespace harness {
+
+// One thread at a time may use an object.
+class SshLogin {
+ public:
+  struct Options {
+    std::string destination;
+    std::string machine;           // the agent's name for itself
+    std::filesystem::path config;  // instead of ssh's own configuration; may be empty
+    std::filesystem::path agent;   // the program to copy
+    bool wants_root = false;       // use sudo, if it works without a password
+    std::chrono::milliseconds lease;
+    uint64_t memory_mb = 0;
+  };
+  // What the host has told about itself.
+  struct Facts {
+    std::string address;  // at which ssh has reached it; may be IPv6
+    int ssh_port = 0;
+    unsigned user_id = 0;  // of the agent
+    std::string chatter;   // the first line that the login has printed by itself, if any
+  };
+  static constexpr std::chrono::seconds kLoginLimit{30};  // of silence
+
+  // The error is one sentence, which does not name the host.
+  static tl::expected<std::unique_ptr<SshLogin>, std::string> open(const Options& options);
+  SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors);
+
+  const Facts& facts() const { return facts_; }
+  Channel channel() const { return {socket_.get(), socket_.get()}; }
+
+  // Ends a connection that has failed, and says what happened to it.
+  std::string abandon(Channel::Failure failure);
+  // Tells the agent to end, and waits until it has cleaned up. The error says why it may not have.
+  Status close();
+
+ private:
+  Status start_agent();
+  tl::expected<std::string, std::string> await_line(std::string_view marker);
+  std::optional<int> await_exit(std::chrono::milliseconds limit);
+  std::string why_refused(Channel::Failure failure);
+  std::string complaints() const;
+
+  const Options options_;
+  Subprocess ssh_;
+  const Fd socket_;  // ssh's input and output
+  const Fd errors_;  // a file with the standard error of ssh and of the agent
+  Facts facts_;
+};
+
+}  // namespace harness

@@ -1,0 +1,97 @@
+#include "harness/hosts/ssh/shipping.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <sstream>
+
+namespace harness {
+namespace {
+
+// What may stand before and after a path inside a word, which may be a script or a list.
+constexpr char kAroundPaths[] = " \t\n\"'=,:;()<>|&";
+
+bool separates_paths(char c) { return std::string_view(kAroundPaths).find(c) != std::string_view::npos; }
+
+}  // namespace
+
+Machine::Result<Machine::Words> Shipping::localize(Machine::Words argv) {
+  const std::lock_guard lock(mutex_);
+  for (std::string& word : argv) {
+    if (const Status done = localize_word(word); !done) return tl::unexpected(done.error());
+  }
+  return argv;
+}
+
+Status Shipping::localize_word(std::string& word) {
+  for (size_t at = 0; at < word.size(); ++at) {
+    const std::string path = at == 0 || separates_paths(word[at - 1]) ? named_path(word, at) : "";
+    if (path.empty()) continue;
+    if (Status shipped = ship(path); !shipped) return shipped;
+    const std::string copy = copy_of(path);
+    word.replace(at, path.size(), copy);
+    at += copy.size() - 1;
+  }
+  return {};
+}
+
+// The longest path that begins at `at`, is a root or below one, and exists. Empty if there is none.
+std::string Shipping::named_path(const std::string& word, size_t at) const {
+  const std::string_view rest = std::string_view(word).substr(at);
+  if (rest.starts_with(machine_.folder())) return "";
+  for (const std::filesystem::path& root : roots_) {
+    const size_t least = root.native().size();
+    if (!rest.starts_with(root.native())) continue;
+    for (size_t size = rest.size(); size >= least; --size) {
+      const bool whole = (size == rest.size() || separates_paths(rest[size])) && (size == least || rest[least] == '/');
+      std::error_code error;
+      if (whole && std::filesystem::exists(rest.substr(0, size), error)) return std::string(rest.substr(0, size));
+    }
+  }
+  return "";
+}
+
+std::string Shipping::copy_of(const std::filesystem::path& path) const {
+  return machine_.folder() + "/files" + path.lexically_normal().string();
+}
+
+Status Shipping::ship(const std::filesystem::path& path) {
+  std::error_code error;
+  if (!std::filesystem::is_directory(path, error)) return ship_file(path);
+  if (shipped_.contains(path)) return {};
+  std::vector<std::filesystem::path> files;
+  uint64_t bytes = 0;
+  for (std::filesystem::recursive_directory_iterator entry(path, error), end; !error && entry != end;
+       entry.increment(error)) {
+    std::error_code dangling;
+    if (!entry->is_regular_file(dangling)) continue;
+    files.push_back(entry->path());
+    bytes += entry->file_size(dangling);
+    if (files.size() > kMostFiles || bytes > kMostBytes) {
+      return tl::unexpected(fmt::format("the folder {} is too large to copy: it may have {} files and {} MB",
+                                        path.string(), kMostFiles, kMostBytes >> 20));
+    }
+  }
+  if (error) return tl::unexpected(fmt::format("reading {}: {}", path.string(), error.message()));
+  for (const std::filesystem::path& file : files) {
+    if (Status shipped = ship_file(file); !shipped) return shipped;
+  }
+  return machine_.run({"mkdir", "-p", copy_of(path)}).map([&](const std::string&) { shipped_.insert(path); });
+}
+
+// A second copy would fail if the file is a program that runs.
+Status Shipping::ship_file(const std::filesystem::path& file) {
+  if (shipped_.contains(file.lexically_normal())) return {};
+  std::error_code error;
+  std::ifstream in;
+  if (std::filesystem::is_regular_file(file, error)) in.open(file, std::ios::binary);
+  if (!in.is_open()) return tl::unexpected(fmt::format("{} cannot be read, to copy it", file.string()));
+  std::ostringstream content;
+  content << in.rdbuf();
+  return machine_.put(copy_of(file), std::move(content).str(), access(file.c_str(), X_OK) == 0).map([&] {
+    shipped_.insert(file.lexically_normal());
+  });
+}
+
+}  // namespace harness

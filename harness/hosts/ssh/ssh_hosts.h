@@ -1,0 +1,42 @@
+// Hosts that are reached by ssh, one for each node (docs/hosts.md). Their nodes are named n1, n2, … in the order of the
+// list, so that a schedule can be replayed on any hosts.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "harness/hosts/real_hosts.h"
+#include "harness/hosts/ssh/host_list.h"
+
+namespace harness {
+
+struct SshOptions {
+  SshSettings settings;
+  std::filesystem::path logs;   // the folder on this machine that logs and change logs are copied to
+  std::filesystem::path agent;  // the program harness-agent
+  // Files and folders of this machine. What a command names of them is copied to its host (shipping.h).
+  std::vector<std::filesystem::path> shipped = {};
+  bool wants_root = true;  // for faults. Without root they are refused, and the hosts can be used all the same
+  int memory_mb = 0;       // as in LocalHosts::Options
+  std::function<void(const std::string&)> note = nullptr;  // is told what is odd about a host, and no obstacle
+};
+
+// Logs in to all hosts at once. The error has one line for each host that cannot be used.
+tl::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOptions& options);
+
+// For `harness target check`.
+struct HostSurvey {
+  std::string label;                   // "db1 (n1)"
+  std::string obstacle;                // why no node can run there; empty if one can
+  std::vector<std::string> drawbacks;  // why some faults are impossible there
+};
+// Logs in to each host, and looks for the programs of a node, for `fault_program`, and for the libraries that they
+// need.
+std::vector<HostSurvey> survey_hosts(const SshOptions& options, const std::vector<std::string>& programs,
+                                     const std::string& fault_program);
+
+}  // namespace harness

@@ -1,0 +1,78 @@
+// A Machine on another host. Beyond what its agent does, it copies the files that commands name to the host, and copies
+// logs back while they grow. Those requests also renew the agent's lease, and notice when the host is lost.
+#pragma once
+
+#include <condition_variable>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "harness/hosts/agent/agent_machine.h"
+#include "harness/hosts/ssh/login.h"
+#include "harness/hosts/ssh/shipping.h"
+
+namespace harness {
+
+class SshMachine : public Machine {
+ public:
+  struct Options {
+    std::string name;                            // of the node: "n1"
+    std::string label;                           // for messages: "db1 (n1)"
+    std::filesystem::path logs;                  // the folder on this machine that logs are copied to
+    std::vector<std::filesystem::path> shipped;  // see Shipping
+    std::chrono::milliseconds lease;
+  };
+  SshMachine(std::unique_ptr<SshLogin> login, Options options);
+  ~SshMachine() override;  // copies the rest of the logs, and waits until the host is clean
+
+  std::string folder() const override { return agent_.folder(); }
+  // A program that the host lacks at its path is searched by its name.
+  Result<void> start(const std::string& process, const Words& argv) override;
+  Result<uint64_t> signal(const std::string& process, Signal signal) override { return agent_.signal(process, signal); }
+  Result<void> finish(const std::string& process, std::chrono::milliseconds grace) override {
+    return agent_.finish(process, grace);
+  }
+  Result<pid_t> pid(const std::string& process) override { return agent_.pid(process); }
+  // The log of a process is complete on this machine when its end is reported.
+  std::vector<ProcessEnd> reap() override;
+  Result<std::string> run(const Words& argv, const std::string& input = "") override;
+  Result<void> put(const std::string& path, const std::string& content, bool executable = false) override {
+    return agent_.put(path, content, executable);
+  }
+  Result<std::string> fetch(const std::string& path, uint64_t offset) override { return agent_.fetch(path, offset); }
+
+  // How far the host's clocks are ahead of this machine's, to within half of the fastest of some round trips.
+  struct ClockOffsets {
+    std::chrono::nanoseconds steady{0};
+    std::chrono::nanoseconds wall{0};
+  };
+  Result<ClockOffsets> measure_clocks();
+
+ private:
+  void follow(const std::string& file);
+  std::optional<uint64_t> copy_back(const std::string& file, uint64_t offset);
+  void copy_logs();
+  void copy_change_log();
+  void copy_logs_until_stopped();
+
+  const Options options_;
+  const std::unique_ptr<SshLogin> login_;
+  const std::shared_ptr<AgentLink> link_;
+  AgentMachine agent_;
+  Shipping shipping_;
+  std::mutex copying_;                      // over the next two, and the logs on this machine
+  std::map<std::string, uint64_t> copied_;  // bytes so far, by the name of a file in folder()
+  uint64_t settled_changes_ = 0;            // bytes of the change log that need not be copied again
+  std::mutex stopping_;
+  std::condition_variable wake_;
+  bool stop_ = false;
+  std::thread copier_;
+};
+
+}  // namespace harness

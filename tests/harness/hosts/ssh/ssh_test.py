@@ -1,0 +1,283 @@
+"""Runs the harness on hosts that it reaches by ssh (cluster.py).
+
+    ssh_test.py HARNESS TEST     runs the function of that name
+"""
+
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from cluster import SKIPPED, Cluster, await_true, isolate, sh
+
+TREE = Path(__file__).resolve().parents[4]
+BAD_ARGUMENTS = 254
+
+
+class Lab(Cluster):
+    """A cluster, and a harness whose programs and examples the hosts cannot see unless they are copied."""
+
+    def __init__(self, harness: Path, folder: Path, count: int) -> None:
+        super().__init__(folder, count, hidden=[harness.parent, TREE / "docs"])
+        self.harness = harness
+        self.latest = folder / "store/latest"
+
+    def start(self, *words: object) -> subprocess.Popen[str]:
+        return subprocess.Popen([str(word) for word in (self.harness, *words)], cwd=self.folder, text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env={**os.environ, "COLUMNS": "500"})
+
+    @staticmethod
+    def finish(harness: subprocess.Popen[str], code: int) -> str:
+        """Checks the exit code, and returns the output with its white space made plain."""
+        output = harness.communicate()[0]
+        print(output, flush=True)
+        assert harness.returncode == code, f"exit code {harness.returncode}, not {code}"
+        return " ".join(output.split())
+
+    def call(self, code: int, *words: object) -> str:
+        output = self.finish(self.start(*words), code)
+        assert not self.leftovers(), self.leftovers()  # at once: the harness waits for its agents
+        return output
+
+    def run(self, code: int, flags: str) -> str:
+        return self.call(code, "run", *self.flags(), *flags.split())
+
+    def results(self) -> Any:
+        return json.loads((self.latest / "results.json").read_text())
+
+    def measured(self, name: str) -> int:
+        return sum(int(count) for count in re.findall(rf'"{name}":(\d+)', (self.latest / "history.jsonl").read_text()))
+
+    def start_in_fault(self, lines: str, struck: Callable[[], object], *flags: str) -> subprocess.Popen[str]:
+        """Starts a run whose faults last, and returns when they are in force."""
+        (self.folder / "schedule.txt").write_text(f"# workload=cart nodes=3 time-limit=600s\n{lines}\n")
+        harness = self.start("run", *self.flags(), "--schedule", "schedule.txt", *flags)
+        await_true(lambda: harness.poll() is not None or struck(), "the fault is in force")
+        assert harness.poll() is None, harness.communicate()[0]
+        return harness
+
+    def is_cut(self) -> bool:
+        return any("-s 10.77.0.2/32" in rule for rule in self.rules("db1"))
+
+    def is_paused(self) -> bool:
+        return ("dynamo-node", "T") in self.processes("db1").values()
+
+    def has_done(self, action: str) -> bool:
+        history = self.latest / "history.jsonl"
+        return history.exists() and any(f'"{action}"' in line and '"done":true' in line for line in history.open())
+
+
+CUT = "@0.1s partition isolate-one n1>n2 n2>n1 n1>n3 n3>n1"
+TESTS: dict[str, tuple[int, Callable[[Lab], None]]] = {}
+
+
+def on_hosts(count: int) -> Callable[[Callable[[Lab], None]], None]:
+    return lambda test: TESTS.update({test.__name__: (count, test)})
+
+
+@on_hosts(3)
+def a_short_run_is_cut_and_leaves_nothing(lab: Lab) -> None:
+    lab.run(0, "--workload cart --nemesis partition --time-limit 2s --nemesis-interval 1s --rate 50 --seed 1")
+    assert lab.measured("dropped_packets") > 0
+    for name in ("n1.log", "n3.log", "n1.changes"):
+        assert (lab.latest / "nodes" / name).stat().st_size > 0, name
+
+
+@on_hosts(5)
+def carts_are_valid_under_partitions_kills_and_pauses(lab: Lab) -> None:
+    lab.run(0, "--workload cart --nemesis partition,kill,pause --time-limit 12s --rate 100 --seed 1")
+    for name in ("dropped_packets", "killed_processes", "stopped_processes"):
+        assert lab.measured(name) > 0, name
+
+
+@on_hosts(5)
+def disks_replies_storage_servers_and_members_are_struck_too(lab: Lab) -> None:
+    lab.run(0, "--nodes 3 --storage redis --nemesis drop-acks,lose-disk,kill-storage,membership --time-limit 12s "
+               "--nemesis-interval 3s --rate 100 --seed 1")
+    for name in ("lost_replies", "lost_bytes", "changed_members"):
+        assert lab.measured(name) > 0, name
+
+
+@on_hosts(3)
+def links_get_bad_and_the_power_fails(lab: Lab) -> None:
+    lab.run(0, "--nemesis slow-links,bad-network,power-loss --time-limit 10s --nemesis-interval 3s --rate 100 --seed 1")
+    for name in ("delayed_messages", "disturbed_messages", "killed_processes"):
+        assert lab.measured(name) > 0, name
+
+
+@on_hosts(5)
+def a_planted_bug_is_caught_and_its_story_is_told_by_one_clock(lab: Lab) -> None:
+    lab.run(1, "--workload cart --bug misdeliver-hints --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition "
+               "--partition halves --time-limit 8s --nemesis-interval 2s --convergence-limit 5s --seed 1")
+    story = lab.call(0, "story", lab.latest)
+    times = [float(time) for time in re.findall(r"(-?[\d.]+) s ● n\d ", story)]
+    assert times and all(-60 < time < 600 for time in times), times  # the hosts' clocks are 1,000 s and more ahead
+
+
+@on_hosts(5)
+def stale_reads_of_etcd_are_caught(lab: Lab) -> None:
+    if not shutil.which("etcd"):
+        print("skipped: this needs etcd")
+        sys.exit(SKIPPED)
+    shutil.copytree(TREE / "docs/examples/etcd", lab.folder / "etcd")
+    target = lab.folder / "etcd/etcd.toml"
+    flags = f"--target {target} --nodes 5 --workload register --nemesis partition --time-limit 12s --rate 50 --seed 1"
+    lab.run(0, flags)
+    target.write_text(target.read_text().replace('"--timeout",', '"--serializable", "--timeout",'))
+    lab.run(1, flags)
+
+
+@on_hosts(3)
+def the_files_that_a_target_names_are_copied(lab: Lab) -> None:
+    target = TREE / "docs/examples/first-store/store.toml"
+    output = lab.call(0, "target", "check", target, *lab.flags())
+    assert "host db3 (n3): ready" in output and "works" in output
+    assert "dynamo works" in lab.call(0, "target", "check", "dynamo", *lab.flags())
+
+
+@on_hosts(3)
+def nothing_is_left_after_sigkill_in_the_middle_of_each_fault(lab: Lab) -> None:
+    faults: list[tuple[str, Callable[[], object]]] = [
+        (CUT, lab.is_cut),
+        ("@0.1s pause n1", lab.is_paused),
+        ("@0.1s drop-acks n1", lambda: lab.has_done("start-drop-acks")),
+        ("@0.1s slow-links 100 n2>n1", lambda: lab.has_done("slow-links")),
+        ("@0.1s bad-network 10 5", lambda: lab.has_done("bad-network")),
+        ("@0.1s hang-disk n1", lambda: lab.has_done("hang-disk")),
+        ("@0.1s kill n1", lambda: lab.has_done("kill")),
+        ("@0.1s lose-disk n1", lambda: lab.has_done("lose-disk")),
+        ("@0.1s copy-disk n1\n@0.2s old-disk n1", lambda: lab.has_done("old-disk")),
+        ("@0.1s kill-storage n1", lambda: lab.has_done("kill-storage")),
+    ]
+    for lines, struck in faults:
+        storage = "redis" if "storage" in lines else "lmdb"
+        harness = lab.start_in_fault(lines, struck, "--storage", storage, "--ssh-lease", "600s")
+        assert lab.leftovers(), "a run shows on its hosts"
+        harness.kill()
+        harness.wait()
+        lab.await_clean()
+
+
+@on_hosts(3)
+def ctrl_c_leaves_nothing(lab: Lab) -> None:
+    harness = lab.start_in_fault(CUT, lab.is_cut)
+    harness.send_signal(signal.SIGINT)
+    lab.finish(harness, 2)
+    assert not lab.leftovers()
+
+
+@on_hosts(3)
+def hosts_clean_up_when_the_harness_vanishes(lab: Lab) -> None:
+    harness = lab.start_in_fault(f"{CUT}\n@0.2s pause n1", lab.is_paused, "--ssh-lease", "5s")
+    for name in lab.names:
+        lab.plug(name, False)
+    harness.kill()  # no host hears of it
+    harness.wait()
+    lab.await_clean()
+
+
+@on_hosts(3)
+def a_lost_host_makes_the_run_unknown(lab: Lab) -> None:
+    harness = lab.start_in_fault(CUT, lambda: lab.has_done("start-partition"), "--ssh-lease", "5s")
+    lab.plug("db2", False)
+    assert "the host db2 (n2) was lost" in lab.finish(harness, 2)
+    assert "db2" in lab.results()["run"]["lost"][0]
+    assert (lab.latest / "nodes/n2.log").stat().st_size > 0
+    lab.await_clean()
+
+
+@on_hosts(3)
+def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
+    harness = lab.start_in_fault(CUT, lab.is_cut)
+    processes = lab.processes("db1")
+    agents = [pid for pid, (name, _) in processes.items() if name.startswith("dynamocs-agent")]
+    os.kill(min(agents), signal.SIGKILL)
+    assert "the host db1 (n1) was lost" in lab.finish(harness, 2)
+    await_true(lambda: all(name != "dynamo-node" for name, _ in lab.processes("db1").values()), "the node is dead")
+    assert lab.is_cut() and lab.files("db1")
+    lab.run(0, "--time-limit 1s --rate 20")  # which needs no root for itself
+
+
+@on_hosts(3)
+def a_second_run_is_refused_and_disturbs_nothing(lab: Lab) -> None:
+    first = lab.start_in_fault(CUT, lab.is_cut)
+    second = lab.start("run", *lab.flags(), "--store", "second", "--nemesis", "partition")
+    assert "host db1 (n1): the agent did not start: another run uses this host" in lab.finish(second, BAD_ARGUMENTS)
+    assert lab.is_cut() and first.poll() is None
+
+
+@on_hosts(5)
+def each_obstacle_is_one_sentence_before_the_run(lab: Lab) -> None:
+    keys = lab.known_hosts.read_text().splitlines()
+    keys[0] = "# db1 is unknown"
+    keys[1] = f"{lab.address('db2')} {keys[2].partition(' ')[2]}"
+    lab.known_hosts.write_text("\n".join(keys) + "\n")
+    (lab.home("root") / ".ssh/authorized_keys").unlink()
+    (lab.home("guest") / ".bashrc").write_text('PATH=~:$PATH\n')
+    (lab.home("guest") / "uname").write_text('#!/bin/sh\ncase $1 in -s) echo Linux;; *) echo s390x;; esac\n')
+    (lab.home("guest") / "uname").chmod(0o755)
+    lab.hosts_file.write_text("db1\ndb2\nroot@db3\nguest@db4\ndb5 10.77.0.99\n")
+    for command in (["run"], ["target", "check", "dynamo"]):
+        output = lab.call(BAD_ARGUMENTS, *command, *lab.flags())
+        for sentence in ("db1 (n1): its host key is unknown", "db2 (n2): its host key is not the one that ssh knows",
+                         "root@db3 (n3): the login was refused", "guest@db4 (n4): it runs Linux on s390x",
+                         "db5 (n5): clients cannot reach 10.77.0.99:7000"):
+            assert sentence in output, sentence
+
+
+@on_hosts(3)
+def a_talkative_login_and_a_jump_host_are_no_obstacles(lab: Lab) -> None:
+    (lab.home("admin") / ".bashrc").write_text("printf 'Welcome!'\n")
+    lab.config.write_text("Host db2 db3\n  ProxyJump db1\n" + lab.config.read_text())
+    output = lab.call(0, "run", "--nodes", "db1,db2,db3", "--ssh-config", lab.config, "--nemesis", "partition",
+                      "--time-limit", "6s", "--nemesis-interval", "2s", "--rate", "50", "--seed", "1")
+    assert 'host db2 (n2): the login prints "Welcome!", which is ignored' in output
+    assert lab.measured("dropped_packets") > 0 and "--nodes db1,db2,db3" in lab.results()["run"]["command"]
+
+
+@on_hosts(3)
+def without_sudo_only_the_firewall_is_missing(lab: Lab) -> None:
+    lab.hosts_file.write_text("db1\nguest@db2\nroot@db3\n")
+    assert "firewall of guest@db2 (n2): it needs root there" in lab.run(BAD_ARGUMENTS, "--nemesis partition")
+    lab.run(0, "--nemesis kill,pause --time-limit 4s --nemesis-interval 1s --rate 50")
+
+
+@on_hosts(2)
+def the_check_names_what_a_host_lacks(lab: Lab) -> None:
+    def hide(name: str, path: str) -> None:
+        sshd = next(pid for pid, (program, _) in lab.processes(name).items() if program == "sshd")
+        sh("nsenter", "--target", sshd, "--mount", "mount", "--bind", "/dev/null", Path(path).resolve())
+
+    hide("db2", sh("which", "redis-server").strip())
+    lab.hosts_file.write_text("guest@db1\ndb2\n")
+    output = lab.call(BAD_ARGUMENTS, "target", "check", "redis", *lab.flags())
+    assert "host guest@db1 (n1): ready; no faults of the network, because" in output
+    assert "host db2 (n2): it lacks the program redis-server" in output
+
+
+@on_hosts(5)
+def the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
+    """Runs the provisioning steps of the Vagrantfile: root is the user of the control machine, admin that of the nodes."""
+    sh("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", lab.folder / "cluster_key")
+    public_key = (lab.folder / "cluster_key.pub").read_text().strip()
+    for name in lab.names:
+        subprocess.run(["ssh", "-F", lab.config, name, f"PUBLIC_KEY='{public_key}' bash"],
+                       input=(TREE / "cmake/vagrant_node.sh").read_bytes(), check=True)
+    control = {"PRIVATE_KEY": (lab.folder / "cluster_key").read_text(), "NODE_USER": "admin"}
+    for _ in range(2):  # `vagrant provision` runs it again
+        subprocess.run([TREE / "cmake/vagrant_control.sh", *map(lab.address, lab.names)],
+                       env={**os.environ, **control}, check=True)
+    command = re.search(r"bin/harness (run .*--hosts) ~/hosts", (TREE / "Vagrantfile").read_text())
+    assert command
+    lab.call(0, *command[1].split(), lab.home("root") / "hosts")
+
+
+if __name__ == "__main__":
+    hosts, chosen = TESTS[sys.argv[2]]
+    chosen(Lab(Path(sys.argv[1]).resolve(), isolate(), hosts))
