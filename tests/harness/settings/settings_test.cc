@@ -136,7 +136,7 @@ TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
   settings_.upgrade_from = "/bin/sh";
   EXPECT_EQ(error(), "");
   settings_.sim = true;
-  EXPECT_EQ(error(), "--upgrade-from: simulated nodes run no program of their own");
+  EXPECT_EQ(error(), "nemesis upgrade: simulated nodes run no program of their own");
 }
 
 TEST_F(SettingsTest, NemesesThatFindNothingToHurtAreRefused) {
