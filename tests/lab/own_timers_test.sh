@@ -43,7 +43,7 @@ fi
 says 1 "cannot run on virtual time here" "$restricted" ptrace "$harness" lab check
 
 # With a timer that is too slow, the same run fails each time, in the same way.
-sed -i 's/uniform(0.5, 1.5)/uniform(4, 9)/' node.py
+sed -i 's/uniform(0.5, 1.5)/uniform(40, 90)/' node.py
 says 1 "✗ 0/2" "$harness" lab check
 first=$("$harness" lab check) || true
 says 1 "$first" "$harness" lab check
