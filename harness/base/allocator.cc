@@ -4,12 +4,10 @@
 
 #include <cstddef>
 
-// Of jemalloc, which the program is linked with where it is installed, but not under sanitizers.
+// These symbols belong to jemalloc. The program is linked with it if it is installed, except under sanitizers.
 extern "C" {
-// What it reads before main: all memory on large pages, where the system lends them to those who ask (Linux:
-// transparent huge pages, "madvise"). A history of a million operations is hundreds of megabytes, filled once, and a
-// simulated run is millions of small pieces: with pages of 4 KiB a third of the time goes by in the kernel, page by
-// page.
+// jemalloc reads this before main. It asks for transparent huge pages, because a history of a million operations takes
+// hundreds of megabytes: with pages of 4 KiB a third of the time is spent on page faults.
 extern const char* malloc_conf;
 const char* malloc_conf = "thp:always,metadata_thp:always";
 

@@ -2,7 +2,7 @@
 
 namespace harness {
 
-// Returns to the system what the allocator holds and nobody uses, so that this process is as large as what it keeps.
+// Returns unused memory from the allocator to the system, so that the size of this process shows what it really holds.
 void give_back_free_memory();
 
 }  // namespace harness

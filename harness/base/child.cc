@@ -17,7 +17,7 @@ namespace harness {
 
 namespace {
 
-// `output`: a descriptor; -1: standard output goes to the log, too.
+// `output` is the descriptor for standard output. With -1 that goes to the log, too.
 tl::expected<Subprocess, std::string> start_with_log(const std::vector<std::string>& argv, int output,
                                                      const std::filesystem::path& log_path) {
   const Fd log = open_to_append(log_path.c_str());
@@ -51,10 +51,10 @@ tl::expected<Finished, std::string> run_program(const std::vector<std::string>& 
   bool told_to_end = false;
   while (true) {
     if (Signals::interrupted() && !program->has_ended() && !std::exchange(told_to_end, true)) {
-      // The program alone: it ends its children in its own order, and cleans up.
+      // Signal only the program, not its children: it ends them in its own order and cleans up.
       if (const auto pid = program->started()) kill(*pid, SIGTERM);
     }
-    if (program->has_ended()) program->kill();  // what it has left behind would keep the pipe open
+    if (program->has_ended()) program->kill();  // its leftover children would keep the pipe open
     pollfd readable{pipe->reader.get(), POLLIN, 0};
     if (poll(&readable, 1, kLookForSignalsMs) <= 0) continue;
     char buffer[64 * 1024];
@@ -97,7 +97,7 @@ bool wait_for_port(int port, std::chrono::milliseconds limit) {
     bool connected = connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
     close(fd);
     if (connected) return true;
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));  // nothing announces that a stranger listens
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));  // no event tells us when another program listens
   }
   return false;
 }

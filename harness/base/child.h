@@ -1,4 +1,4 @@
-// Programs that a benchmark runs beside this one, each to its end or until it is killed.
+// Helper programs of benchmarks and commands: run to their end, or kept as servers in the background.
 #pragma once
 
 #include <sys/types.h>
@@ -18,8 +18,8 @@ struct Finished {
   std::string output;
   std::chrono::steady_clock::time_point began;  // just before it was started
 };
-// Runs argv (argv[0] is searched on PATH) and collects its standard output; standard error goes to `errors`. Where a
-// Signals is alive, a signal to us ends the program too, and is the error.
+// Runs argv (argv[0] is searched on PATH) and collects its standard output; standard error goes to `errors`. While a
+// Signals object exists, ctrl-C ends the program too, and is returned as the error.
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors);
 
@@ -39,7 +39,7 @@ class Server {
 // A port of 127.0.0.1 that nobody listened on a moment ago.
 tl::expected<int, std::string> free_port();
 
-// Waits until somebody listens there.
+// Waits until a program listens on that port of 127.0.0.1.
 bool wait_for_port(int port, std::chrono::milliseconds limit);
 
 }  // namespace harness

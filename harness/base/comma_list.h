@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// Its words, in order; empty ones do not count.
+// Splits the flag at its commas, and drops empty words.
 inline std::vector<std::string> comma_list(const std::string& flag) {
   std::vector<std::string> words;
   std::istringstream in(flag);

@@ -16,7 +16,7 @@ using std::chrono::duration_cast;
 using std::chrono::microseconds;
 
 timeval to_timeval(std::chrono::nanoseconds duration) {
-  // Rounded up: a timer that fires a little early would find its moment not there yet, and spin.
+  // Round up: a timer that fires slightly early would be armed again at once, and spin.
   int64_t us = duration_cast<microseconds>(duration + std::chrono::nanoseconds(999)).count();
   us = std::max<int64_t>(us, 0);
   timeval out{};
@@ -52,7 +52,7 @@ EventLoop::~EventLoop() {
 }
 
 bool EventLoop::run_until(const std::function<bool()>& done, SteadyClock::time_point deadline) {
-  arm_tick();  // time spent outside of the loop is no lateness
+  arm_tick();  // time spent outside the loop must not count as lateness
   while (!done()) {
     if (SteadyClock::now() >= deadline) return false;
     event_base_loop(base_, EVLOOP_ONCE);
@@ -118,7 +118,7 @@ class EventAlarm : public Loop::Alarm {
 
 }  // namespace
 
-// Real moments are never the same: ranks decide nothing here.
+// In real time two timers are never due at the same moment, so ranks are ignored.
 std::unique_ptr<Loop::Alarm> EventLoop::make_alarm(Call call, uint16_t /*rank*/) {
   return std::make_unique<EventAlarm>(base_, std::move(call));
 }

@@ -1,4 +1,4 @@
-// The loop of a real run, on libevent. Nothing here is locked but the list of posted calls.
+// The loop of a real run, on libevent. Only post() may be called from other threads.
 #pragma once
 
 #include <mutex>

@@ -20,11 +20,11 @@ namespace {
 
 constexpr std::chrono::milliseconds kMemoryInterval{100};
 constexpr int kKillIntervalMs = 10;
-constexpr int kNotStarted = 127;  // as shells have it
+constexpr int kNotStarted = 127;  // the exit code that shells use for this
 
 // ---- In the program's process
 
-// `failures` is a pipe to the keeper.
+// Reports the failed step through `failures`, a pipe to the keeper, and exits.
 [[noreturn]] void fail_to_start(int failures, KeeperReport::Step step) {
   const KeeperReport report{.error = errno, .step = step};
   (void)!write(failures, &report, sizeof report);
@@ -41,7 +41,7 @@ void take_place(const Subprocess::Options& options, pid_t keeper, int failures) 
   for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; ++stream) {
     if (streams[stream] < 0) continue;
     dup2(streams[stream], stream);
-    fcntl(stream, F_SETFD, 0);  // dup2 leaves the flag as it is if both numbers are the same
+    fcntl(stream, F_SETFD, 0);  // dup2 does not clear close-on-exec if both numbers are the same
   }
   for (const int fd : options.inherited_fds) fcntl(fd, F_SETFD, 0);
 }
@@ -65,7 +65,7 @@ void confine_program(const Confinement& confinement, int failures) {
   fail_to_start(failures, KeeperReport::Step::kExec);
 }
 
-// vfork spares a second copy of the owner's page tables.
+// vfork avoids a second copy of the owner's page tables.
 [[gnu::noinline]] pid_t spawn_program(const KeeperOrders& orders, pid_t keeper, int failures) {
   const pid_t program = vfork();
   if (program == 0) execute_program(orders, keeper, failures);
@@ -89,9 +89,9 @@ class Keeper {
 
   [[noreturn]] void run() {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
-    prctl(PR_SET_PDEATHSIG, SIGCHLD);  // only to wake us: it also comes when a thread of the owner ends
+    prctl(PR_SET_PDEATHSIG, SIGCHLD);  // only a wake-up call: it is also sent when a thread of the owner ends
     signal(SIGCHLD, SIG_DFL);
-    // A function stays in the owner's process group, so that ctrl-C and ctrl-Z reach it.
+    // A copy that runs a function stays in the owner's process group, so that ctrl-C and ctrl-Z reach it.
     if (orders_.function == nullptr) setpgid(0, 0);
     start_program();
     setpgid(0, 0);
@@ -121,7 +121,7 @@ class Keeper {
     report_.program = program;
   }
 
-  // Our copies would keep the owner's pipes and sockets open.
+  // The keeper's inherited copies would keep the owner's pipes and sockets open.
   void close_other_descriptors() {
     dup2(orders_.socket, kSocket);
     closefrom(kSocket + 1);
@@ -157,7 +157,7 @@ class Keeper {
     send_report();
   }
 
-  // Collects the children that have ended. False if no child is left, and so no descendant.
+  // Collects the children that have ended. Returns false if no child, and therefore no descendant, is left.
   bool reap() {
     signalfd_siginfo drained;
     while (read(signals_, &drained, sizeof drained) > 0) {
@@ -173,8 +173,8 @@ class Keeper {
     return child == 0;
   }
 
-  // In rounds, since a process may fork between the look and the signal. All are stopped first, so that none of them
-  // reacts to the death of another.
+  // Works in rounds, because a process may fork between being listed and being signalled. All are stopped first, so
+  // that none of them reacts to the death of another.
   bool kill_tree() {
     const Clock::time_point deadline = Clock::now() + Subprocess::kSignalLimit;
     while (reap()) {

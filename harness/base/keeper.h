@@ -22,8 +22,8 @@
 
 namespace harness {
 
-// The keeper sends one when the program has started or failed to, and one when it has ended. A third one replaces the
-// second if what the program has left behind is killed for its memory.
+// The keeper sends a report when the program has started or failed to, and another when it has ended. If the program's
+// leftover children are later killed for using too much memory, a third report replaces the second.
 struct KeeperReport {
   enum class Step : int32_t { kFork, kNamespace, kExec };
   pid_t program = 0;
@@ -31,7 +31,7 @@ struct KeeperReport {
   Step step = Step::kFork;
   int32_t status = 0;       // of the ended program, as waitpid(2) reports it
   uint64_t killed = 0;      // 1: the keeper had begun to kill the tree by then
-  uint64_t used_bytes = 0;  // of memory, if that was why
+  uint64_t used_bytes = 0;  // the memory in use, if the tree was killed for that
 };
 
 // All that the keeper needs, prepared before the fork.
@@ -40,7 +40,7 @@ struct KeeperOrders {
   char* const* argv = nullptr;  // with `environment`: the program to execute
   char* const* environment = nullptr;
   const std::function<int()>* function = nullptr;  // or what to call instead
-  sigset_t signal_mask = {};                       // for the function
+  sigset_t signal_mask = {};                       // the mask under which `function` runs
   pid_t owner = 0;
   int socket = -1;
 };

@@ -18,7 +18,7 @@ class LineReader {
   bool read(std::vector<std::string>& lines);
 
   int fd() const { return fd_.get(); }
-  bool closed() const { return closed_; }                   // by every writer
+  bool closed() const { return closed_; }                   // true once every writer has closed its end
   size_t unfinished() const { return unfinished_.size(); }  // bytes of a line whose end has not come yet
 
  private:

@@ -1,9 +1,8 @@
-// The loop of the thread that drives a run: its clock, its timers, and what happens in connections. A phase of a run is
-// `run_until(what it waits for)`; everything else happens in callbacks on this one thread.
+// The event loop that drives a run: its clock, its timers and its connections. Each phase of a run is a call of
+// run_until(). Everything else happens in callbacks on the same thread.
 //
-// A real run's loop waits for sockets (event_loop.h). A simulated run's goes from event to event on virtual time
-// (harness/sim/sim_loop.h), where nothing waits. Both count time as SteadyClock does; who wants to know how late it is
-// in a run asks the loop, never the clock.
+// The loop of a real run waits for sockets (event_loop.h). That of a simulated run jumps from event to event on virtual
+// time (harness/sim/sim_loop.h). Code that needs the time must ask the loop, never the system's clock.
 #pragma once
 
 #include <chrono>
@@ -31,7 +30,7 @@ class Loop {
   // From any thread: `call` runs on the loop's thread, in order of posting.
   virtual void post(Call call) = 0;
 
-  // Called every kTick while the loop runs; at most one.
+  // Sets the one function that is called every kTick while the loop runs.
   virtual void on_tick(Call call) = 0;
 
   // The largest delay so far between when the tick was due and when it came: how badly this process was starved of CPU.
@@ -39,7 +38,7 @@ class Loop {
 
   static constexpr std::chrono::milliseconds kTick{20};
 
-  // What is behind a Timer.
+  // The implementation of a Timer.
   class Alarm {
    public:
     virtual ~Alarm() = default;
@@ -52,12 +51,12 @@ class Loop {
 // A timer of a loop that fires once each time it is armed.
 class Timer {
  public:
-  // `rank`: in a simulated run, of timers that are due at one moment those of lower rank come first. So a run and its
-  // repetition agree also where they have armed their timers in another order.
+  // In a simulated run, timers that are due at the same moment fire in the order of their `rank`. That keeps a replay
+  // equal to its run even if it arms the timers in another order.
   static constexpr uint16_t kLastRank = 0xfffe;
   Timer(Loop& loop, Loop::Call call, uint16_t rank = kLastRank) : alarm_(loop.make_alarm(std::move(call), rank)) {}
 
-  void arm(std::chrono::nanoseconds delay) { alarm_->arm(delay); }  // again: replaces; not positive: in the next turn
+  void arm(std::chrono::nanoseconds delay) { alarm_->arm(delay); }  // replaces an earlier arm(); 0 or less: next turn
   void disarm() { alarm_->disarm(); }
 
  private:

@@ -40,7 +40,7 @@ uint64_t leading_number(std::string_view text) {
   return number;
 }
 
-// The ids in the /proc of another PID namespace name other processes than the same ids in kill().
+// False if /proc belongs to another PID namespace. Its ids would then name other processes than they do in kill().
 bool proc_is_ours() {
   char link[16];
   const ssize_t size = readlink("/proc/self", link, sizeof link);
@@ -64,7 +64,7 @@ template <typename Visit>
 void for_each_child(pid_t process, pid_t thread, const Visit& visit) {
   const Fd file = open_of_thread(process, thread, "children");
   char buffer[4096];
-  pid_t child = 0;  // "12 345 ": a number may continue in the next read
+  pid_t child = 0;  // the file reads "12 345 ", and a number may be split between two reads
   for (auto text = read_into(buffer, file); !text.empty(); text = read_into(buffer, file)) {
     for (const char letter : text) {
       if (letter != ' ') {

@@ -9,7 +9,7 @@
 
 namespace harness {
 
-// The most processes that one look at a tree finds.
+// The most processes that list_descendants() can return.
 inline constexpr size_t kMostDescendants = 16'384;
 
 // Fills `room` with the descendants of `root`, zombies included and parents before their children, and returns the
@@ -21,8 +21,8 @@ enum class ProcessState {
   kEnded,
   kStopped,
   kRunning,  // at least one thread runs or sleeps
-  // Every thread that is not stopped has a child and is blocked in the kernel. A caller of vfork() stays so for as long
-  // as its child is stopped.
+  // Every thread that is not stopped has a child and is blocked in the kernel. A caller of vfork() stays in this state
+  // for as long as its child is stopped.
   kBlockedParent,
 };
 ProcessState state_of_process(pid_t process);

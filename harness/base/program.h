@@ -1,4 +1,4 @@
-// This program as its commands see it: where it is, and how it says that it cannot go on.
+// The paths of this program and of the node, and how commands report an error.
 #pragma once
 
 #include <filesystem>

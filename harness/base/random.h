@@ -1,4 +1,4 @@
-// Chance that is the same on every machine and in every build.
+// Random numbers that are the same on every machine and in every build.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,15 @@ constexpr uint64_t mix(uint64_t x) {
   return x ^ (x >> 31);
 }
 
-// A draw that depends on what it is for, and on nothing that was drawn before it: one event more or less leaves all
-// other draws as they were.
+// A random number that depends only on the seed and on `identity`, not on earlier draws. Adding or removing an event
+// therefore leaves all other draws unchanged.
 constexpr uint64_t draw(uint64_t seed, std::initializer_list<uint64_t> identity) {
   uint64_t hash = mix(seed);
   for (uint64_t part : identity) hash = mix(hash ^ part);
   return hash;
 }
 
-// One of several equal parts of all that is drawn for.
+// Selects one of `of` equal parts of all random draws.
 struct Share {
   uint32_t part = 0;  // from 0
   uint32_t of = 1;
@@ -30,10 +30,10 @@ struct Share {
   friend bool operator==(const Share&, const Share&) = default;
 };
 
-// A stream of draws, for those who make up a scenario.
+// A sequence of random numbers, for generating scenarios.
 class Random {
  public:
-  explicit Random(uint64_t seed) : state_(mix(seed)) {}  // not the seed: its neighbours would draw the same, shifted
+  explicit Random(uint64_t seed) : state_(mix(seed)) {}  // mixed, or close seeds would give shifted sequences
   uint64_t next() { return mix(state_++); }
   uint64_t below(uint64_t bound) { return next() % bound; }
   bool chance(uint64_t percent) { return below(100) < percent; }

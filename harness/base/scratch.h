@@ -1,4 +1,4 @@
-// A directory for what a command leaves while it works; removed at the end.
+// A temporary directory that is removed with this object.
 #pragma once
 
 #include <stdlib.h>

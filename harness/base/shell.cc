@@ -26,7 +26,7 @@ std::vector<std::string> words_of(std::string_view command) {
   std::vector<std::string> words;
   std::string word;
   bool begun = false;
-  char quote = 0;  // the one that is open
+  char quote = 0;  // the quote character that is open, or 0
   for (size_t i = 0; i < command.size(); ++i) {
     const char c = command[i];
     if (quote == 0 && kSpace.find(c) != std::string_view::npos) {

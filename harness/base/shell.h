@@ -7,13 +7,13 @@
 
 namespace harness {
 
-// The word as a shell reads it: in quotes where it needs them.
+// Quotes the word if a shell would otherwise split or expand it.
 std::string shell_quoted(const std::string& word);
 
-// The words of a command, as a shell divides them: quotes hold one together, a backslash takes the next character as it
-// is. What shell_quoted() wrote comes back.
+// Splits a command as a shell does: quotes hold a word together, and a backslash escapes the next character. It is the
+// inverse of shell_quoted().
 std::vector<std::string> words_of(std::string_view command);
-std::string command_of(const std::vector<std::string>& words);  // and back
+std::string command_of(const std::vector<std::string>& words);  // the inverse of words_of()
 
 // This program as it was called: "harness" where it is installed, "bin/harness" in the tree of the sources.
 std::string program_name();

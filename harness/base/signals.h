@@ -1,13 +1,12 @@
-// Ctrl-C, `kill`, and a closed terminal. The first signal asks the run to end: heal, stop, say what was seen. The
-// second ends this process at once; the warden of the hosts sees that and ends with every node
-// (harness/hosts/local/warden.h).
+// Handles ctrl-C, `kill` and a closed terminal. The first signal asks the run to heal, stop, and report what it saw.
+// The second ends this process at once; the hosts notice that and end every node.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// While one is alive SIGINT, SIGTERM and SIGHUP are ours, and SIGPIPE is ignored. One at a time.
+// While an object exists, it handles SIGINT, SIGTERM and SIGHUP, and SIGPIPE is ignored. Only one may exist at a time.
 class Signals {
  public:
   Signals();

@@ -20,7 +20,7 @@
 namespace harness {
 namespace {
 
-// How long pause() waits for a blocked parent, before it takes it for a caller of vfork() whose child it has stopped.
+// After this time pause() assumes that a blocked parent has called vfork(), and waits for a child that is stopped.
 constexpr std::chrono::milliseconds kBlockedParentPatience{100};
 
 std::vector<char*> pointers_to(const std::vector<std::string>& words) {
@@ -73,7 +73,7 @@ tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::s
 
 tl::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
                                                              const Options& options) {
-  std::fflush(nullptr);  // or the copy would write the same again
+  std::fflush(nullptr);  // otherwise the copy would write the buffered output again
   return start_keeper("a copy of the harness", {.options = options, .function = &function});
 }
 
@@ -108,7 +108,7 @@ Subprocess::Subprocess(Subprocess&& other) noexcept
       started_(std::move(other.started_)),
       end_(std::exchange(other.end_, End{})) {}
 
-// False if there is none yet.
+// Returns false if no report has arrived yet.
 bool Subprocess::receive_report(int flags) {
   KeeperReport report;
   const ssize_t got = recv(socket_.get(), &report, sizeof report, flags);
@@ -166,15 +166,15 @@ size_t Subprocess::signal(int number) {
   (void)started();
   std::vector<pid_t> alive = processes();
   std::erase_if(alive, [](pid_t process) { return state_of_process(process) == ProcessState::kEnded; });
-  if (number == SIGKILL) {  // or one of them could still react to the death of another
+  if (number == SIGKILL) {  // stop all first, or one could react to the death of another
     for (const pid_t process : alive) ::kill(process, SIGSTOP);
   }
   for (const pid_t process : alive) ::kill(process, number);
   return alive.size();
 }
 
-// A process may fork until it has stopped, and a look at running processes may miss some. So the pause is complete only
-// when two looks in a row find the same processes, all stopped.
+// A process may fork until it has stopped, and a list of running processes may miss some. So the pause is complete only
+// when two lists in a row have the same processes, all stopped.
 tl::expected<size_t, std::string> Subprocess::pause() {
   (void)started();
   const auto began = std::chrono::steady_clock::now();
@@ -190,7 +190,7 @@ tl::expected<size_t, std::string> Subprocess::pause() {
       signalled.insert(process);
       if (state == ProcessState::kRunning || waited < kBlockedParentPatience) running = process;
     }
-    // An empty tree is one whose end the keeper is about to report, or one that /proc does not show.
+    // If the list is empty, either the keeper is about to report the end, or /proc does not show the tree.
     const bool still = running == 0 && (!all.empty() || has_ended());
     if (still && all == stopped_before) {
       return static_cast<size_t>(std::count_if(all.begin(), all.end(), [&](pid_t p) { return signalled.contains(p); }));
@@ -201,7 +201,8 @@ tl::expected<size_t, std::string> Subprocess::pause() {
                       : fmt::format("process {} still runs {} s after SIGSTOP", running, kSignalLimit.count()));
     }
     stopped_before = still ? std::optional(std::move(all)) : std::nullopt;
-    if (!still) std::this_thread::sleep_for(std::chrono::microseconds(100) + waited / 8);  // no event tells us
+    // There is no event to wait for.
+    if (!still) std::this_thread::sleep_for(std::chrono::microseconds(100) + waited / 8);
   }
 }
 

@@ -28,7 +28,7 @@ inline constexpr uint64_t kDefaultNodeMemoryMb = 2048;
 inline uint64_t node_memory_mb(int setting) {
   return setting > 0 ? static_cast<uint64_t>(setting) : kDefaultNodeMemoryMb;
 }
-// For a log and a history: why the harness ended a node.
+// The sentence for a log and a history that says that a node was killed for its memory.
 std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb);
 
 // One thread at a time may use an object.
@@ -36,11 +36,11 @@ class Subprocess {
  public:
   // Descriptors stay the caller's, who may close them as soon as start() has returned.
   struct Options {
-    int input = -1;  // its standard streams; -1: those of this process
+    int input = -1;  // descriptors for its standard streams; -1: inherit ours
     int output = -1;
     int errors = -1;
     std::vector<int> inherited_fds = {};        // stay open under the same numbers
-    std::vector<std::string> environment = {};  // "NAME=value", over that of this process
+    std::vector<std::string> environment = {};  // "NAME=value", added to our own environment
     bool search_path = false;                   // find and run argv[0] as a shell does; else it is a path
     int network_namespace = -1;                 // -1: that of this process
     // In MiB, for all its processes together (process_tree.h says what counts); 0: no limit. They are measured ten
@@ -79,14 +79,14 @@ class Subprocess {
 
   // Whether the program itself has ended; never waits. Its descendants live on until wait() or kill().
   bool has_ended();
-  // Readable when has_ended() may have changed.
+  // A descriptor that becomes readable when has_ended() may have changed.
   int fd() const { return socket_.get(); }
-  // Waits until the program has ended, then kill().
+  // Waits until the program has ended, then kills its descendants.
   End wait();
   // Kills all processes, and returns when they are gone. Later calls return the same.
   End kill();
 
-  // All processes, zombies included, parents before their children; and the one that adopts their orphans.
+  // All processes, including zombies, with parents before their children. keeper() is the process that adopts orphans.
   std::vector<pid_t> processes() const;
   pid_t keeper() const { return keeper_; }
   // Signals all processes without waiting, and returns how many were alive.
@@ -101,7 +101,7 @@ class Subprocess {
   bool receive_report(int flags);
 
   std::string name_;
-  pid_t keeper_;  // -1: it has ended, and all processes before it
+  pid_t keeper_;  // -1 once the keeper and all its processes have ended
   Fd socket_;
   std::optional<tl::expected<pid_t, StartError>> started_;
   std::optional<End> end_;

@@ -53,7 +53,7 @@ std::string find_program(const std::string& name) {
 
 void reset_signals() {
   for (int number = 1; number < NSIG; ++number)
-    signal(number, SIG_DFL);  // fails for SIGKILL and SIGSTOP: nothing to undo
+    signal(number, SIG_DFL);  // fails for SIGKILL and SIGSTOP, which need no reset
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);

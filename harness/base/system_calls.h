@@ -39,10 +39,10 @@ tl::expected<PipeEnds, std::string> open_pipe();
 Fd open_to_read(const char* path);
 Fd open_to_append(const char* path);  // creates the file if it is missing
 
-// Full path of a program out of PATH, or out of /usr/sbin and /sbin, which ordinary users lack in theirs; or empty.
+// Searches PATH, then /usr/sbin and /sbin, which an ordinary user's PATH lacks. Returns the full path, or "".
 std::string find_program(const std::string& name);
 
-// Undoes in a child what a parent set up for itself: no signal blocked, none ignored (which exec alone would keep).
+// For a child process: unblocks all signals and restores their default handling. exec alone would keep both.
 void reset_signals();
 
 }  // namespace harness

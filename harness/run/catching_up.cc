@@ -7,7 +7,7 @@ namespace harness {
 
 namespace {
 
-// Of those keys alone.
+// What the dump holds of the given keys.
 KeysHeld held_by(const checkers::Dump& dump, const std::unordered_set<std::string>& keys) {
   KeysHeld held;
   if (keys.empty()) return held;
@@ -56,7 +56,7 @@ void CatchingUp::tell(std::vector<checkers::Dump>& last) const {
       last[node].behind.push_back(std::count_if(look.keys.begin(), look.keys.end(), [&](const std::string& key) {
         if (held == look.held.end()) return false;
         const auto then = held->second.find(key);
-        if (then == held->second.end()) return in_the_end[node].count(key) > 0;  // it has yet to come
+        if (then == held->second.end()) return in_the_end[node].count(key) > 0;  // the key had not reached the node yet
         const auto right = agreed.find(key);
         return right != agreed.end() && !(then->second == right->second);
       }));

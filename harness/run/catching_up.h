@@ -1,5 +1,5 @@
-// How replicas caught up after the last fault: at each look, how many of the keys that differed a node did not hold as
-// most of their holders do in the end.
+// Measures how replicas caught up after the last fault. For each round of dumps it counts, per node, the keys whose
+// value was not yet the one that most replicas hold in the end.
 #pragma once
 
 #include <map>
@@ -15,9 +15,9 @@ using KeysHeld = std::unordered_map<std::string, checkers::Versions>;  // by key
 
 class CatchingUp {
  public:
-  // At one look: `differing` are the keys whose holders differed.
+  // Records one round of dumps. `differing` are the keys on which the replicas disagreed.
   void look(const std::vector<std::string>& differing, const std::vector<checkers::Dump>& dumps);
-  // Tells it to the last dumps of the same nodes (Dump::behind).
+  // Writes the counts into the last dumps of the same nodes (Dump::behind).
   void tell(std::vector<checkers::Dump>& last) const;
 
  private:

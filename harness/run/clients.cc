@@ -20,15 +20,15 @@ struct OpenOperation {
   std::unique_ptr<Script> script;
   SteadyClock::time_point began;
   SteadyClock::time_point deadline;
-  std::vector<size_t> asked;      // nodes, the present one last
-  std::optional<uint64_t> epoch;  // of the route by which that was chosen
+  std::vector<size_t> asked;      // the nodes asked so far; the current one is last
+  std::optional<uint64_t> epoch;  // of the route that chose the current node
   bool sent = false;              // some attempt left this process
-  bool answered = false;          // the present one was
+  bool answered = false;          // the current attempt got an answer
   List attempts;
   size_t node() const { return asked.back(); }
 };
 
-// Of what is due at one moment: after the faults, each client in its turn.
+// Among timers that are due at the same moment, faults come first, then the clients in order.
 constexpr int kFirstRank = 1;
 
 }  // namespace
@@ -53,9 +53,9 @@ struct Clients::Worker {
   Timer timer;
   bool waiting = false;
   std::optional<OpenOperation> open;
-  std::optional<Operation> behind;             // sent right behind that one, to begin when it is over
-  bool under_way = false;                      // it was, and its answer is awaited on the connection of that one
-  std::optional<FinalReads::Read> final_read;  // the one under way, or about to be
+  std::optional<Operation> behind;             // a read that is pipelined behind `open`
+  bool under_way = false;                      // `behind` was sent, and its answer is awaited
+  std::optional<FinalReads::Read> final_read;  // the final read that is running or about to
 };
 
 Clients::Clients(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
@@ -122,7 +122,7 @@ void Clients::wait(Worker& worker, SteadyClock::time_point until) {
   worker.timer.arm(until - loop_.now());
 }
 
-// `refused`: its last operation could not even be sent.
+// `refused` means that the worker's last operation could not even be sent.
 void Clients::plan_next(Worker& worker, bool refused) {
   const auto now = loop_.now();
   auto due = operations_.due(worker.index, now);
@@ -151,7 +151,8 @@ void Clients::next(Worker& worker) {
   } else if (running_) {
     Operations::Next next = operations_.next(worker.index, worker.process);
     const auto choice = routes_ ? routes_->choose(next.operation.key, {}) : std::nullopt;
-    // A schedule names the node that was asked: perhaps one that only the nodes know as a member yet, and so the route.
+    // A schedule may name a node that has joined but is not in the roster yet. If the route names it too, trust the
+    // route.
     const bool by_route = choice && (!next.named || choice->node == next.node);
     const size_t node = by_route ? choice->node : node_from(next.node);
     begin(worker, std::move(next.operation), node, choice ? std::optional(choice->epoch) : std::nullopt);
@@ -176,7 +177,7 @@ Map Clients::operation_fields(const Operation& operation, size_t node) const {
 }
 
 void Clients::begin(Worker& worker, Operation operation, size_t node, std::optional<uint64_t> epoch) {
-  if (!takes_contexts_) operation.has_observed = false;  // it removes whatever it finds
+  if (!takes_contexts_) operation.has_observed = false;  // such a store removes whatever it finds
   Event event;
   event.type = EventType::kInvoke;
   event.process = worker.process;
@@ -229,7 +230,7 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
   std::optional<Completion> completion;
   bool same_node = false;
   open.answered = outcome.answered;
-  // A client with routes goes on from a node that did nothing to another one, as if it had not reached it.
+  // With client-driven routing, a node that refuses is treated like an unreachable one: the client tries the next.
   const bool refused = routes_ && !open.operation.final && outcome.answered && routing_->refused(outcome.reply);
   if (routes_ && !open.operation.final) routes_->learn(open.operation.key, open.node(), outcome);
   if (outcome.answered && !refused) {
@@ -259,7 +260,7 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
 
 void Clients::another_attempt(Worker& worker) {
   OpenOperation& open = *worker.open;
-  // A final read is about one node's answer. And once every node was asked, each has had its chance.
+  // Give up if this is a final read, which is about one node's answer, or if every node has been asked.
   if (open.operation.final || open.asked.size() >= taking_part()) {
     return finish(worker, open.script->give_up(open.asked.size() > 1 ? "no node answered" : "the node did not answer"));
   }
@@ -309,7 +310,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   }
 
   if (open.operation.final) {
-    // A client program gives up a little before the harness would.
+    // A client program gives up a little before the harness would, so half the time-out already counts as one.
     return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.request_timeout);
   }
   if (worker.behind) {
@@ -348,7 +349,7 @@ void Clients::next_final_read(Worker& worker) {
 }
 
 void Clients::after_final_read(Worker& worker, const Completion& completion, bool timed_out) {
-  if (!final_reads_) return;  // abandoned
+  if (!final_reads_) return;  // the final reads were abandoned
   FinalReads::Read read = *std::exchange(worker.final_read, std::nullopt);
   if (completion.outcome != EventType::kOk) {
     final_reads_->failed(std::move(read), timed_out);

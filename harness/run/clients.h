@@ -1,9 +1,8 @@
-// The clients of a run: `concurrency` workers, each with one open operation at a time. What they do comes from
-// Operations; a worker turns to other nodes than that of its operation only for further attempts at it, where the
-// operation's script allows them.
+// The clients of a run: `concurrency` workers, each with one open operation at a time. Operations (operations.h) says
+// what they send and to which node. A worker turns to another node only to retry, if the operation's script allows it.
 //
-// A worker acts under a process number. After `info` its operation may still take effect, so the number is retired and
-// the worker goes on under the next one (old + concurrency); every process then has at most one operation open.
+// A worker acts under a process number. After the outcome `info` its operation may still take effect, so the worker
+// goes on under a new number (old + concurrency). That way no process ever has two operations open.
 #pragma once
 
 #include <functional>
@@ -29,13 +28,13 @@ class Clients {
   struct Options {
     int concurrency = 10;
     std::chrono::milliseconds request_timeout{1000};
-    // Recorded with each operation: what it asks for.
+    // The quorums and the mode, which are recorded with each operation.
     int read_quorum = 2;
     int write_quorum = 2;
     std::string mode = "sloppy";
     const Roster* roster = nullptr;  // nodes that are asked; null: all
-    bool client_driven = false;      // operations go to homes of their keys: the system has a routing
-    // Told of every write that is acknowledged: by which nodes, as the reply names them, and in which event.
+    bool client_driven = false;      // send each operation to a home of its key (Routing)
+    // Called for every acknowledged write, with the nodes that the reply names and the index of the event.
     std::function<void(const checkers::List& nodes, int64_t event)> acknowledged = nullptr;
   };
   struct Counts {
@@ -52,42 +51,42 @@ class Clients {
   Clients(const Clients&) = delete;
   Clients& operator=(const Clients&) = delete;
 
-  // The main phase: every worker carries its operations out, each when it is due, until `stop`.
+  // Begins the main phase: every worker sends its operations when they are due, until stop().
   void start();
   // No further operations; those that are open run to their end.
   void stop();
-  // Ends open operations now, by what their scripts make of it.
+  // Ends the open operations now. Their scripts decide the outcomes.
   void abandon(const std::string& why);
   bool running() const { return running_; }
   bool idle() const { return open_ == 0 && waiting_ == 0; }
 
-  // Reads every one of `keys` through every node (final_reads.h), as fast as it goes; idle() when done. A key of which
-  // there is more is read again.
+  // Reads each key through every node (final_reads.h), as fast as possible. idle() is true when that is done. A key
+  // whose read returned only a part of it, such as a queue, is read again.
   void final_reads(const std::vector<std::string>& keys);
-  // Those of the keys that no node has answered, though a correct store must.
+  // The keys for which no node answered the final read, although a correct store must.
   std::vector<std::string> unanswered() const;
 
   const Counts& counts() const { return counts_; }
   // When the first invocation was recorded; the epoch if there was none.
   SteadyClock::time_point first_sent() const { return first_sent_; }
 
-  // A node answers -TIMEOUT at the deadline of a request; the client listens a little longer, so that it hears that.
+  // A node answers -TIMEOUT at the deadline of a request. The client waits this much longer, to receive that answer.
   static constexpr std::chrono::milliseconds kReplyGrace{250};
-  // An operation, all attempts together, takes at most so many time-outs.
+  // All attempts at one operation together take at most this many time-outs.
   static constexpr int kTimeoutsPerOperation = 3;
-  // After an operation that could not even be sent, a worker waits: else it would fill the history with refusals.
+  // A worker waits this long after an operation that could not be sent, or it would fill the history with refusals.
   static constexpr std::chrono::milliseconds kPauseAfterRefusal{100};
 
  private:
   struct Worker;
 
   bool takes_part(size_t node) const { return options_.roster == nullptr || options_.roster->has(hosts_[node].name); }
-  // This node, or the next that takes part.
-  size_t taking_part() const;  // nodes
+  // node_from() returns `node` if it is in the roster, else the next one that is.
+  size_t taking_part() const;  // the number of nodes in the roster
   size_t node_from(size_t node) const;
   void plan_next(Worker& worker, bool refused);
   void next(Worker& worker);
-  // `epoch`: of the route by which the node was chosen, if it was.
+  // `epoch` is that of the route that chose the node, if a route did.
   void begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch = {});
   void send(Worker& worker);
   void answered(Worker& worker, const Connection::Outcome& outcome);
@@ -110,15 +109,14 @@ class Clients {
   const std::vector<Request> greeting_;
   const bool takes_contexts_;
   const Routing* const routing_;    // null: operations are server-driven
-  std::unique_ptr<Routes> routes_;  // likewise
+  std::unique_ptr<Routes> routes_;  // null as well in that case
   std::vector<std::unique_ptr<Worker>> workers_;
-  // Final reads go to the nodes that take part, not to spare ones: a schedule needs fewer of those than the run that
-  // left it had.
+  // The nodes that get final reads. Spare hosts are left out, because a replay may have fewer of them than its run had.
   std::vector<size_t> final_nodes_;
   std::optional<FinalReads> final_reads_;  // empty before the final reads, and when they are abandoned
   bool running_ = false;
   int64_t open_ = 0;
-  int64_t waiting_ = 0;  // workers that will send by themselves
+  int64_t waiting_ = 0;  // workers whose timer is armed to send an operation
   Counts counts_;
   SteadyClock::time_point first_sent_;
 };

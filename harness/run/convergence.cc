@@ -12,8 +12,8 @@ using checkers::Record;
 
 namespace {
 
-// The first looks follow one another closely, for the time to converge is reported; the later ones leave a slow cluster
-// its CPU.
+// The first dumps follow each other closely, because the time to converge is reported. Later ones are further apart, to
+// leave the processor to a slow cluster.
 constexpr std::chrono::milliseconds kFirstPause{50};
 constexpr std::chrono::milliseconds kLongestPause{1'000};
 
@@ -27,15 +27,14 @@ bool same_records(const std::vector<Record>& a, const std::vector<Record>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), same_record);
 }
 
-// What is on its way to a disk shows soon, in the next dump or after a power cycle. What is on its way to its homes can
-// be all that there is of a key, and then nobody else has it to differ from.
+// True if no write is in flight. A write on its way to a disk would change the next dump. A write on its way to its
+// homes may be the only copy of its key, so that no difference between replicas would reveal it.
 bool settled(const std::vector<Dump>& dumps) {
   return std::all_of(dumps.begin(), dumps.end(),
                      [](const Dump& dump) { return dump.error.empty() && dump.unsynced == 0 && dump.strays == 0; });
 }
 
-// A hint is on its way home. What it holds may be superseded for all that the history shows, and be no difference; or
-// it is news, and the reads that come next would miss it.
+// True if a hint has not been delivered yet. It may hold a write that the final reads would miss.
 bool hints_left(const std::vector<Dump>& dumps) {
   return std::any_of(dumps.begin(), dumps.end(), [](const Dump& dump) { return !dump.hints.empty(); });
 }

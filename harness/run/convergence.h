@@ -1,4 +1,4 @@
-// After the last fault: waits until the replicas agree, or until they had their time.
+// After the last fault: waits until the replicas agree, or until the time limit.
 #pragma once
 
 #include <functional>
@@ -12,8 +12,7 @@
 namespace harness {
 
 struct Convergence {
-  // No key's holders differed, no hint was left and no write on its way to a disk, in two dumps running that were
-  // equal.
+  // Two dumps in a row were equal, and in them all replicas agreed, no hint was left and no write was in flight.
   bool agreed = false;
   std::vector<checkers::Dump> dumps;  // the last ones, of all nodes; empty if it was stopped before the first
 };
@@ -21,16 +20,16 @@ struct Convergence {
 struct ConvergenceOptions {
   std::string stage;  // of the dumps
   SteadyClock::time_point deadline;
-  bool record_polls = false;                    // each look becomes a poll in the history
-  std::function<bool()> stop;                   // asked all the time; true ends the wait
-  std::function<void(int64_t differing)> look;  // told after every look
+  bool record_polls = false;                    // record each round of dumps in the history
+  std::function<bool()> stop;                   // polled; true ends the wait
+  std::function<void(int64_t differing)> look;  // called after each round of dumps
 };
 
-// Looks at all replicas again and again, at growing intervals, until two dumps running are equal and agree, or the
-// deadline. Without side effects on the nodes.
+// Dumps all replicas at growing intervals, until two dumps in a row are equal and agree, or until the deadline. It has
+// no side effects on the nodes.
 Convergence wait_for_convergence(Loop& loop, Replicas& replicas, Recorder& recorder, const ConvergenceOptions& options);
 
-// The same content, whatever the time and the stage.
+// Compares the content of the dumps, and ignores their time and stage.
 bool same_content(const std::vector<checkers::Dump>& a, const std::vector<checkers::Dump>& b);
 
 }  // namespace harness

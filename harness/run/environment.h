@@ -1,5 +1,5 @@
-// Where a run plays: its time, its hosts, and the way to their nodes. Real, or simulated; the phases of a run
-// (phases.h) are the same in both.
+// What a run needs from the outside: time, hosts, and connections to their nodes. It is real or simulated; the phases
+// of a run (phases.h) are the same in both.
 #pragma once
 
 #include "harness/base/loop.h"
@@ -13,8 +13,8 @@ struct Environment {
   Loop& loop;
   Connector& connector;
   Hosts& hosts;
-  HostsWorker& worker;   // once the loop runs, the hosts are touched through it alone
-  bool audited = false;  // nodes are held to rules that a slow real machine could break by itself
+  HostsWorker& worker;   // while the loop runs, use the hosts only through this
+  bool audited = false;  // enforce time limits that a slow real machine could break
 };
 
 }  // namespace harness

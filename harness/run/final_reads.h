@@ -1,8 +1,8 @@
-// Which key is read through which node at the end of a run. Every key is asked of every node, because nobody knows
-// which nodes answer for it: all, one shard, or the leader alone.
+// Decides which key is read through which node at the end of a run. Every key is asked of every node, because the
+// harness does not know which nodes answer for it: all, one shard, or only the leader.
 //
-// A read that fails is tried again after all others, so a node that refuses most keys costs no waiting. A node that
-// lets several reads in a row time out is asked no more.
+// A failed read is retried after all others, so a node that refuses most keys causes no waiting. A node on which
+// several reads in a row time out is not asked again.
 #pragma once
 
 #include <deque>
@@ -24,12 +24,12 @@ class FinalReads {
   };
   struct Next {
     Read read;
-    bool pause = false;  // it begins a round of further tries: the node gets a moment first
+    bool pause = false;  // a round of retries begins: wait a moment first
   };
 
   FinalReads(const std::vector<std::string>& keys, size_t nodes);
 
-  // For client `client` of `clients`. Nothing: that client is done.
+  // The next read for client number `client` of `clients`, or nothing if that client is done.
   std::optional<Next> next(size_t client, size_t clients);
   void answered(const Read& read);
   void failed(Read read, bool timed_out);
@@ -40,8 +40,8 @@ class FinalReads {
  private:
   struct Node {
     std::deque<Read> left;
-    int round = 1;     // the tries of the read that was handed out last
-    int timeouts = 0;  // in a row
+    int round = 1;     // the `tries` of the latest read
+    int timeouts = 0;  // time-outs in a row
   };
 
   std::vector<std::string> keys_;

@@ -1,5 +1,5 @@
-// Who does to the hosts what a run wants done: cutting, pausing, killing and restarting take milliseconds of blocking
-// calls, which clients must not wait for. Work is done in order; its result comes back as a call on the loop.
+// Runs work on the hosts outside the loop. Cutting, pausing, killing and restarting block for milliseconds, and clients
+// must not wait for that. Work is done in order, and its end is reported by a call on the loop.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ class HostsWorker {
   virtual ~HostsWorker() = default;
   // `work` is done, then `done` is called on the loop.
   virtual void run(Work work, Loop::Call done) = 0;
-  // The same, and pumps the loop until it is done.
+  // Like run(), but keeps the loop running and returns when the work is done.
   virtual void run_and_wait(Work work) = 0;
 };
 

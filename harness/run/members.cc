@@ -79,11 +79,11 @@ void Members::told(Errand& errand, const std::string& by, const Connection::Outc
     return errand.agreed.clear();
   }
   const bool joins = errand.wanted == Wanted::kMember;
-  // Who is not known never was one.
+  // A node that the members do not know has never joined, which is as good as having left.
   if (errand.state == (joins ? "member" : "left") || (!joins && errand.state.empty())) {
     errand.agreed.insert(by);
     if (most_agree(errand)) return finish(errand, "");
-    return errand.again.arm({});  // the next one, at once
+    return errand.again.arm({});  // ask the next node at once
   }
   errand.agreed.erase(by);
   const bool half_way = errand.state == "leaving" || errand.state == "joining";
@@ -94,7 +94,7 @@ void Members::told(Errand& errand, const std::string& by, const Connection::Outc
       system_.traits().membership->change_request(errand.wanted == Wanted::kLeft ? "leave" : "remove", errand.node),
       kTimeout, [this, &errand](const Connection::Outcome& answer) {
         const bool refused = answer.answered && system_.traits().membership->is_final_refusal(answer.reply);
-        // Who is dead stays dead: it can be removed once another one has joined.
+        // A refused removal is tried again: it becomes possible once another node has joined.
         if (refused && errand.wanted == Wanted::kRemoved) errand.refusal = answer.reply.text;
         if (refused && errand.wanted != Wanted::kRemoved) return finish(errand, answer.reply.text);
         errand.again.arm(kInterval);
@@ -107,9 +107,9 @@ void Members::finish(Errand& errand, const std::string& error) {
   const std::shared_ptr<Errand> ended = std::move(*place);
   errands_.erase(place);
   if (ended->connection) ended->connection->cancel();
-  if (error.empty()) limit_ = std::max(limit_, loop_.now() + kLimit);  // changes take turns
+  if (error.empty()) limit_ = std::max(limit_, loop_.now() + kLimit);  // changes run one after another
   ended->done(error);
-  loop_.post([ended] {});  // it ends after the call of its timer or connection that this is
+  loop_.post([ended] {});  // destroy it after the callback that we are in has returned
 }
 
 }  // namespace harness

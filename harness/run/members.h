@@ -1,6 +1,6 @@
-// Sees to it that members come and go: asks the nodes, one after another, what a node is by now, tells them what is
-// wanted, and asks again, until most of them say that it is so: one of them may have lost its disk, or be behind.
-// Faults (faults.h) decide who and when.
+// Carries out changes of membership. It asks the nodes in turn for the state of a node, requests the change, and asks
+// again until most of them confirm it. One answer is not enough, because that node may be behind or have lost its disk.
+// The nemesis decides which node changes, and when.
 #pragma once
 
 #include <functional>
@@ -19,19 +19,19 @@ namespace harness {
 class Members {
  public:
   enum class Wanted { kMember, kLeft, kRemoved };
-  // The error is empty, or says what the node still was when time was up.
+  // The error is empty, or says which state the node was still in when the time was up.
   using Done = std::function<void(const std::string& error)>;
 
   Members(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, const Roster& roster);
   ~Members();
 
   void see_to(Wanted wanted, const std::string& node, Done done);
-  // A node that starts without a disk and with the flags of a newcomer asks to join, even if it has just left. So if it
-  // is leaving, the others' word counts again only once it has a table.
+  // Call this when a node restarts without its disk and with the flags of a newcomer: it asks to join, even if it has
+  // just left. If it is meant to leave, the answers of the others are ignored until it has a routing table again.
   void newcomer_restarts(const std::string& node);
-  // All faults are healed: from now on some change should end every kLimit.
+  // Call this when all faults are healed. From then on some change must finish every kLimit.
   void set_limit();
-  // Nodes whose change was still under way then, though nobody had refused it.
+  // The nodes whose change was neither finished nor refused within that limit.
   const std::vector<std::string>& stalled() const { return stalled_; }
 
   static constexpr std::chrono::seconds kLimit{30};
@@ -43,9 +43,9 @@ class Members {
     std::string node;
     Done done;
     size_t next = 0;               // host to ask
-    std::set<std::string> agreed;  // nodes whose last answer was that it is as wanted
-    std::string state;             // that was last heard
-    std::string refusal;           // of its removal
+    std::set<std::string> agreed;  // nodes whose last answer confirmed the change
+    std::string state;             // the node's state in the last answer
+    std::string refusal;           // why its removal was last refused
     bool may_rejoin = false;
     std::unique_ptr<Connection> connection;
     Timer again;

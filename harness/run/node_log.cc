@@ -12,7 +12,7 @@ namespace harness {
 
 namespace {
 
-// Not the word "Assertion" alone: some databases call every error that they answer to a client so.
+// The word "Assertion" alone is not in this list, because some databases use it for every error that they return.
 constexpr std::string_view kLastWords[] = {"ERROR: AddressSanitizer",
                                            "ERROR: LeakSanitizer",
                                            "WARNING: ThreadSanitizer",

@@ -1,4 +1,4 @@
-// Logs of nodes: their last words, and the whole for the checker logs.
+// Reads the logs of nodes: crash reports, their last lines, and the whole text for the checker `logs`.
 #pragma once
 
 #include <filesystem>
@@ -17,8 +17,9 @@ std::string crash_report(const std::filesystem::path& log, const std::vector<std
 // The last `lines` lines, for a node that did not start.
 std::string log_tail(const std::filesystem::path& log, size_t lines);
 
-// The ends of the logs in `folder` that tell why these nodes failed: their own, their sidecars', and that of the client
-// programs. Of many nodes the first few are shown. Each log begins with a line break and its name.
+// The last lines of the logs in `folder` that may explain why these nodes failed: those of the nodes, their sidecars
+// and the client programs. If there are many nodes, only the first few are shown. Each log begins with a line break and
+// its name.
 std::string log_ends(const std::filesystem::path& folder, const std::vector<std::string>& nodes);
 
 // The logs that a run left in its directory (nodes/n1.log …), by name.

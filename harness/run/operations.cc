@@ -68,7 +68,7 @@ Operations::Next ListedOperations::next(int client, int64_t process) {
   auto& left = left_[place(client)];
   nemesis::OperationEvent line = std::move(left.front());
   left.pop_front();
-  line.operation.ahead = false;  // what it was sent behind is not there any more
+  line.operation.ahead = false;  // the operation that it was pipelined behind has been removed
   const auto named = std::find(nodes_.begin(), nodes_.end(), line.node);
   const size_t node =
       named == nodes_.end() ? place(client) % nodes_.size() : static_cast<size_t>(std::distance(nodes_.begin(), named));

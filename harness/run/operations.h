@@ -1,5 +1,5 @@
-// What the clients of a run do, and when: drawn from a workload at a pace, or listed in a schedule. A client has one
-// operation open at a time; what is due meanwhile waits for it.
+// What the clients of a run do, and when: drawn from a workload at a given rate, or listed in a schedule. A client has
+// one operation open at a time, so one that falls due meanwhile is delayed.
 #pragma once
 
 #include <cstddef>
@@ -19,21 +19,21 @@ class Operations {
   virtual ~Operations() = default;
   // Called once, before the others: times count from `start`.
   virtual void begin(SteadyClock::time_point start) = 0;
-  // When the next operation of this client is due; nothing: it has none any more.
+  // When the next operation of this client is due, or nothing if it has no more.
   virtual std::optional<SteadyClock::time_point> due(int client, SteadyClock::time_point now) = 0;
-  // That operation, for the process under whose number the client acts now; and the node to which it goes first.
+  // The next operation of a client, and the node to send it to first.
   struct Next {
     workloads::Operation operation;
     size_t node = 0;
-    bool named = false;  // the node is named with the operation: no client knows better
+    bool named = false;  // a schedule names the node, so routing must not override it
   };
   virtual Next next(int client, int64_t process) = 0;
-  // A read that the client sends right behind that one, without waiting for its answer; or nothing.
+  // A read to pipeline behind the operation `sent`, without waiting for its answer; or nothing.
   virtual std::optional<workloads::Operation> behind(int client, int64_t process, const workloads::Operation& sent) = 0;
 };
 
-// Client i talks to node i mod nodes, as a user in one data centre would, at moments of its own (pacing.h). The first
-// client begins at once, and so shows that the cluster serves.
+// Client i talks to node i mod nodes, as a user in one data centre would, at random moments (pacing.h). The first
+// client begins at once, which shows that the cluster answers.
 class DrawnOperations : public Operations {
  public:
   struct Options {
@@ -43,7 +43,7 @@ class DrawnOperations : public Operations {
     uint64_t seed = 0;
     // Moments are rounded up to whole milliseconds: a schedule can then tell exactly when each operation was sent.
     bool whole_milliseconds = false;
-    int send_ahead = 0;  // percent of the additions that have a read of their key sent right behind them
+    int send_ahead = 0;  // percent of the additions that are followed by a pipelined read of their key
   };
   DrawnOperations(workloads::Workload& workload, const Options& options);
   void begin(SteadyClock::time_point start) override;
@@ -54,7 +54,7 @@ class DrawnOperations : public Operations {
  private:
   struct Client {
     workloads::Random random;
-    SteadyClock::time_point due;  // of its newest operation
+    SteadyClock::time_point due;  // when its newest operation was due
     bool began = false;
   };
   workloads::Workload& workload_;
@@ -64,10 +64,10 @@ class DrawnOperations : public Operations {
   std::vector<Client> clients_;
 };
 
-// The operation lines of a schedule. Line pN is one of client N mod clients.
+// The operations that a schedule lists. A line of process pN belongs to client N mod clients.
 class ListedOperations : public Operations {
  public:
-  // `nodes`: names; a line that names no node goes to that of its client.
+  // `nodes` are the names of all nodes. A line that names no node goes to its client's own node.
   ListedOperations(workloads::Workload& workload, const std::vector<nemesis::OperationEvent>& lines, int clients,
                    std::vector<std::string> nodes);
   void begin(SteadyClock::time_point start) override { start_ = start; }

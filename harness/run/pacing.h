@@ -14,9 +14,9 @@ class Pacer {
   // `rate`: operations a second of all `clients` together; 0: no pacing.
   Pacer(double rate, int clients);
 
-  // Moment of the operation after the one that was due at `previous`. A client has one operation open: moments that
-  // passed while it waited are made up for only within the last kCatchUp, so that an outage is not followed by a flood.
-  // Without floating point: the same moments with every compiler and library.
+  // When the operation after the one that was due at `previous` is due. Operations that a waiting client missed are
+  // made up only for the last kCatchUp, so that an outage is not followed by a flood. Integer arithmetic gives the same
+  // moments with every compiler and library.
   SteadyClock::time_point next(SteadyClock::time_point previous, SteadyClock::time_point now,
                                workloads::Random& random) const;
 

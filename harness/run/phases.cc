@@ -24,16 +24,17 @@ using checkers::Dump;
 
 namespace {
 
-// A start that takes longer than this is told about, with the reason.
+// If the nodes take longer than this to start, the user is told what the harness waits for.
 constexpr std::chrono::seconds kUsualStart{5};
-// Between two attempts to make a cluster of the nodes.
+// The pause between two attempts of a command that initialises the cluster or tests a node.
 constexpr std::chrono::milliseconds kInitialInterval{250};
-// After the last such attempt has failed, nodes have so long to show that they answer.
+// When that command has failed for good, the nodes get this long to answer, so that the error can name the silent ones.
 constexpr std::chrono::seconds kLastLook{2};
-// Read repairs and late acknowledgements of the final reads end within it, before the second dump.
+// The time for read repairs and late acknowledgements to finish between the final reads and the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
 
-// Between two attempts to see a store recover. It doubles each time, because an attempt may read thousands of keys.
+// The first pause between two checks that a store has recovered. It doubles, because a check may read thousands of
+// keys.
 constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 
 // How many keys the workload uses at once.
@@ -43,7 +44,8 @@ int keys_at_once(const RunSettings& settings) {
   return std::max(workload.least_keys, static_cast<int>(workload.keys_per_client * settings.concurrency));
 }
 
-// Most members have kept their disks through these faults, however few were left: they can agree on a change.
+// True if a majority of even the smallest cluster has kept its disks through these faults, and so can agree on a
+// change.
 bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesis::FaultEvent>& faults) {
   std::set<std::string> wiped;
   size_t unnamed = 0;
@@ -95,7 +97,8 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const auto& faults = schedule.faults;
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
-  // A schedule names its own keys. Contexts and tags show a lost write even after later ones.
+  // At each fault the workload stops writing its recent keys, so that later writes cannot hide a lost one. That is
+  // needless if contexts reveal the loss anyway, and impossible if a schedule names the keys.
   const bool retires_keys = !listed && (!system_.can(Capability::kContexts) || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this, retires_keys](const std::string& text) {
@@ -140,7 +143,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                                  }});
 }
 
-// Whether a black box is there is asked by one of its operations, so the question gets as much time as those do.
+// A black box is pinged with one of its operations, so the ping gets as much time as an operation.
 Millis Phases::ping_timeout() const {
   constexpr Millis kUsual{1'000};
   return system_.can(Capability::kBlackBox) ? std::max(kUsual, settings_.cluster.request_timeout) : kUsual;
@@ -163,7 +166,7 @@ std::vector<std::string> Phases::wait_for(Replicas::Need need) {
   });
 }
 
-// Where the node is to be upgraded, that of the program before: it may know no change log.
+// The command that a node starts with. Under --upgrade-from it runs the old program, which may not know --change-log.
 std::vector<std::string> Phases::first_command(size_t node) {
   std::vector<Host> hosts = environment_.hosts.hosts();
   std::vector<std::string> command = system_.launch(settings_.cluster, hosts, node).node;
@@ -293,7 +296,8 @@ void Phases::heal() {
   recorder_.phase("heal");
 }
 
-// A rule of the simulated world, where no machine is slow. A newcomer knows only the first nodes: one must be left.
+// Only checked in the simulated world, where no machine is slow. A joining node knows only the first members, so one of
+// those must be left.
 void Phases::report_stalled_changes() {
   const std::vector<std::string> first = node_names(settings_.nodes);
   const bool reachable =
@@ -314,7 +318,7 @@ void Phases::look_and_read() {
       system_.can(Capability::kStandardStreams) ? settings_.convergence_limit : system_.traits().settles_within;
   if (system_.can(Capability::kDump)) {
     show("converging");
-    // Who waits for a dead node waits in vain.
+    // If a node is dead, the replicas cannot converge: do not wait.
     const auto limit = silent_.empty() ? settings_.convergence_limit : Millis(0);
     dump_stage("before-reads", environment_.loop.now() + limit, true);
   } else if (settling > Millis(0) && !keys.empty()) {
@@ -322,9 +326,9 @@ void Phases::look_and_read() {
     environment_.loop.run_until([this] { return ended(); }, healed_ + settling);
   }
   if (ended()) return;
-  // A sloppy read turns to other nodes while homes seem away. So soon after the faults they may seem so though they are
-  // back, and a read would show what is stale for no lasting reason.
-  // Nodes of other stores are ready when they answer, and heal() has waited for that as long as they may take.
+  // Wait until the nodes see each other again. Otherwise a sloppy read would skip homes that still seem to be down, and
+  // return stale data for no lasting reason. Nodes of other stores are ready when they answer, and heal() has already
+  // waited for that.
   if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
   if (ended()) return;
   show("final reads");
@@ -337,7 +341,7 @@ void Phases::look_and_read() {
   });
 }
 
-// Final reads, until some node has answered for each key. Then a write, where no Probe asks every node for one.
+// Repeats the final reads until some node has answered for each key. Then tries a write, unless Probe will do that.
 void Phases::await_recovery(std::vector<std::string> keys) {
   const auto stop = [this] { return ended(); };
   const bool readable = retry_until_recovery_limit("no node answers for some keys", [&] {
@@ -414,11 +418,12 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   exit.node = end.host;
   exit.code = end.code;
   exit.signal = end.signal;
-  // How a node takes the harness' own SIGTERM is its own affair. What a sanitizer or an assertion reports still counts.
+  // The exit code after the harness's own SIGTERM does not matter. A report of a sanitizer or an assertion still
+  // counts.
   exit.expected = end.expected || stopping_;
   exit.report = std::move(report);
   if (!end.why.empty()) exit.report = end.why;
-  if (stopping_ && exit.report.empty()) return;  // nothing to tell
+  if (stopping_ && exit.report.empty()) return;  // an ordinary shutdown
   if (!exit.expected) {
     std::string how = end.signal != 0 ? fmt::format("signal {}", end.signal) : fmt::format("exit code {}", end.code);
     if (started_) {
@@ -434,14 +439,14 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
   recorder_.add(std::move(exit));
 }
 
-// What the recorder's thread found since the last look.
+// Reports a violation that the live checkers have found since the last call.
 void Phases::look_for_violation() {
   if (!settings_.live || violation_told_) return;
   const Recorder::Live live = recorder_.live();
   if (!live.violation) return;
   violation_told_ = true;
   stopped_early_ = settings_.fail_fast;
-  note(fmt::format("live: {}, {}{}", live.guilty, live.violation->anomaly,
+  note(fmt::format("live: {}, {}{}", live.failed_checker, live.violation->anomaly,
                    stopped_early_ ? "; stopping, as --fail-fast asks" : ""));
 }
 

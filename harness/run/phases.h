@@ -1,9 +1,9 @@
-// The phases of a run, from nodes that are started to replicas that were looked at, in whatever world:
+// The phases of a run, which are the same for real and simulated nodes:
 //
 //   start nodes → main phase (operations and faults) → heal → wait for convergence → dump → final reads → dump →
 //   kill all, restart, dump
 //
-// What it sees goes into the recorder; who judges it, stores it or shows it is not its business.
+// Everything that happens goes into the recorder. Judging, storing and printing are done elsewhere.
 #pragma once
 
 #include <functional>
@@ -31,14 +31,14 @@ namespace harness {
 
 class Phases {
  public:
-  // For who looks on. Each may be empty.
+  // Callbacks for showing progress. Each may be empty.
   struct Watcher {
-    std::function<void(const Progress::State&)> state;  // often
-    std::function<void(const std::string&)> note;       // something that should be known
+    std::function<void(const Progress::State&)> state;  // called several times a second
+    std::function<void(const std::string&)> note;       // a message for the user
     std::function<void(const std::string&)> fault;      // a fault, in words, as it begins
-    std::function<bool()> interrupted;                  // asked all the time: true ends the run early
+    std::function<bool()> interrupted;                  // polled; true ends the run early
   };
-  // `schedule`: its faults; its operations, if `listed`, else the workload's are drawn.
+  // The faults come from `schedule`. So do the operations if `listed` is true; otherwise the workload draws them.
   Phases(const RunSettings& settings, const System& system, const Environment& environment, Recorder& recorder,
          nemesis::Schedule schedule, bool listed, Watcher watcher);
 
@@ -50,26 +50,26 @@ class Phases {
   void look_and_read();
   void power_cycle();
 
-  // A node's process ended. `report`: the last words of a crash, if there are any.
+  // Records that a node's process ended. `report` is its crash report, or empty.
   void node_ended(const ProcessEnd& end, std::string report);
   // From now on nodes are ended on purpose.
   void stopping() { stopping_ = true; }
 
-  // Interrupted, or failed: the phases that are left do nothing.
+  // True if the run was interrupted or has failed. The remaining phases then do nothing.
   bool ended() const;
-  // A live checker found a violation and the run was asked to stop there: what is left after the heal does nothing.
+  // True if --fail-fast stopped the run at a violation. The phases after the heal then do nothing.
   bool stopped_early() const { return stopped_early_; }
   void show(const std::string& phase, std::optional<Millis> left = std::nullopt);
 
   bool started() const { return started_; }                           // the nodes answered
-  const std::vector<std::string>& silent() const { return silent_; }  // nodes that did not come back, or not in touch
+  const std::vector<std::string>& silent() const { return silent_; }  // nodes that did not get ready
   // The start failed because a command of the system did not succeed in time, such as [ready] of a target file.
   bool command_failed() const { return command_failed_; }
   const Clients& clients() const { return *clients_; }
   Clients& clients() { return *clients_; }
   const Faults& faults() const { return *faults_; }
   Faults& faults() { return *faults_; }
-  Millis ping_timeout() const;  // how long a node may take to say that it is there
+  Millis ping_timeout() const;  // how long a node may take to answer a ping
   const Roster& roster() const { return roster_; }
   int spares() const { return settings_.cluster.spares; }  // the last hosts, for nodes that join
   std::chrono::nanoseconds main_length() const { return main_length_; }
@@ -93,13 +93,13 @@ class Phases {
   Recorder& recorder_;
   const Watcher watcher_;
 
-  // In order of dependence: what comes later uses what comes before.
+  // Each of these uses those above it.
   std::unique_ptr<workloads::Workload> workload_;
   std::unique_ptr<Operations> operations_;
   Roster roster_;
   std::unique_ptr<Members> members_;
   std::unique_ptr<Replicas> replicas_;
-  std::unique_ptr<Tables> tables_;  // null: no member comes or goes
+  std::unique_ptr<Tables> tables_;  // null unless the members change
   std::unique_ptr<Faults> faults_;
   std::unique_ptr<Clients> clients_;
 
@@ -113,9 +113,9 @@ class Phases {
   bool failed_ = false;  // the history cannot be written, or a node did not start
   std::string start_failure_;
   std::string shown_phase_;
-  std::string detail_;  // beside the phase
+  std::string detail_;  // shown next to the name of the phase
   std::chrono::nanoseconds main_length_{0};
-  SteadyClock::time_point healed_{};  // when the last fault was over; before that, the beginning of time
+  SteadyClock::time_point healed_{};  // when the last fault ended; zero until then
   int64_t main_operations_ = 0;
   std::vector<std::string> silent_;
 };

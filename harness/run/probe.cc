@@ -9,9 +9,9 @@ namespace harness {
 
 namespace {
 
-// With so many keys a node has one of others' homes alone, nearly surely.
+// With this many keys, a node almost surely gets one of which it is not a home.
 constexpr int kProbedKeys = 8;
-// A disk may be slow, and a node too busy for a moment.
+// A request is retried, because a disk may be slow or a node briefly overloaded.
 constexpr int kProbeTries = 5;
 constexpr std::chrono::milliseconds kProbePause{200};
 constexpr std::chrono::milliseconds kProbeTimeout{6'000};
@@ -49,7 +49,7 @@ void Probe::run(const std::function<bool()>& stop) {
   looks_.clear();
 }
 
-// One that was not answered in all its tries is the last.
+// Sends the node's next request. The probe of a node ends when one request has failed in all its tries.
 void Probe::next(Look& look) {
   if (look.left.empty() || look.tries == kProbeTries) {
     look.done = true;

@@ -1,5 +1,5 @@
-// After the last fault: does every node carry out a write, and a read, of whatever key? Clients' own operations do not
-// tell: during faults much may be refused, and final reads alone miss a node that refuses writes for ever.
+// After the last fault, checks that every node carries out writes and reads of any key. The clients' operations cannot
+// show that: during faults refusals are allowed, and final reads miss a node that refuses only writes.
 #pragma once
 
 #include <functional>
@@ -23,20 +23,20 @@ class Probe {
   Probe(const Probe&) = delete;
   Probe& operator=(const Probe&) = delete;
 
-  // Pumps the loop until every node of the roster has answered, or had its chances, or `stop` says so. Records how it
-  // went, one record a node.
+  // Runs the loop until every node of the roster has answered or run out of tries, or until `stop` is true. Adds one
+  // record per node to the history.
   void run(const std::function<bool()>& stop);
 
  private:
-  struct Look {  // at one node
+  struct Look {  // the probe of one node
     Look(Loop& loop, Loop::Call next) : again(loop, std::move(next)) {}
     std::string node;
     std::unique_ptr<Connection> client;
-    std::vector<Request> left;  // the next one last
-    int tries = 0;              // of that
+    std::vector<Request> left;  // requests to send; the next one is last
+    int tries = 0;              // of the current request
     int answered = 0;
     int asked = 0;
-    std::string error;  // the last
+    std::string error;  // the latest one
     Timer again;
     bool done = false;
   };

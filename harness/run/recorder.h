@@ -1,7 +1,6 @@
-// The history of a run as it happens: in memory for the judge, and in history.jsonl, so that a run that is killed
-// leaves a readable file. Called from the thread that drives the run; a thread of its own turns records into lines and
-// writes them, at the latest kFlush after they happened. Recording costs the caller a move. The same thread can judge
-// the run while it goes on. Without a file there is neither thread nor lines.
+// Records the history of a run: in memory for the checkers, and in history.jsonl, so that even a killed run leaves a
+// readable file. The thread that drives the run only hands the records over. A second thread formats and writes them
+// within kFlush, and can run the live checkers. Without a file there is no second thread.
 #pragma once
 
 #include <condition_variable>
@@ -26,7 +25,7 @@ class Recorder {
   // Writes the first record. The error names the file. `loop`: the run's clock.
   static tl::expected<std::unique_ptr<Recorder>, std::string> create(const std::filesystem::path& file,
                                                                      checkers::TestInfo test, const Loop& loop);
-  // Only in memory.
+  // Keeps the history in memory only.
   Recorder(checkers::TestInfo test, const Loop& loop);
   ~Recorder();
   Recorder(const Recorder&) = delete;
@@ -39,9 +38,9 @@ class Recorder {
   // What the live checkers found so far. No checkers: nothing that the settings promise can be judged live.
   struct Live {
     std::vector<std::string> checkers;
-    int64_t judged = 0;                          // reads
-    size_t remembered = 0;                       // at most so far: operations, values, sums
-    std::string guilty;                          // the checker that found the first violation …
+    int64_t judged = 0;                          // the number of reads checked
+    size_t remembered = 0;                       // peak number of items that they kept in memory
+    std::string failed_checker;                          // the checker that found the first violation …
     std::optional<checkers::Witness> violation;  // … and what it found
   };
   Live live() const;
@@ -51,7 +50,7 @@ class Recorder {
   checkers::Nanos now() const { return loop_.now() - start_; }
   SteadyClock::time_point clock_zero() const { return start_; }
 
-  // Each takes the time of the call as the record's time. An event's index is given here, and returned.
+  // These stamp the record with the current time. add(Event) assigns the event's index and returns it.
   int64_t add(checkers::Event event);
   void phase(std::string name);
   void add(checkers::Poll poll);
@@ -59,7 +58,7 @@ class Recorder {
   void add(checkers::NodeExit exit);
   void lateness(checkers::Nanos lateness);
 
-  // Everything so far, once it is written. The reference holds until the next record.
+  // Waits until all records are written, and returns the history so far. The reference is valid until the next record.
   const checkers::History& settled();
   // Closes the file. The error says what could not be written.
   tl::expected<checkers::History, std::string> finish();
@@ -90,11 +89,11 @@ class Recorder {
   int64_t next_index_ = 0;
   bool discards_ = false;
   checkers::History history_;                   // belongs to the writing thread while it is busy
-  std::unique_ptr<checkers::LiveJudge> judge_;  // so does this
+  std::unique_ptr<checkers::LiveJudge> judge_;  // likewise
 
   mutable std::mutex mutex_;
-  std::condition_variable wake_;     // the writer: something to do now
-  std::condition_variable settled_;  // the caller: the writer is idle
+  std::condition_variable wake_;     // tells the writer that there is work
+  std::condition_variable settled_;  // tells the caller that the writer is idle
   std::vector<Item> pending_;
   bool busy_ = false;
   bool hurry_ = false;

@@ -10,8 +10,8 @@ namespace harness {
 
 namespace {
 
-// Between two attempts to reach a node that is starting: short, for it is part of the time until the first operation,
-// but no more than a small part of the wait so far.
+// The pause between two pings of a starting node. It begins short, because it delays the first operation, and grows to
+// 1/kPartOfWait of the time waited so far.
 constexpr std::chrono::milliseconds kPingInterval{3};
 constexpr int kPartOfWait = 20;
 
@@ -27,8 +27,8 @@ struct Replicas::Look {
   std::unique_ptr<Connection> client;
   Timer again;
   bool done = false;
-  std::string why;     // it is not
-  uint64_t epoch = 0;  // of its table of members
+  std::string why;     // why the node is not ready yet
+  uint64_t epoch = 0;  // of the node's routing table
   checkers::Dump dump;
 };
 
@@ -87,7 +87,8 @@ void Replicas::ping(Look& look) {
                     [this, is_yes = question.is_yes, &look](const Connection::Outcome& outcome) {
                       if (!outcome.answered || !is_yes(outcome.reply)) {
                         const std::string status =
-                            outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";  // HTTP
+                            // An HTTP status.
+                            outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";
                         look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
                         return ping_again(look);
                       }
@@ -101,7 +102,7 @@ void Replicas::ping_again(Look& look) {
   look.again.arm(std::max<std::chrono::nanoseconds>(kPingInterval, waited / kPartOfWait));
 }
 
-// A node that has not heard of the newest members would ask those of before.
+// A node is ready only when it knows the newest routing table. With an older one it would ask former members.
 void Replicas::ask_for_epoch(Look& look) {
   look.client->send(system_.traits().membership->status_request(), ping_timeout_,
                     [this, &look](const Connection::Outcome& outcome) {

@@ -1,5 +1,5 @@
-// Looks at the nodes of the roster one by one, beside the clients: does each answer, and what does each hold. All nodes
-// at once, one connection each.
+// Asks the nodes of the roster whether they answer and what they hold. It uses one connection of its own per node, and
+// asks all nodes at once.
 #pragma once
 
 #include <memory>
@@ -17,33 +17,32 @@ namespace harness {
 
 class Replicas {
  public:
-  // `ping_timeout`: how long a node may take to say that it is there.
+  // `ping_timeout` is how long a node may take to answer a ping.
   Replicas(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, const Roster& roster,
            std::chrono::milliseconds ping_timeout, bool segregated_carts = false);
   ~Replicas();
   Replicas(const Replicas&) = delete;
   Replicas& operator=(const Replicas&) = delete;
 
-  // Pumps the loop until every node answers PING (kAnswering) or says that it can do its share of the work (kReady,
-  // System::is_ready, calm since then, with the newest members that any of them knows), `stop` says so, or the
-  // deadline. Returns those that never did.
+  // wait_for() runs the loop until every node meets the need, `stop` is true, or the deadline passes. It returns the
+  // nodes that did not meet it. kAnswering needs System::ping. kReady needs System::ready and the newest routing table.
   enum class Need { kAnswering, kReady };
   std::vector<std::string> wait_for(Need need, SteadyClock::time_point calm_since, SteadyClock::time_point deadline,
                                     const std::function<bool()>& stop);
 
-  // Of a node that wait_for() returned, or waits for: what its last answer was, or why there was none.
+  // For a node that wait_for() waits for or has returned: its last answer, or why there was none.
   std::string why_silent(const std::string& node) const;
   // Nodes that wait_for() waits for.
   std::vector<std::string> awaited() const;
 
-  // Pumps the loop until every node is dumped, or `stop` says so (then: empty). A node that could not be dumped within
-  // kPageTimeout a page has Dump::error.
+  // Runs the loop until every node is dumped. Returns nothing if `stop` becomes true first. A node that takes longer
+  // than kPageTimeout for a page gets a Dump::error.
   std::vector<checkers::Dump> dump(const std::string& stage, const std::function<bool()>& stop);
 
   static constexpr std::chrono::milliseconds kPageTimeout{5'000};
 
  private:
-  struct Look;  // at one node
+  struct Look;  // the state kept for one node
   void ping(Look& look);
   void ping_again(Look& look);
   void ask_for_epoch(Look& look);
@@ -55,10 +54,10 @@ class Replicas {
   const System& system_;
   const Roster& roster_;
   const std::chrono::milliseconds ping_timeout_;
-  const bool segregated_carts_;  // a dump shows whole ones
+  const bool segregated_carts_;  // join the items of each cart in the dumps
   Need need_ = Need::kAnswering;
   SteadyClock::time_point calm_since_{};
-  SteadyClock::time_point began_{};  // of the wait for it
+  SteadyClock::time_point began_{};  // when wait_for() began
   std::vector<std::unique_ptr<Look>> looks_;
   DumpReader reader_;
 };

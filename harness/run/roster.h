@@ -1,5 +1,5 @@
-// Which of the hosts have a node that takes part: they are asked by clients, dumped, read through, and brought back by
-// a power cycle. Nodes that join enter it, those that have left or were removed are out.
+// The hosts whose nodes currently take part in the run. Clients, dumps, final reads and the power cycle use only these.
+// A node enters when it joins the cluster, and is taken out when it has left or was removed.
 #pragma once
 
 #include <set>
@@ -12,7 +12,7 @@ namespace harness {
 
 class Roster {
  public:
-  Roster() = default;  // all
+  Roster() = default;  // contains all hosts
   // The last `spares` of them are not in it yet.
   Roster(const std::vector<Host>& hosts, int spares) {
     for (size_t i = hosts.size() - static_cast<size_t>(spares); i < hosts.size(); ++i) out_.insert(hosts[i].name);

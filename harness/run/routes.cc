@@ -13,7 +13,7 @@ bool has(const std::vector<size_t>& nodes, size_t node) {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
-// Routes are the business of all clients, and of no operation.
+// Requests for routes belong to no client: all clients share the answers.
 constexpr uint64_t kNoClient = 0;
 
 }  // namespace
@@ -88,7 +88,7 @@ void Routes::ask() {
 bool Routes::take(const std::string& key, const Connection::Outcome& outcome) {
   if (!outcome.answered) return false;
   const std::optional<Routing::Route> route = routing_.read_route(outcome.reply);
-  if (!route || route->epoch < newest_) return false;  // an older table than one that was seen is no use
+  if (!route || route->epoch < newest_) return false;  // ignore a route from an outdated table
   newest_ = route->epoch;
   Entry& entry = entries_[key];
   entry.nodes.clear();

@@ -1,10 +1,9 @@
-// Client-driven coordination (section 6.4 of the Dynamo paper): the clients of a run know the homes of the keys and
-// send each operation to the first of them, which saves the hop through a node that is none.
+// Client-driven coordination (section 6.4 of the Dynamo paper): the clients know the homes of each key and send an
+// operation to the first of them, which saves one hop.
 //
-// One cache for all clients of a run, as the threads of one program would have it. No operation waits for a route: that
-// is asked for beside it, when a key is first used and again from time to time; until it is known, operations go where
-// they would go without. So operations are sent when they are due, however the routes come, and the schedule of a
-// simulated run repeats it with everything that the cache did.
+// All clients of a run share this cache, as the threads of one program would. No operation waits for a route. Routes
+// are fetched in the background, when a key is first used and again from time to time; until then an operation goes to
+// its client's own node. So operations are sent when they are due, and a schedule replays the run exactly.
 #pragma once
 
 #include <chrono>
@@ -32,21 +31,19 @@ class Routes {
 
   struct Choice {
     size_t node = 0;
-    uint64_t epoch = 0;  // of the table that says so
+    uint64_t epoch = 0;  // of the routing table that chose it
   };
-  // The first node of the key's route that is not among `asked` and that there is no reason to pass over; if there is
-  // one to pass over each of the others, the first that is not among `asked`. Nothing: no route is known, or it has no
-  // further node.
+  // Chooses the first node of the key's route that is not in `asked`, and prefers one that has not failed recently.
+  // Returns nothing if the route is unknown or has no node left.
   std::optional<Choice> choose(const std::string& key, const std::vector<size_t>& asked);
-  // What became of a request for this key at this node. Whatever does not go as the route said is a reason to ask for a
-  // newer one.
+  // Reports the outcome of a request for this key. A failure or a refusal makes the cache fetch the route again.
   void learn(const std::string& key, size_t node, const Connection::Outcome& outcome);
 
-  // A client that does not hear of a change acts by what was so at most so long ago.
+  // A route is dropped at this age.
   static constexpr std::chrono::seconds kKept{10};
-  // Older than this, it is asked for again while it is used.
+  // A route that is used at this age is fetched again in the background.
   static constexpr std::chrono::seconds kFresh{5};
-  // A node that could not be reached, did not answer, or was of no use, is no first choice so long.
+  // A node that failed or refused a request is avoided for this long.
   static constexpr std::chrono::seconds kPassedOver{2};
 
  private:
@@ -54,7 +51,7 @@ class Routes {
     std::vector<size_t> nodes;  // empty: unknown
     uint64_t epoch = 0;
     SteadyClock::time_point told;
-    bool wanted = false;  // waits to be asked for
+    bool wanted = false;  // it is queued in `wanted_`
   };
 
   void want(const std::string& key, Entry& entry);
@@ -67,12 +64,12 @@ class Routes {
   const std::vector<Host>& hosts_;
   const std::chrono::milliseconds timeout_;
   std::map<std::string, Entry> entries_;  // by key
-  std::deque<std::string> wanted_;        // the first one is being asked for
+  std::deque<std::string> wanted_;        // keys to fetch routes for; the first is in flight
   std::vector<std::unique_ptr<Connection>> connections_;
   std::vector<SteadyClock::time_point> passed_over_until_;  // by node
-  size_t contact_ = 0;                                      // is asked for routes as long as it answers
-  size_t refusals_ = 0;                                     // of contacts, for the key that is being asked for
-  uint64_t newest_ = 0;                                     // epoch that a route told
+  size_t contact_ = 0;                                      // the node that is asked for routes, until it fails
+  size_t refusals_ = 0;                                     // contacts that failed for the key in flight
+  uint64_t newest_ = 0;                                     // the newest epoch seen in any route
 };
 
 }  // namespace harness

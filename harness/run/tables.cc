@@ -9,7 +9,7 @@ namespace harness {
 
 namespace {
 
-// A table is in force for some hundred milliseconds at least, while data moves.
+// This is often enough to see every table: each stays in force for some hundred milliseconds while data moves.
 constexpr std::chrono::milliseconds kLookInterval{100};
 constexpr std::chrono::milliseconds kLookTimeout{1'000};
 
@@ -42,7 +42,7 @@ void Tables::ask(Look& look) {
 void Tables::note(Look& look, const Reply& reply) {
   const uint64_t epoch = system_.traits().membership->epoch(reply);
   std::string digest = system_.traits().membership->digest(reply);
-  if (epoch == 0 || digest.empty()) return;  // it has none yet
+  if (epoch == 0 || digest.empty()) return;  // the node has no table yet
   std::string told = std::to_string(epoch) + " " + digest;
   if (told == look.told) return;
   look.told = std::move(told);

@@ -1,5 +1,5 @@
-// Asks the nodes, while members come and go, which routing table each has, and puts every one that a node had not told
-// of before into the history: nodes must not have two different ones of one epoch.
+// While members change, polls each node for its routing table and records every new one in the history. A checker then
+// verifies that no two nodes had different tables in the same epoch.
 #pragma once
 
 #include <memory>
@@ -20,11 +20,11 @@ class Tables {
   Tables(const Tables&) = delete;
   Tables& operator=(const Tables&) = delete;
 
-  void start();  // from now on, all the time
+  void start();  // polls until stop()
   void stop();
 
  private:
-  struct Look {  // at one node
+  struct Look {  // the state kept for one node
     Look(Tables& tables, const Host& host)
         : node(host.name),
           client(tables.connector_.connect(host, {}, 0)),
@@ -32,7 +32,7 @@ class Tables {
     const std::string node;
     const std::unique_ptr<Connection> client;
     Timer again;
-    std::string told;  // last
+    std::string told;  // the epoch and digest that it last reported
   };
   void ask(Look& look);
   void note(Look& look, const Reply& reply);

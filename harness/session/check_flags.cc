@@ -42,7 +42,7 @@ tl::expected<void, std::string> check_names(const std::vector<std::string>& name
   return {};
 }
 
-// The history in a folder of a run: of this harness, or of Jepsen.
+// Finds the history file in the folder of a run, made by this harness or by Jepsen.
 tl::expected<std::filesystem::path, std::string> history_in(const std::filesystem::path& folder) {
   constexpr const char* kNames[] = {"history.jsonl", "history.edn", "history.txt", "jepsen.log"};
   std::error_code ignored;
@@ -52,7 +52,7 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
   return tl::unexpected(fmt::format("{} has no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
 }
 
-// As UTF-8; empty if there is no such file.
+// The file's text as UTF-8; empty if there is no such file.
 std::string text_of_file(const std::filesystem::path& file) {
   std::ostringstream bytes;
   bytes << std::ifstream(file, std::ios::binary).rdbuf();

@@ -1,4 +1,4 @@
-// The flags of `harness check` and `harness convert`, from words to what the judge understands.
+// Turns the flags of `harness check` and `harness convert` into options for the checkers.
 #pragma once
 
 #include <cstdint>
@@ -43,17 +43,17 @@ tl::expected<checkers::Value, std::string> parse_value(const std::string& text);
 // "3,2,2": N, R and W.
 tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& text);
 
-// What is asked of the judge, with threads, clock and ctrl-C lent to it; `workers` must outlive the result. The error
-// names the flag and what it may be.
+// The options for the checkers, including threads, a clock and ctrl-C. `workers` must outlive the result. The error
+// names the flag and its allowed values.
 tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers);
 
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
 struct Source {
   std::string name;  // for messages
   checkers::PackedHistory packed;
-  checkers::Lacks lacks = checkers::Lacks::kNothing;  // of a run that was exported as EDN
+  checkers::Lacks lacks = checkers::Lacks::kNothing;  // what was lost if the run was exported as EDN
 };
-// What an exported run is read as: the run, with what it promised, or a history like any of Jepsen's.
+// How to read an exported run: with the promises of that run, or like any history from Jepsen.
 enum class Export { kAsRun, kAsJepsens };
 enum class Unreadable { kBadInput, kInterrupted };
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,

@@ -43,7 +43,7 @@ void Workers::for_each(size_t count, const std::function<void(size_t)>& work) {
   running.reserve(helpers);
   try {
     for (size_t i = 0; i < helpers; ++i) running.emplace_back(run);
-  } catch (const std::system_error&) {  // there is no room for another thread: those that run do all the work
+  } catch (const std::system_error&) {  // no further thread can be made: the running ones do the work
   }
   run();
   for (std::thread& thread : running) thread.join();

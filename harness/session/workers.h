@@ -1,4 +1,4 @@
-// The threads that the command line lends to the judge, which starts none itself.
+// Threads for the checkers, which start none themselves.
 #pragma once
 
 #include <atomic>
@@ -9,8 +9,8 @@
 
 namespace harness {
 
-// However many ask at once, and from within each other's work, no more than `threads` run at any time: those that ask
-// work themselves, and share the rest.
+// At most `threads` threads work at any time, even if calls are concurrent or nested. A caller works too, and borrows
+// the threads that are idle.
 class Workers {
  public:
   // 0: as many as the machine has cores.
@@ -18,15 +18,15 @@ class Workers {
 
   size_t threads() const { return threads_; }
 
-  // Calls work(0) … work(count - 1), each once, beginning in that order; returns when all are done. What work throws is
-  // thrown here, the first of it, after the rest has ended.
+  // Calls work(0) … work(count - 1), each once, started in that order, and returns when all are done. If any throws,
+  // the first exception is thrown again here after the others have ended.
   void for_each(size_t count, const std::function<void(size_t)>& work);
 
  private:
   size_t borrow(size_t wanted);
 
   const size_t threads_;
-  std::atomic<size_t> idle_;  // beside those that ask
+  std::atomic<size_t> idle_;  // threads that can be borrowed
 };
 
 // Gives the checkers threads, a clock and ctrl-C. `workers` must outlive `how`.

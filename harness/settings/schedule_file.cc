@@ -52,7 +52,7 @@ std::filesystem::path schedule_file(const std::filesystem::path& path) {
 tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path) {
   const std::string file = schedule_file(path).string();
   std::ifstream in(file, std::ios::binary);
-  in.peek();  // some things can be opened, but not read
+  in.peek();  // a directory can be opened, but not read
   if (!in.is_open() || in.bad()) {
     return tl::unexpected(fmt::format("cannot read {}: {}", file, std::generic_category().message(errno)));
   }

@@ -1,4 +1,4 @@
-// Schedules as users name them.
+// Reads the schedule that a user names: a file, or the folder of a run.
 #pragma once
 
 #include <filesystem>
@@ -9,10 +9,10 @@
 
 namespace harness {
 
-// The schedule in the folder of a run; any other path as it is.
+// For the folder of a run, the schedule file in it. Any other path is returned unchanged.
 std::filesystem::path schedule_file(const std::filesystem::path& path);
 
-// Of a file, or of the folder of a run. The error names the file and the reason.
+// The error names the file and the reason.
 tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Who is whose neighbour, as Maelstrom tells the nodes of a broadcast. It is advice: every node can reach every other.
+// The neighbours that Maelstrom suggests to each node of a broadcast. Every node can still reach every other.
 #pragma once
 
 #include <string>

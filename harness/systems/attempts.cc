@@ -19,7 +19,7 @@ std::optional<EventType> Attempts::unanswered(const std::string& why) {
 
 std::optional<EventType> Attempts::refused(const std::string& why, bool another_may_accept) {
   note(why);
-  // Worth another attempt only where an earlier one left it open: a plain refusal is an answer.
+  // Retry a refusal only if an earlier attempt left the outcome unknown. Otherwise the refusal is the outcome.
   if (may_have_happened_ && another_may_accept && rules_.repeatable && another()) return std::nullopt;
   return ended();
 }

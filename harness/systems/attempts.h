@@ -1,10 +1,10 @@
-// The rules by which attempts at an operation become its outcome (PROMISES §1), in one place for all systems:
+// The rules that turn the attempts at an operation into its outcome, for all stores:
 //
 //   ok    some attempt was answered
 //   fail  no attempt can have had an effect: never sent, or refused before any replica was handed the write
-//   info  some attempt may have had an effect. Once that is so, no later refusal makes it undone.
+//   info  some attempt may have had an effect; a later refusal does not change that
 //
-// A script tells what became of each attempt and learns whether there is another one.
+// A script reports what became of each attempt, and learns whether to make another one.
 #pragma once
 
 #include <optional>
@@ -17,21 +17,23 @@ namespace harness {
 class Attempts {
  public:
   struct Rules {
-    bool writes = false;      // else an unanswered attempt had no effect
-    bool repeatable = false;  // may be sent again after an attempt that may have happened: the store counts it once
-    int most = 1;             // attempts in all
+    bool writes = false;      // false for a read, which never has an effect
+    bool repeatable = false;  // the store applies it only once, so it may be sent again
+    int most = 1;             // the limit of attempts
   };
 
   explicit Attempts(Rules rules) : rules_(rules) {}
 
-  // Each returns how the operation ended, or std::nullopt: try again. `why` goes into error().
-  // No byte of this attempt left; so another one can do no harm, whatever the operation.
+  // Each of these returns the outcome of the operation, or nothing if it should be tried again. `why` goes into
+  // error().
+  //
+  // Nothing was sent, so any operation can safely be tried again.
   std::optional<checkers::EventType> not_sent(const std::string& why);
-  // Sent, and it is unknown what became of it.
+  // The request was sent, and its effect is unknown.
   std::optional<checkers::EventType> unanswered(const std::string& why);
-  // Surely without effect. `another_may_accept`: the refusal is about the node or the moment, not about the request.
+  // The request surely had no effect. `another_may_accept` means that the reason lies with the node, not the request.
   std::optional<checkers::EventType> refused(const std::string& why, bool another_may_accept);
-  // There will be no more attempts. `under_way`: one was made of which nothing is known yet.
+  // There will be no more attempts. `under_way` means that the last one has not been answered yet.
   checkers::EventType given_up(const std::string& why, bool under_way);
 
   const std::string& error() const { return error_; }

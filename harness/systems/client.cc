@@ -28,8 +28,8 @@ timeval to_timeval(std::chrono::milliseconds duration) {
 
 }  // namespace
 
-// A connection passes through the stages in order; every loss leads back to kClosed. The request is written only in
-// kReady, after the greeting was answered: so whether it was sent never depends on what became of the greeting.
+// A connection passes through the stages in order, and any failure leads back to kClosed. The request is written only
+// in kReady, after the greeting was answered. So a failure during the greeting always means "not sent".
 struct Client::Impl {
   enum class Stage { kClosed, kConnecting, kGreeting, kReady };
 
@@ -121,7 +121,7 @@ struct Client::Impl {
     fd = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0) return lose(errno);
     const int on = 1;
-    ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);  // requests are small and wait for nothing
+    ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);  // requests are small and must not be delayed
     stage = Stage::kConnecting;
     readable.reset(event_new(
         base, fd, EV_READ | EV_PERSIST,
@@ -219,7 +219,7 @@ struct Client::Impl {
   }
 
   void answered(Reply reply) {
-    // What follows the reply, or was not sent before it, would be taken for the next request's: start afresh then.
+    // Extra bytes after the reply, or an unfinished request, would be mixed up with the next request: reconnect.
     if (reader->has_rest() || out_sent < out.size()) disconnect();
     Outcome outcome;
     outcome.answered = true;

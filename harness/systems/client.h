@@ -31,7 +31,7 @@ class Client : public Connection {
   std::unique_ptr<Impl> impl_;
 };
 
-// All of them on one event loop.
+// Makes TCP connections that share one event loop.
 class SocketConnector : public Connector {
  public:
   explicit SocketConnector(event_base* base, const Wire& wire = resp_wire()) : base_(base), wire_(wire) {}

@@ -1,4 +1,4 @@
-// One connection of one client to one node, in whatever world: over TCP (client.h), or simulated.
+// One connection of one client to one node: over TCP (client.h), or simulated.
 #pragma once
 
 #include <chrono>
@@ -15,7 +15,7 @@ class Connection {
   struct Outcome {
     bool answered = false;
     Reply reply;                                 // if answered
-    Script::Loss loss = Script::Loss::kNotSent;  // else
+    Script::Loss loss = Script::Loss::kNotSent;  // if not answered
     std::string why;
   };
   using Done = std::function<void(Outcome)>;
@@ -25,14 +25,12 @@ class Connection {
   // One request at a time, each with a deadline. `done` is called exactly once, from the loop, never from inside this
   // call. The connection must not be destroyed while a request is open unless `cancel` was called.
   virtual void send(const Request& request, std::chrono::milliseconds timeout, Done done) = 0;
-  // Has the next send() write this request, too, right behind its own: a client that does not wait for answers. If that
-  // request is answered, the next call must be await_behind(), or the answer to this one is dropped. False: this
-  // connection cannot.
+  // Pipelining: makes the next send() also write this request, right behind its own. When that send() is answered, call
+  // await_behind() next, or the answer to this request is dropped. Returns false if the connection cannot pipeline.
   virtual bool send_behind(const Request& /*request*/) { return false; }
-  // As send(), for the request that was sent behind the last one; that had an answer, and called `done` at the moment
-  // at which the node gave it.
+  // Waits for the answer to the request of send_behind(). Call it only after the request before it was answered.
   virtual void await_behind(std::chrono::milliseconds /*timeout*/, const Done& /*done*/) {}
-  virtual void cancel() = 0;  // drops the open request without a call, and the connection
+  virtual void cancel() = 0;  // closes the connection; `done` of an open request is not called
 };
 
 // Makes connections. They connect lazily: at the first request, or the first after a loss, and send `greeting` then.
@@ -44,7 +42,7 @@ class Connector {
   // world can tell whose requests these are.
   virtual std::unique_ptr<Connection> connect(const Host& host, const std::vector<Request>& greeting,
                                               uint64_t client) = 0;
-  // This client will connect soon: what takes its time may begin.
+  // A hint that this client will connect soon, so that a slow client program can be started early.
   virtual void expect(uint64_t /*client*/, const Host& /*host*/) {}
 };
 

@@ -16,8 +16,8 @@ bool begins_with_words(std::string_view text, std::string_view words) {
 
 }  // namespace
 
-// Not TIMEOUT, TRYAGAIN or ERR by itself: proxies and replicated stores answer so when they have passed a write on, and
-// do not know what became of it.
+// TIMEOUT, TRYAGAIN and a plain ERR are not in this list: proxies and replicated stores use them when they have passed
+// a write on and do not know its outcome.
 const std::vector<std::string>& definite_redis_errors() {
   static const std::vector<std::string> kErrors = {// Another node has to be asked.
                                                    "MOVED", "ASK", "READONLY",
@@ -41,8 +41,8 @@ bool names_redis_error(const std::vector<std::string>& entries, std::string_view
                      [error](const std::string& entry) { return begins_with_words(error, entry); });
 }
 
-// Not 302 and 303, which may point to the result of a write; not 408 and 499, which tell that somebody stopped waiting;
-// not 409, which replicated stores answer when some replicas took a write and others did not; and no 5xx.
+// Not in this list: 302 and 303, which may point to the result of a write; 408 and 499, which only say that somebody
+// stopped waiting; 409, which replicated stores use when only some replicas took a write; and all 5xx.
 const std::vector<std::string>& definite_http_errors() {
   static const std::vector<std::string> kErrors = {"301", "307", "308", "400", "401", "403", "404", "405", "410",
                                                    "411", "412", "413", "414", "415", "421", "422", "429", "431"};

@@ -9,11 +9,10 @@
 
 namespace harness {
 
-// Most replicas hold of a key what others hold, and what they held a moment ago. What has the same text is the same
-// record, read once.
+// Parses each distinct text only once, because most records are the same on all replicas and in successive dumps.
 class DumpReader {
  public:
-  // Nodes are dumped again: what the last dumps did not hold is forgotten.
+  // Begins a new round of dumps, and forgets the texts that the previous round did not contain.
   void begin();
   // Adds a record, a hint (then `home` is not empty), or how many writes are not on disk yet. The error names what is
   // missing and shows the start of the text.

@@ -1,5 +1,5 @@
-// HTTP/1.0 of the plainest kind: every server speaks it, a connection carries one request, and a late answer cannot be
-// taken for the next one's.
+// A minimal HTTP/1.0 client. Every server understands it, and each connection carries one request, so a late answer
+// cannot be mistaken for the next one.
 #include <fmt/format.h>
 #include <strings.h>
 
@@ -48,10 +48,10 @@ class HttpReader : public WireReader {
     return reply;
   }
 
-  // Empty, or why this is no answer. Without a whole head nothing changes.
+  // Parses the head once it is complete. Returns an error, or "".
   std::string read_head() {
     constexpr std::string_view kVersion = "HTTP/1.", kEnd = "\r\n\r\n";
-    constexpr size_t kStatus = 9;  // behind "HTTP/1.0 "
+    constexpr size_t kStatus = 9;  // the offset of the status, after "HTTP/1.0 "
     constexpr int kNoContent = 204, kNotModified = 304;
     if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0) return "the answer is no HTTP";
     const size_t end = text_.find(kEnd);
@@ -75,7 +75,7 @@ class HttpReader : public WireReader {
     return "";
   }
 
-  // Of the header whose line begins there, if it has this name.
+  // The value of the header that begins at offset `line`, if it has this name.
   std::string_view value_of(std::string_view name, size_t line) const {
     if (strncasecmp(text_.data() + line, name.data(), name.size()) != 0) return {};
     const size_t begin = text_.find_first_not_of(' ', line + name.size());
@@ -83,7 +83,7 @@ class HttpReader : public WireReader {
   }
 
   std::string text_;
-  size_t body_ = 0;  // where it begins; 0: the head is not whole yet
+  size_t body_ = 0;  // the offset of the body; 0 until the head is complete
   int64_t status_ = 0;
   std::optional<size_t> length_;
 };

@@ -8,8 +8,8 @@
 namespace harness {
 namespace {
 
-// hiredis announces a reply depth first; each callback fills the place that its parent holds for it. Only the root is
-// an object of its own, which next() takes over.
+// hiredis reports a reply depth first, and each callback fills the slot that its parent reserved. Only the root is
+// allocated separately; next() takes ownership of it.
 Reply* place(const redisReadTask* task) {
   if (task->parent == nullptr) return new Reply;
   auto* parent = static_cast<Reply*>(task->parent->obj);
@@ -26,7 +26,8 @@ void* create_string(const redisReadTask* task, char* text, size_t length) {
 }
 
 void* create_array(const redisReadTask* task, size_t elements) {
-  // Far above any reply of a node; a broken one must not make us ask for 150 GB. Null makes hiredis give the reply up.
+  // A limit far above any real reply, so that a corrupt length cannot allocate 150 GB. On null, hiredis fails the
+  // reply.
   constexpr size_t kMostElements = 1'000'000;
   if (elements > kMostElements) return nullptr;
   Reply* reply = place(task);

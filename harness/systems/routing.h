@@ -1,5 +1,5 @@
-// How the clients of a system find the nodes of a key by themselves: client-driven coordination, in the terms of
-// section 6.4 of the Dynamo paper. Pure, as scripts are: requests out, replies in.
+// An optional part of a store: how clients find the nodes of a key themselves (client-driven coordination, section 6.4
+// of the Dynamo paper). Like a script, it only builds requests and parses replies.
 #pragma once
 
 #include <cstdint>
@@ -18,16 +18,16 @@ class Routing {
     std::vector<std::string> nodes;  // to be tried in turn
   };
   virtual ~Routing() = default;
-  // For an operation's key; a script's requests are all about it, whatever keys they name.
+  // Asks for the route of an operation's key. All requests of that operation use this route, whatever keys they name.
   virtual Request route_request(const std::string& key) const = 0;
   virtual std::optional<Route> read_route(const Reply& reply) const = 0;
-  // The request, which also tells by which table its node was chosen.
+  // Adds to the request the epoch of the table that chose its node.
   virtual Request with_table(Request request, uint64_t epoch) const = 0;
 
-  // The reply says that nothing happened there and that another node may do it: one of the two tables is old, or the
-  // node is busy, reaches too few others, is no member any more.
+  // True if the request had no effect and another node may accept it: a routing table is outdated, or the node is busy,
+  // reaches too few others, or is no longer a member.
   virtual bool refused(const Reply& reply) const = 0;
-  // Where such a reply names a node that has the key: it, as ip:port; else empty.
+  // The address (ip:port) to which such a reply redirects, or "".
   virtual std::string moved_to(const Reply& reply) const = 0;
 };
 

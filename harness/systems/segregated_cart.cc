@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kOpen = "{";
 constexpr std::string_view kClose = "}:";
 
-// The inverse of item_key. False: it is none.
+// The inverse of item_key. Returns false if `key` is not the key of an item.
 bool split(std::string_view key, std::string_view& cart, std::string_view& item) {
   const size_t close = key.rfind(kClose);
   if (!key.starts_with(kOpen) || close == std::string_view::npos) return false;
@@ -24,7 +24,7 @@ bool split(std::string_view key, std::string_view& cart, std::string_view& item)
 
 void gather(std::vector<Record>& records) {
   std::vector<Record> gathered;
-  std::map<size_t, checkers::List> versions;                     // of the carts that were gathered, by place
+  std::map<size_t, checkers::List> versions;                     // the versions of each joined cart, by its index
   std::map<std::pair<std::string, std::string>, size_t> places;  // by cart and home
   for (Record& record : records) {
     std::string_view cart, item;

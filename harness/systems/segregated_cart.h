@@ -11,8 +11,8 @@ namespace harness {
 
 std::string item_key(std::string_view cart, std::string_view item);
 
-// Replaces the records, and the hints, of items by those of their carts: what one node holds of a cart, or keeps of it
-// for one other node, becomes one record. Records of other keys stay as they are.
+// Joins the records of items into one record per cart. Hints are joined per cart and home. Other records stay as they
+// are.
 void gather_carts(checkers::Dump& dump);
 
 }  // namespace harness

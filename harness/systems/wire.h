@@ -17,10 +17,9 @@ class WireReader {
   virtual void feed(std::string_view bytes) = 0;
   // The next reply, if it has arrived whole. The error is a broken protocol: the connection is of no more use.
   virtual tl::expected<std::optional<Reply>, std::string> next() = 0;
-  // The node has closed the connection: the reply that ends with it, if that is how it tells the end.
+  // Called when the node has closed the connection. Returns the last reply, if the protocol ends replies that way.
   virtual std::optional<Reply> at_end() { return std::nullopt; }
-  // After a reply: is the connection of no more use, because there are bytes that belong to none, or it serves one
-  // request?
+  // Asked after a reply. True if the connection cannot be reused: it has extra bytes, or serves only one request.
   virtual bool has_rest() const = 0;
 };
 

@@ -1,5 +1,5 @@
-// The planted bugs. Quorums and anti-entropy repair much, so each names a run in which its damage stays visible: the
-// fault that it needs, at a pace that gives it several chances in a few seconds.
+// The planted bugs. Quorums and anti-entropy repair most damage, so each bug comes with the flags of a run in which its
+// damage stays visible: the fault that it needs, often enough to strike several times in a few seconds.
 #include "harness/systems/dynamo/bugs.h"
 
 #include <algorithm>
@@ -23,7 +23,7 @@ const std::vector<BugInfo>& all_bugs() {
        "--convergence-limit 5s"},
       {"double-increment", "an increment that is sent again under its identity counts again", "counter",
        "--workload counter --nemesis pause --time-limit 8s --nemesis-interval 2s"},
-      // One home a key: what is written while it cannot be reached is in hints alone.
+      // With one home per key, a write exists only in a hint while that home is unreachable.
       {"forget-hints", "a restarted node no longer has its hints", "cart",
        "--workload cart --replicas 1 --read-quorum 1 --write-quorum 1 --nemesis partition,kill --partition halves "
        "--kill all --time-limit 10s --nemesis-interval 3s"},
@@ -31,7 +31,7 @@ const std::vector<BugInfo>& all_bugs() {
        "--workload cart --nemesis kill --kill all --time-limit 8s --nemesis-interval 2s"},
       {"reuse-actor", "a node that lost its disk takes its old actor id and counts on from one", "siblings",
        "--workload register --storage memory --nemesis kill --kill one --time-limit 8s --nemesis-interval 2s"},
-      // Those with --sim need what seldom meets: a simulated run has it by the dozen in a second.
+      // The bugs with --sim need a rare coincidence. A simulated run has dozens of those in a second.
       {"reuse-request-ids", "a restarted node numbers its requests from one again, and takes late answers for new ones",
        "siblings",
        "--sim --workload register --strict --nodes 3 --nemesis kill --kill one --nemesis-interval 400ms --rate 200 "
@@ -95,7 +95,7 @@ const std::vector<BugInfo>& all_bugs() {
 
 namespace {
 
-// A search finds each within seconds, and a few lines show it.
+// The bugs for students: a search finds each within seconds, and shrinks it to a few lines.
 constexpr std::string_view kStrange[] = {"acknowledge-early", "repair-with-first-reply",
                                          "no-anti-entropy",   "double-increment",
                                          "forget-hints",      "persist-late",
@@ -115,7 +115,7 @@ std::string_view bug_behind(std::string_view name) {
   if (error != std::errc() || rest != name.data() + name.size() || number < 1 || number > std::size(kStrange)) {
     return name;
   }
-  // The order of this list for this person.
+  // Each student gets the list in another order.
   std::vector<std::string_view> order(std::begin(kStrange), std::end(kStrange));
   const auto place = [who](std::string_view bug) { return node::hash64(bug, node::hash64(who, 0)); };
   std::sort(order.begin(), order.end(), [&](std::string_view a, std::string_view b) { return place(a) < place(b); });

@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// `redis_server`: the program for storage redis; empty: there is none.
+// `redis_server` is the program for --storage redis; empty if it is not installed.
 std::unique_ptr<System> make_dynamo(std::filesystem::path node_binary, std::filesystem::path redis_server);
 
 }  // namespace harness

@@ -12,7 +12,7 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
-// What stands behind a name in a reply of names and values by turns; empty if it is not there.
+// The value of `name` in a reply that alternates names and values; empty if it is not there.
 const std::string& named(const Reply& reply, std::string_view name) {
   static const std::string none;
   for (size_t i = 0; i + 1 < reply.elements.size(); i += 2) {
@@ -36,7 +36,7 @@ Value members(const std::string& text) {
 
 constexpr size_t kRingRow = 6;     // node, address, state, virtual nodes, share, milliseconds of silence
 constexpr size_t kTableRow = 3;    // first slot, last slot, node, …
-constexpr int64_t kSlots = 16384;  // of Redis Cluster
+constexpr int64_t kSlots = 16384;  // the number of slots, as in Redis Cluster
 
 class DynamoInspector : public Inspector {
  public:
@@ -77,7 +77,7 @@ class DynamoInspector : public Inspector {
 
   tl::expected<Value, std::string> ranges(const Reply& reply) const override {
     List ranges;
-    for (size_t i = 1; i < reply.elements.size(); ++i) {  // behind the epoch
+    for (size_t i = 1; i < reply.elements.size(); ++i) {  // element 0 is the epoch
       const std::vector<Reply>& row = reply.elements[i].elements;
       if (row.size() < kTableRow) return tl::unexpected("expected a row of RING TABLE, got " + describe(reply));
       ranges.emplace_back(List{number(row[0].text), number(row[1].text), row[2].text});
@@ -108,14 +108,14 @@ class DynamoInspector : public Inspector {
   }
 
  private:
-  // What is wrong with it; empty: nothing.
+  // Adds the reply to `told`. Returns an error, or "".
   static std::string read_answer(const Reply& reply, Value& told) {
     if (reply.kind == Reply::Kind::kError) return reply.text;
     const Parsed<Answer> parts = parse_answer(reply);
     if (!parts) return parts.error();
     told.set("coordinator", parts->fields["coordinator"]);
     told.set("acks", parts->fields["acks"]);
-    if (parts->reply->kind != Reply::Kind::kArray) {  // of a VPUT
+    if (parts->reply->kind != Reply::Kind::kArray) {  // the reply to a VPUT
       told.set("context", parts->reply->text);
       return "";
     }

@@ -1,4 +1,4 @@
-// RING, ADMIN STATUS, DEBUG STATS; VGET and VPUT with META (node/commands.md).
+// The Inspector of dynamo-node. It uses RING, ADMIN STATUS, DEBUG STATS, VGET and VPUT (node/commands.md).
 #pragma once
 
 #include "harness/systems/inspector.h"

@@ -1,5 +1,5 @@
-// The replies of a dynamo-node in the history's vocabulary: values, and what the reply claims about itself
-// (node/commands.md). Everything here is pure; errors say what was expected and what came.
+// Parses the replies of dynamo-node (node/commands.md) into values and fields of the history. Errors say what was
+// expected and what came.
 #pragma once
 
 #include <string>
@@ -11,9 +11,8 @@
 
 namespace harness {
 
-// A reply in a connection with META ON: the reply proper, and its claims about itself as fields of the history:
-// coordinator, acks (hint keepers included), hints (how many of the acks only hold a hint). The rest of the meta
-// repeats what was asked.
+// A reply on a connection with META ON. `fields` are its metadata for the history: coordinator, acks (including the
+// nodes that only hold a hint) and hints (how many of those there are).
 struct Answer {
   const Reply* reply = nullptr;  // points into the reply that was parsed
   checkers::Value fields;

@@ -1,4 +1,4 @@
-// ROUTE, TABLE, -MOVED and -STALE (node/commands.md).
+// The Routing of dynamo-node. It uses ROUTE and TABLE, and the errors MOVED and STALE (node/commands.md).
 #pragma once
 
 #include "harness/systems/routing.h"

@@ -18,7 +18,7 @@ using checkers::Map;
 using checkers::Value;
 using workloads::Operation;
 
-// One identity at three nodes outlives a partition's minority; a fourth would only add load to a cluster in trouble.
+// Three attempts get past the minority side of a partition. A fourth would only add load to a cluster in trouble.
 constexpr int kWriteAttempts = 3;
 constexpr int kReadAttempts = 2;
 
@@ -30,7 +30,7 @@ bool starts_with_word(const std::string& text, std::string_view word) {
   return text.starts_with(word) && (text.size() == word.size() || text[word.size()] == ' ');
 }
 
-// Typed refusals: nobody was handed the write. Any other error leaves it open.
+// These errors guarantee that no replica got the write. After any other error the outcome is unknown.
 bool means_unreachable(const Reply& error) {
   return starts_with_word(error.text, "UNAVAIL") || starts_with_word(error.text, "BUSY");
 }
@@ -39,10 +39,10 @@ bool means_wrong(const Reply& error) {
          starts_with_word(error.text, "TOOBIG");
 }
 
-// One request, perhaps at several nodes.
+// An operation that is a single request, which may be retried at other nodes.
 class OneRequest : public Script {
  public:
-  // The value of the operation from the reply proper; the error says what was wrong with it.
+  // Extracts the value of the operation from the reply. The error says what was wrong with the reply.
   using Read = Parsed<Value> (*)(const Operation& operation, const Reply& reply);
 
   OneRequest(Operation operation, Request request, Attempts::Rules rules, Read read)
@@ -52,7 +52,7 @@ class OneRequest : public Script {
     under_way_ = true;
     return request_;
   }
-  // Its only step: whatever reply leaves it open, the next request is a new attempt.
+  // There is only one step, so any further request is a retry.
   bool new_attempt() const override { return true; }
 
   std::optional<Completion> on_reply(const Reply& reply) override {
@@ -74,7 +74,7 @@ class OneRequest : public Script {
 
  private:
   std::optional<EventType> after_error(const Reply& error) {
-    // A read that was answered, if only by an error, is over: it changed nothing and nobody waits for it.
+    // A read that got an error is not retried: it changed nothing, and nothing depends on it.
     if (!rules_.writes || means_wrong(error)) return attempts_.refused(error.text, false);
     if (means_unreachable(error)) return attempts_.refused(error.text, true);
     return attempts_.unanswered(error.text);
@@ -98,7 +98,7 @@ class OneRequest : public Script {
   Attempts::Rules rules_;
   Attempts attempts_;
   Read read_;
-  mutable bool under_way_ = false;  // request() was handed out, and nothing is known of it
+  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
 };
 
 // VGET, then VPUT with what it returned. Until the VPUT is sent nothing is written.
@@ -160,12 +160,12 @@ class RegisterWrite : public Script {
   Operation operation_;
   bool has_read_;
   Attempts attempts_;               // of the present step
-  mutable bool under_way_ = false;  // request() was handed out, and nothing is known of it
+  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   Versions versions_;
 };
 
-// One item after another; what was read of some stays read when another node has to be asked for the rest. Each was
-// read between the call and the return of the whole.
+// Reads the items of a cart one after another. After a failure it goes on at another node and keeps the items that it
+// already has.
 class SegregatedCartRead : public Script {
  public:
   explicit SegregatedCartRead(Operation operation) : operation_(std::move(operation)) {}
@@ -191,7 +191,7 @@ class SegregatedCartRead : public Script {
   Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, true)); }
 
  private:
-  // The coordinator is the last one; who answered for any item counts.
+  // Keeps the last coordinator, and the union of the nodes that answered for any item.
   void note(const Value& fields) {
     fields_.set("coordinator", fields["coordinator"]);
     fields_.set("hints", fields_["hints"].integer() + fields["hints"].integer());
@@ -207,7 +207,7 @@ class SegregatedCartRead : public Script {
 
   Operation operation_;
   Attempts attempts_{kRead};
-  size_t next_ = 0;  // of the items
+  size_t next_ = 0;  // the index of the next item
   List cart_;
   List acks_;
   Value fields_;
@@ -227,7 +227,7 @@ Parsed<Value> read_removed(const Operation& operation, const Reply& reply) {
 
 Parsed<Value> read_cart(const Operation& /*operation*/, const Reply& reply) { return parse_cart(reply); }
 
-// SADD says whether the member was new to one replica: no promise, so that only its being a number is checked.
+// SADD returns whether the member was new to one replica. That promises nothing, so only its type is checked.
 Parsed<Value> read_member_added(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> added = parse_integer(reply);
   if (!added) return tl::unexpected(added.error());
@@ -246,7 +246,7 @@ Parsed<Value> read_member_removed(const Operation& operation, const Reply& reply
 Parsed<Value> read_set(const Operation& /*operation*/, const Reply& reply) { return parse_set(reply); }
 
 Parsed<Value> read_increment(const Operation& operation, const Reply& reply) {
-  // The node's present value is no promise (other increments may be missing): only that it is one is checked.
+  // The returned sum may lack other increments and promises nothing, so only its type is checked.
   const Parsed<int64_t> value = parse_integer(reply);
   if (!value) return tl::unexpected(value.error());
   return operation.value;
@@ -353,7 +353,7 @@ std::unique_ptr<Script> dynamo_script(const Operation& operation) {
     case Operation::Kind::kSet:
       return set_script(operation);
     default:
-      return nullptr;  // the system does not take such data
+      return nullptr;  // check() refuses this kind of data
   }
 }
 

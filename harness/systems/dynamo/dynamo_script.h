@@ -1,10 +1,10 @@
-// Logical operations of the workloads as conversations with a dynamo-node.
+// The scripts that turn operations into requests to dynamo-node.
 //
-//   cart     add, remove with observed tags: identified, so repeated at another node when an attempt is left open;
-//            remove without: the node reads first, so that a repetition could remove more: never repeated
-//   counter  add: identified, repeated
-//   register write: VGET, then VPUT with its context; the VPUT has no identity and is never repeated
-//   all      read: once more at another node when no reply came. Of a segregated cart: item by item, a request each
+//   cart      an add, or a remove with observed tags, has an id and is retried at another node;
+//             a remove without tags is never retried, because it could then remove more
+//   counter   an add has an id and is retried
+//   register  a write is VGET, then VPUT with that context; the VPUT has no id and is never retried
+//   all       a read is retried once at another node; a segregated cart is read with one request per item
 #pragma once
 
 #include <memory>
@@ -13,7 +13,7 @@
 
 namespace harness {
 
-// `operation` comes from one of the three workloads. Connections must have said SESSION META ON.
+// The connection must have sent SESSION META ON.
 std::unique_ptr<Script> dynamo_script(const workloads::Operation& operation);
 
 }  // namespace harness

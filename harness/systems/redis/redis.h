@@ -9,7 +9,7 @@
 
 namespace harness {
 
-// Command line of a redis-server in the foreground; `sync` is its appendfsync, or empty: it keeps nothing.
+// For the command line of a redis-server in the foreground. `sync` is its appendfsync; if empty, nothing is saved.
 struct RedisSettings {
   std::string ip;
   uint16_t port = 0;

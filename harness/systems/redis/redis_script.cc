@@ -87,12 +87,12 @@ class RedisCommand : public Script {
   Operation operation_;
   Request request_;
   Read read_;
-  mutable bool under_way_ = false;  // request() was handed out, and nothing is known of it
+  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   bool writes_;
   Attempts attempts_;
 };
 
-// Redis knows no tags: a removal removes the member, whoever added it.
+// Redis has no tags, so a removal removes the member whoever added it.
 std::unique_ptr<Script> set_command(const Operation& operation) {
   if (operation.f == "read")
     return std::make_unique<RedisCommand>(operation, Request{"SMEMBERS", operation.key}, read_members);

@@ -1,5 +1,5 @@
-// Logical operations of the workloads as commands to one redis-server. Redis gives a request no identity, so nothing
-// is repeated once it may have happened; and it keeps one copy, so that values have no recorded parents.
+// The scripts that turn operations into commands to one redis-server. Requests have no ids, so none is retried once it
+// may have had an effect.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// `operation` comes from the register or the counter workload.
+// `operation` is one on a register, a counter or a set.
 std::unique_ptr<Script> redis_script(const workloads::Operation& operation);
 
 }  // namespace harness

@@ -114,7 +114,7 @@ TEST(Recorder, JudgesWhileItRecords) {
   recorder->settled();
   const Recorder::Live live = recorder->live();
   EXPECT_EQ(live.judged, 1);
-  EXPECT_EQ(live.guilty, "counter");
+  EXPECT_EQ(live.failed_checker, "counter");
   ASSERT_TRUE(live.violation);
   EXPECT_EQ(live.violation->events, (std::vector<int64_t>{2, 3}));
 }
