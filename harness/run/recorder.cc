@@ -144,7 +144,7 @@ void Recorder::note_live() {
   live_.judged = judge_->judged();
   live_.remembered = std::max(live_.remembered, judge_->remembered());
   if (live_.violation || judge_->failed_checker() == nullptr) return;
-  live_.guilty = judge_->failed_checker()->name();
+  live_.failed_checker = judge_->failed_checker()->name();
   live_.violation = judge_->failed_checker()->violation();
 }
 

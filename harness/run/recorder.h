@@ -40,7 +40,7 @@ class Recorder {
     std::vector<std::string> checkers;
     int64_t judged = 0;                          // the number of reads checked
     size_t remembered = 0;                       // peak number of items that they kept in memory
-    std::string failed_checker;                          // the checker that found the first violation …
+    std::string failed_checker;                  // the checker that found the first violation …
     std::optional<checkers::Witness> violation;  // … and what it found
   };
   Live live() const;

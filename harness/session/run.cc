@@ -40,7 +40,7 @@ std::string live_note(const Recorder::Live& live, bool stopped_early) {
                                  fmt::join(live.checkers, ", "), with_commas(live.judged),
                                  with_commas(static_cast<int64_t>(live.remembered)));
   if (!live.violation) return note + "no violation.";
-  note += fmt::format("{} found {}: {}", live.guilty, live.violation->anomaly, live.violation->explanation);
+  note += fmt::format("{} found {}: {}", live.failed_checker, live.violation->anomaly, live.violation->explanation);
   return stopped_early ? note + " The run was stopped there, before its end." : note;
 }
 
