@@ -1,4 +1,4 @@
-// The table of all nemeses: where each is defined, and the order of lists.
+// The table of all nemeses, in the order in which they are listed.
 #include "nemesis/nemesis.h"
 
 namespace nemesis {

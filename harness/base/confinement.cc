@@ -125,7 +125,7 @@ class CallFilter {
     finish(fail_with(error));
   }
 
-  // Any other call does not exist: libraries know what to do then.
+  // Any other call fails with ENOSYS, which libraries know how to handle.
   tl::expected<void, std::string> install() {
     finish(fail_with(ENOSYS));
     const sock_fprog program{static_cast<uint16_t>(code_.size()), code_.data()};
@@ -143,7 +143,7 @@ class CallFilter {
   std::vector<sock_filter> code_;
 };
 
-// These concern the process itself, its children, and what it has open or may read.
+// Allows the calls that affect only the process itself, its children, and files that it has open or may read.
 void allow_private_calls(CallFilter& filter) {
   // clang-format off
   filter.answer({

@@ -20,7 +20,7 @@ struct Confinement {
   // Absolute paths without links.
   std::vector<std::filesystem::path> hidden = {};  // cannot be read
   std::filesystem::path home = {};                 // can be read, even inside a hidden folder
-  bool writes_at_home = false;                     // for a compiler. Without Landlock: wherever it has the right to
+  bool writes_at_home = false;                     // for a compiler; without Landlock it may then write anywhere
 };
 
 bool has_landlock();
@@ -28,8 +28,7 @@ bool has_landlock();
 // Confines the calling process, which must have one thread. The error names what this machine refused.
 tl::expected<void, std::string> confine(const Confinement& confinement);
 
-// If this is set, every program that Subprocess::start() starts is confined so, each by itself. Copies of this process
-// inherit the setting.
+// If this is set, Subprocess::start() confines each program that it starts. Copies of this process inherit the setting.
 std::optional<Confinement>& confinement_of_programs();
 
 }  // namespace harness

@@ -142,7 +142,7 @@ CarryOut add_bench(CLI::App& app) {
       ->type_name("PROGRAM");
 
   return [flags, all] {
-    const Signals signals;  // ctrl-C ends the program that runs; then the scratch directory goes, too
+    const Signals signals;  // ctrl-C ends the running program, and the scratch directory is removed
     const auto parsed = std::find_if(all.begin(), all.end(), [](const auto& each) { return each.first->parsed(); });
     return parsed->second(*flags);
   };

@@ -1,4 +1,4 @@
-// A small schedule on the terminal, the first lines of a long one.
+// Prints a schedule on the terminal: a short one whole, and the first lines of a long one.
 #pragma once
 
 #include <sstream>

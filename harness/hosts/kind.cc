@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_fault.h"
 
 namespace harness {
 namespace {

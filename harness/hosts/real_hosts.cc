@@ -6,8 +6,8 @@
 #include <atomic>
 #include <future>
 
-#include "harness/hosts/faults/real_fault.h"
 #include "harness/hosts/kind.h"
+#include "harness/hosts/real_fault.h"
 
 namespace harness {
 

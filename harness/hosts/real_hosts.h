@@ -1,5 +1,5 @@
 // Hosts with real processes, each on a Machine: on this machine (local/) or on others (ssh/). This class starts and
-// stops nodes, and hands each action to the fault that implements it (faults/real_fault.h).
+// stops nodes, and hands each action to the fault that implements it (real_fault.h).
 //
 // One thread at a time may use it; why_not(), describe() and hosts() may be called from any thread.
 #pragma once

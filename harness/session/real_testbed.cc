@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "harness/base/program.h"
-#include "harness/hosts/faults/real_fault.h"
 #include "harness/hosts/local/local_hosts.h"
+#include "harness/hosts/real_fault.h"
 #include "harness/systems/all.h"
 #include "harness/systems/dynamo/settings.h"
 #include "nemesis/nemesis.h"

@@ -1,9 +1,9 @@
-// What a simulated run may use up (docs/fuzzing.md, "The budget of a run"). Nodes that never come to rest would keep
-// virtual time from passing, or fill the memory; with a budget their run ends, and is a finding.
+// Limits the work of a simulated run (docs/fuzzing.md, "The budget of a run"). Nodes that never come to rest would keep
+// virtual time from passing, or fill the memory. With a budget their run ends, and is reported as a failure.
 //
-// Virtual time and the requests of clients pay for events, so the length of a run does not matter. What they have paid
-// for and was not used is not saved up: a livelock is found as soon in the last second of a run as in its first, except
-// that a run with many requests may have a larger backlog to work off.
+// Elapsed virtual time and the requests of clients earn an allowance of events, so the length of a run does not matter.
+// Unused allowance is not saved up: a livelock is found as quickly at the end of a run as at its start. Only a run with
+// many requests may have a larger backlog to work off.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ struct BudgetSetup {
   static constexpr uint64_t kMib = uint64_t{1} << 20;
 
   // The limits of a run without requests. An event is a step of a node, or a message that it sends.
-  uint64_t events = 2'000'000;           // that nothing has paid for
+  uint64_t events = 2'000'000;           // beyond the allowance
   uint64_t late_messages = 5'000;        // in exchanges that are longer than Budget::kLongExchange
   uint64_t message_bytes = 256 * kMib;   // under way at one time
   uint64_t process_bytes = 2048 * kMib;  // resident memory of this process
@@ -35,7 +35,7 @@ class Budget {
 
   void on_request();
   void on_events(uint64_t count) { unpaid_events_ += static_cast<double>(count); }
-  // A message begins to be under way, or has arrived or is lost.
+  // Called when a message is sent, and when it arrives or is lost.
   void on_departure(uint64_t bytes, uint32_t depth);
   void on_arrival(uint64_t bytes, uint32_t depth);
 

@@ -13,7 +13,7 @@ using workloads::Random;
 using Id = FaultEvent::Action;
 
 Partition cut_in_shape(std::string_view shape, const Nodes& nodes, Random& random) {
-  if (shape == kLeader) return {};  // the runner knows who that is
+  if (shape == kLeader) return {};  // the runner finds the leader when the fault begins
   if (shape == "isolate-one") return isolate_one(nodes);
   if (shape == "halves") return halves(nodes);
   if (shape == "majorities-ring") return majorities_ring(nodes);

@@ -1,4 +1,4 @@
-// Documents that lead to files and tests must not lead into nothing.
+// The files and tests that documents name must exist.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -39,7 +39,7 @@ TEST(Documents, PaperNamesOnlyFilesAndTestsThatExist) {
   const std::regex path(R"((?:node|harness|tests|nemesis|workloads|checkers|lab|bin)/[\w./-]+)"), suite(R"([A-Z]\w+)");
   size_t paths = 0, named = 0;
   for (std::string line; std::getline(lines, line);) {
-    const size_t last_cell = line.rfind('|', line.size() - 2);  // suites stand there alone, commands in others too
+    const size_t last_cell = line.rfind('|', line.size() - 2);  // only that cell names test suites
     for (std::sregex_iterator it(line.begin(), line.end(), quoted), end; it != end; ++it) {
       const std::string word = (*it)[1];
       if (std::regex_match(word, path)) {

@@ -1,4 +1,4 @@
-// Properties draw their numbers by tests/generators.h, which says why.
+// Properties must draw their numbers with tests/generators.h, which explains why.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-// Reads the #include lines of the tree and tells which of them point against the architecture: the judge must not know
-// the accused, the core must not know its adapter, and I/O libraries stay where I/O is done.
+// Reads the #include lines of the tree and reports those that break the architecture: checkers must not include the
+// node, a layer must not include a later one, and only code that does I/O may include I/O libraries.
 #pragma once
 
 #include <filesystem>
@@ -8,11 +8,11 @@
 
 namespace architecture {
 
-// One line a violation: "node/ring/ring.h:7 includes node/runtime/server.h: node/ring may not include node/runtime".
-// `root` holds the top-level folders; those that are missing are skipped. Sorted by file and line.
+// Returns one line per violation: "node/ring/ring.h:7 includes node/runtime/server.h: node/ring may not include
+// node/runtime". `root` holds the top-level folders; missing ones are skipped. Sorted by file and line.
 std::vector<std::string> forbidden_includes(const std::filesystem::path& root);
 
-// How many files and #include lines that looked at: a check that saw nothing has proved nothing.
+// How many files and #include lines the check read. A check that saw nothing has proved nothing.
 struct Extent {
   int files = 0;
   int includes = 0;

@@ -13,7 +13,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// A tree of our own, in which one file can break one rule.
+// A temporary tree, in which a test breaks one rule with one file.
 class PlantedTree : public testing::Test {
  protected:
   PlantedTree() {

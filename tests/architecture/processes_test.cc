@@ -1,4 +1,4 @@
-// The harness starts programs in one way (harness/base/subprocess.h).
+// The harness must start all programs through harness/base/subprocess.h.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

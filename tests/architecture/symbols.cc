@@ -141,7 +141,7 @@ const std::vector<Kind>& kinds() {
         "std::wcout",
         "std::wcerr",
         "std::wclog",
-        "std::ios_base::Init::*",  // who includes <iostream> means to use it
+        "std::ios_base::Init::*",  // defined by any file that includes <iostream>
         "stdin",
         "stdout",
         "stderr",
@@ -190,7 +190,7 @@ std::string listing(const std::filesystem::path& library, const std::string& opt
   return output;
 }
 
-// The name in a line of nm about a symbol that the member needs from elsewhere (U; w and v: weak); empty in others.
+// If this line of nm is about an undefined symbol (U, or weak: w and v), returns its name; else "".
 std::string needed(const std::string& line) {
   const size_t at = line.find_first_not_of(' ');
   if (at == std::string::npos || at + 2 >= line.size() || line[at + 1] != ' ') return {};

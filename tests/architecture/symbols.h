@@ -1,5 +1,5 @@
-// Reads what a static library asks of the world, and tells which of that no pure state machine may ask: the time,
-// chance, threads, files, sockets, the terminal, the environment.
+// Reads the undefined symbols of a static library, and reports those that a pure state machine must not use: clocks,
+// randomness, threads, files, sockets, the terminal and the environment.
 #pragma once
 
 #include <filesystem>

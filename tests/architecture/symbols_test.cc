@@ -16,7 +16,7 @@ TEST(TheCoreOfTheNode, AsksNothingOfTheWorld) { EXPECT_THAT(impure_symbols(NODE_
 
 TEST(TheCoreOfTheNode, IsThere) { EXPECT_GT(count_of_definitions(NODE_CORE), 100); }
 
-// Libraries do I/O for those who link them; neither the core nor the judge may.
+// Neither the core nor the checkers may link a library that does I/O.
 TEST(TheCoreOfTheNode, LinksNoIoLibrary) {
   EXPECT_THAT(NODE_CORE_LINKS, AllOf(Not(HasSubstr("libevent")), Not(HasSubstr("hiredis")), Not(HasSubstr("lmdb")),
                                      Not(HasSubstr("Threads"))));

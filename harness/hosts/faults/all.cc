@@ -1,7 +1,7 @@
 // The table of the faults that real hosts can take.
 #include <algorithm>
 
-#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_fault.h"
 
 namespace harness {
 

@@ -2,7 +2,7 @@
 // without these faults does not use it.
 #include "checkers/cluster/fault_effects.h"
 #include "harness/hosts/faults/injector.h"
-#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_fault.h"
 
 namespace harness {
 namespace {

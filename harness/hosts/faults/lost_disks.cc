@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "checkers/cluster/fault_effects.h"
-#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_fault.h"
 #include "harness/hosts/real_hosts.h"
 
 namespace harness {

@@ -1,6 +1,6 @@
 // Pauses, kills, restarts and upgrades of nodes and storage servers.
 #include "checkers/cluster/fault_effects.h"
-#include "harness/hosts/faults/real_fault.h"
+#include "harness/hosts/real_fault.h"
 #include "harness/hosts/real_hosts.h"
 
 namespace harness {

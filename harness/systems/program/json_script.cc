@@ -25,9 +25,9 @@ tl::unexpected<std::string> expected(std::string_view what, const Value& got) {
   return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, to_json(got)));
 }
 
-constexpr int kAttempts = 3;  // of an increment that nodes know again
+constexpr int kAttempts = 3;  // for an increment whose id the nodes recognise
 
-// Operations that ask for something. The others are acknowledged, and an answer says no more.
+// True for operations whose answer has a value. The others are only acknowledged.
 bool asks(const Operation& operation) {
   constexpr std::string_view kAsking[] = {"read", "dequeue", "generate", "echo", "txn", "send", "poll", "assign"};
   return std::find(std::begin(kAsking), std::end(kAsking), operation.f) != std::end(kAsking);
@@ -60,7 +60,7 @@ Parsed read_steps(const Operation& operation, const Value& answer) {
   return Value(std::move(steps));
 }
 
-// What one of them was answered, in the vocabulary of histories.
+// Converts the answer to such an operation into a value of the history.
 Parsed read_value(const Operation& operation, const Value& value) {
   switch (operation.kind) {
     case Kind::kAppend:
@@ -124,7 +124,7 @@ class JsonScript : public Script {
     return {to_json(line)};
   }
 
-  // Its only step: whatever reply leaves it open, the next request is a new attempt.
+  // There is only one step, so any further request is a retry.
   bool new_attempt() const override { return true; }
 
   std::optional<Completion> on_reply(const Reply& reply) override {
@@ -163,7 +163,7 @@ class JsonScript : public Script {
   }
 
   const Operation operation_;
-  mutable bool under_way_ = false;  // request() was handed out, and nothing is known of it
+  mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   Attempts attempts_;
 };
 

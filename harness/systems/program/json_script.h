@@ -9,8 +9,8 @@ namespace harness {
 
 std::unique_ptr<Script> json_script(const workloads::Operation& operation);
 
-// An operation that leaves nothing behind, on a key that nobody uses; and whether the node is there: it answered, or
-// refused by itself, as followers do.
+// json_ping() is a harmless operation on an unused key. is_alive() is true if the node answered it or refused it
+// itself, as followers do.
 Request json_ping(std::string_view data);
 bool is_alive(const Reply& reply);
 

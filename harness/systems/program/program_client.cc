@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kLongestStart{10};
 
 class ProgramConnector::Process {
  public:
-  // `waits`: for nodes that start, whose first answers take long.
+  // `waits` is for pinging nodes that are starting, whose first answers are slow.
   Process(event_base* base, const std::vector<std::string>& command, bool waits)
       : command_(command), waits_(waits), base_(base) {
     deadline_.reset(evtimer_new(
@@ -39,7 +39,7 @@ class ProgramConnector::Process {
     if (!program_) {
       if (std::string error = start(host); !error.empty()) return lose(error, Script::Loss::kNotSent);
     }
-    // The operation with the node that is to be asked, in one line.
+    // The request is one line: the operation, and the node to send it to.
     const std::string line = fmt::format("{{\"node\":\"{}\",\"address\":\"{}:{}\",{}\n", host.name, host.ip, host.port,
                                          request.front().substr(1));
     const ssize_t sent = ::send(channel_.fd(), line.data(), line.size(), MSG_NOSIGNAL);
@@ -52,7 +52,7 @@ class ProgramConnector::Process {
     event_add(deadline_.get(), &tv);
   }
 
-  // Starts it. If that fails, the first operation says so.
+  // Starts the program ahead of its first operation, which reports it if that failed.
   void prepare(const Host& host) {
     if (!program_) start(host);
   }
@@ -64,7 +64,7 @@ class ProgramConnector::Process {
   }
 
  private:
-  // Empty, or why it could not be started.
+  // Returns an error, or "".
   std::string start(const Host& host) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("client program");
@@ -85,7 +85,7 @@ class ProgramConnector::Process {
     return "";
   }
 
-  // What the process ended with, if it did by itself.
+  // Ends the process. Returns how it exited, if it did so by itself.
   std::string end() {
     readable_.reset();
     channel_ = {};
@@ -119,8 +119,8 @@ class ProgramConnector::Process {
     deliver();
   }
 
-  // One that has never answered may still be starting, on a busy machine, and one that waits for a node may be about to
-  // reach it: they are left alone for a while, and what they say to this is dropped.
+  // Called at a time-out. A program that has never answered may still be starting, and one that waits for a node may be
+  // about to reach it. Those get more time, and their late answer is dropped.
   void late() {
     if ((!has_answered_ || waits_) && std::chrono::steady_clock::now() - started_ < kLongestStart) {
       ++to_drop_;
@@ -130,7 +130,7 @@ class ProgramConnector::Process {
     lose(fmt::format("no answer of the client program within {} ms (does it flush its output?)", timeout_.count()));
   }
 
-  // Told from the loop: the caller of send() is not called back from inside it.
+  // Reports the loss from the loop, so that the caller of send() is not called back from inside it.
   void lose(std::string why, Script::Loss loss = Script::Loss::kNoAnswer) {
     event_del(deadline_.get());
     result_.answered = false;
@@ -139,7 +139,7 @@ class ProgramConnector::Process {
     event_active(deferred_.get(), EV_TIMEOUT, 1);
   }
 
-  // `done` may send the next request or end this: nothing is touched after it.
+  // `done` may send the next request or destroy this object, so nothing is touched after it.
   void deliver() {
     const Connection::Done done = std::exchange(done_, nullptr);
     if (done) done(std::move(result_));
@@ -149,13 +149,13 @@ class ProgramConnector::Process {
   const bool waits_;
   event_base* base_;
   std::optional<Subprocess> program_;
-  LineReader channel_;  // a socket: requests go the other way
+  LineReader channel_;  // a socket, which also carries the requests
   EventPtr readable_;
   EventPtr deadline_;
   EventPtr deferred_;
   std::chrono::steady_clock::time_point started_;
   bool has_answered_ = false;  // since it was started
-  int to_drop_ = 0;            // answers that come too late
+  int to_drop_ = 0;            // late answers that are still to come
   std::chrono::milliseconds timeout_{0};
   Connection::Done done_;
   Connection::Outcome result_;

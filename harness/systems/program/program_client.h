@@ -1,6 +1,6 @@
-// Client programs: for each client of a run a process of its own, which is given an operation as a line of JSON on its
-// standard input, and answers with another one. One that does not answer in time is killed with all that it started,
-// and the next operation starts a new one: a late answer would be taken for the next.
+// Runs the client program of a target file, one process per client. It gets an operation as a line of JSON on its
+// standard input, and answers with another line. If it does not answer in time, it is killed with its descendants,
+// because a late answer would be mistaken for the next one. The next operation starts a new process.
 #pragma once
 
 #include <map>
@@ -29,7 +29,7 @@ class ProgramConnector : public Connector {
 
   event_base* base_;
   const std::vector<std::string> command_;
-  // A client of the run does one thing at a time, at whatever node. The harness itself (0) asks several nodes at once.
+  // One process per client, for all nodes. The harness itself (client 0) asks several nodes at once, so it shares none.
   std::map<uint64_t, std::shared_ptr<Process>> processes_;
 };
 

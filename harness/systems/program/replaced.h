@@ -1,4 +1,4 @@
-// A text with other words in some places.
+// Replaces all occurrences of a word in a text.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// Each `what` has become `by`; what `by` brings along is not looked at again.
+// Replaces each `what` by `by`. The inserted text is not searched again.
 inline std::string replaced(std::string text, std::string_view what, std::string_view by) {
   for (size_t at = text.find(what); at != std::string::npos; at = text.find(what, at + by.size())) {
     text.replace(at, what.size(), by);

@@ -21,7 +21,7 @@ using Protocol = Requests::Protocol;
 
 constexpr std::string_view kKey = "{key}", kValue = "{value}";
 
-// A value or key where quotes have no place: a text as it is, a number in digits.
+// A value or key without quotes: a text as it is, a number in digits.
 std::string plain(const Value& value) { return value.is_string() ? value.string() : to_json(value); }
 
 std::string percent_encoded(const std::string& text) {
@@ -48,7 +48,7 @@ std::optional<Value> json_of(const std::string& text) {
 }
 Value parsed(const std::string& text) { return json_of(text).value_or(Value(text)); }
 
-// "kvs.0.value": names of fields and places in lists. Null where there is nothing.
+// Follows a path of field names and list indices, such as "kvs.0.value". Returns null if it leads nowhere.
 Value found_at(Value value, const std::string& path) {
   std::istringstream steps(path);
   for (std::string step; std::getline(steps, step, '.');) {
@@ -63,7 +63,8 @@ Value found_at(Value value, const std::string& path) {
   return value;
 }
 
-// As client programs write it: stores may keep a number as text, or show a text that looks like a number as one.
+// Converts a value to the type that client programs use for this data. A store may return a number as text, or a text
+// of digits as a number.
 Value in_words_of(std::string_view data, Value value) {
   if (data == "set" && value.is_null()) return List{};
   if (value.is_null()) return value;

@@ -22,26 +22,26 @@ struct Requests {
   std::vector<std::string> definite_errors = {};  // after any other error a write may have happened (definite_errors.h)
 };
 
-// The operations on a kind of data, each with the request that stores with Redis' protocol take. None: it needs a
-// client program.
+// The operations on a kind of data, each with its default request in Redis' protocol. Data without any needs a client
+// program.
 struct KnownRequest {
   std::string_view operation;
   std::string_view redis;
 };
 std::vector<KnownRequest> known_requests(std::string_view data);
 
-// Why this can be no template of that operation; empty if it can.
+// Why `text` is not a valid template for that operation; empty if it is.
 std::string template_error(Requests::Protocol protocol, std::string_view operation, const std::string& text);
 
-// An operation as the store takes it: `line` is what a client program would be told.
+// Fills in the template for an operation. `line` is the JSON that a client program would get for it.
 Request filled_request(const Requests& requests, std::string_view data, const Request& line);
-// What a client program would answer.
+// Converts the store's answer into the JSON that a client program would return.
 Reply read_answer(const Requests& requests, std::string_view data, bool reads, const Reply& answer);
 
-// Does this answer to a read come from a node that has finished starting? One that refuses the read may have.
+// True if this answer to a read shows that the node has finished starting. A refusal can show that too.
 bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer);
 
-// A script for a client program, spoken to the store itself. `requests` outlives it.
+// Wraps a script for a client program, so that it talks to the store directly. `requests` must outlive it.
 std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,
                                         std::unique_ptr<Script> script);
 

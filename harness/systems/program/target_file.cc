@@ -26,7 +26,7 @@ constexpr std::string_view kData[] = {"counter",    "register", "set",    "queue
                                       "unique-ids", "echo",     "append", "txn-register", "bank"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual";
 
-// Nothing: there is no such placeholder.
+// Returns nothing if there is no such placeholder.
 std::optional<std::string> value_of(const std::string& name, const Placeholders& known) {
   constexpr std::string_view kPeers = "peers", kUsual = "NAME=IP:PORT";
   if (!known.peers.empty() && name.rfind(kPeers, 0) == 0) {
@@ -85,7 +85,7 @@ std::string read_fault(const std::string& name, const toml::table& section, Targ
   return fault.begin.empty() ? fmt::format("[fault.{}] begin is missing: the command that begins the fault", name) : "";
 }
 
-// Names stand in schedules and in comma lists.
+// A name must be usable in schedules and in comma lists.
 bool is_plain_name(std::string_view name) {
   const auto is_plain = [](unsigned char letter) {
     return std::isalnum(letter) != 0 || letter == '-' || letter == '_';
@@ -120,7 +120,7 @@ std::string read_environment(Fields& top, TargetFile& target) {
   return fields.error();
 }
 
-// The requests for one kind of data. Those of Redis are known; a section may have others.
+// Reads the requests for one kind of data. Redis' protocol has defaults, which a section may override.
 std::string read_requests(Fields& client, const std::string& data, Requests& requests) {
   static const toml::table kNone;
   const bool http = requests.protocol == Requests::Protocol::kHttp;
@@ -163,7 +163,7 @@ void read_definite_errors(Fields& client, Requests& requests) {
   }
 }
 
-// A program, or a protocol and requests.
+// Reads [client], which has either a program, or a protocol and requests.
 std::string read_client(Fields& top, TargetFile& target) {
   const toml::table* section = top.section("client");
   if (section == nullptr) return top.error_so_far();
@@ -191,7 +191,7 @@ std::string read_client(Fields& top, TargetFile& target) {
   return client.error();
 }
 
-// Programs and files that must be there, each with its package.
+// Checks that the programs and files that the target needs exist. The error names the package of a missing one.
 std::string read_needs(Fields& top, const fs::path& folder) {
   const toml::table* section = top.section("needs");
   if (section == nullptr) return top.error_so_far();
@@ -256,7 +256,7 @@ std::string read(const toml::table& table, TargetFile& target) {
   for (const std::string_view section :
        {"needs", "node", "sidecar", "initialise", "ready", "client", "leader", "fault", "environment"})
     top.may_have(section);
-  if (std::string error = top.error(); !error.empty()) return error;  // what follows from it would confuse
+  if (std::string error = top.error(); !error.empty()) return error;  // further errors would only be consequences
   if (std::string error = read_needs(top, target.file.parent_path()); !error.empty()) return error;
   for (const auto& [name, command] : {std::pair("node", &target.node), std::pair("sidecar", &target.sidecar),
                                       std::pair("initialise", &target.initialise), std::pair("ready", &target.ready)}) {
@@ -266,7 +266,7 @@ std::string read(const toml::table& table, TargetFile& target) {
     if (std::string error = read_section(top, target); !error.empty()) return error;
   }
   if (std::string error = top.error(); !error.empty()) return error;
-  // Of transactions on one register each, strict serializability asks the same.
+  // For transactions on a single register, strict serializability is the same as linearizability.
   const std::string strictest(name_of(checkers::transactions::Model{}));
   target.linearizable = promises == kLinearizable || promises == strictest;
   if (promises != kEventual) target.isolation = target.linearizable ? strictest : promises;

@@ -22,48 +22,49 @@ struct TargetFault {
 };
 
 struct TargetFile {
-  std::string name;  // in reports; the file's own unless it says another
+  std::string name;  // for reports; by default the name of the file
   std::filesystem::path file;
   int nodes = 3;
   std::vector<std::string> workloads;  // data that it keeps: counter, register, set, queue …
   bool linearizable = false;           // else: what was acknowledged is there when all faults are over
   std::string isolation;               // promised to transactions: a model's name; empty: nothing
-  int settle_seconds = 5;              // so long after the last fault all nodes show the same
+  int settle_seconds = 5;              // from the last fault until all nodes show the same
   bool survives_kill = true;           // an acknowledged write outlives kill -9 of all nodes
-  int start_seconds = 30;              // within which the nodes get ready
+  int start_seconds = 30;              // the time that nodes have to get ready
   int stop_seconds = 2;                // from SIGTERM to SIGKILL
   int memory_mb = 0;                   // the limit of each node; 0: the harness' default
   bool one_by_one = false;             // each node starts when the one before it is ready
-  std::string user;                    // whom the nodes take themselves for; empty: whoever runs the harness
-  // Command lines, with placeholders. Optional: sidecar, initialise, ready, and the client's, if there are requests.
+  std::string user;                    // the user that nodes appear to run as; empty: our own
+  // Command lines, with placeholders. Only `node` is required, and `client` unless the file has requests.
   std::vector<std::string> node;
   std::vector<std::string> sidecar;     // a second program on every host
   std::vector<std::string> initialise;  // makes a cluster of the nodes once they run
-  std::vector<std::string> ready;       // succeeds once a node is
+  std::vector<std::string> ready;       // succeeds once a node is ready
   std::vector<std::string> leader;      // succeeds if a node is the leader
   std::vector<std::string> client;
   std::chrono::milliseconds election{0};      // from the loss of a leader until there is a new one; 0: unknown
   std::map<std::string, TargetFault> faults;  // by name
   std::vector<std::string> environment;       // of nodes and sidecars: "NAME=value", with placeholders
   std::vector<std::string> log_findings;      // a line of a log that contains one of these is a violation
-  std::chrono::milliseconds timeout{1000};    // that a client has for an operation
+  std::chrono::milliseconds timeout{1000};    // the time that a client has for an operation
   Requests requests;                          // for a store that speaks a protocol which the harness knows
-  std::map<std::string, int> lines;           // of "node.command" and the like, and of "user"; for who finds them wrong
+  std::map<std::string, int> lines;           // the line of "user", "node.command" …, for error messages
 };
 
-// The error names the file, the line and the field, and what was expected. What the file says it needs is there.
+// Also checks that what the file needs is installed. The error names the file, the line, the field and what was
+// expected.
 tl::expected<TargetFile, std::string> read_target_file(const std::filesystem::path& file);
 
 // What a command line may refer to.
 struct Placeholders {
-  std::vector<std::pair<std::string_view, std::string>> values;  // {NAME} stands for
+  std::vector<std::pair<std::string_view, std::string>> values;  // the text that replaces each {NAME}
   struct Peer {
     std::string name, ip, port;
   };
   std::vector<Peer> peers =
       {};  // {peers:TEMPLATE}: the template for each, with its NAME, IP and PORT, and commas between
 };
-// `command` with its placeholders filled in. The error names one that there is not.
+// Returns `command` with its placeholders filled in. The error names an unknown placeholder.
 tl::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,
                                                             const Placeholders& known);
 

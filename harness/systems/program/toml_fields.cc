@@ -54,7 +54,7 @@ void Fields::seconds(std::string_view name, std::chrono::milliseconds least, std
   if (node == nullptr) return;
   const double from = Seconds(least).count(), to = Seconds(most).count();
   const double value = node->is_number() ? node->value_or(-1.0) : -1.0;
-  const bool in_range = value >= from && value <= to;  // NaN is not
+  const bool in_range = value >= from && value <= to;  // false for NaN
   if (!in_range) return wrong(*node, name, fmt::format("a number of seconds from {:g} to {:g}", from, to));
   out = std::chrono::round<std::chrono::milliseconds>(Seconds(value));
 }

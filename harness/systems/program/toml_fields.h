@@ -13,34 +13,34 @@
 
 namespace harness {
 
-// The first field that is wrong is told, and one that nobody asked for is an error too.
+// Reads the fields of one table. It remembers the first error, and treats an unknown field as one.
 class Fields {
  public:
-  // `section`: what stands before the names of its fields in errors, as "client."
+  // `section` is the prefix of field names in errors, such as "client."
   Fields(const toml::table& table, std::string section) : table_(table), section_(std::move(section)) {}
 
   // Each leaves `out` as it is where the field is missing.
   void text(std::string_view name, std::string& out);
   void one_of(std::string_view name, const std::vector<std::string>& words, std::string& out);
   void number(std::string_view name, int least, int most, int& out);
-  // Written in seconds, whole or not.
+  // A time in seconds, which may have a fraction.
   void seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
                std::chrono::milliseconds& out);
   void words(std::string_view name, std::vector<std::string>& out);
   // A list of texts and whole numbers, all as texts. It may be empty, and replaces `out`.
   void codes(std::string_view name, std::vector<std::string>& out);
   const toml::table* section(std::string_view name);                // null: it is missing
-  std::vector<const toml::table*> sections(std::string_view name);  // [[name]], as often as it stands there
+  std::vector<const toml::table*> sections(std::string_view name);  // all tables [[name]]
 
-  // It is looked at later.
+  // Marks a field as known without reading it now.
   void may_have(std::string_view name) { known_.push_back(name); }
 
-  // What the caller found wrong in a field that is there.
+  // Reports an error that the caller found in the value of a field.
   void refuse(std::string_view name, std::string_view why);
   bool has(std::string_view name) const { return table_.contains(name); }
   int line_of(std::string_view name) const { return static_cast<int>(table_.get(name)->source().begin.line); }
   const std::string& error_so_far() const { return error_; }
-  // Empty, or what is wrong, with its line: also a field that nobody has asked for.
+  // The first error with its line, or "". A field that was never asked for is an error.
   std::string error();
 
  private:

@@ -1,4 +1,4 @@
-// What a pure core may well use, and functions of its own whose names only look like the system's.
+// Code that the check must accept: allowed library calls, and own functions whose names only resemble system calls.
 #include <chrono>
 #include <cstdio>
 #include <functional>

@@ -14,7 +14,7 @@
 namespace harness {
 namespace {
 
-// Three descendants that a signal to the process group would miss, and the program. Each says its id.
+// A program with three descendants that a signal to its process group would miss. Each prints its id.
 constexpr const char* kRunaways = R"sh(
   setsid sh -c 'echo $$; exec sleep 100' &
   (setsid sh -c 'echo $$; exec sleep 100' &)
@@ -192,7 +192,7 @@ time.sleep(60)
   EXPECT_TRUE(all_have_ended());
 }
 
-// As Go, Java and the sanitizers reserve it, and as PostgreSQL shares it.
+// Go, Java and the sanitizers reserve much memory, and PostgreSQL shares it.
 TEST_F(SubprocessTest, ReservedMemoryDoesNotCountAndSharedMemoryCountsOnce) {
   const std::string program = R"(
 import mmap, os, time

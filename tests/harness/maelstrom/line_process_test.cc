@@ -14,7 +14,7 @@ std::unique_ptr<LineProcess> python(const std::string& program) {
   return std::move(*started);
 }
 
-// Virtual time goes on when a program rests: every answer must be there by then.
+// Virtual time advances when a program is idle, so every answer must have arrived by then.
 void expect_answers(LineProcess& process, int count) {
   for (int i = 0; i < count; ++i) {
     process.write(std::to_string(i));
@@ -36,7 +36,7 @@ for line in sys.stdin:
   expect_answers(*process, 50);
 }
 
-// More than the harness keeps files open for. Each line goes through all of them, and the last one writes it.
+// The program has more threads than the harness keeps files open for. Each line passes through all threads.
 TEST(LineProcess, IsWaitedForWhicheverOfManyThreadsWorks) {
   const auto process = python(R"(
 import queue, sys, threading

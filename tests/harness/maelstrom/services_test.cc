@@ -1,4 +1,4 @@
-// Each service is as weak as it says, and no weaker.
+// Each service must show the anomalies that its consistency allows, and no others.
 #include "harness/maelstrom/services.h"
 
 #include <gtest/gtest.h>
@@ -18,7 +18,7 @@ Service written_twice(Service::Kind kind) {
   return service;
 }
 
-// 0: nothing.
+// Returns 0 if the key is not found.
 int64_t read_by(const char* client, Service& service, uint64_t draw) {
   return service.answer(client, Map{{"type", "read"}, {"key", "k"}}, draw)["value"].integer();
 }

@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 class CheckProgressTest : public testing::Test {
  protected:
   ~CheckProgressTest() override { std::fclose(file_); }
-  // What is in the file by now; where the next is printed is left as it is.
+  // Returns the file's content so far, without moving the position at which the next line is written.
   std::string printed() const {
     std::string text(4096, '\0');
     const ssize_t size = ::pread(::fileno(file_), text.data(), text.size(), 0);
@@ -44,7 +44,7 @@ TEST_F(CheckProgressTest, ATerminalGetsOneLineThatIsTakenAwayAgain) {
   EXPECT_EQ(printed_with("s\r"), "\r\x1b[K  linearizable  25 %, after 0 s\r\x1b[K");
 }
 
-// Nothing is done for a while: the line comes all the same, again and again.
+// The line is repeated even while no progress is reported.
 TEST_F(CheckProgressTest, APipeGetsPlainLines) {
   Terminal terminal(file_, false, false);
   CheckProgress progress(terminal, 1h, 1h, 1ms);

@@ -1,4 +1,4 @@
-// From when to when something was wrong with which node, in our histories and in those of others.
+// Tests the time spans in which each node had a fault, in our histories and in those of other tools.
 #include "harness/report/fault_bands.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// `harness check --explain` on every bad history there is: nobody is condemned without a proof that can be read.
+// Runs `harness check --explain` on every bad history: each violation must have a readable proof.
 #include "harness/report/proofs.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ std::string printed(const checkers::Judgement& judgement, const checkers::Histor
   return text;
 }
 
-// What is under an event of that number, as the proof shows it.
+// True if the proof shows the event with this index.
 bool shows_event(const std::string& proof, int64_t index) {
   std::string number = std::to_string(index);
   number.insert(0, number.size() < 9 ? 9 - number.size() : 0, ' ');
@@ -41,7 +41,7 @@ TEST(Proofs, EveryCheckerThatCondemnsShowsTheLinesThatContradictEachOther) {
     std::string first;
     std::getline(file, first);
     const std::string checker = nlohmann::json::parse(first)["checker"];
-    if (checker == "logs") continue;  // are beside the history: see below
+    if (checker == "logs") continue;  // logs are not in the history; tested below
     file.seekg(0);
     const auto history = checkers::read_history(file);
     ASSERT_TRUE(history.has_value());
@@ -52,14 +52,14 @@ TEST(Proofs, EveryCheckerThatCondemnsShowsTheLinesThatContradictEachOther) {
       EXPECT_NE(proof.find(" by " + checker + ": " + witness.anomaly), std::string::npos) << proof;
       EXPECT_NE(proof.find(witness.explanation.substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
-      // What no operation shows stands in the words: which node, and when.
+      // A witness must name operations or replicas.
       EXPECT_FALSE(witness.events.empty() && witness.replicas.empty());
     }
     shown.insert(checker);
   }
   for (const checkers::CheckerInfo& checker : checkers::all_checkers()) {
     const std::string name(checker.name);
-    // Figures, which condemn nobody; and what no history holds.
+    // These checkers only report figures, or need data that no history holds.
     if (name == "staleness" || name == "clock" || name == "stats" || name == "logs" || name == "faults") continue;
     EXPECT_EQ(shown.count(name), 1u) << name;
   }

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 class QuietTest : public testing::Test {
  protected:
-  // Two nodes; what each holds is what its function says at each look.
+  // Waits for two fake nodes to converge. Each function returns what its node holds at each dump.
   Convergence wait(fake::Node::Answer first, fake::Node::Answer second, std::chrono::milliseconds limit) {
     fake::Node n1(loop_, std::move(first));
     fake::Node n2(loop_, std::move(second));
@@ -29,7 +29,7 @@ class QuietTest : public testing::Test {
     return wait_for_convergence(loop_, replicas, *recorder_, options);
   }
 
-  // What counts are keys with an acknowledged write.
+  // Only keys with an acknowledged write are compared.
   void SetUp() override {
     checkers::Event event;
     event.f = "add";

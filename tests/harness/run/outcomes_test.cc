@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 using MakeScript = std::unique_ptr<Script> (*)(const Operation&);
 
-// A store of which only the words are real.
+// A fake store that uses the scripts of a real one.
 class SpokenTo : public fake::FakeSystem {
  public:
   explicit SpokenTo(MakeScript make) : make_(make) {}
@@ -85,7 +85,7 @@ constexpr auto kFail = EventType::kFail, kInfo = EventType::kInfo;
 
 class EndOfAWrite : public testing::TestWithParam<Path> {};
 
-// Row RT5: fail or info.
+// Row RT5 of docs/paper.md: fail or info.
 TEST_P(EndOfAWrite, IsRecordedAsFailOnlyIfNoReplicaCanHaveIt) {
   const Path& path = GetParam();
   EventLoop loop;

@@ -71,7 +71,7 @@ TEST(Recorder, ARunThatIsKilledLeavesWhatHappenedUntilThen) {
   EventLoop loop;
   auto recorder = fake::make_recorder(scratch, loop);
   recorder->add(invocation(0));
-  // Nobody asks for it: the writer must come by itself. Twenty times its interval, for a machine that is busy.
+  // The writer must flush without being asked. Allow twenty times its interval, for a busy machine.
   std::string text;
   for (int i = 0; i < 200 && text.find("\"invoke\"") == std::string::npos; ++i) {
     std::this_thread::sleep_for(Recorder::kFlush / 10);
@@ -102,7 +102,7 @@ TEST(Recorder, JudgesWhileItRecords) {
   EXPECT_EQ(recorder->live().checkers, std::vector<std::string>{"counter"});
   checkers::Event add = invocation(0);
   recorder->add(add);
-  add.type = checkers::EventType::kOk;  // else nobody knows how often it has been tried yet
+  add.type = checkers::EventType::kOk;  // an open increment might have been applied several times
   recorder->add(add);
   checkers::Event read = invocation(1);
   read.f = "read";

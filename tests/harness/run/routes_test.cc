@@ -1,4 +1,4 @@
-// A cache of routes by itself: its clock and its connections are turned by hand.
+// Tests the cache of routes alone. The test drives its clock and its connections.
 #include "harness/run/routes.h"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ class StoppedLoop : public Loop {
   std::unique_ptr<Alarm> make_alarm(Call, uint16_t) override { return nullptr; }
 };
 
-// What was asked of whom, and not answered yet.
+// A request that has not been answered yet.
 struct Asked {
   std::string node;
   Request request;
@@ -83,7 +83,7 @@ class RoutesTest : public testing::Test {
     const auto choice = routes_.choose(key, asked);
     return choice ? hosts_[choice->node].name : "";
   }
-  // Who is asked for which route; "" if nobody is.
+  // The node and key of the open request for a route; "" if there is none.
   std::string open_request() const {
     if (connector_.asked.empty()) return "";
     const Asked& asked = connector_.asked.front();
@@ -120,7 +120,7 @@ TEST_F(RoutesTest, NoOperationWaitsForOneAndOneKeyIsAskedForAtATime) {
   EXPECT_EQ(open_request(), "");
 }
 
-// Row RT6.
+// Row RT6 of docs/paper.md.
 TEST_F(RoutesTest, ARouteIsUsedForTenSecondsAndAskedForAgainAfterFive) {
   know("a", 1, {"n3", "n4"});
   loop_.time += Routes::kFresh - 1ms;
@@ -153,7 +153,7 @@ TEST_F(RoutesTest, WhoeverAnswersIsAskedAndWhereNobodyDoesTheNextOperationAsksAg
   EXPECT_EQ(open_request(), "n2 ROUTE a") << "which has answered before";
 }
 
-// Row RT4.
+// Row RT4 of docs/paper.md.
 TEST_F(RoutesTest, AnOlderTableThanOneThatWasSeenIsNoUse) {
   know("a", 3, {"n3", "n4"});
   chosen("b");

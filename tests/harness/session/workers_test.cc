@@ -18,7 +18,7 @@ TEST(Workers, EveryPieceOfWorkIsDoneOnce) {
   workers.for_each(0, [](size_t) { FAIL(); });
 }
 
-// Work that waits for all others can only end if all run at the same time.
+// Each piece of work waits for all others, so the test ends only if they run at the same time.
 TEST(Workers, WorkAtTheSameTimeAsManyAsThereAre) {
   Workers workers(3);
   std::atomic<int> arrived = 0;
@@ -58,7 +58,7 @@ TEST(Workers, WhatWorkThrowsIsThrownToTheCaller) {
                                 }),
                std::runtime_error);
   EXPECT_LT(done, 100);
-  workers.for_each(10, [&done](size_t) { done = 0; });  // and goes on working
+  workers.for_each(10, [&done](size_t) { done = 0; });  // the pool still works afterwards
   EXPECT_EQ(done, 0);
 }
 

@@ -61,7 +61,7 @@ TEST_F(SettingsTest, ModeLinTakesMajoritiesAndKeepsOneValueAKey) {
   EXPECT_EQ(error(), "read_quorum 1 and write_quorum 2 have no effect: mode lin takes majorities, 2 of 3 replicas");
 }
 
-// `--nemesis all`, in each world and of each store.
+// `--nemesis all`, for each store, real and simulated.
 TEST(PossibleNemeses, AreAllThatFitTogether) {
   for (const auto& system : {make_dynamo("dynamo-node", ""), make_redis("redis-server")}) {
     const std::string target(system->name());

@@ -20,7 +20,7 @@ using Loss = Script::Loss;
 
 constexpr auto kSoon = 60ms;  // a deadline that is to pass
 constexpr auto kLong = 10s;   // one that must not
-constexpr auto kTick = 10ms;  // of the kernel's coarse clock, which libevent reads: so much early a deadline may pass
+constexpr auto kTick = 10ms;  // libevent reads a coarse clock, so a deadline may pass this much early
 
 class ClientTest : public testing::Test {
  protected:
@@ -40,7 +40,7 @@ class ClientTest : public testing::Test {
     while (!condition()) event_base_loop(loop_.get(), EVLOOP_ONCE);
   }
 
-  // One that speaks HTTP, to a server that answers with this and closes.
+  // Sends a request over HTTP to a server that returns `answer` and closes.
   Client::Outcome ask_over_http(const std::string& answer) {
     ScriptedServer server(loop_.get(), {answer}, false);
     Client c(loop_.get(), "127.0.0.1", server.port(), {}, http_wire());
@@ -54,7 +54,7 @@ class ClientTest : public testing::Test {
     return Client(loop_.get(), "127.0.0.1", port, std::move(greeting));
   }
 
-  // A server that was just started refuses at first: asked again until it answers.
+  // Waits until a server that was just started answers.
   void await(RedisServer& server) {
     Client probe = client(server.port());
     while (true) {
@@ -181,7 +181,7 @@ TEST_F(ClientTest, AfterATimeoutALateReplyDoesNotAnswerTheNextRequest) {
   const Client::Outcome lost = ask(c, {"INCR", "n"}, kSoon);
   EXPECT_EQ(lost.loss, Loss::kNoAnswer);
   server.resume();
-  // The lost increment was in the server's socket: it happened all the same, and that is why it was no `fail`.
+  // The increment was in the server's socket, so it happened after all. That is why its outcome must not be `fail`.
   EXPECT_EQ(ask(c, {"GET", "n"}).reply.text, "11");
 }
 

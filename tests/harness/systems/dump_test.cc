@@ -12,10 +12,10 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
-// Only the program's being there is asked for; nothing is started.
+// The path only has to exist: nothing is started.
 std::unique_ptr<System> dynamo() { return std::move(make_system("dynamo", "/bin/sh").value()); }
 
-// The one record or hint in it.
+// Parses a dump that has one record or hint.
 tl::expected<checkers::Record, std::string> parse_record(const std::string& json) {
   DumpReader reader;
   checkers::Dump dump;

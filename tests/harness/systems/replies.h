@@ -1,4 +1,4 @@
-// Replies written by hand, as short as on paper.
+// Short helpers for writing replies in tests.
 #pragma once
 
 #include <string>

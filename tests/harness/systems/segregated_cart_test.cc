@@ -1,4 +1,4 @@
-// Row S2: a cart of which each item has its own key: what is sent for it, and what a dump makes of it.
+// Row S2 of docs/paper.md: the requests for a cart with one key per item, and how a dump joins the items.
 #include "harness/systems/segregated_cart.h"
 
 #include <gtest/gtest.h>

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-// Only the program's being there is asked for; nothing is started.
+// The path only has to exist: nothing is started.
 std::unique_ptr<System> dynamo_system() { return std::move(make_system("dynamo", "/bin/sh").value()); }
 std::unique_ptr<System> redis() { return std::move(make_system("redis", "").value()); }
 
@@ -160,7 +160,7 @@ TEST(Bugs, EachIsKnownToTheNodesSystem) {
   }
 }
 
-// A fault of a moment ago may still make a node take another for down; a word that came since cannot.
+// A recent fault may still make a node declare another one down, unless it has heard from that node since.
 TEST(DynamoReady, OnceAllHaveHeardEachOtherSinceItIsCalm) {
   const auto dynamo = dynamo_system();
   const auto ring = [](const char* state, const char* milliseconds) {

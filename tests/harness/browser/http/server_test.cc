@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-// A client that writes what it likes, on the loop of the server.
+// An HTTP client that sends arbitrary bytes. It runs on the server's loop.
 class Caller {
  public:
   Caller(EventLoop& loop, const std::string& address, const std::string& text) : loop_(loop) {
@@ -39,7 +39,7 @@ class Caller {
     if (fd_ >= 0) close(fd_);
     fd_ = -1;
   }
-  // All that comes until the server hangs up, or `text` has come.
+  // Returns what arrives until the server hangs up, or until `text` has arrived.
   std::string heard(const std::string& text = "\1") {
     loop_.run_until(
         [&] {

@@ -16,7 +16,7 @@ using Way = LocalHosts::Way;
 
 constexpr int kHosts = 3;
 
-// What a harness tells the test about itself before it ends.
+// What a forked harness reports to the test before it ends.
 struct Traces {
   pid_t nodes[kHosts] = {};
   ino_t networks[kHosts + 1] = {};  // of the nodes, and the hub's
@@ -39,7 +39,7 @@ pid_t parent_of(pid_t pid) {
   return 0;
 }
 
-// Is there any process in one of these networks? (A namespace lives exactly as long as something keeps it.)
+// True if any process is in one of these network namespaces, and so keeps it alive.
 bool anybody_in(const Traces& traces) {
   for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
     const std::string name = entry.path().filename();
@@ -80,7 +80,7 @@ class Cleanup : public testing::TestWithParam<Way> {
     for (const pid_t node : traces.nodes) {
       EXPECT_TRUE(eventually([&] { return process_state(node) == '-'; })) << "process " << node << " is left";
     }
-    // In the loopback way the network is that of the test itself.
+    // With hosts on loopback, the network namespace is the test's own.
     if (GetParam() != Way::kLoopback) {
       EXPECT_TRUE(eventually([&] { return !anybody_in(traces); })) << "a namespace is left";
     }
@@ -122,7 +122,7 @@ TEST_P(Cleanup, CtrlCDoesNotReachTheNodesBehindTheHarness) {
   });
 }
 
-// Somebody else, the kernel short of memory say, may kill the process that owns the hosts.
+// The warden may be killed from outside, for example by the kernel when memory is short.
 TEST_P(Cleanup, ADeadWardenTakesTheNodesAlongAndTheHarnessHearsOfIt) {
   in_child_process([&] {
     const ScratchDirectory directory;

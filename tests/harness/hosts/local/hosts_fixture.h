@@ -1,4 +1,4 @@
-// Real hosts with a talking program in each (parrot.cc), and words to describe what happens to them.
+// A fixture of real hosts, each with a small test program (parrot.cc).
 //
 // Making hosts changes the namespaces of the process for good, so every scenario runs in a child process of its own.
 #pragma once
@@ -29,10 +29,10 @@ constexpr std::chrono::seconds kPatience{10};
 // Runs `body` in a forked child; its failed assertions fail the test.
 void in_child_process(const std::function<void()>& body);
 
-// Waits, bounded, for what must become true.
+// Waits until the condition is true, up to a time limit.
 bool eventually(const std::function<bool()>& condition);
 
-// A directory that goes with the test.
+// A temporary directory that is removed after the test.
 class ScratchDirectory {
  public:
   ScratchDirectory();

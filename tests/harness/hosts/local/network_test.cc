@@ -30,7 +30,7 @@ class Network : public testing::TestWithParam<Way> {
 };
 INSTANTIATE_TEST_SUITE_P(, Network, testing::ValuesIn(ways_with_namespaces()), name_of_way);
 
-// "hello" read from 127.0.0.1:port, as somebody at another terminal would.
+// Reads the greeting from 127.0.0.1:port, as a user at another terminal would.
 std::string read_from_outside(uint16_t port) {
   const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in address{};
@@ -120,7 +120,7 @@ TEST_P(Network, RetransmissionsBackOffNoFurtherThanASecond) {
   scenario(1, [&](Parrots& t) { EXPECT_EQ(t.ask("n1", "read " + setting), "1000"); });
 }
 
-// The process that asks stays in the network where the test started; the hosts live in namespaces of another's.
+// The test stays in its original network namespace, and a child process makes the hosts.
 TEST_P(Network, OutsidePortsAreReachableFromTheNetworkWhereTheHarnessStarted) {
   int ports[2];
   ASSERT_EQ(pipe(ports), 0);

@@ -1,4 +1,4 @@
-// What the page of a run is given. How it looks in a browser, tests/web tries.
+// Tests the data that the report page gets. tests/web tests how it looks in a browser.
 #include "harness/report/page/html_report.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// Why a value that a register showed should not have been there any more, in a sentence.
+// Tests the sentence that explains why a register should no longer have shown a value.
 #include "harness/report/story/origin.h"
 
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-// What is said of the last read of a history of one register, as Jepsen writes them: "invoke write 1".
+// The explanation of the last read in a history of one register, given in Jepsen's words: "invoke write 1".
 std::string said_of_the_last_read(const std::string& edn) {
   std::istringstream in(edn);
   const auto history = checkers::read_history(in);

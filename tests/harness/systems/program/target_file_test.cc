@@ -21,7 +21,7 @@ class TargetFileTest : public testing::Test {
     std::ofstream(file_, std::ios::binary) << text;
     return read_target_file(file_);
   }
-  // Without the name of the file.
+  // The error for a file with this text, without the file's name.
   std::string error_of(const std::string& text) const {
     const auto target = read(text);
     return target ? "no error" : target.error().substr(file_.string().size() + 2);
@@ -277,7 +277,7 @@ TEST(JsonScript, AnIncrementThatANodeKnowsAgainIsSentToOthersUnderItsId) {
   EXPECT_EQ(script->request(), request);
   EXPECT_FALSE(script->on_loss(Script::Loss::kNoAnswer, "late"));
   EXPECT_EQ(script->request(), request);
-  // Who refuses it does not undo what may have happened before.
+  // A refusal does not undo an earlier attempt that may have happened.
   EXPECT_FALSE(script->on_reply(line(R"({"type":"fail","error":"busy"})")));
   EXPECT_TRUE(script->new_attempt());
   EXPECT_EQ(script->request(), request);

@@ -1,6 +1,6 @@
 // A family of actions on real hosts, written once in terms of Machine, for every kind of host.
 //
-// A new family is a file in this folder and a row in all.cc. Validation, `--nemesis all` and `harness list nemeses`
+// A new family is a file in faults/ and a row in faults/all.cc. Validation, `--nemesis all` and `harness list nemeses`
 // follow from the row.
 #pragma once
 
