@@ -16,7 +16,7 @@ constexpr size_t kPageSize = 4096;
 constexpr size_t kClockPageOffset = 2 * kPageSize;  // as in vdso.lds
 constexpr size_t kFileSize = kClockPageOffset + kPageSize;
 constexpr unsigned char kVdsoImage[] = {
-#include "vdso_image.inc"
+#include <vdso_image.inc>
 };
 static_assert(sizeof kVdsoImage <= kClockPageOffset);
 
