@@ -1,4 +1,4 @@
-# The core: a state machine without I/O (tests/architecture proves it over its symbols).
+# The core: a state machine without I/O (tests/architecture checks its symbols for that).
 add_library(node_core STATIC
   base/bytes.cc
   base/error.cc

@@ -1,5 +1,5 @@
-// Planted bugs (`--bug NAME`): each breaks one promise on purpose, so that a judge can be judged. bugs.cc says what
-// they do; the places that do it ask TestHooks::planted().
+// Planted bugs (`--bug NAME`). Each breaks one promise on purpose, to show that the checkers notice. bugs.cc describes
+// them; the code that implements one asks TestHooks::planted().
 #pragma once
 
 #include <string_view>
@@ -32,7 +32,7 @@ enum class Bug {
   kTrustOldDisk,
   kServeUnsynced,
   kSkipSync,  // in runtime/write_ahead_log.cc, so only real nodes have it
-  // Of storage in a Redis (runtime/redis_keeper.h).
+  // Bugs of the Redis storage (runtime/redis_keeper.h).
   kTrustAnyRedis,
   kNoWriteBack,
   kSecondImage,

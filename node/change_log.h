@@ -1,9 +1,10 @@
-// What became of a node's data: each change with its cause, what was on disk when, and what there was at each start.
-// A core cannot tell this afterwards, and who asks may ask because the node is gone. So whoever runs a core shows this
-// every input before the step and every effect after it, and keeps the bytes where no failure of the node reaches them.
+// A log of a node's data, for `harness story`: each change with its cause, when it reached the disk, and what the disk
+// held at each start. The log must outlive the node, so it is kept outside the core. The code that runs the core calls
+// before() with every input and after() with the effects, and stores the bytes where the node's faults cannot reach
+// them.
 //
-// The log is entries, each behind its length (a varint). A length of 0 ends it, and so does an entry that is not whole.
-// docs/files.md has its version.
+// The log is a sequence of entries, each prefixed with its length as a varint. A length of 0 or a truncated entry ends
+// it. docs/files.md lists the format's version.
 #pragma once
 
 #include <cstdint>
@@ -24,16 +25,16 @@ class ChangeLog {
 
   void before(Instant now, const Input& input);
   void after(Instant now, const Effects& effects);
-  // What came in since; the caller empties it.
+  // The entries added so far. The caller stores them and clears the string.
   std::string& bytes() { return bytes_; }
 
   // ---- Entries
   enum class Kind : uint8_t { kStarted = 1, kHeld, kChanged, kOnDisk };
-  // A new life of the node begins. What it has follows as Held.
+  // The node has started. Held entries with the contents of its disk follow.
   struct Started {
     Instant at{0};
     uint64_t version = 0;
-    std::string_view table;  // the routing table that it begins with, unless a Changed tells a newer one
+    std::string_view table;  // the initial routing table; a Changed entry may replace it
   };
   // Records and hints that the node found on its disk at the start: hashes of their keys and values.
   struct Held {
@@ -46,23 +47,24 @@ class ChangeLog {
   };
   struct Changed {
     Instant at{0};
-    uint64_t number = 0;  // of the Persist; 0: it was there at the start
+    uint64_t number = 0;  // the number of the Persist; 0: the item was on disk at the start
     Table table = Table::kRecords;
-    std::string_view key;  // of storage
+    std::string_view key;  // a storage key
     Cause::Kind cause = Cause::Kind::kOther;
     std::string_view peer;
     bool erased = false;
-    bool merged = false;     // `bytes` is what was merged into the state before; else the state
+    bool merged = false;     // true: `bytes` is a delta merged into the previous state; false: the whole state
     std::string_view bytes;  // a record; a routing table under Replica::kTableKey
   };
   struct OnDisk {
     Instant at{0};
-    uint64_t through = 0;  // the number of a Changed
+    uint64_t through = 0;  // all Changed entries up to this number are on disk
   };
   using Entry = std::variant<Started, Held, Changed, OnDisk>;
   static constexpr uint64_t kVersion = 1;
 
-  // Takes the first entry off the log. Nothing: that was all. The views last as long as the log's bytes.
+  // Removes and returns the first entry, or nullopt at the end of the log. The entry's views point into the log's
+  // bytes.
   static std::optional<Entry> read(std::string_view& log);
 
  private:
@@ -71,7 +73,7 @@ class ChangeLog {
 
   std::string first_table_;
   std::string bytes_;
-  std::string entry_;  // kept for its memory
+  std::string entry_;  // scratch buffer, kept to avoid allocations
 };
 
 }  // namespace node

@@ -21,8 +21,8 @@
 #include "node/runtime/runtime.h"
 #include "node/test_hooks.h"
 
-// What jemalloc reads before main. A turn of the loop frees thousands of small pieces that the next one needs again; by
-// default the thread's cache keeps 200 of a size.
+// jemalloc reads this setting before main. A turn of the loop frees thousands of small objects that the next turn
+// allocates again, and by default the thread cache keeps only 200 per size.
 extern "C" {
 extern const char* malloc_conf;
 const char* malloc_conf = "tcache_nslots_small_max:2048,lg_tcache_nslots_mul:4";
@@ -33,7 +33,7 @@ namespace {
 constexpr int kCannotGoOn = 75;
 constexpr int kBadArguments = 254;
 constexpr int kCannotStart = 255;
-constexpr size_t kPeers = 32;  // that are surely found room for; members come and go
+constexpr size_t kPeers = 32;  // file descriptors are reserved for this many peers
 
 node::Runtime* running = nullptr;
 
@@ -44,7 +44,7 @@ int complain(int code, const std::string& what) {
 
 std::array<uint64_t, 2> draw_incarnation(const node::Options& options) {
   if (!node::TestHooks(options).planted(node::Bug::kReuseActor)) return {node::random_bits(), node::random_bits()};
-  // The planted bug: every incarnation of this node is the same one. Any function of the name will do.
+  // The planted bug gives every incarnation of this node the same id, derived from its name.
   uint64_t of_name = 0;
   for (const char c : options.name) of_name = of_name * 257 + static_cast<unsigned char>(c);
   return {of_name, of_name};
@@ -62,7 +62,7 @@ tl::expected<std::unique_ptr<node::Storage>, std::string> open_storage(const nod
   return nullptr;
 }
 
-// For the ready line, behind what the core says of the cluster.
+// A remark for the end of the "ready" log line.
 std::string describe(const node::CommandLine& line) {
   if (line.bare) return fmt::format("one node alone, try: redis-cli -p {} SET greeting hello", line.listen.port());
   for (const node::BugName& bug : node::all_bugs()) {
@@ -71,9 +71,9 @@ std::string describe(const node::CommandLine& line) {
   return "";
 }
 
-// Every client is a file descriptor, and the soft limit is often 1,024. Returns how many clients there is room for.
+// Raises the limit on file descriptors, which is often only 1,024. Returns how many of `clients` fit.
 size_t make_room_for(size_t clients) {
-  const size_t others = 32 + 8 * kPeers;  // listeners, links both ways and their successors, storage, log
+  const size_t others = 32 + 8 * kPeers;  // listeners, storage, log, and old and new peer links in both directions
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return clients;
   limit.rlim_cur = limit.rlim_max;
@@ -110,7 +110,7 @@ int run(const node::CommandLine& line) {
     step = node::logged(std::move(step), line.options, std::move(*file));
   }
   node::Runtime runtime(std::move(options), std::move(step));
-  running = &runtime;  // before it says that it is ready: who reads that may send a signal at once
+  running = &runtime;  // set before the "ready" line, whose reader may send a signal at once
   const auto stop = [](int) {
     if (running != nullptr) running->stop();
   };
@@ -126,7 +126,7 @@ int run(const node::CommandLine& line) {
 
 int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
-  // As if it had been killed: what was acknowledged is in the storage, and nothing half done goes on.
+  // When memory runs out, exit at once as if killed. Every acknowledged write is already in storage.
   std::set_new_handler([] {
     constexpr std::string_view kWhy = "dynamo-node: there is too little memory\n";
     [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, kWhy.data(), kWhy.size());

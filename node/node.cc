@@ -42,8 +42,8 @@ struct Node::Core {
   void begin(Turn& turn);
   void begin_epoch(Turn& turn);
   void on_message(Turn& turn, const PeerMessage& input);
-  bool fits(Turn& turn, NodeIndex from, const Message& message);
-  bool doubts_disk(Turn& turn, NodeIndex asker, const Message& question);
+  bool check_epoch(Turn& turn, NodeIndex from, const Message& message);
+  bool may_answer(const ReadRequest& read, uint64_t epoch, bool sender_greets) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
   void on_body(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
   bool on_sync(Turn& turn, NodeIndex from, const RequestId& id, Body& body);
@@ -70,27 +70,27 @@ struct Node::Core {
   Membership membership;
   Heartbeats heartbeats;
   ClientApi client_api;
-  std::unique_ptr<MendedPart> part;  // null: all parts are its own
+  std::unique_ptr<MendedPart> part;  // a student's part, or null
   struct Question {
     NodeIndex from = Ring::kNobody;
     RequestId id;
     ReadRequest read;
   };
-  std::map<uint64_t, Question> to_answer_late;  // by number of the timer
+  std::map<uint64_t, Question> to_answer_late;  // for the rare path late-answer, by timer argument
   uint64_t late_answers = 0;
-  std::vector<StoredKey> prefetched;  // kept for its memory
-  std::string second_door;
+  std::vector<StoredKey> prefetched;  // scratch buffer, kept to avoid allocations
+  std::string second_address;
   bool loading = true;
   Instant alarm{-1};
   bool halted = false;
-  bool owner_known = false;  // the disk says whose it is
+  bool owner_known = false;  // the disk already has the item kOwnerKey
 };
 
 namespace {
 
-constexpr const char* kOwnerKey = "~owner";  // in Table::kState: the name of the node whose disk it is
+constexpr const char* kOwnerKey = "~owner";  // in Table::kState: the name of the node that owns this disk
 
-// Nobody waits for it any more: its turn came after the deadline of the request that it belongs to.
+// Whether a peer's request was queued here past its deadline, so that nobody waits for the answer.
 bool expired(const Turn& turn, Instant arrived, const Body& body) {
   uint64_t left_ms = 0;
   if (const auto* write = std::get_if<WriteRequest>(&body)) left_ms = write->left_ms;
@@ -98,10 +98,10 @@ bool expired(const Turn& turn, Instant arrived, const Body& body) {
   return left_ms > 0 && arrived > Instant{0} && turn.now - arrived > std::chrono::milliseconds(left_ms);
 }
 
-// When to do again what all nodes do every `interval`: at the same moment of the wall clock, as far as clocks agree. An
-// idle node then wakes once for all that its peers have to say, and not once for each of them. (No promise depends on
-// clocks: one that jumps makes a wait half as long or half as long again.)
-Instant together(const Turn& turn, Duration interval) {
+// The next time for a periodic task, aligned to a multiple of `interval` on the wall clock. All nodes then send at
+// about the same moment, so an idle node wakes once per interval instead of once per peer. A clock jump only changes
+// one wait, by at most half an interval.
+Instant next_aligned_tick(const Turn& turn, Duration interval) {
   const Instant next = turn.now + interval - Duration(turn.wall) % interval;
   return next - turn.now < interval / 2 ? next + interval : next;
 }
@@ -126,8 +126,8 @@ Cause::Kind cause_of(const Timer& timer) {
   return timer.kind == Timer::Kind::kHandoff ? Cause::Kind::kHandoff : Cause::Kind::kOther;
 }
 
-// The answer is right only if this node's disk is what it was: that is so for votes, for strict reads, and where it
-// hands on what it holds. From an old image deleted keys would come back.
+// Whether handling this message is safe only if the disk is not an old image. That holds for votes, for strict reads,
+// and for messages that make the node pass its records on, which could resurrect deleted keys.
 bool relies_on_disk(const Body& body) {
   if (const auto* read = std::get_if<ReadRequest>(&body)) return !read->hints;
   return std::holds_alternative<Prepare>(body) || std::holds_alternative<Accept>(body) ||
@@ -143,7 +143,7 @@ std::string_view likely_key(const Input& input) {
   return request != nullptr && request->words.size() > 1 ? request->words[1] : std::string_view();
 }
 
-// Work that a client's request made for this node.
+// Whether the message is part of a client's request, and so counts towards this node's load.
 bool is_request(const Body& body) {
   return std::holds_alternative<WriteRequest>(body) || std::holds_alternative<ReadRequest>(body) ||
          std::holds_alternative<Forward>(body);
@@ -174,9 +174,9 @@ void Node::Core::begin(Turn& turn) {
     replica.journal.write(turn, replica.timers, Table::kState, kOwnerKey, replica.options().name);
   }
   replica.liveness.begin(turn.now);
-  replica.profiles.begin(turn.wall, second_door);
+  replica.profiles.begin(turn.wall, second_address);
   membership.voters.begin(turn);
-  if (!replica.whole) replica.former_life_over = turn.now + options.request_timeout;
+  if (!replica.guard.complete) replica.former_life_over = turn.now + options.request_timeout;
   membership.introductions.begin(turn);
   begin_epoch(turn);
   replica.timers.add(turn.now, {Timer::Kind::kHeartbeat});
@@ -198,15 +198,15 @@ bool Node::Core::load(StoredItem& item) {
     if (item.key == Paxos::kStateKey) return membership.paxos.load(item.value);
     if (item.key == Voters::kDiskKey) return membership.voters.load_disk(item.value);
     if (item.key == Voters::kFounderKey) return membership.voters.load_founder(item.value);
-    if (item.key == Recovery::kWhole) replica.whole = true;
+    if (item.key == Recovery::kCompleteKey) replica.guard.complete = true;
     if (item.key == kOwnerKey) return owner_known = true;
     if (item.key.starts_with(OldImage::kAsideKey)) return old_image.load(item.key, std::move(item.value)), true;
-    if (item.key.front() == Journal::kAside) return membership.introductions.load(item.key, item.value);
+    if (item.key.front() == Journal::kBookkeeping) return membership.introductions.load(item.key, item.value);
     if (item.key != Replica::kTableKey) return true;
     Reader r(item.value);
     RoutingTable table = RoutingTable::decode(r);
     if (!r.done()) return false;
-    replica.install(std::move(table));  // whatever the command line says
+    replica.set_table(std::move(table));  // the stored table overrides the command line
     return true;
   }
   const bool hint = item.table == Table::kHints;
@@ -238,46 +238,51 @@ void Node::Core::begin_epoch(Turn& turn) {
 void Node::Core::on_message(Turn& turn, const PeerMessage& input) {
   Message message;
   if (!decode(input.packet, message)) return;
-  // These two may come from somebody who is not known here.
+  // NewTable and Join may come from nodes that are not in the directory.
   if (auto* news = std::get_if<NewTable>(&message.body)) return membership.on_table(turn, news->table);
-  if (auto* wish = std::get_if<Join>(&message.body)) return membership.on_join(turn, *wish);
+  if (auto* request = std::get_if<Join>(&message.body)) return membership.on_join(turn, *request);
   if (expired(turn, input.arrived, message.body)) {
     ++replica.counters.expired;
     return;
   }
   NodeIndex from = replica.nodes().index(message.from);
-  if (from == Ring::kNobody || !fits(turn, from, message)) return;
+  if (from == Ring::kNobody || !check_epoch(turn, from, message)) return;
   if (is_request(message.body)) replica.meter.count_peer();
   turn.cause = {cause_of(message), message.from};
   if (const auto* hello = std::get_if<Hello>(&message.body)) return on_hello(turn, from, message.epoch, *hello);
   const bool greets = !membership.introductions.may_never_greet(message.epoch);
-  if (greets && relies_on_disk(message.body) && doubts_disk(turn, from, message)) return;
+  if (greets && relies_on_disk(message.body) && !membership.introductions.met(turn, from)) return;
+  const auto* read = std::get_if<ReadRequest>(&message.body);
+  if (read != nullptr && !may_answer(*read, message.epoch, greets)) return;
   on_body(turn, from, message.id, message.body);
   if (!greets && std::holds_alternative<ReadReply>(message.body)) coordinator.on_witness(turn, from);
 }
 
-// Somebody who has not spoken yet may know that it is an old image. Or the asker has a table by which we own what we
-// have not fetched.
-bool Node::Core::doubts_disk(Turn& turn, NodeIndex asker, const Message& question) {
-  if (!membership.introductions.met(turn, asker)) return true;
-  const auto* read = std::get_if<ReadRequest>(&question.body);
-  if (read == nullptr) return false;
-  const Slot slot = slot_of(read->key);
-  if (question.epoch > replica.table().epoch && transfer.lacks(slot)) return true;
-  const Options& options = replica.options();
-  return replica.lacks_witnesses(slot, static_cast<size_t>(options.read_quorum),
-                                 static_cast<size_t>(options.write_quorum));
+// Whether to answer a read from a peer at `epoch`. No witnesses are required while members may run an old version,
+// which never sends Hello.
+bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch, bool sender_greets) const {
+  const Slot slot = slot_of(read.key);
+  ReadGuard::Read kind{.sloppy = read.hints, .for_peer = true};
+  if (!kind.sloppy && sender_greets) {
+    // Under the peer's newer table, this node may already count as an owner of a slot that it has not fetched.
+    if (epoch > replica.table().epoch && transfer.lacks(slot)) return false;
+    const Options& options = replica.options();
+    kind.witnesses = ReadGuard::witnesses_for(static_cast<size_t>(options.read_quorum),
+                                              static_cast<size_t>(options.write_quorum), replica.replicas());
+  }
+  return replica.guard.allows(replica.layout().at(slot), kind);
 }
 
 void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
-  const bool was_whole = replica.whole;
+  const bool was_complete = replica.guard.complete;
   membership.introductions.on_hello(turn, from, epoch, hello);
-  if (was_whole && !replica.whole) coordinator.begin_epoch(turn);  // reads have counted on what the disk had
+  if (was_complete && !replica.guard.complete) coordinator.begin_epoch(turn);  // restart reads that used the old image
   coordinator.on_witness(turn, from);
 }
 
-// Is the message to be heard, though its sender's routing table is another than ours? Whoever is behind is told.
-bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
+// Compares the message's epoch with ours, and returns whether to process the message. If the epochs differ, it also
+// makes sure that the node with the older table gets the newer one.
+bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message) {
   const uint64_t ours = replica.table().epoch;
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message.body)) {
     membership.on_heartbeat(turn, from, *heartbeat, message.epoch == ours);
@@ -298,12 +303,12 @@ bool Node::Core::fits(Turn& turn, NodeIndex from, const Message& message) {
   if (older) {
     const bool planted = replica.hooks.planted(Bug::kStaleTable);
     if (!planted) membership.tell_table(turn, from);
-    // Whoever counts on an older table would miss the owners of a newer one (reconfiguration/transfer.h).
+    // Refuse requests under an older table, which would bypass the new owners (reconfiguration/transfer.h).
     return harmless || answer || (request && planted);
   }
   if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
-  // What it acknowledges now it took before it had the newer table, but perhaps wrote after new owners had asked it for
-  // all that it holds. Once we have that table too, it is asked again.
+  // Ignore answers from a newer epoch: the peer may have stored the write after the new owners fetched its data. The
+  // coordinator asks again once it has the newer table.
   return harmless || request || (answer && replica.hooks.planted(Bug::kStaleTable));
 }
 
@@ -391,15 +396,14 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
   const NodeIndex peer = replica.nodes().index(link.peer);
   if (peer == Ring::kNobody || !replica.liveness.link(peer, link.up)) return;
   if (link.up) {
-    heartbeats.send(turn, peer);  // it has missed some
+    heartbeats.send(turn, peer);  // the peer has missed heartbeats
   } else {
     coordinator.on_link_broken(turn, peer);
   }
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  if (!replica.shows(read.hints) || replica.may_revive) return;
-  // Of a strict quorum: where others stand in for who is late, they would show what they do not have.
+  // This rare path applies only to strict reads. A sloppy read would turn to fallbacks, and get their empty answers.
   if (!read.hints && replica.hooks.rare_path("late-answer", id.n)) {
     to_answer_late[++late_answers] = {from, id, read};
     replica.timers.add(turn.now + TestHooks::kWhile * (5 + id.n % 32), {Timer::Kind::kLateAnswer, late_answers});
@@ -452,7 +456,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       membership.introductions.tick(turn);
       membership.tick(turn);
       if (part) part->tick(turn);
-      replica.timers.add(together(turn, options.heartbeat_interval), timer);
+      replica.timers.add(next_aligned_tick(turn, options.heartbeat_interval), timer);
       break;
     case Timer::Kind::kGossip:
       heartbeats.gossip(turn);
@@ -473,7 +477,7 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       handoff.deliver(turn);
       handoff.readdress(turn);
       misplaced.tick(turn);
-      replica.timers.add(together(turn, options.handoff_interval), timer);
+      replica.timers.add(next_aligned_tick(turn, options.handoff_interval), timer);
       break;
     case Timer::Kind::kRecovery:
       recovery.tick(turn);
@@ -482,8 +486,8 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
       reaper.tick(turn);
       replica.timers.add(turn.now + Reaper::kInterval, timer);
       break;
-    case Timer::Kind::kRequestPatience:
-      coordinator.on_patience(turn, timer.request);
+    case Timer::Kind::kHintTimeout:
+      coordinator.on_hint_timeout(turn, timer.request);
       break;
     case Timer::Kind::kRequestDeadline:
       coordinator.on_deadline(turn, timer.request);
@@ -507,8 +511,8 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
   }
 }
 
-// Says what the disk allows to be said. Saying it can write more, hence the loop; it ends, because each request has
-// its own copy but once.
+// Runs the actions whose writes have reached the disk. An action can queue further ones, hence the loop. It ends
+// because each request has only a bounded number of local copies.
 void Node::Core::settle(Turn& turn) {
   recovery.settle(turn);
   membership.introductions.settle(turn);
@@ -523,7 +527,7 @@ void Node::Core::settle(Turn& turn) {
         if (install->table->epoch <= replica.table().epoch) continue;
         replica.install(*install->table);
         begin_epoch(turn);
-      } else if (const auto* tell = std::get_if<Tell>(&then)) {
+      } else if (const auto* tell = std::get_if<SendVote>(&then)) {
         replica.send(turn, tell->to, {}, *tell->body);
       } else if (const auto* page = std::get_if<PageKept>(&then)) {
         transfer.on_kept(turn, *page);
@@ -542,7 +546,7 @@ Node::Node(Options options) : options_(with_rare_paths(std::move(options))) {}
 Node::~Node() = default;
 
 void Node::prefetch(std::span<const Input* const> inputs) {
-  constexpr size_t kCachedRecords = 1000;  // so few stay in the cache by themselves
+  constexpr size_t kCachedRecords = 1000;  // fewer records than this stay in the cache anyway
   if (core_ == nullptr || core_->replica.records.size() < kCachedRecords) return;
   std::vector<StoredKey>& keys = core_->prefetched;
   keys.resize(std::max(keys.size(), inputs.size()));
@@ -560,16 +564,16 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   turn.effects.reserve(kFewEffects);
   if (auto* start = std::get_if<Start>(&input)) {
     core_ = std::make_unique<Core>(options_, Actor::incarnation(start->incarnation[0], start->incarnation[1]), now);
-    core_->replica.whole = false;  // unless the disk says so
-    core_->second_door = start->doors[1];
-    core_->client_api.set_doors(start->doors);
+    core_->replica.guard.complete = false;  // until load() finds the mark of Recovery
+    core_->second_address = start->addresses[1];
+    core_->client_api.set_addresses(start->addresses);
     core_->load(turn, start->image, start->more);
   } else if (auto* stored = std::get_if<Stored>(&input); stored != nullptr && core_ != nullptr && core_->loading) {
     core_->load(turn, stored->image, stored->more);
   }
   if (core_ == nullptr || core_->halted || core_->loading) return std::move(turn.effects);
   if (std::holds_alternative<Alarm>(input)) core_->alarm = Instant{-1};
-  // First what is due: after a pause, the node must notice that it was paused before it judges anybody by the silence.
+  // Timers run before the input, so that after a pause the failure detector notices the pause before it judges peers.
   Timers& timers = core_->replica.timers;
   while (!timers.empty() && timers.next() <= now) {
     const Instant due = timers.next();
@@ -598,7 +602,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
     core_->on_disk_failure(turn, *failed);
   }
   core_->settle(turn);
-  // By index: what an answer lets begin may be answered at once, and let others begin.
+  // Iterate by index: a reply can start pipelined requests, which may append further replies.
   for (size_t i = 0; i < turn.effects.size() && !core_->halted; ++i) {
     if (!std::holds_alternative<Reply>(turn.effects[i])) continue;
     const size_t before = turn.effects.size();

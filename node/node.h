@@ -1,12 +1,13 @@
-// The node as a state machine without I/O: inputs in, effects out. It reads no clock, draws no random number, opens
-// nothing; runtime/ makes it a server, a simulator makes five of it a world. Same inputs, same effects, always.
+// The core of the node: a state machine without I/O that turns inputs into effects. It reads no clock, draws no random
+// number and opens no file or socket, so the same inputs always give the same effects. runtime/ runs it as a server;
+// the harness's simulator runs several cores in one process.
 //
 //   Node node(options);
 //   Effects effects = node.step(now, wall, Start{incarnation, image});
-//   … carry the effects out, feed back what happens …
+//   … carry out the effects, and feed the results back as inputs …
 //
-// The core holds its data in memory; storage only remembers it across crashes. A record's new state is shown to
-// nobody (no reply, no read, no peer) before its Persisted has arrived.
+// The core holds all data in memory; storage only preserves it across crashes. No client or peer sees a record's new
+// state before the Persisted input for it has arrived.
 #pragma once
 
 #include <memory>
@@ -19,17 +20,17 @@ namespace node {
 
 class Node {
  public:
-  explicit Node(Options options);  // must have passed validate()
+  explicit Node(Options options);  // the options must have passed validate()
   ~Node();
 
   Effects step(Instant now, WallTime wall, Input&& input);
-  // These inputs come next: loads their records into the processor's cache. It changes nothing but speed.
+  // Prefetches the records that these upcoming inputs will need into the processor's cache. Affects only speed.
   void prefetch(std::span<const Input* const> inputs);
 
  private:
   struct Core;
   Options options_;
-  std::unique_ptr<Core> core_;  // from Start on
+  std::unique_ptr<Core> core_;  // created by the Start input
 };
 
 }  // namespace node

@@ -1,5 +1,5 @@
-// Settings of one node. The runtime fills them from the command line (settings/settings.h says how each is given); the
-// core only reads them.
+// The settings of one node. The runtime fills them from the command line (see settings/settings.h); the core only reads
+// them.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ struct Plug;
 
 namespace node {
 
-// What happens to concurrent versions of a cart (semantic reconciliation; syntactic comes first, always).
+// How concurrent versions of a cart are reconciled (semantic reconciliation, which follows syntactic reconciliation).
 enum class Merge {
   kObservedRemove,  // additions and removals both survive; a concurrent addition wins
   kUnion,           // Dynamo's own cart: additions survive, removed items can come back
@@ -36,31 +36,31 @@ enum class Mode {
 };
 std::string_view name_of(Mode mode);
 
-// How the circle of slots is cut up among the members.
+// How the ring of slots is divided among the members.
 struct RingKind {
   enum class Cut {
-    kTokens,  // where chance will have it: random points, `count` a member of ordinary weight
+    kTokens,  // at random points, `count` per member of ordinary weight
     kEqual,   // into `count` equal partitions
   };
   Cut cut = Cut::kTokens;
-  int count = 64;  // more: better balance, longer table
+  int count = 64;  // a larger count gives better balance and a longer routing table
 
-  static constexpr int kPartitions = 256;  // unless told otherwise
+  static constexpr int kPartitions = 256;  // the default count for kEqual
   std::string to_string() const;           // "tokens:64"
-  // The same, or a cut alone with its usual count. Error: what it should look like.
+  // Parses "tokens:64", or "tokens" alone with the default count. The error describes the expected form.
   static tl::expected<RingKind, std::string> parse(std::string_view text);
   friend bool operator==(const RingKind&, const RingKind&) = default;
 };
 
-// How much is done at a time. Only rare paths (test_hooks.h) change them: where an operator could, it is an option.
+// Batch sizes. Only rare paths (test_hooks.h) change them; what an operator may change is in Options.
 struct Limits {
-  size_t leaf_items = 64;          // of a leaf of a Merkle tree; more, and it splits
-  size_t sync_branches = 1024;     // regions that one message of anti-entropy tells of
-  size_t sync_items = 4096;        // and keys
-  size_t sync_bytes = 4u << 20;    // of records sent in answer to one message
-  size_t pull_digests = 1024;      // slots that one message of recovery asks for
-  size_t page_bytes = 256u << 10;  // of records that one brings
-  size_t reaped_at_once = 128;     // tombstones
+  size_t leaf_items = 64;          // a Merkle tree leaf with more items splits
+  size_t sync_branches = 1024;     // regions per anti-entropy message
+  size_t sync_items = 4096;        // keys per anti-entropy message
+  size_t sync_bytes = 4u << 20;    // bytes of records sent in answer to one anti-entropy message
+  size_t pull_digests = 1024;      // slot digests per recovery request
+  size_t page_bytes = 256u << 10;  // bytes of records per recovery answer
+  size_t reaped_at_once = 128;     // tombstones per round of reaping
 };
 
 struct Peer {
@@ -69,18 +69,18 @@ struct Peer {
   int weight = 100;     // its share of the slots, in percent of an ordinary member's
 };
 
-// What the process around the core does with sockets and disks. The core shows it (CONFIG GET), and nothing else.
+// Settings for sockets and storage, which the runtime uses. The core only reports them in CONFIG GET.
 struct Process {
   std::string listen = "127.0.0.1:7000";
-  int listen_fd = -1;  // of an inherited socket that is served too; -1: there is none
+  int listen_fd = -1;  // an inherited listening socket to serve as well; -1: none
   size_t max_clients = 10'000;
   std::string storage = "memory";  // or lmdb, or the URL of a Redis
   std::string data;                // the directory of LMDB
-  std::string config;              // the file that settings came from
-  std::string change_log;          // a file (change_log.h); empty: none
+  std::string config;              // path of the --config file
+  std::string change_log;          // path of the change log (change_log.h); empty: none
 };
 
-// What an operator asked a node for at its start, of that on which the members have agreed. 0 or nothing: not asked.
+// The cluster-wide settings that the operator gave this node explicitly. 0 or nullopt means not given.
 struct Asked {
   int replicas = 0;
   int read_quorum = 0;
@@ -91,8 +91,8 @@ struct Asked {
 struct Options {
   std::string name = "n1";
   std::vector<Peer> peers;  // every member, this node included; empty: this node alone, unless it joins
-  // A node that joins: addresses of members, which it asks in turn, its own as others reach it, and the dead member
-  // that it replaces. The cluster's N, R, W and ring are used then, not those below.
+  // For a node that joins a running cluster: the addresses of members to contact in turn, its own address, and the dead
+  // member that it replaces, if any. Such a node uses the cluster's N, R, W and ring, not the values below.
   std::vector<std::string> join;
   std::string address;
   std::string replaces;
@@ -100,60 +100,62 @@ struct Options {
   int replicas = 3;      // N
   int read_quorum = 2;   // R
   int write_quorum = 2;  // W
-  // The table of the cluster goes before what was asked for; but what this node coordinates may have a higher R or W.
+  // The cluster's routing table overrides these values, except that a higher R or W applies to the requests that this
+  // node coordinates.
   Asked asked;
   Mode mode = Mode::kSloppy;
   Merge merge = Merge::kObservedRemove;
   bool hints = true;
   bool anti_entropy = true;
-  bool repair_first = true;  // a read is answered when those who answered it hold what it shows
-  // An experiment (coordinator/non_expanding.h): each request reaches R or W homes drawn at random, and no others ever.
+  bool repair_first = true;  // read repair finishes before the read is answered
+  // An experiment (coordinator/non_expanding.h): each request goes only to R or W homes drawn at random.
   bool non_expanding = false;
   bool debug_commands = false;
   Bug bug = Bug::kNone;
-  std::string mend;                    // a library that stands in for a part of the node (mend/part.h); empty: none
-  const mend::Plug* mended = nullptr;  // what it has
-  uint64_t rare_paths = 0;  // makes rare paths common, others for each number (test_hooks.h); 0, in production: off
+  std::string mend;                    // path of a library that replaces a part of the node (mend/part.h); empty: none
+  const mend::Plug* mended = nullptr;  // the part loaded from that library
+  uint64_t rare_paths = 0;             // seed that makes rare paths common (test_hooks.h); 0, as in production: off
   Limits limits;
   Process process;
 
-  // Deadline of a client request at its coordinator; later: -TIMEOUT. Longer rides out more, and holds clients longer.
+  // How long a coordinator works on a client's request before it answers -TIMEOUT.
   Duration request_timeout = std::chrono::milliseconds(1000);
-  // A client's request that has waited so long for its turn gets -BUSY at once, if the queue has stood for a while: the
-  // node is asked for more than it can do. Longer lets a queue grow.
+  // Under sustained overload, a request that has been queued for longer than this gets -BUSY at once.
   Duration max_queue_delay = std::chrono::milliseconds(50);
-  // Of clients, at a time; further ones get -BUSY. What they take of memory is bounded by it.
+  // The most client requests that may be open at a time, which bounds their memory. Further requests get -BUSY.
   size_t max_open_requests = 50'000;
-  // A home that has not acknowledged by then gets a hint at a fallback (sloppy), or is not waited for by read repair.
+  // How long a coordinator waits for a home before it sends a hint to a fallback, or ends read repair without that
+  // home.
   Duration hint_timeout = std::chrono::milliseconds(150);
-  // Every node tells others that it is alive; silence of suspect_after makes it `down` in another's opinion. It tells
-  // at most so many at a time: in a larger cluster they take turns, and may be silent for as much longer.
+  // Every heartbeat_interval a node sends heartbeats to at most heartbeat_fanout peers. A peer that is silent for
+  // suspect_after counts as down. In a cluster larger than the fanout, peers take turns, and the time between two turns
+  // is added to suspect_after.
   Duration heartbeat_interval = std::chrono::milliseconds(100);
   size_t heartbeat_fanout = 8;
   Duration suspect_after = std::chrono::milliseconds(500);
-  // Between two messages of gossip to a node drawn at random: loads, and what a node tells about itself.
+  // How often a node gossips the members' profiles (membership/profiles.h) to a random peer.
   Duration gossip_interval = std::chrono::milliseconds(250);
-  // One exchange of digests with one peer; 5 nodes are compared pair by pair within about 4 of these.
+  // How often a node compares digests with the next peer. With 5 nodes, every pair is compared in about 4 intervals.
   Duration anti_entropy_interval = std::chrono::milliseconds(250);
-  // Hints are offered to owners that are up; at most hint_batch are under way to one owner.
+  // How often hints are sent to homes that are up, how many may be in flight to one home, and their total size limit.
   Duration handoff_interval = std::chrono::milliseconds(100);
   size_t hint_batch = 256;
   size_t max_hint_bytes = 256u << 20;
-  // For a home that has been silent for longer no further hints are kept: anti-entropy will have to do.
+  // No new hints are kept for a home that has been silent for longer than this. Anti-entropy repairs it instead.
   Duration max_hint_age = std::chrono::hours(3);
-  // What is left of a deleted key may be forgotten after so long, if all agree. Longer than hints are taken for, and
-  // than any client retries an operation.
+  // How old a tombstone must be before it may be erased. Must exceed max_hint_age, and the time for which any client
+  // retries an operation.
   Duration reap_after = std::chrono::hours(6);
-  // What a node that becomes an owner fetches at most; less: a longer change, and quicker requests meanwhile.
+  // The rate limit at which a new owner fetches its slots. A lower rate leaves more capacity for clients.
   size_t transfer_bytes_per_second = 32u << 20;
 
   static constexpr size_t kMaxKeyBytes = 500;         // LMDB's limit is 511; two bytes are the slot
-  static constexpr size_t kMaxValueBytes = 1u << 20;  // of a value; of a cart, set or counter as a whole
-  static constexpr size_t kMaxSiblings = 100;         // that clients may make of a plain value; merges may leave more
-  static constexpr size_t kManySiblings = 25;         // from here on counted, for an operator to see
+  static constexpr size_t kMaxValueBytes = 1u << 20;  // applies to a value, and to a whole cart, set or counter
+  static constexpr size_t kMaxSiblings = 100;  // limit for clients' writes to a plain value; merges may exceed it
+  static constexpr size_t kManySiblings = 25;  // writes that leave this many are counted in INFO
 };
 
-// Of a node. Error: what is wrong with it.
+// Checks a node's name. The error says what is wrong with it.
 tl::expected<void, std::string> good_name(const std::string& name);
 
 }  // namespace node

@@ -6,8 +6,8 @@ namespace node {
 
 namespace {
 
-// Another number for each occasion (the finaliser of MurmurHash3).
-uint64_t scatter(uint64_t x) {
+// Mixes the bits of `x` (the finaliser of MurmurHash3).
+uint64_t mix_bits(uint64_t x) {
   x = (x ^ (x >> 33)) * 0xff51afd7ed558ccd;
   x = (x ^ (x >> 33)) * 0xc4ceb9fe1a85ec53;
   return x ^ (x >> 33);
@@ -24,7 +24,7 @@ Options with_rare_paths(Options options) {
   const auto one_of_three = [seed](std::string_view what) { return hash64(what, seed) % 3 == 0; };
   const auto one_of_six = [seed](std::string_view what) { return hash64(what, seed) % 6 == 0; };
   Limits& limits = options.limits;
-  // A handful of records: few runs have more than some hundred, and each must get through in the end.
+  // These limits allow a few records at a time. Few runs have more than some hundred, so all get through in the end.
   if (one_of_three("leaf-items")) limits.leaf_items = 2;
   if (one_of_three("sync-branches")) limits.sync_branches = 2;
   if (one_of_three("sync-items")) limits.sync_items = 16;
@@ -35,18 +35,19 @@ Options with_rare_paths(Options options) {
   if (one_of_three("hint-batch")) options.hint_batch = 1;
   if (one_of_six("max-hint-bytes")) options.max_hint_bytes = 2'000;
   if (one_of_six("max-open-requests")) options.max_open_requests = 8;
-  // Homes are nearly never given up.
+  // With so long a hint timeout, a home almost never times out.
   if (one_of_six("patient")) options.hint_timeout = options.request_timeout * 9 / 10;
   if (one_of_six("suspicious")) options.suspect_after = options.heartbeat_interval * 5 / 2;
-  // Of all nodes or of none: each must know how long others may be silent.
+  // Drawn without the node's name, because all nodes must have the same fanout to know how long a peer may be silent.
   if (hash64("taking-turns", options.rare_paths) % 6 == 0) options.heartbeat_fanout = 1;
   if (one_of_six("often-offered")) options.handoff_interval /= 8;
   if (one_of_six("often-compared")) options.anti_entropy_interval /= 8;
-  // Under some numbers all replicas stay unequal for a while. Not for long: a hint a time must be enough in the end.
+  // Some seeds slow down repair on all nodes, so replicas stay unequal for a while. The intervals remain short enough
+  // for replicas to converge even with one hint per batch.
   const bool all = hash64("all-behind", options.rare_paths) % 4 == 0;
   if (all || one_of_six("seldom-offered")) options.handoff_interval = kSeldomOffered;
   if (all || one_of_six("seldom-compared")) options.anti_entropy_interval = kSeldomCompared;
-  // Longer than the harness's clients retry (harness/run/clients.h).
+  // Tombstones must still outlive the retries of the harness's clients.
   if (one_of_three("reap-soon")) {
     options.max_hint_age = std::chrono::seconds(2);
     options.reap_after = std::chrono::seconds(5);
@@ -56,7 +57,7 @@ Options with_rare_paths(Options options) {
 
 bool TestHooks::drawn(std::string_view point, uint64_t occasion) const {
   const bool alive = hash64(point, rare_paths_) % 2 == 0;
-  return alive && scatter(hash64(point, rare_paths_ + 1) ^ occasion) % 4 == 0;
+  return alive && mix_bits(hash64(point, rare_paths_ + 1) ^ occasion) % 4 == 0;
 }
 
 }  // namespace node

@@ -1,17 +1,16 @@
-// All that a node does otherwise because a test asks for it. The core asks here, one question a place; in production
-// the answer is always no.
+// The switches that change a node's behaviour for tests. The core asks this class at each such place; in production the
+// answer is always no.
 //
-//   a planted bug      breaks a promise, so that a judge can be judged (--bug, bugs.h)
-//   a rare path        is made common, and breaks none (--rare-paths; FoundationDB calls it BUGGIFY)
-//   a mended part      was written by somebody else, for a course (--mend, mend/part.h)
-//   an experiment      turns the store into another one, whose losses are known (--experiment)
+//   a planted bug      breaks a promise, to show that the checkers notice (--bug, bugs.h)
+//   a rare path        is taken often, and breaks no promise (--rare-paths; FoundationDB calls this BUGGIFY)
+//   a mended part      is a student's replacement for a part of the node (--mend, mend/part.h)
+//   an experiment      turns the node into a different store, whose staleness is known (--experiment)
 //
-// Damage on purpose is done from outside, by DEBUG DIVERGE (commands/debug.h).
+// To damage a record on purpose, a test sends DEBUG DIVERGE (commands/debug.h).
 //
-// What a node seldom does is seldom tested: a leaf splits at its 65th key, an answer is cut short after 4 MiB, a home
-// is given up after 150 ms. With a number in Options::rare_paths some of this happens all the time; which of it, and at
-// which node, is drawn from the number, so that the same number means the same. The simulator gives half of its runs
-// one.
+// Code that seldom runs is seldom tested: a leaf splits at its 65th key, an answer is cut short after 4 MiB, a home
+// times out after 150 ms. A seed in Options::rare_paths makes some of these events common. The seed decides which ones,
+// and at which nodes, so runs are reproducible. The simulator sets a seed in half of its runs.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +21,8 @@
 
 namespace node {
 
-// The same with rare paths, if there is a number for them: some limits tiny, some times short or long.
+// Returns the options with some limits made tiny and some intervals changed, as the seed options.rare_paths decides.
+// Changes nothing if the seed is 0.
 Options with_rare_paths(Options options);
 
 class TestHooks {
@@ -36,26 +36,27 @@ class TestHooks {
 
   bool planted(Bug bug) const { return bug == bug_; }
 
-  // Half of these are alive under a number; there it happens one time in four. `occasion` tells the times apart.
+  // Whether to take the rare path at `point` this time. A seed enables half of the points, and an enabled point fires
+  // one time in four. `occasion` distinguishes the calls, for example by request number. The points are:
   //
-  //   no-patience     a home that is sent a write is taken for silent at once: others keep a hint for it
-  //   forward-again   a write that has an identity is forwarded once more at once, as if the first home had been lost
-  //   late-answer     a strict read is answered when whoever asked may have given up, or died and come back
-  //   show-late       what is on disk is shown and acknowledged only a while later
-  //   few-copies      a write is handed to no more homes than must acknowledge it, as if the other messages were lost
-  //   few-questions   a read, except in a sloppy quorum, asks no more homes than must answer
-  //   stand-in        a node that is no home takes a write itself, as if it could reach none (sloppy quorum)
-  //   deliver-again   a hint that has arrived is not dropped yet, and is offered once more
+  //   no-patience     a home that was sent a write times out at once, so a hint is kept for it
+  //   forward-again   a repeatable write is forwarded a second time at once, as if the first home had died
+  //   late-answer     a strict read is answered so late that the coordinator may have given up or restarted
+  //   show-late       a write becomes visible and is acknowledged only a while after it reached the disk
+  //   few-copies      a write goes to just enough homes for its quorum, as if the other messages were lost
+  //   few-questions   a read that is not sloppy goes to just enough homes for its quorum
+  //   stand-in        a node that is not a home coordinates a sloppy write, as if no home were reachable
+  //   deliver-again   a delivered hint is not dropped yet, and is sent once more
   bool rare_path(std::string_view point, uint64_t occasion) const { return rare_paths_ != 0 && drawn(point, occasion); }
-  static constexpr Duration kWhile = std::chrono::milliseconds(20);  // for what takes a while
+  static constexpr Duration kWhile = std::chrono::milliseconds(20);  // unit of the delays on rare paths
 
-  // Each request reaches R or W homes drawn at random, and no others ever (coordinator/non_expanding.h).
+  // Whether each request goes only to R or W homes drawn at random (coordinator/non_expanding.h).
   bool non_expanding() const { return non_expanding_; }
 
-  // The node's own part of this role is switched off.
+  // Whether a student's part replaces the node's own code for this role.
   bool mended(mend::Role role) const { return mended_ != nullptr && mended_->role == role; }
 
-  // What came to the wrong node stays there, or nobody would see that it was sent there.
+  // Whether data that was sent to the wrong node stays there. If the node passed it on, the mistake would go unnoticed.
   bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || mended(mend::Role::kHints); }
 
  private:

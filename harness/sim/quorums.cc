@@ -91,7 +91,8 @@ uint64_t Quorums::stored_epoch(int node) const {
 
 bool Quorums::is_complete(int node) const {
   if (const auto late = refetching_.find(node); late != refetching_.end() && late->second <= epoch_) return false;
-  return outdated_.count(node) == 0 && disk_of_(node).find(node::Table::kState, node::Recovery::kWhole) != nullptr;
+  return outdated_.count(node) == 0 &&
+         disk_of_(node).find(node::Table::kState, node::Recovery::kCompleteKey) != nullptr;
 }
 
 // ---- Which nodes have a write
@@ -172,7 +173,7 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
     use(node::RoutingTable::decode(r));
     if (refetching_.count(node) > 0 && stored_epoch(node) >= refetching_[node]) refetching_.erase(node);
     pending = {persist.number, "has a new routing table"};
-  } else if (persist.key == node::Recovery::kWhole) {
+  } else if (persist.key == node::Recovery::kCompleteKey) {
     outdated_.erase(node);
     const bool again = !ever_complete_.insert(node).second;
     if (again && (in_transition_ || stored_epoch(node) < epoch_))

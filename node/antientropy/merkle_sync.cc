@@ -13,8 +13,8 @@ namespace {
 
 constexpr size_t kGroups = 128;
 constexpr size_t kSlotsPerGroup = kSlots / kGroups;
-// A slot that changed so lately is left out: a write that is under way looks like a difference. Where writes never
-// pause, one slot in kTurns takes part all the same, another one in each round.
+// A slot that changed within kQuiet is skipped, because a write in flight looks like a difference. So that slots under
+// constant writes are compared too, each round includes one in kTurns of them.
 constexpr Duration kQuiet = std::chrono::seconds(1);
 constexpr Slot kTurns = 64;
 constexpr Duration kPause = std::chrono::milliseconds(100);
@@ -28,7 +28,7 @@ uint64_t digest_of_all(const std::vector<uint64_t>& digests) {
 
 void MerkleSync::begin_epoch() {
   shared_.assign(replica_.nodes().size(), {});
-  goes_on_.assign(replica_.nodes().size(), false);
+  follow_up_due_.assign(replica_.nodes().size(), false);
   resume_.assign(replica_.nodes().size(), 0);
   groups_.assign(replica_.nodes().size(), std::vector<uint64_t>(kGroups, 0));
   counted_.assign(kSlots, 0);
@@ -51,7 +51,8 @@ void MerkleSync::begin_epoch() {
 
 unsigned MerkleSync::compared_until() const { return replica_.hooks.planted(Bug::kSkipRange) ? kSkippedFrom : kSlots; }
 
-// Of a slot that changes hands: by those who own it already. The others fetch it (reconfiguration/transfer.h).
+// Whether this node compares the slot. During a transfer only the old owners do; the new ones fetch the slot instead
+// (reconfiguration/transfer.h).
 bool MerkleSync::compared(Slot slot) const {
   return slot < compared_until() && contains(replica_.layout().at(slot).owners.front(), replica_.self());
 }
@@ -70,7 +71,7 @@ bool MerkleSync::busy(Slot slot, Instant now) const {
   return changed > Instant{0} && now - changed <= kQuiet;
 }
 
-// Puts the slot's present digest in place of the one that it is counted with.
+// Updates the group digests to the slot's current digest.
 void MerkleSync::count(Slot slot) {
   const uint64_t change = replica_.records.tree().digest(slot) ^ counted_[slot];
   if (change == 0 || !compared(slot)) return;
@@ -114,8 +115,8 @@ void MerkleSync::begin(Turn& turn) {
 
 void MerkleSync::begin_with(Turn& turn, NodeIndex peer) {
   if (shared(peer).empty()) return;
-  const bool goes_on = goes_on_[peer];
-  goes_on_[peer] = false;
+  const bool goes_on = follow_up_due_[peer];
+  follow_up_due_[peer] = false;
   begin_round(turn, peer, !goes_on);
 }
 
@@ -162,7 +163,7 @@ struct MerkleSync::Answer {
   bool full() const { return items >= limits.sync_items || branches.branches.size() >= limits.sync_branches; }
 };
 
-// What this node has of a region in which it and the peer differ.
+// Adds this node's details of a region that differs to the answer.
 void MerkleSync::look_into(const Region& region, Answer& answer) const {
   const Tree& tree = replica_.records.tree();
   if (answer.full()) {
@@ -187,13 +188,13 @@ void MerkleSync::look_into(const Region& region, Answer& answer) const {
 void MerkleSync::send(Turn& turn, NodeIndex to, Answer answer) {
   if (!answer.branches.branches.empty()) replica_.send(turn, to, {}, std::move(answer.branches));
   if (!answer.leaves.leaves.empty()) replica_.send(turn, to, {}, std::move(answer.leaves));
-  if (answer.cut_short) go_on_with(turn, to);
+  if (answer.cut_short) schedule_follow_up(turn, to);
 }
 
-// What one exchange leaves out differs again in the next one, which follows as soon as this one can be over.
-void MerkleSync::go_on_with(Turn& turn, NodeIndex peer) {
-  if (peer >= goes_on_.size() || goes_on_[peer]) return;
-  goes_on_[peer] = true;
+// Schedules a follow-up exchange soon, for the differences that did not fit into this one.
+void MerkleSync::schedule_follow_up(Turn& turn, NodeIndex peer) {
+  if (peer >= follow_up_due_.size() || follow_up_due_[peer]) return;
+  follow_up_due_[peer] = true;
   replica_.timers.add(turn.now + kPause, {Timer::Kind::kReconcile, peer});
 }
 
@@ -203,7 +204,7 @@ void MerkleSync::on_slots(Turn& turn, NodeIndex from, const SyncSlots& message) 
 
 void MerkleSync::compare(Turn& turn, NodeIndex from, const std::vector<std::pair<Slot, uint64_t>>& digests) {
   if (from >= resume_.size() || digests.empty()) return;
-  // Where the last one was cut short, so that each slot has its turn.
+  // Resume where the last exchange was cut short, so that every slot gets its turn.
   const auto start = static_cast<size_t>(
       std::find_if(digests.begin(), digests.end(), [&](const auto& slot) { return slot.first >= resume_[from]; }) -
       digests.begin());
@@ -249,7 +250,7 @@ void MerkleSync::on_leaves(Turn& turn, NodeIndex from, const SyncLeaves& message
     }
   }
   if (!want.hashes.empty()) replica_.send(turn, from, {}, std::move(want));
-  if (sent >= limits_.sync_bytes) go_on_with(turn, from);
+  if (sent >= limits_.sync_bytes) schedule_follow_up(turn, from);
 }
 
 void MerkleSync::on_want(Turn& turn, NodeIndex from, const SyncWant& message) {
@@ -260,7 +261,7 @@ void MerkleSync::on_want(Turn& turn, NodeIndex from, const SyncWant& message) {
       return true;
     });
   }
-  if (sent >= limits_.sync_bytes) go_on_with(turn, from);
+  if (sent >= limits_.sync_bytes) schedule_follow_up(turn, from);
 }
 
 void MerkleSync::send_record(Turn& turn, NodeIndex to, const Tree::Item& item, size_t& sent) {

@@ -1,21 +1,19 @@
-// Anti-entropy (Dynamo §4.7): two nodes compare what they hold of the slots that both are homes of, from coarse to
-// fine along their Merkle trees (replica/tree.h), and send each other only what differs. What only one of the two is a
-// home of takes no part.
+// Anti-entropy (Dynamo §4.7). Two nodes compare the slots of which both are homes, descending their Merkle trees
+// (replica/tree.h), and send each other only the records that differ.
 //
-//   A: SYNC.GROUPS  one digest of all     →  B
-//   A  ←  B: SYNC.GROUPS  if it differs: digests of 128 groups
-//   A: SYNC.SLOTS  digests of the slots in groups that differ  →  B
+//   A → B  SYNC.GROUPS    one digest of all shared slots
+//   B → A  SYNC.GROUPS    if that differs: the digests of 128 groups of slots
+//   A → B  SYNC.SLOTS     the digests of the slots in the groups that differ
 //
-// From there on each answers with what it has of the regions that differ, until nothing is left to compare:
+// From then on each side answers with details of the regions that differ, until nothing is left to compare:
 //
-//   SYNC.BRANCHES  of a region with many keys: digests of its sixteen parts
-//   SYNC.LEAVES    of one with few: hash and digest of each key
-//   SYNC.WANT      keys of a leaf that the sender lacks or has otherwise, beside its own records of those, as REPAIR
+//   SYNC.BRANCHES  for a region with many keys: the digests of its sixteen parts
+//   SYNC.LEAVES    for a region with few keys: the hash and digest of each key
+//   SYNC.WANT      the keys that the sender lacks or holds differently; it sends its own versions as REPAIR
 //
-// Where nothing differs a round is one message of some tens of bytes. (After a silence something does: then A begins
-// with the groups.) A write that is under way looks like a difference,
-// so slots that have just changed are mostly left out; what slips through costs a message and no more, for merging is
-// idempotent.
+// If nothing differs, a round is one message of some tens of bytes. After the two nodes were out of contact,
+// differences are likely, so A starts with the 128 groups. A write in flight looks like a difference, so recently
+// changed slots are mostly skipped. A false difference only costs a message, because merging is idempotent.
 #pragma once
 
 #include <vector>
@@ -31,7 +29,8 @@ class MerkleSync {
 
   // Begins an exchange with the next peer that is up. Called every anti_entropy_interval.
   void begin(Turn& turn);
-  // Of all slots when the two could not hear each other for a while, or of what the last exchange left out.
+  // Begins an exchange with `peer`: of all slots if the peer has just come back, or of the rest if the last exchange
+  // was cut short.
   void begin_with(Turn& turn, NodeIndex peer);
 
   void on_groups(Turn& turn, NodeIndex from, const SyncGroups& message);
@@ -40,13 +39,13 @@ class MerkleSync {
   void on_leaves(Turn& turn, NodeIndex from, const SyncLeaves& message);
   void on_want(Turn& turn, NodeIndex from, const SyncWant& message);
 
-  // Slots that both of us are homes of, in order.
+  // The slots of which both this node and `peer` are homes, sorted.
   const std::vector<Slot>& shared(NodeIndex peer) const;
 
  private:
   struct Answer;
   void begin_round(Turn& turn, NodeIndex peer, bool all);
-  unsigned compared_until() const;  // slots from here on are not
+  unsigned compared_until() const;  // kSlots, except under Bug::kSkipRange
   bool compared(Slot slot) const;
   bool shares(NodeIndex peer, Slot slot) const;
   bool busy(Slot slot, Instant now) const;
@@ -56,23 +55,23 @@ class MerkleSync {
   void compare(Turn& turn, NodeIndex from, const std::vector<std::pair<Slot, uint64_t>>& digests);
   void look_into(const Region& region, Answer& answer) const;
   void send(Turn& turn, NodeIndex to, Answer answer);
-  void go_on_with(Turn& turn, NodeIndex peer);
-  // `sent`: bytes of records in answer to one message so far. At Limits::sync_bytes, or once background work has had
-  // its share for now, no more go out: it is that from then on.
+  void schedule_follow_up(Turn& turn, NodeIndex peer);
+  // Sends a record, and adds its size to `sent`, the bytes sent in answer to the current message. Sends nothing once
+  // `sent` reaches Limits::sync_bytes. If the background bandwidth is used up, sets `sent` to that limit.
   void send_record(Turn& turn, NodeIndex to, const Tree::Item& item, size_t& sent);
 
   Replica& replica_;
-  // Of one exchange, so that no message grows without bound; what is left out differs again in the next round.
+  // Bounds the size of one exchange. Differences that do not fit are found again in the next round.
   const Limits& limits_;
   NodeIndex last_ = 0;
   uint64_t round_ = 0;
-  std::vector<bool> goes_on_;              // by peer: the next exchange is near
-  std::vector<Slot> resume_;               // by peer: the slot at which the last one was cut short
-  std::vector<std::vector<Slot>> shared_;  // by peer
-  // Kept up to date by what changes, so that to compare what does not change costs nothing.
-  std::vector<std::vector<uint64_t>> groups_;  // by peer: digests of all slots shared with it, group by group
-  std::vector<uint64_t> counted_;              // by slot: the digest with which it is in groups_
-  std::vector<Slot> busy_;                     // in order, as of the last catch_up
+  std::vector<bool> follow_up_due_;        // per peer: a follow-up exchange is scheduled
+  std::vector<Slot> resume_;               // per peer: the slot at which the last exchange was cut short
+  std::vector<std::vector<Slot>> shared_;  // per peer: the result of shared()
+  // These are updated incrementally, so comparing unchanged data costs nothing.
+  std::vector<std::vector<uint64_t>> groups_;  // per peer and group: the digest of the shared slots
+  std::vector<uint64_t> counted_;              // per slot: the digest that groups_ currently includes
+  std::vector<Slot> busy_;                     // recently changed slots, sorted; updated by catch_up()
 };
 
 }  // namespace node

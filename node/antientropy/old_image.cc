@@ -5,17 +5,18 @@
 namespace node {
 
 OldImage::OldImage(Replica& replica, Recovery& recovery) : replica_(replica), recovery_(recovery) {
-  recovery_.before_end = [this](Turn& turn, bool others_were_whole) { end(turn, others_were_whole); };
+  recovery_.before_end = [this](Turn& turn, bool sources_were_complete) { end(turn, sources_were_complete); };
 }
 
 void OldImage::load(const std::string& key, std::string value) {
   aside_[key.substr(std::string_view(kAsideKey).size())] = std::move(value);
 }
 
-// Half the time: clocks differ. While the cluster has no name, its members may be programs that never greet.
+// Uses half of reap_after, to allow for clock skew. The guard stays off in a cluster without a name, whose members may
+// be old versions that never send the Hello that lifts it.
 void OldImage::begin(Turn& turn) {
   const auto safe = std::chrono::duration_cast<WallTime>(replica_.options().reap_after) / 2;
-  replica_.may_revive = !replica_.table().cluster.is_null() && turn.wall > WallTime(written_ms_) + safe;
+  replica_.guard.may_resurrect = !replica_.table().cluster.is_null() && turn.wall > WallTime(written_ms_) + safe;
 }
 
 void OldImage::recognise(Turn& turn) {
@@ -29,7 +30,7 @@ void OldImage::recognise(Turn& turn) {
       set_aside(turn, Replica::storage_key_of_hint(key), replica_.hints.latest(key));
       replica_.drop_hint(turn, key);
     }
-    // Others may ask from now on, long before a slow disk has erased it.
+    // Hide the records now: peers may ask for them long before a slow disk has erased them.
     replica_.records.hide_erased(turn.now);
     replica_.hints.hide_erased(turn.now);
   }
@@ -45,10 +46,10 @@ void OldImage::set_aside(Turn& turn, const std::string& storage_key, const Recor
   replica_.journal.write(turn, replica_.timers, Table::kState, kAsideKey + storage_key, kept);
 }
 
-void OldImage::end(Turn& turn, bool others_were_whole) {
+void OldImage::end(Turn& turn, bool sources_were_complete) {
   for (const auto& [key, bytes] : std::exchange(aside_, {})) {
     Record record;
-    if (!others_were_whole && Record::decode(bytes, record)) replica_.merge(turn, key_of_storage_key(key), record);
+    if (!sources_were_complete && Record::decode(bytes, record)) replica_.merge(turn, key_of_storage_key(key), record);
     replica_.journal.write(turn, replica_.timers, Table::kState, kAsideKey + key, std::nullopt);
   }
 }

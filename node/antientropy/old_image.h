@@ -1,10 +1,11 @@
-// What becomes of the data on a disk that turns out to be an old image of itself (reconfiguration/introductions.h).
+// Handles the data on a disk that turns out to be an old image, such as a restored backup
+// (reconfiguration/introductions.h).
 //
-// The node lacks what it has acknowledged since, so it is filled again like one whose disk was lost. What it does hold
-// stays, and is merged like anything else. Only if deletions may have been forgotten since the image was made is that
-// dangerous: a deleted key would come back everywhere. Then all of it is set aside until the node is filled. If others
-// that have all their data filled it, it holds again whatever was acknowledged, and the rest goes. If these have lost
-// theirs too, what was set aside may be all that there is, and comes back.
+// The node lacks what it acknowledged after the image was made, so it recovers as if it had lost its disk. Usually it
+// keeps the old records, and merges them like any others. But if tombstones may have been erased since the image was
+// made, an old record could resurrect a deleted key. Then all records and hints are set aside until recovery ends. If
+// the node recovered from complete replicas, it has every acknowledged write again, and discards what was set aside.
+// Otherwise that data may be the only copy left, and is merged back.
 #pragma once
 
 #include <cstdint>
@@ -20,24 +21,24 @@ class OldImage {
  public:
   OldImage(Replica& replica, Recovery& recovery);
 
-  // When what the disk held at the start was written, by the wall clock in ms, to within a change or a second.
+  // Records when the disk was last written before this start, by the wall clock in ms. Accurate to about a second.
   void found(uint64_t written_ms) { written_ms_ = written_ms; }
-  // From storage: what was set aside before.
+  // Loads a record that an earlier incarnation set aside.
   void load(const std::string& key, std::string value);
 
-  void begin(Turn& turn);  // of a disk that was not empty
+  void begin(Turn& turn);  // called at start-up if the disk was not empty
   void recognise(Turn& turn);
 
-  static constexpr const char* kAsideKey = "~aside:";  // and a storage key, in Table::kState
+  static constexpr const char* kAsideKey = "~aside:";  // prefix of storage keys in Table::kState
 
  private:
   void set_aside(Turn& turn, const std::string& storage_key, const Record& record);
-  void end(Turn& turn, bool others_were_whole);
+  void end(Turn& turn, bool sources_were_complete);
 
   Replica& replica_;
   Recovery& recovery_;
   uint64_t written_ms_ = 0;
-  std::map<std::string, std::string> aside_;  // by storage key, encoded
+  std::map<std::string, std::string> aside_;  // storage key → encoded record
 };
 
 }  // namespace node

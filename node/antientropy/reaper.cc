@@ -1,17 +1,18 @@
 #include "node/antientropy/reaper.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace node {
 
 namespace {
 
-constexpr unsigned kTicks = 16;  // until all slots have been looked at
+constexpr unsigned kTicks = 16;  // a scan of all slots takes this many ticks
 
 }  // namespace
 
 bool is_tombstone(std::string_view bytes) {
-  // Three counts of nothing at the end; a set's last member may look the same.
+  // Quick test: a tombstone ends in three zero counts. A set can end that way too, so a match is decoded.
   if (bytes.size() < 4 || bytes.compare(bytes.size() - 3, 3, std::string(3, '\0')) != 0) return false;
   Record record;
   return Record::decode(bytes, record) && record.siblings.empty() && record.tallies.empty() && record.linear.empty();
@@ -19,16 +20,17 @@ bool is_tombstone(std::string_view bytes) {
 
 void Reaper::tick(Turn& turn) {
   if (replica_.hooks.mended(mend::Role::kTombstones)) return;
-  if (!round_.tombs.empty() && turn.now >= round_.ends) round_ = Round{};
+  if (!round_.tombstones.empty() && turn.now >= round_.ends) round_ = Round{};
   const unsigned slots = replica_.hooks.planted(Bug::kReapEarly) ? kSlots : kSlots / kTicks;
   look(turn.now, next_slot_, next_slot_ + slots);
   next_slot_ = (next_slot_ + slots) % kSlots;
-  if (round_.tombs.empty()) begin_round(turn);
+  if (round_.tombstones.empty()) begin_round(turn);
 }
 
 bool Reaper::first_home(Slot slot) const {
   const Placement& placement = replica_.layout().at(slot);
-  return !placement.changes_hands() && !placement.walk.empty() && placement.walk[0] == replica_.self();
+  return !placement.changes_hands() && !placement.preference_list.empty() &&
+         placement.preference_list[0] == replica_.self();
 }
 
 void Reaper::look(Instant now, unsigned first, unsigned end) {
@@ -57,14 +59,14 @@ void Reaper::begin_round(Turn& turn) {
   for (const auto& [key, seen] : seen_) {
     const bool young = turn.now - seen.since < replica_.options().reap_after && !at_once;
     if (young || !agrees(key, seen.digest)) continue;
-    ask.tombs.emplace_back(key, seen.digest);
-    if (ask.tombs.size() == replica_.options().limits.reaped_at_once) break;
+    ask.tombstones.emplace_back(key, seen.digest);
+    if (ask.tombstones.size() == replica_.options().limits.reaped_at_once) break;
   }
-  if (ask.tombs.empty()) return;
+  if (ask.tombstones.empty()) return;
   note(turn);
   round_.id = replica_.new_request();
   round_.ends = turn.now + replica_.options().request_timeout;
-  round_.tombs.insert(ask.tombs.begin(), ask.tombs.end());
+  round_.tombstones.insert(ask.tombstones.begin(), ask.tombstones.end());
   for (const Member& member : replica_.table().members) {
     const NodeIndex node = replica_.nodes().index(member.name);
     if (member.state == Member::State::kLeft || node == replica_.self() || at_once) continue;
@@ -74,8 +76,8 @@ void Reaper::begin_round(Turn& turn) {
   if (round_.missing.empty()) finish_round(turn);
 }
 
-// Tombstones that are forgotten now were made before this time. It is set a little too late, so that it is written down
-// seldom, and clocks may differ.
+// Advances Replica::forgotten_ms to cover the tombstones about to be erased. It overshoots a little, to allow for clock
+// skew and to need few disk writes.
 void Reaper::note(Turn& turn) {
   const auto after = std::chrono::duration_cast<WallTime>(replica_.options().reap_after);
   const auto made = std::max<int64_t>((turn.wall - after + after / 16).count(), 0);
@@ -85,29 +87,30 @@ void Reaper::note(Turn& turn) {
 
 void Reaper::on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapAsk& message) {
   ReapAgree agree;
-  for (const auto& [key, digest] : message.tombs) {
-    if (agrees(key, digest)) agree.tombs.emplace_back(key, digest);
+  for (const auto& [key, digest] : message.tombstones) {
+    if (agrees(key, digest)) agree.tombstones.emplace_back(key, digest);
   }
-  if (!agree.tombs.empty()) note(turn);
+  if (!agree.tombstones.empty()) note(turn);
   replica_.send(turn, from, id, std::move(agree));
 }
 
 void Reaper::on_agree(Turn& turn, NodeIndex from, const RequestId& id, const ReapAgree& message) {
   if (!(id == round_.id) || round_.missing.erase(from) == 0) return;
   std::map<std::string, uint64_t> both;
-  for (const auto& tomb : message.tombs) {
-    const auto ours = round_.tombs.find(tomb.first);
-    if (ours != round_.tombs.end() && ours->second == tomb.second) both.insert(tomb);
+  for (const auto& tomb : message.tombstones) {
+    const auto ours = round_.tombstones.find(tomb.first);
+    if (ours != round_.tombstones.end() && ours->second == tomb.second) both.insert(tomb);
   }
-  round_.tombs = std::move(both);
+  round_.tombstones = std::move(both);
   if (round_.missing.empty()) finish_round(turn);
 }
 
 void Reaper::finish_round(Turn& turn) {
+  assert(round_.missing.empty() && "a tombstone is erased only after every asked member has answered");
   std::map<NodeIndex, Reap> by_home;
-  for (const auto& tomb : round_.tombs) {
+  for (const auto& tomb : round_.tombstones) {
     const Placement& placement = replica_.layout().at(slot_of_storage_key(tomb.first));
-    for (size_t i = 0; i < placement.homes; ++i) by_home[placement.walk[i]].tombs.push_back(tomb);
+    for (size_t i = 0; i < placement.homes; ++i) by_home[placement.preference_list[i]].tombstones.push_back(tomb);
   }
   for (const auto& [home, reap] : by_home) {
     if (home == replica_.self()) {
@@ -120,7 +123,7 @@ void Reaper::finish_round(Turn& turn) {
 }
 
 void Reaper::on_reap(Turn& turn, const Reap& message) {
-  for (const auto& [key, digest] : message.tombs) {
+  for (const auto& [key, digest] : message.tombstones) {
     if (key.size() > 2 && replica_.records.unchanged_since(key, digest)) replica_.reap(turn, key);
   }
 }
@@ -128,7 +131,7 @@ void Reaper::on_reap(Turn& turn, const Reap& message) {
 bool Reaper::agrees(const std::string& key, uint64_t digest) const {
   if (key.size() <= 2 || slot_of_storage_key(key) >= kSlots || replica_.keeps_hint_of(key)) return false;
   if (replica_.is_home(slot_of_storage_key(key), replica_.self())) {
-    return replica_.whole && replica_.records.unchanged_since(key, digest);
+    return replica_.guard.complete && replica_.records.unchanged_since(key, digest);
   }
   return replica_.records.latest(key).empty();
 }

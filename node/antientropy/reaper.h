@@ -1,15 +1,16 @@
-// Ends tombstones: what is left of a deleted key is its context, and that is kept until nobody can hold anything that
-// it supersedes.
+// Erases tombstones. A tombstone is the context that remains of a deleted key. It must be kept as long as any node may
+// hold a version that it supersedes.
 //
-// The first home of a key, once its tombstone is older than reap_after, asks every member. A home agrees if it holds
-// the very same and no hint for the key, any other if it holds nothing of the key at all. When all have agreed each
-// home erases it. A member that is down agrees to nothing: it may keep a hint. reap_after must be longer than a client
-// would retry an operation: the memory that it was done goes with the tombstone.
+// Once a tombstone is older than reap_after, the key's first home asks every member. A home agrees if it holds the same
+// tombstone and no hint for the key. Any other member agrees if it holds nothing for the key. When all have agreed,
+// each home erases the tombstone. Nothing is erased while a member is down, since it may hold a hint. reap_after must
+// be longer than clients retry, because the tombstone is also the only proof that an operation was already applied.
 //
-//   A: REAP.ASK  keys and digests  →  everybody          A  ←  B: REAP.AGREE  those of them that may go
-//   A: REAP      keys and digests  →  the homes
+//   A → all members  REAP.ASK     keys and digests
+//   B → A            REAP.AGREE   those that may be erased
+//   A → the homes    REAP         keys and digests
 //
-// A home that missed the last message hands its tombstone back to the others by anti-entropy, and it begins anew.
+// If a home misses REAP, anti-entropy copies its tombstone back to the others, and the procedure starts again.
 #pragma once
 
 #include <map>
@@ -20,13 +21,13 @@
 
 namespace node {
 
-bool is_tombstone(std::string_view bytes);  // of an encoded record
+bool is_tombstone(std::string_view bytes);  // takes an encoded record
 
 class Reaper {
  public:
   explicit Reaper(Replica& replica) : replica_(replica) {}
 
-  void tick(Turn& turn);  // looks at a part of the slots, and ends a round that got no answers
+  void tick(Turn& turn);  // scans some of the slots, and abandons a round that has timed out
   void on_ask(Turn& turn, NodeIndex from, const RequestId& id, const ReapAsk& message);
   void on_agree(Turn& turn, NodeIndex from, const RequestId& id, const ReapAgree& message);
   void on_reap(Turn& turn, const Reap& message);
@@ -38,13 +39,14 @@ class Reaper {
     uint64_t digest = 0;
     Instant since{0};
   };
-  struct Round {  // one at a time
+  struct Round {  // only one round runs at a time
     RequestId id;
     Instant ends{0};
-    std::map<std::string, uint64_t> tombs;  // key → digest: those that all have agreed to so far
-    std::set<NodeIndex> missing;            // have not answered
+    std::map<std::string, uint64_t>
+        tombstones;               // storage key → digest, for tombstones that all answers so far agreed to
+    std::set<NodeIndex> missing;  // members that have not answered yet
   };
-  void look(Instant now, unsigned first, unsigned end);  // slots
+  void look(Instant now, unsigned first, unsigned end);  // scans the slots from `first` up to `end` for tombstones
   bool first_home(Slot slot) const;
   void begin_round(Turn& turn);
   void finish_round(Turn& turn);

@@ -13,11 +13,11 @@ constexpr Duration kTick = std::chrono::milliseconds(50);
 
 void Recovery::begin_epoch(Turn& turn) {
   sources_.clear();
-  if (replica_.whole || last_write_ > 0) return;
-  // Nobody to pull from, because there is nobody else, or because nothing is ours. Without a table that is not known.
+  if (replica_.guard.complete || last_write_ > 0) return;
+  // Finish at once if there is nothing to pull: this node is alone, or owns no slots. Without a table it cannot tell.
   if (replica_.table().epoch > 0 && enough()) {
     end(turn);
-    replica_.whole = true;
+    replica_.guard.complete = true;
   } else if (!std::exchange(timer_set_, true)) {
     replica_.timers.add(replica_.former_life_over, {Timer::Kind::kRecovery});
   }
@@ -25,15 +25,15 @@ void Recovery::begin_epoch(Turn& turn) {
 
 void Recovery::end(Turn& turn) {
   if (before_end) before_end(turn, enough(true));
-  last_write_ = replica_.journal.write(turn, replica_.timers, Table::kState, kWhole, "");
+  last_write_ = replica_.journal.write(turn, replica_.timers, Table::kState, kCompleteKey, "");
 }
 
 void Recovery::mark_incomplete(Turn& turn) {
-  replica_.journal.write(turn, replica_.timers, Table::kState, kWhole, std::nullopt);
+  replica_.journal.write(turn, replica_.timers, Table::kState, kCompleteKey, std::nullopt);
 }
 
 void Recovery::begin_anew(Turn& turn) {
-  replica_.whole = false;
+  replica_.guard.complete = false;
   last_write_ = 0;
   mark_incomplete(turn);
   replica_.former_life_over = turn.now + replica_.options().request_timeout;
@@ -41,7 +41,7 @@ void Recovery::begin_anew(Turn& turn) {
 }
 
 void Recovery::tick(Turn& turn) {
-  timer_set_ = !replica_.whole && last_write_ == 0;
+  timer_set_ = !replica_.guard.complete && last_write_ == 0;
   if (!timer_set_) return;
   if (turn.now < replica_.former_life_over) {
     return replica_.timers.add(replica_.former_life_over, {Timer::Kind::kRecovery});
@@ -54,15 +54,15 @@ void Recovery::tick(Turn& turn) {
     Source& source = sources_[peer];
     const bool lost = turn.now - source.asked > replica_.options().request_timeout;
     if (source.asked >= Instant{0} && !lost) continue;
-    // One that was not whole may have become so.
-    if (source.finished && source.whole) continue;
+    // Pull again from a source that was incomplete, since it may be complete by now.
+    if (source.finished && source.complete) continue;
     if (source.finished) source = Source{};
     ask(turn, peer, source);
   }
 }
 
 void Recovery::settle(Turn&) {
-  if (last_write_ > 0 && replica_.journal.visible_through() >= last_write_) replica_.whole = true;
+  if (last_write_ > 0 && replica_.journal.visible_through() >= last_write_) replica_.guard.complete = true;
 }
 
 void Recovery::ask(Turn& turn, NodeIndex peer, Source& source) {
@@ -85,7 +85,7 @@ void Recovery::ask(Turn& turn, NodeIndex peer, Source& source) {
 
 void Recovery::on_pull(Turn& turn, NodeIndex from, const SyncPull& message) {
   const Tree& tree = replica_.records.tree();
-  SyncPage page{replica_.incarnation(), replica_.whole, message.next, "", {}};
+  SyncPage page{replica_.incarnation(), replica_.guard.complete, message.next, "", {}};
   size_t bytes = 0;
   const size_t most = std::min(replica_.options().limits.page_bytes, replica_.background.rate() / 10);
   const auto take = [&](const Tree::Item& item) {
@@ -115,15 +115,16 @@ void Recovery::on_pull(Turn& turn, NodeIndex from, const SyncPull& message) {
 
 void Recovery::on_page(Turn& turn, NodeIndex from, const SyncPage& message) {
   const auto found = sources_.find(from);
-  if (replica_.whole || found == sources_.end() || found->second.finished || found->second.next != message.asked)
+  if (replica_.guard.complete || found == sources_.end() || found->second.finished ||
+      found->second.next != message.asked)
     return;
   Source& source = found->second;
   source.asked = Instant{-1};
   if (!source.incarnation.is_null() && source.incarnation != message.incarnation) {
-    source = Source{};  // what the former one held may be lost
+    source = Source{};  // the source has restarted, and may have lost its data
     return ask(turn, from, source);
   }
-  source.whole = message.whole && (source.incarnation.is_null() || source.whole);
+  source.complete = message.complete && (source.incarnation.is_null() || source.complete);
   source.incarnation = message.incarnation;
   for (const auto& [key, bytes] : message.records) {
     Record record;
@@ -136,28 +137,28 @@ void Recovery::on_page(Turn& turn, NodeIndex from, const SyncPage& message) {
   if (!source.finished) ask(turn, from, source);
 }
 
-bool Recovery::pulled(NodeIndex peer, bool whole) const {
+bool Recovery::pulled(NodeIndex peer, bool complete) const {
   const auto source = sources_.find(peer);
-  return source != sources_.end() && source->second.finished && (source->second.whole || !whole);
+  return source != sources_.end() && source->second.finished && (source->second.complete || !complete);
 }
 
-bool Recovery::enough(bool from_whole) const {
+bool Recovery::enough(bool only_complete) const {
   const size_t w = static_cast<size_t>(replica_.table().write_quorum);
   for (const Placement& placement : replica_.layout().placements()) {
     const std::vector<NodeIndex>& owners = placement.owners.front();
     if (std::find(owners.begin(), owners.end(), replica_.self()) == owners.end()) continue;
     const size_t n = owners.size();
     const size_t needed = n - std::min(w, n / 2 + 1) + 1;  // MODE lin writes to majorities, whatever W is
-    const auto count = [&](bool whole) {
+    const auto count = [&](bool complete) {
       return static_cast<size_t>(
-          std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) { return pulled(owner, whole); }));
+          std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) { return pulled(owner, complete); }));
     };
-    // Of those that are lost nothing can be had: a human said so.
+    // Do not wait for members that an operator has declared dead.
     const auto others = static_cast<size_t>(std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) {
       return owner != replica_.self() && !replica_.lost(owner);
     }));
-    const bool of_whole = count(true) >= (from_whole ? needed : std::min(needed, others));
-    if (!of_whole && (from_whole || count(false) < others)) return false;
+    const bool enough_complete = count(true) >= (only_complete ? needed : std::min(needed, others));
+    if (!enough_complete && (only_complete || count(false) < others)) return false;
   }
   return true;
 }

@@ -1,16 +1,16 @@
-// A node that has lost its disk, or replaces one, fills itself again before it takes part in strict reads. Until then
-// it may lack what it once acknowledged, and two such answers could outvote the one node that still knows.
+// Refills a node that has lost its disk. Until the node is complete again it answers no strict reads: it may lack
+// writes that it once acknowledged, so a read quorum that included it could miss them.
 //
-// An acknowledged write outlives W-1 lost disks. So some home that still has its disk holds it, and of any N-W+1 such
-// homes at least one does: from so many this node pulls everything of each of its slots, or from all the others, if
-// they have lost theirs too (so does a new cluster begin). It begins one request deadline after its start: by then no
-// write can still be counting on an acknowledgement of its former incarnation.
+// An acknowledged write survives the loss of W-1 disks, so any N-W+1 complete homes include one that holds it. For each
+// of its slots, the node pulls all records from that many complete homes. If there are too few, it pulls from all other
+// homes, which is also how a new cluster starts. It begins one request_timeout after start-up, when no write can still
+// rely on an acknowledgement from its previous incarnation.
 //
-//   A: SYNC.PULL  where to go on, digests of the next slots  →  B
-//   A  ←  B: SYNC.PAGE  the records there that differ, where to go on, and whether B is whole itself
+//   A → B  SYNC.PULL   where to resume, and the digests of the next slots
+//   B → A  SYNC.PAGE   the records of the slots that differ, where to resume, and whether B is complete
 //
-// A node is whole for good: it says so on disk, after the last record that it pulled. So is one that joins, for it owns
-// nothing yet: what it gets is the business of reconfiguration/transfer.h.
+// After the last record, the node stores a mark that it is complete. A joining node is complete at once, because it
+// owns nothing yet; it gets its data through reconfiguration/transfer.h.
 #pragma once
 
 #include <functional>
@@ -25,42 +25,42 @@ class Recovery {
  public:
   Recovery(Replica& replica, const MerkleSync& merkle_sync) : replica_(replica), merkle_sync_(merkle_sync) {}
 
-  // A routing table is in use, at the start too: other nodes may be homes than before.
+  // Called at start-up and for every new routing table, since the homes to pull from may have changed.
   void begin_epoch(Turn& turn);
-  void begin_anew(Turn& turn);       // the disk does not hold what it should: it is filled, whatever it says
-  void mark_incomplete(Turn& turn);  // on disk: it is filled after a crash, too
-  void tick(Turn& turn);             // at its timer, while it is under way
-  void settle(Turn& turn);           // the disk has got further
+  void begin_anew(Turn& turn);       // restarts recovery, even if the disk is marked as complete
+  void mark_incomplete(Turn& turn);  // erases the mark on disk, so that recovery also runs after a crash
+  void tick(Turn& turn);             // handles Timer::Kind::kRecovery
+  void settle(Turn& turn);           // makes the node complete once its mark is on disk
 
   void on_pull(Turn& turn, NodeIndex from, const SyncPull& message);
   void on_page(Turn& turn, NodeIndex from, const SyncPage& message);
 
-  // Called before the node says that it is whole. `others_were_whole`: those that filled it held all that they ever
-  // acknowledged.
-  std::function<void(Turn& turn, bool others_were_whole)> before_end;
+  // Called just before the node marks itself as complete. `sources_were_complete` says whether it pulled from enough
+  // complete homes.
+  std::function<void(Turn& turn, bool sources_were_complete)> before_end;
 
-  // Under this name in Table::kState.
-  static constexpr const char* kWhole = "whole";
+  // The key of the mark in Table::kState.
+  static constexpr const char* kCompleteKey = "whole";
 
  private:
   struct Source {
     std::string next;   // first key that was not pulled yet
-    Instant asked{-1};  // the page under way; -1: none
-    Actor incarnation;  // of the source: another one begins anew
+    Instant asked{-1};  // when the outstanding page was requested; -1: none is
+    Actor incarnation;  // the source's; if it changes, the pull starts again
     bool finished = false;
-    bool whole = false;  // it was, all the while
+    bool complete = false;  // the source was complete for every page so far
   };
   void ask(Turn& turn, NodeIndex peer, Source& source);
   void end(Turn& turn);
-  // Has it pulled from as many homes as it needs? `from_whole`: that hold all they ever acknowledged. If not, all the
-  // others will do.
-  bool enough(bool from_whole = false) const;
-  bool pulled(NodeIndex peer, bool whole) const;
+  // Whether enough homes have been pulled from, for every slot. With `only_complete`, only N-W+1 complete homes
+  // suffice. Without it, all other homes suffice too.
+  bool enough(bool only_complete = false) const;
+  bool pulled(NodeIndex peer, bool complete) const;
 
   Replica& replica_;
   const MerkleSync& merkle_sync_;
   std::map<NodeIndex, Source> sources_;
-  uint64_t last_write_ = 0;  // number of the word on disk; 0: not written yet
+  uint64_t last_write_ = 0;  // journal number of the mark; 0: not written yet
   bool timer_set_ = false;
 };
 

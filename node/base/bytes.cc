@@ -28,7 +28,7 @@ uint64_t Reader::long_u64() {
     if (shift == 63 && byte > 1) break;
     value |= static_cast<uint64_t>(byte & 0x7f) << shift;
     if (byte < 0x80) {
-      // One encoding a number: a padded one would make equal states differ.
+      // Reject padded varints: with two encodings of one number, equal states could have different bytes.
       if (byte == 0 && shift > 0) break;
       return value;
     }

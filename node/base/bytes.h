@@ -1,5 +1,6 @@
-// The binary form of everything that nodes store or send: unsigned varints, zig-zag signed ones, length-prefixed
-// strings. Equal states have equal bytes (digests compare them), so every container is encoded in sorted order.
+// The binary encoding of everything that nodes store or send: unsigned varints, zig-zag signed varints, and strings
+// with a length prefix. Digests compare encoded states, so equal states must have equal bytes: every container is
+// encoded in sorted order.
 #pragma once
 
 #include <bit>
@@ -10,7 +11,7 @@
 
 namespace node {
 
-// From the machine's order of bytes, or back to it.
+// Converts between the machine's byte order and big-endian, in either direction.
 inline uint64_t big_endian(uint64_t value) {
   static_assert(std::endian::native == std::endian::little);
   return __builtin_bswap64(value);
@@ -27,7 +28,7 @@ class Writer {
     }
   }
   void i64(int64_t value) { u64((static_cast<uint64_t>(value) << 1) ^ static_cast<uint64_t>(value >> 63)); }  // zig-zag
-  void fixed64(uint64_t value) {  // 8 bytes, big-endian: sorts as a number
+  void fixed64(uint64_t value) {  // 8 bytes, big-endian, so that the bytes sort like the number
     const uint64_t bytes = big_endian(value);
     out_.append(reinterpret_cast<const char*>(&bytes), sizeof bytes);
   }
@@ -39,7 +40,7 @@ class Writer {
   std::string& out_;
 };
 
-// Reads the same; after anything malformed ok() is false and every value is zero or empty.
+// Reads what a Writer wrote. After malformed input ok() is false, and every later value is zero or empty.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : next_(bytes.data()), end_(bytes.data() + bytes.size()) {}
@@ -71,11 +72,11 @@ class Reader {
     next_ += size;
     return s;
   }
-  // A count of elements that take at least one byte each: never larger than what is left, so it is safe to reserve.
+  // Reads an element count. Fails if the count exceeds the number of bytes left, so the result is safe to reserve.
   uint64_t count();
   bool ok() const { return ok_; }
   bool done() const { return ok_ && next_ == end_; }
-  void fail();  // what was read makes no sense
+  void fail();  // marks the input as malformed
   size_t left() const { return static_cast<size_t>(end_ - next_); }
 
  private:
@@ -87,7 +88,7 @@ class Reader {
 };
 
 std::string to_hex(std::string_view bytes);
-// Empty for anything that is no hex.
+// Returns an empty string if `hex` is not hexadecimal.
 std::string from_hex(std::string_view hex);
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// Whether a short list has an element: preference lists are a handful of nodes.
+// Linear search, for short lists such as preference lists.
 #pragma once
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Why something did not work, as a value: the reply's prefix tells a client whether it may have happened.
+// Why a request failed. The kind becomes the prefix of the error reply, which tells the client whether the request may
+// have taken effect.
 #pragma once
 
 #include <string>
@@ -9,9 +10,9 @@ namespace node {
 struct Error {
   enum class Kind {
     kBadRequest,   // -ERR: the request is wrong; nothing happened
-    kWrongType,    // -WRONGTYPE: the key holds another kind; nothing happened
+    kWrongType,    // -WRONGTYPE: the key holds another type; nothing happened
     kTooBig,       // -TOOBIG: over a limit; nothing happened
-    kUnavailable,  // -UNAVAIL: too few nodes; nobody was handed the write
+    kUnavailable,  // -UNAVAIL: too few nodes are reachable; no node received the write
     kBusy,         // -BUSY: overloaded; nothing happened
     kTimeout,      // -TIMEOUT: unknown whether it happened
   };

@@ -6,8 +6,8 @@
 
 namespace node {
 
-// Below 32 each value has a bucket of its own. From there on a value's first five bits name the bucket within its power
-// of two; the first of them is always set.
+// Each value below 32 has its own bucket. For a larger value, the five highest bits select the bucket within its power
+// of two (the first of these bits is always set).
 size_t Histogram::bucket_of(uint64_t value) {
   value = std::min(value, (uint64_t{1} << kBits) - 1);
   if (value < 32) return static_cast<size_t>(value);

@@ -1,4 +1,4 @@
-// Lists of names, as replies and settings write them: "n1,n2".
+// Joins names the way replies and settings list them: "n1,n2".
 #pragma once
 
 #include <string>

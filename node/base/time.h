@@ -1,4 +1,4 @@
-// Two clocks, both inputs of the core: it never reads one itself.
+// The two kinds of time. Both are inputs of the core, which never reads a clock itself.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,7 @@ namespace node {
 using Duration = std::chrono::nanoseconds;
 // Monotonic, since an arbitrary start; drives every timer.
 using Instant = std::chrono::nanoseconds;
-// Since 1970, may jump; only for last-write-wins and for what people read.
+// Time since 1970. It may jump, so it orders writes only under last-write-wins.
 using WallTime = std::chrono::milliseconds;
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// What the core wants to do later, in the order of time; equal times in the order in which they were asked for.
+// The core's timers. They fire in order of time; timers with equal times fire in the order in which they were added.
 #pragma once
 
 #include <array>
@@ -20,7 +20,7 @@ struct Timer {
     kRecovery,
     kReap,
     kTransfer,
-    kRequestPatience,
+    kHintTimeout,
     kRequestDeadline,
     kLateAnswer,
     kShowLate,
@@ -28,11 +28,12 @@ struct Timer {
   };
   static constexpr size_t kKinds = 13;
   Kind kind = Kind::kHeartbeat;
-  uint64_t request = 0;  // of the last five, or what they wait for; of kReconcile the peer
+  // The timer's argument: the peer for kReconcile; a request number or journal number for the last five kinds.
+  uint64_t request = 0;
 };
 
-// A queue for each kind. Timers of a kind mostly have the same delay, so each is in order as it fills, and the
-// thousands that requests leave behind cost nothing; one that is out of order moves forward from the back.
+// Keeps one sorted queue per kind of timer. Timers of one kind mostly have the same delay, so adding one is nearly
+// always an append, even with thousands of request timers pending.
 class Timers {
  public:
   void add(Instant at, Timer timer) {

@@ -6,14 +6,14 @@
 namespace node {
 
 namespace {
-// First run that starts after the dot; the one before it is the only one that can hold it.
+// The first run that starts after the dot. Only the run before that one can contain the dot.
 auto run_after(const std::vector<Context::Run>& runs, const Dot& dot) {
   return std::upper_bound(runs.begin(), runs.end(), dot, [](const Dot& d, const Context::Run& run) {
     return std::tie(d.actor, d.n) < std::tie(run.actor, run.first);
   });
 }
 
-// Appends a run to others that all start at or before it, joining what touches.
+// Appends a run, or extends the last run if the two touch. No run in `runs` may start after `run`.
 void append(std::vector<Context::Run>& runs, const Context::Run& run) {
   if (!runs.empty() && runs.back().actor == run.actor && run.first - 1 <= runs.back().last) {
     runs.back().last = std::max(runs.back().last, run.last);
@@ -34,7 +34,7 @@ Context::Run decode_run(Reader& r) {
 
 // May `b` be the next run after `a`?
 bool in_order(const Context::Run& a, const Context::Run& b) {
-  return a.actor == b.actor ? b.first - 1 > a.last : a.actor < b.actor;  // those that touch would be one
+  return a.actor == b.actor ? b.first - 1 > a.last : a.actor < b.actor;  // runs that touch must be joined
 }
 }  // namespace
 
@@ -50,7 +50,7 @@ bool Context::contains(const Context& other) const {
     auto it = run_after(runs_, Dot{run.actor, run.first});
     if (it == runs_.begin()) return false;
     --it;
-    return it->actor == run.actor && run.last <= it->last;  // runs do not touch: one must cover it whole
+    return it->actor == run.actor && run.last <= it->last;  // runs never touch, so one run must cover the whole range
   });
 }
 
@@ -82,7 +82,8 @@ bool Context::add(const Context& other) {
   return true;
 }
 
-// Most often the other one knows the same runs, some of them further. False: it is not so, and nothing was done.
+// Fast path of add() for the common case that both contexts have the same runs, and only their ends differ. Otherwise
+// returns false and changes nothing.
 bool Context::lengthen(const Context& other) {
   for (size_t i = 0; i < runs_.size(); ++i) {
     const bool same = runs_[i].actor == other.runs_[i].actor && runs_[i].first == other.runs_[i].first;
@@ -109,7 +110,7 @@ Context Context::decode(Reader& r) {
 }
 
 void Context::read(Reader& r) {
-  constexpr uint64_t kTrusted = 16;  // more is had as it comes
+  constexpr uint64_t kTrusted = 16;  // reserve no more than this on the word of the input
   const uint64_t count = r.count();
   runs_.clear();
   runs_.reserve(std::min(count, kTrusted));

@@ -25,7 +25,7 @@ class Context {
 
   bool contains(const Dot& dot) const;
   bool contains(const Context& other) const;
-  // Highest n of this actor in the set; 0 if none.
+  // The highest n of this actor's dots in the set, or 0 if there is none.
   uint64_t last(const Actor& actor) const;
   void add(const Dot& dot);
   bool add(const Context& other);  // set union; false if it changed nothing
@@ -34,7 +34,7 @@ class Context {
 
   void encode(Writer& w) const;
   static Context decode(Reader& r);  // refuses runs that are not in canonical form
-  void read(Reader& r);              // the same, into the memory of what this was
+  void read(Reader& r);              // like decode, but into this object, reusing its memory
 
   // The opaque token that clients carry from VGET to VPUT.
   std::string token() const;
@@ -42,10 +42,10 @@ class Context {
 
   friend bool operator==(const Context&, const Context&) = default;
 
-  // Answers for dots in ascending order, in one pass through the runs for all of them.
-  class Walk {
+  // Answers contains() for a series of dots in ascending order, in a single pass over the runs.
+  class Cursor {
    public:
-    explicit Walk(const Context& context) : run_(context.runs_.begin()), end_(context.runs_.end()) {}
+    explicit Cursor(const Context& context) : run_(context.runs_.begin()), end_(context.runs_.end()) {}
     bool contains(const Dot& dot) {
       while (run_ != end_ && (run_->actor < dot.actor || (run_->actor == dot.actor && run_->last < dot.n))) ++run_;
       return run_ != end_ && run_->actor == dot.actor && run_->first <= dot.n;

@@ -1,4 +1,4 @@
-// Who made an update, and which one of theirs it is.
+// Names for updates: an Actor says who made an update, and a Dot says which of that actor's updates it is.
 #pragma once
 
 #include <compare>
@@ -10,8 +10,9 @@
 
 namespace node {
 
-// 128 bits: either a node's incarnation (random, new at every start: an actor that counted from one again would lose
-// writes) or a client's session name, kept readable. The top bit tells them apart: names are ASCII.
+// A 128-bit name: either a node's incarnation or a client's session name in ASCII. The top bit tells the two apart. An
+// incarnation is drawn at random at every start, because a node that counted its updates from 1 again under an old name
+// would lose writes.
 class Actor {
  public:
   static constexpr size_t kMaxSessionBytes = 16;
@@ -25,7 +26,7 @@ class Actor {
   bool is_incarnation() const { return high_ >> 63; }
   // The session's name, or 32 hex digits of an incarnation.
   std::string to_string() const;
-  static Actor parse(std::string_view text);  // null if neither
+  static Actor parse(std::string_view text);  // returns the null actor if the text is neither
 
   void encode(Writer& w) const {
     w.fixed64(high_);
@@ -45,17 +46,17 @@ class Actor {
   uint64_t low_ = 0;
 };
 
-// The n-th update of an actor, from 1: the name of one update, for ever.
+// The n-th update of an actor, counted from 1. A dot names one update and is never reused.
 struct Dot {
-  // Clients may name no update beyond this one (in a tag, a token, a seq): a node that counts on from it must never
-  // reach the end of 64 bits, where no record could be read back.
+  // The largest n that a client may use in a tag, token or sequence number. A node counts on from such values, and must
+  // never reach 2^64, because a record with that dot could not be decoded.
   static constexpr uint64_t kMaxNamed = uint64_t{1} << 62;
 
   Actor actor;
   uint64_t n = 0;
 
   std::string to_string() const;
-  static Dot parse(std::string_view text);  // n is 0 if it is no dot that a client may name
+  static Dot parse(std::string_view text);  // returns n = 0 if the text is malformed or n exceeds kMaxNamed
   void encode(Writer& w) const {
     actor.encode(w);
     w.u64(n);

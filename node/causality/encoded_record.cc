@@ -5,12 +5,12 @@
 
 namespace node {
 
-// Goes through the siblings of a record, from where its context ends.
+// Iterates over the siblings of an encoded record, starting at the first byte after the context.
 class EncodedRecord::Siblings {
  public:
   struct Part {
     Dot dot;
-    std::string_view bytes;  // of the sibling, dot included
+    std::string_view bytes;  // the whole encoded sibling, including its dot
   };
   struct End {};
 
@@ -26,9 +26,9 @@ class EncodedRecord::Siblings {
     return *this;
   }
   bool operator==(End) const { return left_ == 0; }
-  // At the end: nothing was malformed, and the record holds nothing else.
+  // Call after the last sibling. True if the record was well-formed and holds nothing but siblings.
   bool are_all() {
-    const bool nothing_else = reader_.u64() == 0 && reader_.u64() == 0;  // tallies, MODE lin
+    const bool nothing_else = reader_.u64() == 0 && reader_.u64() == 0;  // no tallies, no register of MODE lin
     return nothing_else && reader_.done();
   }
 
@@ -48,11 +48,11 @@ class EncodedRecord::Siblings {
   Part part_;
 };
 
-// As Record::decode reads it, and as strictly.
+// Accepts only what Record::decode accepts.
 bool EncodedRecord::read(std::string_view bytes) {
   trust(bytes);
   Siblings sibling(rest_);
-  Context::Walk seen(context_);
+  Context::Cursor seen(context_);
   for (Dot before; sibling != Siblings::End(); ++sibling) {
     if (!seen.contains(sibling->dot) || !(before < sibling->dot)) return false;
     before = sibling->dot;
@@ -108,8 +108,8 @@ EncodedRecord::Joined EncodedRecord::join(const EncodedRecord& newer, std::strin
   }
   w.u64(count);
   for (const std::string_view siblings : kept_) out.append(siblings);
-  w.u64(0);  // tallies
-  w.u64(0);  // MODE lin
+  w.u64(0);  // no tallies
+  w.u64(0);  // no register of MODE lin
   return Joined::kNews;
 }
 

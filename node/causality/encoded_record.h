@@ -1,6 +1,6 @@
-// An encoded record, looked at where it lies: who wrote what is in it, but not the contents, which are only copied.
-// That is enough to merge two states of a key, for what is kept depends on dots and contexts alone. To decode, merge
-// and encode both comes to the same bytes, at ten times the cost.
+// A view of an encoded record that parses only its context and dots, not the contents. That is enough to merge two
+// states of a key, because dots and contexts alone decide which siblings survive. Decoding, merging and encoding gives
+// the same bytes at ten times the cost.
 #pragma once
 
 #include <string>
@@ -13,28 +13,28 @@ namespace node {
 
 class EncodedRecord {
  public:
-  // `bytes` must stay while this is used. False: it holds more than siblings (a counter, a register of MODE lin), or is
-  // no record.
+  // Checks and views `bytes`, which must outlive this object's use. Returns false if they are malformed, or hold more
+  // than siblings (a counter, or a register of MODE lin).
   bool read(std::string_view bytes);
-  void trust(std::string_view bytes);  // they are a record, of whatever kind: nothing is checked
-  void clear();                        // as one that holds nothing
+  void trust(std::string_view bytes);  // views bytes that are known to be a record, without checks
+  void clear();                        // views an empty record
 
   enum class Joined {
-    kSame,     // as this one: it had all of the newer one
-    kNews,     // written to `out`
-    kUnclear,  // to be settled by what they mean: what was trusted holds more than siblings, or one dot has two
-               // contents (a disk or a bug damaged one)
+    kSame,  // this record already contained everything in `newer`
+    kNews,  // the merged record was written to `out`
+    // The caller must decode and merge: a trusted record holds more than siblings, or one dot has two different
+    // contents because a disk or a bug damaged one.
+    kUnclear,
   };
-  // Of this one and a newer one. Both keep their memory, so that whoever uses the same two again does without the
-  // allocator.
+  // Merges this record with `newer`. Both objects keep their buffers, so reusing them avoids allocations.
   Joined join(const EncodedRecord& newer, std::string& out);
 
  private:
   class Siblings;
 
   Context context_;
-  std::string_view rest_;               // what follows it
-  std::vector<std::string_view> kept_;  // by join(): siblings, as many in one piece as lie together
+  std::string_view rest_;               // the bytes after the context
+  std::vector<std::string_view> kept_;  // join()'s surviving siblings; adjacent ones form one piece
 };
 
 }  // namespace node

@@ -28,7 +28,7 @@ const Claim* Linear::find(const Actor& session) const {
 }
 
 void Linear::merge(const Linear& other) {
-  // Equal tags have equal values unless a disk damaged one; then every replica must still settle on the same.
+  // Equal tags have equal values unless a disk damaged one. Comparing the values too makes replicas converge even then.
   if (std::tie(tag, value) < std::tie(other.tag, other.value)) {
     tag = other.tag;
     value = other.value;
@@ -50,7 +50,7 @@ void Linear::merge(const Linear& other) {
 
 void Linear::encode(Writer& w) const {
   w.u64(tag.counter);
-  if (empty()) return;  // a record of another kind: one byte
+  if (empty()) return;  // records of other types spend only one byte here
   tag.actor.encode(w);
   w.u64(value.has_value());
   if (value) w.string(*value);

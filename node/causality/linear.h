@@ -11,7 +11,7 @@
 
 namespace node {
 
-// Orders the writes of one register, all of them: no two writes have the same.
+// Tags order all writes of one register. No two writes have the same tag.
 struct Tag {
   uint64_t counter = 0;  // 0: no write
   Actor actor;           // the incarnation that coordinated the write
@@ -19,7 +19,7 @@ struct Tag {
   friend auto operator<=>(const Tag&, const Tag&) = default;
 };
 
-// The tag that the latest identified write of a session took: a retry takes the same, so that it is the same write.
+// The tag given to a session's latest identified write. A retry reuses the tag, so it counts as the same write.
 struct Claim {
   Actor session;
   uint64_t seq = 0;
@@ -31,11 +31,11 @@ struct Claim {
 struct Linear {
   Tag tag;
   std::optional<std::string> value;  // none: never written, or deleted under this tag
-  std::vector<Claim> claims;         // by session
+  std::vector<Claim> claims;         // sorted by session
 
   bool empty() const { return tag.counter == 0; }
   const Claim* find(const Actor& session) const;
-  // Makes this the join of both: the larger tag with its value, and each session's later claim.
+  // Merges `other` into this register: keeps the larger tag with its value, and each session's later claim.
   void merge(const Linear& other);
 
   void encode(Writer& w) const;

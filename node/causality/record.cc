@@ -63,7 +63,7 @@ void decode(Reader& r, Content& content) {
   }
 }
 
-// Of a plain value, which is most of a record that has one.
+// The approximate encoded size of a plain value, for reserving memory. Returns 0 for other contents.
 size_t bytes_of(const Sibling& sibling) {
   const auto* plain = std::get_if<PlainValue>(&sibling.content);
   return plain == nullptr ? 0 : plain->bytes.size() + 40;
@@ -72,7 +72,7 @@ size_t bytes_of(const Sibling& sibling) {
 bool by_dot(const Sibling& sibling, const Dot& dot) { return sibling.dot < dot; }
 bool by_actor(const Tally& tally, const Actor& actor) { return tally.actor < actor; }
 
-// Into `a`, by both contexts as they are. False if nothing changed.
+// Merges b's siblings into `a`. Must run before the contexts are merged. Returns false if nothing changed.
 bool merge_siblings(Record& a, const Record& b) {
   if (a.siblings.empty() && b.siblings.empty()) return false;
   std::vector<Sibling> kept;
@@ -81,8 +81,8 @@ bool merge_siblings(Record& a, const Record& b) {
       a.siblings.begin(), a.siblings.end(), a.context, b.siblings.begin(), b.siblings.end(), b.context,
       [&](Sibling& ours) { kept.push_back(std::move(ours)); }, [&](const Sibling& theirs) { kept.push_back(theirs); },
       [&](Sibling& ours, const Sibling& theirs) {
-        // One dot is one update, so both are equal unless a disk or a bug damaged one. Then every replica must still
-        // settle on the same.
+        // One dot names one update, so both are equal unless a disk or a bug damaged one. Keeping the larger makes
+        // replicas converge even then.
         const bool other = ours < theirs;
         kept.push_back(other ? theirs : ours);
         return other;
@@ -111,7 +111,7 @@ bool merge_tallies(std::vector<Tally>& a, const std::vector<Tally>& b) {
 
 void skip_content(Reader& r) {
   switch (r.u64()) {
-    case 0:  // the bytes and their time; an item and its quantity
+    case 0:  // a PlainValue and a CartLine are both a string and a number
     case 1:
       r.string();
       r.i64();
@@ -196,10 +196,10 @@ bool Record::decode(std::string_view bytes, Record& record) {
   Reader r(bytes);
   record = {};
   record.context = Context::decode(r);
-  constexpr uint64_t kLeastBytes = 20;  // of a sibling
+  constexpr uint64_t kLeastBytes = 20;  // the smallest encoded sibling
   const uint64_t siblings = r.count();
   record.siblings.reserve(std::min(siblings, r.left() / kLeastBytes));
-  Context::Walk seen(record.context);
+  Context::Cursor seen(record.context);
   for (uint64_t i = 0; i < siblings && r.ok(); ++i) {
     Sibling& sibling = record.siblings.emplace_back();
     sibling.dot = Dot::decode(r);

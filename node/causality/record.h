@@ -1,11 +1,13 @@
-// What a replica holds under one key, and how two replicas' states become one.
+// What a replica holds under one key, and how the states of two replicas are merged.
 //
-// A record is a dotted set: a context (every update ever seen) and, under their dots, the updates still alive. Merging
-// keeps what both hold, and what one holds and the other has not seen; what the other has seen and no longer holds
-// was superseded there. This one rule is the syntactic reconciliation of plain values (Dynamo §4.4), with dots, so
-// that two clients writing through one node stay two siblings; and it is the add-wins observed-remove cart, whose
-// additions are the dots. Counters are tallies: each actor's own running totals, of which the later one wins. A
-// linearizable register is the value under the largest tag (linear.h).
+// A record is a dotted set: a context (the dots of all updates ever seen) and the live updates, each under its dot. A
+// merge keeps an update if both sides hold it, or if one side holds it and the other has not seen it. An update that
+// one side has seen but no longer holds was superseded there, and is dropped.
+//
+// For plain values this rule is Dynamo's syntactic reconciliation (§4.4); thanks to dots, two clients that write
+// through one node still produce two siblings. For carts it is the add-wins observed-remove set, with one dot per
+// addition. A counter is a list of tallies, each actor's running totals, where the later tally wins. A linearizable
+// register is the value with the largest tag (linear.h).
 //
 // Sources: Preguiça et al., "Dotted Version Vectors" (2010); Bieniusa et al., "An optimized conflict-free replicated
 // set" (2012). Merge is commutative, associative and idempotent (tests/node/causality/).
@@ -30,8 +32,8 @@ struct PlainValue {
   friend auto operator<=>(const PlainValue&, const PlainValue&) = default;
 };
 
-// One addition to an observed-remove cart or set; its dot is its tag. A set is a cart whose quantities are all 0, which
-// no line of a cart has.
+// One addition to an observed-remove cart or set; its dot serves as its tag. Quantity 0 marks a member of a set, since
+// a cart never has that quantity.
 struct CartLine {
   std::string item;
   int64_t quantity = 0;
@@ -40,7 +42,7 @@ struct CartLine {
   friend auto operator<=>(const CartLine&, const CartLine&) = default;
 };
 
-// A version of a whole cart or set: how union and last-write-wins keep them, as Dynamo did.
+// Under union and last-write-wins, each sibling is a whole cart or set (WholeCart, a list of CartEntry), as in Dynamo.
 struct CartEntry {
   Dot tag;
   CartLine line;
@@ -49,13 +51,13 @@ struct CartEntry {
 };
 struct WholeCart {
   int64_t wall_ms = 0;
-  std::vector<CartEntry> entries;  // by tag
+  std::vector<CartEntry> entries;  // sorted by tag
   friend bool operator==(const WholeCart&, const WholeCart&) = default;
   friend auto operator<=>(const WholeCart&, const WholeCart&) = default;
 };
 
 using Content = std::variant<PlainValue, CartLine, WholeCart>;
-void skip_content(Reader& r);  // an encoded one; fails where decoding it would
+void skip_content(Reader& r);  // skips one encoded Content; fails wherever decoding would
 
 struct Sibling {
   Dot dot;
@@ -69,23 +71,23 @@ struct Tally {
   Actor actor;
   uint64_t n = 0;
   uint64_t plus = 0;
-  uint64_t minus = 0;  // absolute
+  uint64_t minus = 0;  // total of the decrements, as a positive number
   friend bool operator==(const Tally&, const Tally&) = default;
   friend auto operator<=>(const Tally&, const Tally&) = default;
 };
 
 struct Record {
   Context context;
-  std::vector<Sibling> siblings;  // by dot; each dot is in the context
-  std::vector<Tally> tallies;     // by actor
+  std::vector<Sibling> siblings;  // sorted by dot; each dot is in the context
+  std::vector<Tally> tallies;     // sorted by actor
   Linear linear;                  // MODE lin
 
   bool empty() const { return context.empty() && tallies.empty() && linear.empty(); }
   const Sibling* find(const Dot& dot) const;
   const Tally* find(const Actor& actor) const;
-  void put(Sibling sibling);  // adds it and its dot; replaces a sibling of the same dot
+  void put(Sibling sibling);  // also adds the dot to the context; replaces a sibling with the same dot
   void put(const Tally& tally);
-  // Makes this the join of both. False if it changed nothing.
+  // Merges `other` into this record. Returns false if nothing changed.
   bool merge(const Record& other);
 
   // Canonical: equal records have equal bytes.

@@ -54,20 +54,20 @@ void ClientApi::on_came(const ClientCame& came, Instant now) {
 
 void ClientApi::on_request(Turn& turn, ClientRequest&& request) {
   if (pipelines_.waiting() >= replica_.options().max_open_requests) {
-    lost_one_.insert(request.client);
+    had_refusal_.insert(request.client);
     ++replica_.counters.busy;
     turn.effects.push_back(Reply{request.client, request.ticket, too_many_});
     return;
   }
-  if (!lost_one_.empty() && lost_one_.erase(request.client) > 0) request.after_refusal = true;
+  if (!had_refusal_.empty() && had_refusal_.erase(request.client) > 0) request.after_refusal = true;
   if (pipelines_.admit(turn.now, request)) begin(turn, request, std::nullopt);
 }
 
 void ClientApi::on_answered(Turn& turn, const Reply& reply) {
   const ClientId client = reply.client;
-  const bool got_on = !reply.resp.starts_with("-TIMEOUT") && !reply.resp.starts_with("-BUSY");
+  const bool progressed = !reply.resp.starts_with("-TIMEOUT") && !reply.resp.starts_with("-BUSY");
   std::vector<Pipelines::Next> next;
-  const bool over = pipelines_.answered(client, reply.ticket, turn.now, got_on, next);
+  const bool over = pipelines_.answered(client, reply.ticket, turn.now, progressed, next);
   for (const auto& [request, waited] : next) begin(turn, request, waited);
   if (over) sessions_.erase(client);
 }
@@ -79,7 +79,7 @@ Pipelines::Scope ClientApi::scope_of(const ClientRequest& request) const {
   if (access == Access::kNone) return {};
   const std::string& key = request.words[1];
   if (replica_.hooks.planted(Bug::kBeginEarly)) return {Access::kRead, key};
-  // Of two writes that are forwarded, the second may get to the home first.
+  // Forwarded writes must run one at a time, because the second could overtake the first on the way to the home.
   const bool forwarded = access == Access::kBlindWrite && !coordinator_.coordinates(slot_of(key));
   return {forwarded ? Access::kOther : access, key};
 }
@@ -87,8 +87,9 @@ Pipelines::Scope ClientApi::scope_of(const ClientRequest& request) const {
 void ClientApi::begin(Turn& turn, const ClientRequest& request, std::optional<Duration> waited) {
   const Words& words = request.words;
   if (request.ticket == 0 && is_http(words)) {
-    const Doors doors{doors_, request.door};
-    turn.effects.push_back(Reply{request.client, 0, http_response(RingView(replica_, doors, turn.now), words), true});
+    const Listeners listeners{addresses_, request.listener};
+    turn.effects.push_back(
+        Reply{request.client, 0, http_response(RingView(replica_, listeners, turn.now), words), true});
     return;
   }
   Session& session = sessions_[request.client];
@@ -101,7 +102,7 @@ void ClientApi::begin(Turn& turn, const ClientRequest& request, std::optional<Du
   if (session.caller.has_quit) return answer("");
   ++traffic_.requests;
   session.caller.last = turn.now;
-  if (request.after_refusal) session.transaction.lost_one();
+  if (request.after_refusal) session.transaction.note_refusal();
   std::string name = to_upper(words[0]);
   if (session.transaction.queues(name)) return answer(session.transaction.queue(words, may_be_queued(words)));
   std::optional<Words> only;
@@ -113,17 +114,17 @@ void ClientApi::begin(Turn& turn, const ClientRequest& request, std::optional<Du
     name = to_upper(only->front());
   }
   const Words& command = only ? *only : words;
-  if (!is_data_command(name)) return about_node(turn, asker, session, request.door, command);
+  if (!is_data_command(name)) return run_local_command(turn, asker, session, request.listener, command);
   if (waited) {
-    asker.waited = *waited;  // and no sign of overload
+    asker.waited = *waited;  // waiting behind its own connection is no sign of overload
   } else if (const std::string* refusal = refuse(turn, request)) {
     return answer(*refusal);
   }
   replica_.meter.count_client();
-  data(turn, asker, session, request.door, command);
+  run_data_command(turn, asker, session, request.listener, command);
 }
 
-// What can be told before EXEC is refused before EXEC, as in Redis.
+// As in Redis, errors that can be detected before EXEC are reported when the command is queued.
 Result<void> ClientApi::may_be_queued(const Words& words) const {
   const std::string name = to_upper(words[0]);
   if (is_data_command(name)) {
@@ -132,14 +133,14 @@ Result<void> ClientApi::may_be_queued(const Words& words) const {
   }
   const Result<std::string_view> command = own_command(words);
   if (!command) return tl::unexpected(command.error());
-  // One answers in its own time, the others change how everything is answered.
+  // ADMIN may reply later, and HELLO and CLIENT REPLY change the form of all replies.
   const bool alone = name == "ADMIN" || name == "HELLO" || (name == "CLIENT" && to_upper(words[1]) == "REPLY");
   if (!alone) return {};
   return tl::unexpected(Error{Error::Kind::kBadRequest, name + " is not allowed inside a transaction"});
 }
 
-// All that is no data command.
-void ClientApi::about_node(Turn& turn, Asker asker, Session& session, int door, const Words& words) {
+// Executes a command that is not a data command.
+void ClientApi::run_local_command(Turn& turn, Asker asker, Session& session, int listener, const Words& words) {
   const Result<std::string_view> command = own_command(words);
   if (!command) return Coordinator::answer(turn, replica_, asker, error_reply(command.error()));
   session.caller.command = *command;
@@ -155,9 +156,9 @@ void ClientApi::about_node(Turn& turn, Asker asker, Session& session, int door, 
   } else if (*command == "HELLO") {
     reply.resp = hello_command(asker.client, session, words);
   } else if (*command == "ADMIN" && !(words.size() == 2 && to_upper(words[1]) == "STATUS")) {
-    return membership_.command(turn, asker.client, asker.ticket, words);  // answers in its own time
+    return membership_.command(turn, asker.client, asker.ticket, words);  // may reply later
   } else {
-    reply.resp = tell(turn, *command, session, door, words);
+    reply.resp = local_reply(turn, *command, session, listener, words);
   }
   asker.resp3 = session.resp3;
   asker.types = types_of(words);
@@ -165,9 +166,9 @@ void ClientApi::about_node(Turn& turn, Asker asker, Session& session, int door, 
   turn.effects.push_back(std::move(reply));
 }
 
-// Shed before anything is parsed or looked up: to refuse must be cheap, or the refused ones cost what the others need.
-// Not for one long wait: after a pause, or a burst, there is a queue for a moment, and then there is none. Overload is
-// a queue that stands: for kStanding nobody's turn came quickly (Nichols, Jacobson: "Controlling queue delay", 2012).
+// Sheds load before the request is parsed, so that refusing costs little. A single long wait is not overload, since a
+// pause or burst causes a short-lived queue. Overload is a standing queue: no request had a short wait during kStanding
+// (Nichols, Jacobson: "Controlling queue delay", 2012).
 const std::string* ClientApi::refuse(Turn& turn, const ClientRequest& request) {
   const Options& options = replica_.options();
   const Duration waited = request.arrived > Instant{0} ? turn.now - request.arrived : Duration{0};
@@ -183,7 +184,7 @@ const std::string* ClientApi::refuse(Turn& turn, const ClientRequest& request) {
   return late ? &too_late_ : &too_many_;
 }
 
-void ClientApi::data(Turn& turn, const Asker& asker, Session& session, int door, const Words& words) {
+void ClientApi::run_data_command(Turn& turn, const Asker& asker, Session& session, int listener, const Words& words) {
   const Options& options = replica_.options();
   Result<Command> command = parse_command(words, options);
   if (!command) {
@@ -196,15 +197,15 @@ void ClientApi::data(Turn& turn, const Asker& asker, Session& session, int door,
                         error_reply(Error{Error::Kind::kUnavailable, "this node is no member of a cluster"}));
     return;
   }
-  if (std::string why = membership_.introductions.unfit(turn.now); !why.empty()) {
+  if (std::string why = membership_.introductions.why_not_serving(turn.now); !why.empty()) {
     Coordinator::answer(turn, replica_, asker, error_reply(Error{Error::Kind::kUnavailable, std::move(why)}));
     return;
   }
-  if (std::string why = brings_back(*command, asker, session); !why.empty()) {
+  if (std::string why = why_restore_is_refused(*command, asker, session); !why.empty()) {
     Coordinator::answer(turn, replica_, asker, error_reply(why));
     return;
   }
-  if (std::string elsewhere = redirection(turn, *command, session, door); !elsewhere.empty()) {
+  if (std::string elsewhere = redirection(turn, *command, session, listener); !elsewhere.empty()) {
     std::string resp;
     resp::error(resp, elsewhere);
     Coordinator::answer(turn, replica_, asker, std::move(resp));
@@ -226,7 +227,7 @@ void ClientApi::data(Turn& turn, const Asker& asker, Session& session, int door,
                 std::min(pick(command->w, session.w, options.write_quorum), replica_.replicas()), mode};
   if (mode == Mode::kLin) quorum.r = quorum.w = replica_.replicas() / 2 + 1;
   Duration timeout = command->timeout.value_or(options.request_timeout);
-  // With most of its time gone it would hardly be over in time, and nobody could say whether it had happened.
+  // With over half of its time gone, the request would probably time out with an unknown outcome, so refuse it cleanly.
   if (asker.waited > timeout / 2) {
     ++replica_.counters.busy;
     Coordinator::answer(turn, replica_, asker,
@@ -237,18 +238,20 @@ void ClientApi::data(Turn& turn, const Asker& asker, Session& session, int door,
   coordinator_.begin(turn, with_meta, std::move(*command), words, quorum, timeout);
 }
 
-// What was deleted after a snapshot stays so: its tombstone is the newer state. Unless that is forgotten.
-std::string ClientApi::brings_back(const Command& command, const Asker& asker, const Session& session) const {
+// A key deleted after the snapshot stays deleted only while its tombstone exists. So a snapshot from before the last
+// erased tombstones could resurrect keys.
+std::string ClientApi::why_restore_is_refused(const Command& command, const Asker& asker,
+                                              const Session& session) const {
   const bool asked_here = asker.peer == Ring::kNobody;
   if (command.kind != Command::Kind::kRestore || session.undelete || !asked_here) return "";
-  if (command.told_ms >= replica_.forgotten_ms) return "";
-  return (command.told_ms == 0 ? "the snapshot does not say when it was made"
-                               : "the snapshot is " + hours_between(command.told_ms, replica_.forgotten_ms) +
-                                     " older than the latest deletions that have been forgotten") +
+  if (command.snapshot_ms >= replica_.forgotten_ms) return "";
+  return (command.snapshot_ms == 0 ? "the snapshot does not say when it was made"
+                                   : "the snapshot is " + hours_between(command.snapshot_ms, replica_.forgotten_ms) +
+                                         " older than the latest deletions that have been forgotten") +
          std::string("; keys that were deleted since would come back: SESSION UNDELETE ON lets them");
 }
 
-std::string ClientApi::redirection(Turn& turn, const Command& command, const Session& session, int door) {
+std::string ClientApi::redirection(Turn& turn, const Command& command, const Session& session, int listener) {
   const uint64_t own = replica_.table().epoch;
   const uint64_t known = command.table.value_or(session.table.value_or(own));
   if (known > own) {
@@ -258,8 +261,8 @@ std::string ClientApi::redirection(Turn& turn, const Command& command, const Ses
   }
   if (!session.redirect && known == own) return "";
   if (replica_.is_home(slot_of(command.key), replica_.self())) return "";
-  const Doors doors{doors_, door};
-  return moved(RingView(replica_, doors, turn.now), command.key);
+  const Listeners listeners{addresses_, listener};
+  return moved(RingView(replica_, listeners, turn.now), command.key);
 }
 
 void ClientApi::on_forward(Turn& turn, NodeIndex from, const RequestId& id, const Forward& message) {
@@ -268,16 +271,17 @@ void ClientApi::on_forward(Turn& turn, NodeIndex from, const RequestId& id, cons
   asker.peer = from;
   asker.peer_request = id;
   asker.meta = message.meta;
-  // Before the words are looked at: with other settings this node may take them for wrong, too.
-  if (const std::string why = membership_.introductions.unfit(turn.now); !why.empty()) {
+  // Check this before parsing: a node with the wrong settings might reject the command as malformed.
+  if (const std::string why = membership_.introductions.why_not_serving(turn.now); !why.empty()) {
     const Error refusal{Error::Kind::kUnavailable, std::string(kUnfitHome) + why};
     return Coordinator::answer(turn, replica_, asker, error_reply(refusal));
   }
   Session nobodys;
-  data(turn, asker, nobodys, 0, message.words);
+  run_data_command(turn, asker, nobodys, 0, message.words);
 }
 
-std::string ClientApi::tell(Turn& turn, std::string_view command, Session& session, int door, const Words& words) {
+std::string ClientApi::local_reply(Turn& turn, std::string_view command, Session& session, int listener,
+                                   const Words& words) {
   const Options& options = replica_.options();
   std::string resp;
   if (command == "PING") {
@@ -302,7 +306,8 @@ std::string ClientApi::tell(Turn& turn, std::string_view command, Session& sessi
     resp::integer(resp, static_cast<int64_t>(replica_.records.size()));
   } else if (command == "INFO") {
     traffic_.clients = sessions_.size();
-    resp = bulk_reply(info(replica_, stats(), traffic_, doors_[0], Words(words.begin() + 1, words.end()), turn.now));
+    resp =
+        bulk_reply(info(replica_, stats(), traffic_, addresses_[0], Words(words.begin() + 1, words.end()), turn.now));
   } else if (command == "DEBUG") {
     resp = debug_command(turn, replica_, stats(), words);
   } else if (command == "SNAPSHOT") {
@@ -310,7 +315,7 @@ std::string ClientApi::tell(Turn& turn, std::string_view command, Session& sessi
   } else if (command == "ADMIN") {
     resp = membership_.status(turn.now);
   } else if (command == "RING" || command == "ROUTE" || command == "WHERE" || command == "CLUSTER") {
-    resp = show_ring(RingView(replica_, Doors{doors_, door}, turn.now), command, words);
+    resp = show_ring(RingView(replica_, Listeners{addresses_, listener}, turn.now), command, words);
   } else {  // MULTI, DISCARD, WATCH, UNWATCH
     resp = session.transaction.command(command);
   }
@@ -330,7 +335,7 @@ Stats ClientApi::stats() const {
   return {{"records", replica_.records.size()},
           {"record_bytes", replica_.records.bytes()},
           {"records_hashed", replica_.records.hashed()},
-          {"recovering", replica_.whole ? 0u : 1u},
+          {"recovering", replica_.guard.complete ? 0u : 1u},
           {"hints", replica_.hints.size()},
           {"hint_bytes", replica_.hints.bytes()},
           {"hints_under_way", handoff_.under_way()},

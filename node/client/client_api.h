@@ -1,5 +1,5 @@
-// The node as a client sees it: takes requests apart, keeps what a connection asked for once (SESSION), answers what
-// concerns no key by itself, and hands the rest to the coordinator.
+// The entry point for clients' requests. It parses them, keeps each connection's state, answers the commands that
+// concern no key, and passes the others to the coordinator.
 #pragma once
 
 #include <array>
@@ -23,36 +23,37 @@ class ClientApi {
  public:
   ClientApi(Replica& replica, Coordinator& coordinator, const Handoff& handoff, Membership& membership);
 
-  // Where clients find this node, see Start.
-  void set_doors(const std::array<std::string, 2>& doors) { doors_ = doors; }
+  // Sets the node's listening addresses (Start::addresses).
+  void set_addresses(const std::array<std::string, 2>& addresses) { addresses_ = addresses; }
   void on_came(const ClientCame& came, Instant now);
   void on_request(Turn& turn, ClientRequest&& request);
-  // Begins what has waited for this answer.
+  // Called for every reply. Starts the pipelined requests that were waiting for it.
   void on_answered(Turn& turn, const Reply& reply);
   void on_gone(ClientId client) {
     if (pipelines_.hang_up(client)) sessions_.erase(client);
-    lost_one_.erase(client);
+    had_refusal_.erase(client);
   }
-  // A write that another node could not coordinate. Carried out once, however often the network delivers it.
+  // Coordinates a write that another node forwarded. Duplicates of the message are ignored.
   void on_forward(Turn& turn, NodeIndex from, const RequestId& id, const Forward& message);
-  // A client knew a newer routing table than this node does, which must ask for it. True once.
+  // Whether a client has mentioned a newer routing table since the last call. The node should then ask its peers for
+  // it.
   bool heard_of_newer_table() { return std::exchange(heard_of_newer_table_, false); }
 
  private:
-  // The reply, if the request is refused; else null.
+  // Returns the -BUSY reply if the node is overloaded, and otherwise null.
   const std::string* refuse(Turn& turn, const ClientRequest& request);
   Pipelines::Scope scope_of(const ClientRequest& request) const;
-  // `waited`: if it had to, for those before it.
+  // Starts a request. `waited` is set if it had to wait for earlier requests of its connection.
   void begin(Turn& turn, const ClientRequest& request, std::optional<Duration> waited);
-  void data(Turn& turn, const Asker& asker, Session& session, int door, const Words& words);
-  // Why the client should ask another node: it wants to be sent to homes, or one of the two has an old routing table.
-  std::string redirection(Turn& turn, const Command& command, const Session& session, int door);
-  // Why the snapshot is too old to be restored; empty: it is not.
-  std::string brings_back(const Command& command, const Asker& asker, const Session& session) const;
-  Result<void> may_be_queued(const Words& words) const;  // between MULTI and EXEC
-  void about_node(Turn& turn, Asker asker, Session& session, int door, const Words& words);
-  // The reply to a command of the catalogue that has as many words as it may.
-  std::string tell(Turn& turn, std::string_view command, Session& session, int door, const Words& words);
+  void run_data_command(Turn& turn, const Asker& asker, Session& session, int listener, const Words& words);
+  // Returns a STALE or MOVED error if the client should ask another node, and otherwise an empty string.
+  std::string redirection(Turn& turn, const Command& command, const Session& session, int listener);
+  // Why a RESTORE is refused because its snapshot is too old, or an empty string.
+  std::string why_restore_is_refused(const Command& command, const Asker& asker, const Session& session) const;
+  Result<void> may_be_queued(const Words& words) const;  // checks a command between MULTI and EXEC
+  void run_local_command(Turn& turn, Asker asker, Session& session, int listener, const Words& words);
+  // The reply to a local command whose number of arguments has been checked.
+  std::string local_reply(Turn& turn, std::string_view command, Session& session, int listener, const Words& words);
   std::string show_ring(const RingView& view, std::string_view command, const Words& words) const;
   Stats stats() const;
 
@@ -63,14 +64,14 @@ class ClientApi {
   Sessions sessions_;
   Traffic traffic_;
   Pipelines pipelines_;
-  std::set<ClientId> lost_one_;  // a request was refused on arrival; the next one, in its turn, tells a transaction
+  std::set<ClientId> had_refusal_;  // connections with a refused request, whose open transaction must fail
   OnceOnly forwards_;
-  std::array<std::string, 2> doors_;
+  std::array<std::string, 2> addresses_;
   bool heard_of_newer_table_ = false;
-  // Written once: what is refused must cost next to nothing.
+  // The two -BUSY replies, encoded in advance so that refusing is cheap.
   const std::string too_late_;
   const std::string too_many_;
-  Instant queue_since_{-1};  // when requests began to wait long for their turns; -1: they do not
+  Instant queue_since_{-1};  // since when all requests have had long queueing delays; -1: the last one had not
 };
 
 }  // namespace node

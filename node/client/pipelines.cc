@@ -19,55 +19,55 @@ bool Pipelines::admit(Instant now, ClientRequest& request) {
   return false;
 }
 
-// False: it waits for others of its key.
+// Opens the request and returns true, or queues it behind others for its key and returns false.
 bool Pipelines::begin(Connection& connection, const Scope& scope, ClientRequest& request) {
   if (scope.access == Access::kNone) {
-    assert(connection.open.empty());
+    assert(connection.open.empty() && "a request about the node runs alone");
     connection.open.emplace(request.ticket, nullptr);
     return true;
   }
-  Lines::value_type& entry = *connection.lines.try_emplace(hash64(scope.key)).first;
-  Line& line = entry.second;
-  const bool together = line.access == scope.access && scope.access != Access::kOther;
-  if (!line.waiting.empty() || (line.open > 0 && !together)) {
-    wait(line.waiting, request);
+  KeyQueues::value_type& entry = *connection.queues.try_emplace(hash64(scope.key)).first;
+  KeyQueue& queue = entry.second;
+  const bool together = queue.access == scope.access && scope.access != Access::kOther;
+  if (!queue.waiting.empty() || (queue.open > 0 && !together)) {
+    wait(queue.waiting, request);
     return false;
   }
-  line.access = scope.access;
-  ++line.open;
+  queue.access = scope.access;
+  ++queue.open;
   connection.open.emplace_hint(connection.open.end(), request.ticket, &entry);
   return true;
 }
 
-void Pipelines::wait(std::list<ClientRequest>& line, ClientRequest& request) {
-  line.push_back(std::move(request));
+void Pipelines::wait(std::list<ClientRequest>& queue, ClientRequest& request) {
+  queue.push_back(std::move(request));
   ++waiting_;
 }
 
-ClientRequest Pipelines::take(std::list<ClientRequest>& line) {
-  ClientRequest request = std::move(line.front());
-  line.pop_front();
+ClientRequest Pipelines::take(std::list<ClientRequest>& queue) {
+  ClientRequest request = std::move(queue.front());
+  queue.pop_front();
   --waiting_;
   return request;
 }
 
-bool Pipelines::answered(ClientId client, uint64_t ticket, Instant now, bool got_on, std::vector<Next>& next) {
+bool Pipelines::answered(ClientId client, uint64_t ticket, Instant now, bool progressed, std::vector<Next>& next) {
   const auto found = connections_.find(client);
   if (found == connections_.end()) return false;
   Connection& connection = found->second;
   const auto request = connection.open.find(ticket);
-  if (request == connection.open.end()) return false;  // refused before it had a turn
-  Lines::value_type* const line = request->second;
+  if (request == connection.open.end()) return false;  // the request was refused before it was admitted
+  KeyQueues::value_type* const queue = request->second;
   connection.open.erase(request);
-  if (line != nullptr) {
-    if (got_on) line->second.got_on = now;
-    if (--line->second.open == 0) go_on(connection, *line, now, next);
+  if (queue != nullptr) {
+    if (progressed) queue->second.progressed = now;
+    if (--queue->second.open == 0) start_next(connection, *queue, now, next);
   }
   while (!connection.behind.empty() && !connection.node_is_asked()) {
     const bool about_node = scope_of_(connection.behind.front()).access == Access::kNone;
     if (about_node && !connection.open.empty()) break;
     ClientRequest behind = take(connection.behind);
-    behind.arrived = now;  // what it has waited for got on
+    behind.arrived = now;  // time spent behind a request about the node does not count
     if (begin(connection, scope_of_(behind), behind)) next.push_back({std::move(behind)});
   }
   const bool over = connection.gone && connection.open.empty();
@@ -75,23 +75,23 @@ bool Pipelines::answered(ClientId client, uint64_t ticket, Instant now, bool got
   return over;
 }
 
-// The next of a key, and all that go together with it.
-void Pipelines::go_on(Connection& connection, Lines::value_type& entry, Instant now, std::vector<Next>& next) {
-  Line& line = entry.second;
-  if (line.waiting.empty()) {
-    connection.lines.erase(entry.first);
+// Starts the next waiting request for a key, and all following ones that may run concurrently with it.
+void Pipelines::start_next(Connection& connection, KeyQueues::value_type& entry, Instant now, std::vector<Next>& next) {
+  KeyQueue& queue = entry.second;
+  if (queue.waiting.empty()) {
+    connection.queues.erase(entry.first);
     return;
   }
   do {
-    ClientRequest request = take(line.waiting);
-    request.arrived = std::max(request.arrived, line.got_on);
-    line.access = scope_of_(request).access;
-    ++line.open;
+    ClientRequest request = take(queue.waiting);
+    request.arrived = std::max(request.arrived, queue.progressed);
+    queue.access = scope_of_(request).access;
+    ++queue.open;
     connection.open.emplace(request.ticket, &entry);
     const Duration waited = now - request.arrived;
     next.push_back({std::move(request), waited});
-  } while (!line.waiting.empty() && line.access != Access::kOther &&
-           line.access == scope_of_(line.waiting.front()).access);
+  } while (!queue.waiting.empty() && queue.access != Access::kOther &&
+           queue.access == scope_of_(queue.waiting.front()).access);
 }
 
 bool Pipelines::hang_up(ClientId client) {

@@ -1,12 +1,11 @@
-// The order of a connection. Clients of Redis send requests ahead (pipelining), and each of these relies on what those
-// before it did. So a request of one key begins once those before it of its connection and key are answered. One about
-// the node or the connection itself begins once all before it are answered, and all behind it wait for it.
+// Orders the pipelined requests of each connection. Redis clients send requests without waiting for replies, and expect
+// each to see the effects of those before it. So a data request starts only after the earlier requests for the same key
+// are answered. A request about the node or the connection waits for all earlier requests, and blocks all later ones.
 //
-// What no client can tell from that goes on at once: requests of different keys, runs of reads, and runs of blind
-// writes that take effect in the order in which they begin.
+// Requests run concurrently where the client cannot notice: requests for different keys, consecutive reads, and
+// consecutive blind writes, which take effect in the order in which they start.
 //
-// Requests that wait are kept as they came, and taken apart when their turn comes: what they mean may depend on those
-// before them (SESSION).
+// Waiting requests are parsed only when they start, because an earlier SESSION command may change their meaning.
 #pragma once
 
 #include <cstddef>
@@ -34,44 +33,44 @@ class Pipelines {
 
   explicit Pipelines(ScopeOf scope_of) : scope_of_(std::move(scope_of)) {}
 
-  // True: the request begins now. Else it is taken, and comes back from answered().
+  // Returns true if the request may start now. Otherwise moves it into a queue, from which answered() returns it later.
   bool admit(Instant now, ClientRequest& request);
 
   struct Next {
     ClientRequest request;
-    Duration waited{0};  // since those before it got on, of which `arrived` now tells
+    Duration waited{0};  // time since the last progress of the requests before it; request.arrived is set to match
   };
-  // Appends those whose turn has come with this answer, in the order in which they must begin. `got_on`: it was carried
-  // out, or refused for what it was, and not for lack of time. True: that was the last of a connection that is gone.
-  bool answered(ClientId client, uint64_t ticket, Instant now, bool got_on, std::vector<Next>& next);
+  // Records a reply, and appends the requests that may now start to `next`, in order. `progressed` is false if the
+  // reply was -TIMEOUT or -BUSY. Returns true if this was the last open request of a closed connection.
+  bool answered(ClientId client, uint64_t ticket, Instant now, bool progressed, std::vector<Next>& next);
 
-  // The connection is gone. What it had sent before is still carried out. True: there is nothing left of it.
+  // Records that the connection has closed. Its queued requests still run. Returns true if it has none left.
   bool hang_up(ClientId client);
 
-  size_t waiting() const { return waiting_; }  // requests of all connections
+  size_t waiting() const { return waiting_; }  // queued requests of all connections
 
  private:
-  // Of one connection and key, while some of it is open. What is open has one kind of access, and goes together.
-  struct Line {
+  // The requests of one connection for one key. Those that are open all have the same kind of access.
+  struct KeyQueue {
     size_t open = 0;
     Access access = Access::kOther;
-    Instant got_on{0};  // the last time
+    Instant progressed{0};  // when a request last ended without -TIMEOUT or -BUSY
     std::list<ClientRequest> waiting;
   };
-  using Lines = std::unordered_map<uint64_t, Line>;  // by hash: keys that share one wait for each other, needlessly
+  using KeyQueues = std::unordered_map<uint64_t, KeyQueue>;  // by key hash; a collision only causes needless waiting
   struct Connection {
-    std::map<uint64_t, Lines::value_type*> open;  // by ticket; null: a request about the node, which is alone
-    Lines lines;
-    std::list<ClientRequest> behind;  // a request about the node that waits, or is open, and all that came after it
+    std::map<uint64_t, KeyQueues::value_type*> open;  // by ticket; null for a request about the node, which runs alone
+    KeyQueues queues;
+    std::list<ClientRequest> behind;  // requests held up by a request about the node, or that request itself
     bool gone = false;
 
     bool node_is_asked() const { return !open.empty() && open.begin()->second == nullptr; }
   };
 
   bool begin(Connection& connection, const Scope& scope, ClientRequest& request);
-  void wait(std::list<ClientRequest>& line, ClientRequest& request);
-  ClientRequest take(std::list<ClientRequest>& line);
-  void go_on(Connection& connection, Lines::value_type& line, Instant now, std::vector<Next>& next);
+  void wait(std::list<ClientRequest>& queue, ClientRequest& request);
+  ClientRequest take(std::list<ClientRequest>& queue);
+  void start_next(Connection& connection, KeyQueues::value_type& queue, Instant now, std::vector<Next>& next);
 
   const ScopeOf scope_of_;
   std::unordered_map<ClientId, Connection> connections_;

@@ -13,17 +13,17 @@ namespace node {
 
 namespace {
 
-constexpr size_t kMany = 64;  // as many as a request may have
+constexpr size_t kMany = 64;  // the limit on words in a request
 
 struct OwnCommand {
   std::string_view name;
-  size_t least;  // words after the name
+  size_t least;  // minimum and maximum number of words after the name
   size_t most;
   const char* usage;
   const char* what;
   int first_key = 0;
 };
-// Of commands that the node answers by itself; those of data are in wire/command.cc.
+// The commands that the node answers locally. The data commands are in wire/command.cc.
 constexpr OwnCommand kOwn[] = {
     {"PING", 0, 1, "PING [text]", "says PONG, or the text"},
     {"ECHO", 1, 1, "ECHO text", "says the text"},
@@ -97,7 +97,7 @@ std::vector<Entry> all_commands() {
   return list;
 }
 
-// Where the key is, in the words of Redis 7, which can tell of stranger places.
+// Appends a Redis 7 key specification which says that the key is the first argument.
 void put_key_place(std::string& resp) {
   resp::array(resp, 4);
   resp::bulk(resp, "begin_search");
@@ -123,8 +123,8 @@ void put_info(std::string& resp, const Entry& entry) {
   resp::integer(resp, entry.arity);
   resp::array(resp, 1);
   resp::status(resp, entry.is_write ? "write" : "readonly");
-  for (int i = 0; i < 3; ++i) resp::integer(resp, key);  // the first, the last, and the step between them
-  resp::array(resp, 0);                                  // categories of access
+  for (int i = 0; i < 3; ++i) resp::integer(resp, key);  // first key, last key, step
+  resp::array(resp, 0);                                  // ACL categories
   resp::array(resp, 0);                                  // tips
   resp::array(resp, static_cast<size_t>(key));
   if (entry.has_key) put_key_place(resp);
@@ -137,7 +137,8 @@ void put_docs(std::string& resp, const Entry& entry) {
                      entry.has_key ? "generic" : "server"});
 }
 
-// Of the named ones, in the order asked for; null: there is none of that name. Without names all of them.
+// The entries for the command names in `words`, in that order, with null for an unknown name. Without names, all
+// entries.
 std::vector<const Entry*> chosen(const std::vector<Entry>& entries, const Words& words) {
   std::vector<const Entry*> list;
   for (size_t i = 2; i < words.size(); ++i) {
@@ -150,7 +151,7 @@ std::vector<const Entry*> chosen(const std::vector<Entry>& entries, const Words&
   return list;
 }
 
-// COMMAND GETKEYS GET k: for a client that would know where to send `GET k`.
+// Answers COMMAND GETKEYS, with which a client asks for the key of a command in order to route it.
 std::string keys_reply(const std::vector<Entry>& entries, const Words& words) {
   const Entry* entry = chosen(entries, {"COMMAND", "INFO", words[2]}).front();
   if (entry == nullptr) return error_reply("Invalid command specified");
@@ -163,7 +164,7 @@ std::string keys_reply(const std::vector<Entry>& entries, const Words& words) {
   return resp;
 }
 
-// ", did you mean GET?": the commands that a slip of the finger or two makes of it.
+// Suggests the commands that `name` may be a typo for: ", did you mean GET?".
 std::string suggestion(const std::string& name) {
   std::string text;
   for (const Entry& entry : all_commands()) {
@@ -212,7 +213,7 @@ Result<std::string_view> own_command(const Words& words) {
 }
 
 resp::Types types_of(const Words& words) {
-  // Where the second word is empty, it may be any.
+  // An empty `what` matches any second word.
   constexpr struct {
     std::string_view name, what;
     resp::Types types;

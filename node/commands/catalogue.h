@@ -1,5 +1,5 @@
-// All commands of a client, for those who ask: COMMAND …, and "did you mean …?"; and the forms of those that the node
-// answers by itself.
+// The catalogue of all client commands. It serves COMMAND, suggests corrections for typos, and checks the arguments of
+// the commands that the node answers locally.
 #pragma once
 
 #include <string>
@@ -10,14 +10,15 @@
 
 namespace node {
 
-// The reply to COMMAND …, encoded. Cluster clients learn from it where in a request the key is.
+// The encoded reply to COMMAND. Cluster clients use it to find the key in a request.
 std::string command_command(const Words& words);
 
-// The name of a command that the node answers by itself, and that has as many words as it may. Error: why not.
+// Returns the canonical name of a command that the node answers locally. Fails if the command is unknown, or has the
+// wrong number of arguments.
 Result<std::string_view> own_command(const Words& words);
-// Its form: "CONFIG GET pattern …".
+// The command's syntax: "CONFIG GET pattern …".
 std::string usage_of(std::string_view name);
-// Of its reply in RESP3.
+// The RESP3 types of the command's reply.
 resp::Types types_of(const Words& words);
 
 }  // namespace node

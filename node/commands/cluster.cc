@@ -13,7 +13,7 @@ namespace {
 
 using Homes = std::vector<NodeIndex>;
 
-// 40 hexadecimal digits, as Redis' tools expect; of the name, so that all nodes say the same.
+// A node id of 40 hex digits, as Redis tools expect. It is derived from the name, so all nodes report the same id.
 std::string id_of(const std::string& name) {
   std::string bytes;
   Writer writer(bytes);
@@ -33,7 +33,7 @@ Endpoint endpoint_of(const std::string& address) {
   return {ip, address.substr(colon + 1)};
 }
 
-// Those that own the slot before any change, those that are up first.
+// The slot's current owners, with those that are up first.
 Homes homes_of(const RingView& view, int slot) {
   Homes homes = view.replica().layout().at(static_cast<Slot>(slot)).owners.front();
   std::stable_partition(homes.begin(), homes.end(), [&](NodeIndex node) { return view.up(node); });
@@ -45,7 +45,7 @@ struct Stretch {
   int last = 0;
   Homes homes;
 };
-// Neighbouring ranges with the same homes, or the same first home, are one.
+// Joins neighbouring ranges that have the same homes, or the same first home if `first_home_only`.
 std::vector<Stretch> stretches(const RingView& view, bool first_home_only) {
   std::vector<Stretch> list;
   for (const RingView::Range& range : view.ranges()) {
@@ -143,7 +143,7 @@ std::string info_text(const RingView& view) {
          line("cluster_my_epoch", std::to_string(view.epoch()));
 }
 
-// Keys of the slot that this node holds, deleted ones included.
+// The number of records that this node holds in the slot, including tombstones.
 int64_t keys_in(const RingView& view, Slot slot) {
   return static_cast<int64_t>(view.replica().records.tree().count({slot, 0, 0}));
 }

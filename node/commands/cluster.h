@@ -1,8 +1,8 @@
-// CLUSTER …: the routing table in the words of Redis Cluster, so that its clients in any language route requests to the
-// homes of their keys by themselves (Dynamo §6.4, client-driven coordination).
+// The CLUSTER command: presents the routing table as Redis Cluster does, so that Redis Cluster clients send requests
+// directly to a key's home (Dynamo §6.4, client-driven coordination).
 //
-// Every member is a "master" of the slots that it is the first home of; the other homes are their "replicas". A home
-// that is down is passed over: its slots are shown with the next one first, because these clients have no other way on.
+// A slot's first home is shown as its "master", and the other homes as "replicas". Homes that are down are listed last,
+// because these clients only write to the master.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace node {
 // The reply, encoded.
 std::string cluster_command(const RingView& view, const Words& words);
 
-// What a client is told whose request belongs elsewhere: "MOVED 866 10.0.0.2:7000". Empty: no home is up.
+// The redirection to the key's first home that is up: "MOVED 866 10.0.0.2:7000". Empty if no home is up.
 std::string moved(const RingView& view, const std::string& key);
 
 }  // namespace node

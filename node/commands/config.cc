@@ -10,7 +10,7 @@
 
 namespace node {
 
-// Both run along together; a star remembers where to try again with one character more.
+// On a mismatch, backtracks to the last `*` and lets it match one more character.
 bool matches(std::string_view pattern, std::string_view text) {
   const auto same = [](char a, char b) {
     return a == '?' || std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
@@ -37,7 +37,7 @@ std::string config_command(const Options& options, const Words& words) {
   if (to_upper(words[1]) != "GET")
     return error_reply("CONFIG GET pattern ...; a node is told its settings at its start");
   auto all = settings(options);
-  // N, R and W under their own names, and what Redis' tools ask for.
+  // Add the short names n, r and w, and two settings that Redis tools ask for.
   all.insert(all.end(), {{"n", std::to_string(options.replicas)},
                          {"r", std::to_string(options.read_quorum)},
                          {"w", std::to_string(options.write_quorum)},

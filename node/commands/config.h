@@ -1,4 +1,4 @@
-// CONFIG GET: the settings (settings/settings.h), for those who ask the node.
+// The CONFIG GET command, which shows the node's settings (settings/settings.h).
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace node {
 
-// The reply to CONFIG GET pattern …, encoded: those that fit one of the patterns, and what Redis' tools ask for.
+// The encoded reply to CONFIG GET: the settings whose names match one of the patterns.
 std::string config_command(const Options& options, const Words& words);
 
-// Does the whole text fit? `*` is any run of characters, `?` any one. Case is ignored.
+// Glob matching of the whole text, ignoring case. `*` matches any run of characters, and `?` any one character.
 bool matches(std::string_view pattern, std::string_view text);
 
 }  // namespace node

@@ -15,7 +15,7 @@ namespace {
 constexpr size_t kMaxNameBytes = 256;
 constexpr const char* kClientNames = "Client names";
 
-// A name stands in a line of CLIENT LIST, between others: it may break neither.
+// Names appear as words in the lines of CLIENT LIST, so they must not contain spaces or line breaks.
 Result<void> good_word(const std::string& what, const std::string& text) {
   if (text.size() > kMaxNameBytes) {
     return tl::unexpected(Error{Error::Kind::kTooBig, "name of " + std::to_string(text.size()) + " bytes exceeds " +
@@ -32,7 +32,7 @@ std::string set_word(std::string& target, const std::string& what, const std::st
   return ok_reply();
 }
 
-// Nobody needs a password here: what Redis' `default` user may do without one, anybody may.
+// There are no passwords. As in an unconfigured Redis, anybody may log in as `default`.
 bool may_log_in(const std::string& user) { return user == "default"; }
 
 std::string wrong_password() {
@@ -59,7 +59,7 @@ std::string seconds(Duration time) {
   return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count());
 }
 
-// One line, in Redis' words.
+// One line of CLIENT LIST, in Redis's format.
 std::string line_of(ClientId client, const Session& session, Instant now) {
   const Caller& caller = session.caller;
   const std::string command = to_lower(std::string(caller.command));
@@ -96,7 +96,7 @@ std::string list(const Sessions& sessions, const Words& words, Instant now) {
   return bulk_reply(text);
 }
 
-// The reply to ON alone is heard: who hears nothing is told nothing, that of SKIP included.
+// CLIENT REPLY. As in Redis, only ON gets a reply; OFF and SKIP do not.
 std::string reply_command(const std::string& what, Answers& answers) {
   if (what == "ON") return answers = Answers::kAll, ok_reply();
   if (what == "OFF") return answers = Answers::kNone, "";
@@ -171,7 +171,7 @@ std::string client_command(Sessions& sessions, ClientId client, const Words& wor
   } else if (what == "REPLY" && count == 3) {
     resp = reply_command(to_upper(words[2]), answers);
   } else if (what == "NO-EVICT" && count == 3 && (to_upper(words[2]) == "ON" || to_upper(words[2]) == "OFF")) {
-    resp = ok_reply();  // no client is ever closed for the memory that it takes
+    resp = ok_reply();  // no effect: the node has no client eviction
   } else {
     resp = error_reply("'CLIENT " + words[1].substr(0, 32) + "' is none of " + usage_of("CLIENT"));
   }

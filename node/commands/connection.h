@@ -1,5 +1,4 @@
-// What a client says of its own connection, and asks about all of them: HELLO, AUTH, RESET and CLIENT. Each returns the
-// reply, encoded.
+// The commands about connections: HELLO, AUTH, RESET and CLIENT. Each function returns the encoded reply.
 #pragma once
 
 #include <string>
@@ -11,7 +10,7 @@ namespace node {
 std::string hello_command(ClientId client, Session& session, const Words& words);
 std::string auth_command(const Words& words);
 std::string reset_command(Session& session);
-// `answers` is for the Reply: what CLIENT REPLY asked for.
+// CLIENT REPLY sets `answers`, which the caller passes on in the Reply effect.
 std::string client_command(Sessions& sessions, ClientId client, const Words& words, Instant now, Answers& answers);
 
 }  // namespace node

@@ -11,7 +11,7 @@ namespace {
 
 constexpr size_t kDumpPage = 500;
 
-// The same updates with other contents: what a damaged disk looks like.
+// DEBUG DIVERGE: changes a record's contents but not its dots, as a damaged disk would.
 std::string diverge(Turn& turn, Replica& replica, const std::string& key) {
   Record record = replica.records.latest(storage_key(slot_of(key), key));
   if (record.siblings.empty() && record.tallies.empty() && !record.linear.value)

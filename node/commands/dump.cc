@@ -22,7 +22,7 @@ void quote(std::string& out, std::string_view text) {
     if (c == '"' || c == '\\') {
       out.push_back('\\');
       out.push_back(c);
-    } else {  // bytes, not text: one escape each
+    } else {  // keys and values are binary, so escape each byte separately
       out += "\\u00";
       out.push_back(kDigits[static_cast<unsigned char>(c) >> 4]);
       out.push_back(kDigits[static_cast<unsigned char>(c) & 15]);
@@ -92,7 +92,7 @@ void put(std::string& out, const Linear& linear) {
   out += "}";
 }
 
-// Pages one table; returns false when the limit was reached before its end.
+// Appends a table's records to the page. Returns false if the page filled up before the table's end.
 template <typename Line>
 bool page_table(const RecordTable& table, const std::string& from, size_t limit, char name, DumpPage& page, Line line) {
   return table.tree().each_from(from, [&](const Tree::Item& item) {
@@ -107,7 +107,7 @@ bool page_table(const RecordTable& table, const std::string& from, size_t limit,
   });
 }
 
-// Records that belong to others.
+// The number of records in slots that this node is not a home of.
 size_t strays(const Replica& replica) {
   size_t count = 0;
   replica.each_misplaced([&](Slot slot) {
@@ -117,7 +117,7 @@ size_t strays(const Replica& replica) {
   return count;
 }
 
-// What is still to move, if anything is.
+// A JSON line with the numbers of unsynced writes and misplaced records, or empty if both are 0.
 std::string unsettled_json(uint64_t unsynced, size_t strays) {
   if (unsynced == 0 && strays == 0) return "";
   std::string out = "{";

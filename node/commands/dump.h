@@ -1,4 +1,4 @@
-// What a node holds, as JSON lines for people and judges (docs/files.md). Looking changes nothing.
+// Dumps a node's records and hints as JSON lines, for people and checkers (docs/files.md). A dump changes nothing.
 #pragma once
 
 #include <string>
@@ -14,7 +14,8 @@ struct DumpPage {
   std::string next;  // cursor of the next page; "0" when this was the last
   std::vector<std::string> lines;
 };
-// `cursor`: "0", or what the page before returned. Empty optional: not a cursor of ours.
+// Fills `page` with up to `limit` lines. `cursor` is "0" or the previous page's `next`. Returns false if the cursor is
+// invalid.
 bool dump_page(const Replica& replica, const std::string& cursor, size_t limit, DumpPage& page);
 
 }  // namespace node

@@ -21,18 +21,18 @@ std::string server(const Replica& replica, const std::string& address, Instant n
          line("uptime_in_days", static_cast<uint64_t>(up.count() / 86'400));
 }
 
-// Of records and hints, which are nearly all that a node holds.
+// Counts only records and hints, which are nearly all of a node's memory.
 std::string memory(const Replica& replica) {
   return line("used_memory", replica.records.bytes() + replica.hints.bytes()) + line("maxmemory", 0);
 }
 
-// There are no snapshots and no logs to be rewritten, and who answers has loaded its data.
+// Constant: the node has no background saves or log rewrites, and answers only after it has loaded its data.
 std::string persistence() {
   return line("loading", 0) + line("rdb_bgsave_in_progress", 0) + line("aof_enabled", 0) +
          line("aof_rewrite_in_progress", 0);
 }
 
-// Keys neither expire nor give way to others.
+// Keys never expire and are never evicted, so those two counters are always 0.
 std::string traffic_lines(const Replica& replica, const Traffic& traffic) {
   return line("total_connections_received", traffic.connections) + line("total_commands_processed", traffic.requests) +
          line("instantaneous_ops_per_sec", replica.meter.load().ops) + line("expired_keys", 0) +

@@ -1,4 +1,4 @@
-// What INFO tells: sections of `name:value` lines, in Redis' form, so that its dashboards read them.
+// The INFO command: sections of `name:value` lines in Redis's format, so that Redis dashboards can read them.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace node {
 
-inline constexpr const char* kRedisVersion = "7.0.0";  // whose protocol this is
+inline constexpr const char* kRedisVersion = "7.0.0";  // the Redis version whose protocol the node speaks
 
 using Stats = std::vector<std::pair<std::string, uint64_t>>;
 
@@ -21,8 +21,8 @@ struct Traffic {
   uint64_t requests = 0;
 };
 
-// The given sections; with none, or "all", "default" or "everything" among them, all there are. An unknown one gives
-// nothing, as in Redis. `address` is that of this node.
+// The text of the requested sections. No name, "all", "default" or "everything" selects all. Unknown names are ignored,
+// as in Redis. `address` is this node's address.
 std::string info(const Replica& replica, const Stats& stats, const Traffic& traffic, const std::string& address,
                  const Words& sections, Instant now);
 

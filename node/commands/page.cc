@@ -25,14 +25,14 @@ std::string decimal(double value, int digits) {
 }
 
 std::string point(double slot, double radius) {
-  const double angle = kFullTurn * slot / kSlots;  // slot 0 on top, on clockwise
+  const double angle = kFullTurn * slot / kSlots;  // slot 0 is at the top, and slots run clockwise
   return decimal(kCentre + radius * std::sin(angle), 2) + "," + decimal(kCentre - radius * std::cos(angle), 2);
 }
 
-// The part of a ring from one slot to another; of a disc, if the inner radius is 0.
+// An SVG path for the ring segment between two slots. With inner radius 0 it is a pie slice.
 std::string sector(double first, double end, double inner, double outer, const std::string& fill,
                    const std::string& title) {
-  // An arc from a point to itself is no arc.
+  // SVG draws nothing for an arc that ends where it starts, so shorten a full circle slightly.
   if (end - first >= kSlots) end = first + kSlots - 0.5;
   const std::string large = end - first > kSlots / 2.0 ? "1" : "0";
   const auto arc = [&](double radius, const char* sweep, double to) {
@@ -45,7 +45,7 @@ std::string sector(double first, double end, double inner, double outer, const s
 
 std::string slots_text(int first, int last) { return "slots " + std::to_string(first) + " to " + std::to_string(last); }
 
-// Outside every range in its owner's colour, inside the sums.
+// The outer ring shows every range in its owner's colour. The inner pie shows each member's total share.
 std::string svg(const RingView& view, const std::vector<RingView::Node>& members) {
   std::string text =
       "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 420 420\" role=\"img\" "
@@ -136,7 +136,7 @@ std::string json(const RingView& view) {
   bool comma = false;
   for (const RingView::Node& node : view.members()) {
     const Load& load = node.profile.load;
-    // 14 digits: the share of any number of slots is exact.
+    // With 14 digits, any multiple of 1/16384 is exact.
     text += std::string(comma ? "," : "") + "{\"node\":\"" + node.name + "\",\"address\":\"" + node.address +
             "\",\"status\":\"" + (node.up ? "up" : "down") + "\",\"ranges\":" + std::to_string(node.points) +
             ",\"share\":" + decimal(static_cast<double>(node.first_slots) / kSlots, 14) +

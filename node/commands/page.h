@@ -8,7 +8,7 @@
 
 namespace node {
 
-// "GET /pie HTTP/1.1", as an inline request. Whoever sends it is no client of ours but a browser.
+// Whether an inline command is an HTTP request line, such as "GET /pie HTTP/1.1".
 bool is_http(const Words& words);
 
 // The whole HTTP response; the connection closes after it. Paths: / and /pie, /pie.svg, /pie.json.

@@ -16,9 +16,9 @@ std::string members_reply(const RingView& view) {
   const std::vector<RingView::Node> members = view.members();
   resp::array(resp, members.size());
   for (const RingView::Node& node : members) {
-    const auto unmet = std::chrono::ceil<std::chrono::milliseconds>(node.unmet).count();
+    const auto since_contact = std::chrono::ceil<std::chrono::milliseconds>(node.since_contact).count();
     resp::words(resp, {node.name, node.address, view.state(node.index), std::to_string(node.points),
-                       percent(static_cast<uint64_t>(node.first_slots), kSlots), std::to_string(unmet)});
+                       percent(static_cast<uint64_t>(node.first_slots), kSlots), std::to_string(since_contact)});
   }
   return resp;
 }
@@ -43,8 +43,8 @@ std::string table_reply(const RingView& view) {
   return resp;
 }
 
-// DynamoCS.md's dictionary: start of range → {ip, virtual id, version, load, end of range}. Names and addresses need no
-// escapes.
+// The table as JSON: start of range → {ip, virtual id, version, load, end of range}. Names and addresses contain no
+// characters that need escaping.
 std::string table_json(const RingView& view) {
   std::string json =
       "{\"epoch\":" + std::to_string(view.epoch()) + ",\"digest\":\"" + view.digest() + "\",\"ranges\":{";
@@ -100,7 +100,7 @@ std::string padded(const std::string& text, size_t width, bool left) {
   return left ? text + blanks : blanks + text;
 }
 
-// For a terminal; GET / in a browser is the pie itself.
+// RING PIE: the members' shares as a bar chart for a terminal. page.h draws the pie for a browser.
 std::string pie_reply(const RingView& view) {
   constexpr size_t kBar = 50;
   const std::vector<RingView::Node> members = view.members();
@@ -140,21 +140,22 @@ std::string ring_command(const RingView& view, const Words& words) {
 
 std::string route_reply(const RingView& view, const std::string& key, size_t most) {
   const Placement& placement = view.replica().placement(key);
-  std::vector<NodeIndex> walk = placement.walk;
-  // In the order of the ring, but for homes where requests wait clearly longer than at others.
-  std::stable_sort(walk.begin(), walk.begin() + static_cast<std::ptrdiff_t>(placement.homes),
+  std::vector<NodeIndex> preference_list = placement.preference_list;
+  // Keep the ring's order, except that homes with a clearly longer queueing delay move back.
+  std::stable_sort(preference_list.begin(), preference_list.begin() + static_cast<std::ptrdiff_t>(placement.homes),
                    [&](NodeIndex a, NodeIndex b) { return view.replica().delay_of(a) < view.replica().delay_of(b); });
-  const size_t count = std::min(most, walk.size());
+  const size_t count = std::min(most, preference_list.size());
   std::string resp;
   resp::array(resp, count + 1);
   resp::integer(resp, static_cast<int64_t>(view.epoch()));
-  for (size_t i = 0; i < count; ++i) resp::words(resp, {view.name(walk[i]), view.address(walk[i])});
+  for (size_t i = 0; i < count; ++i)
+    resp::words(resp, {view.name(preference_list[i]), view.address(preference_list[i])});
   return resp;
 }
 
 std::string where_reply(const RingView& view, const std::string& key) {
   std::vector<std::string> names;
-  for (NodeIndex node : view.replica().placement(key).walk) names.push_back(view.name(node));
+  for (NodeIndex node : view.replica().placement(key).preference_list) names.push_back(view.name(node));
   std::string resp;
   resp::words(resp, names);
   return resp;

@@ -7,16 +7,16 @@
 
 namespace node {
 
-// The reply, encoded. An unknown subcommand gets the list of those that there are.
+// The encoded reply to RING. For an unknown subcommand, the error lists the valid ones.
 std::string ring_command(const RingView& view, const Words& words);
 
-// The table's epoch, then up to `most` nodes for the key, in the order in which to try them: the homes, the first one
-// first, then fallbacks (DynamoCS.md: "from the lower bound to the lower bound + 3·max(R, W)", here of distinct nodes).
+// The encoded reply to ROUTE: the table's epoch, then up to `most` nodes in the order in which a client should try
+// them, homes before fallbacks.
 std::string route_reply(const RingView& view, const std::string& key, size_t most);
 
 std::string where_reply(const RingView& view, const std::string& key);
 
-// "20.31"
+// Formats part / whole as a percentage with two decimals: "20.31".
 std::string percent(uint64_t part, uint64_t whole);
 
 }  // namespace node

@@ -27,7 +27,7 @@ std::vector<RingView::Node> RingView::members() const {
     node.name = member.name;
     node.address = address(node.index);
     node.up = up(node.index);
-    node.unmet = replica_.liveness.unmet(node.index, now_);
+    node.since_contact = replica_.liveness.since_contact(node.index, now_);
     node.weight = member.weight;
     node.points = replica_.table().points_of(member.name);
     node.first_slots = replica_.layout().slots_kept(node.index, true);
@@ -40,24 +40,24 @@ std::vector<RingView::Node> RingView::members() const {
 
 std::string RingView::address(NodeIndex node) const {
   const bool self = node == replica_.self();
-  if (doors_.used == 1) {
+  if (listeners_.used == 1) {
     const Profile* told = profile(node);
-    std::string second = self ? doors_.own[1] : told != nullptr ? told->second_door : "";
+    std::string second = self ? listeners_.own[1] : told != nullptr ? told->second_address : "";
     if (!second.empty()) return second;
   }
   const Member* member = replica_.table().find(name(node));
   const std::string address = member == nullptr ? "" : member->address;
-  // A node alone that listens on any free port learns only now which.
+  // A single node started with port 0 has no usable address in the table, so report the port that it got.
   const bool unknown = address.empty() || (address.size() > 2 && address.substr(address.size() - 2) == ":0");
-  return self && unknown && !doors_.own[0].empty() ? doors_.own[0] : address;
+  return self && unknown && !listeners_.own[0].empty() ? listeners_.own[0] : address;
 }
 
 std::string RingView::digest() const { return digest_of(replica_.table()); }
 
 const char* RingView::state(NodeIndex node) const {
   if (!up(node)) return replica_.liveness.cut_off(node, now_) ? "cut" : "down";
-  // Where clients expect strict reads, it cannot do its share yet.
-  const bool mute = node == replica_.self() && !replica_.shows(replica_.options().mode == Mode::kSloppy);
+  // Report "recovering" only if the default mode is not sloppy, since sloppy reads are answered during recovery.
+  const bool mute = node == replica_.self() && !replica_.guard.takes_part(replica_.options().mode == Mode::kSloppy);
   return mute ? "recovering" : "up";
 }
 

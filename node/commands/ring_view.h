@@ -1,6 +1,5 @@
-// The routing table as this node sees it now: ranges with their owners, who can be reached, how busy they are, and
-// under which address a client finds them. What RING, ROUTE, CLUSTER and the page in a browser show, each in its own
-// form.
+// This node's current view of the ring: the ranges and their owners, and each member's state, load and address. RING,
+// ROUTE, CLUSTER and the browser page all format this view.
 #pragma once
 
 #include <array>
@@ -11,19 +10,20 @@
 
 namespace node {
 
-// What clients connect to (effects.h, Start::doors), and the one that a request came in by: nodes are then named by
-// addresses of the same network.
-struct Doors {
+// The node's listening addresses (Start::addresses), and the index of the one that a request came in on. The view shows
+// other nodes' addresses in that same network.
+struct Listeners {
   std::array<std::string, 2> own;
   int used = 0;
 };
 
 class RingView {
  public:
-  RingView(const Replica& replica, const Doors& doors, Instant now) : replica_(replica), doors_(doors), now_(now) {}
+  RingView(const Replica& replica, const Listeners& listeners, Instant now)
+      : replica_(replica), listeners_(listeners), now_(now) {}
 
-  // A point's range, `first` to `last`. The ranges are in order and cover every slot once: that of the lowest point,
-  // which goes round the circle, is cut in two.
+  // The slots of one point, `first` to `last`. The ranges are sorted and cover every slot once. The lowest point's
+  // range wraps around the end of the ring, and appears as two ranges.
   struct Range {
     int first = 0;
     int last = 0;
@@ -37,29 +37,30 @@ class RingView {
     std::string name;
     std::string address;
     bool up = false;
-    Duration unmet{0};  // since this node and it last heard each other
+    Duration since_contact{0};  // time since the member last said that it hears this node
     int weight = 100;
     size_t points = 0;
-    int first_slots = 0;  // that it is the first home of
-    int slots = 0;        // that it keeps
-    Profile profile;      // as far as gossip brought it here
+    int first_slots = 0;  // slots that it is the first home of
+    int slots = 0;        // slots that it is a home of
+    Profile profile;      // the latest version received by gossip
   };
   std::vector<Node> members() const;
 
   std::string address(NodeIndex node) const;
   const std::string& name(NodeIndex node) const { return replica_.name(node); }
   bool up(NodeIndex node) const { return replica_.up(node, now_); }
-  // up, down, cut (out of our reach alone), or recovering (this node: it answers no strict reads yet).
+  // "up", "down", "cut" (alive, but unreachable from here), or "recovering" (this node, while it answers no strict
+  // reads).
   const char* state(NodeIndex node) const;
   const Profile* profile(NodeIndex node) const { return replica_.profiles.of(name(node)); }
   uint64_t epoch() const { return replica_.table().epoch; }
-  // Of the table: nodes that show the same one agree on every owner.
+  // The digest of the routing table. Nodes with equal digests agree on every owner.
   std::string digest() const;
   const Replica& replica() const { return replica_; }
 
  private:
   const Replica& replica_;
-  const Doors& doors_;
+  const Listeners& listeners_;
   Instant now_;
 };
 

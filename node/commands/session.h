@@ -1,5 +1,4 @@
-// What the node knows of a client's connection: who it is, and what it asked for once for all its requests (HELLO,
-// SESSION, MULTI).
+// The state of a client's connection: who the client is, and what it has set with HELLO, SESSION and MULTI.
 #pragma once
 
 #include <cstdint>
@@ -14,32 +13,32 @@
 
 namespace node {
 
-// As CLIENT LIST tells it.
+// The details that CLIENT LIST shows.
 struct Caller {
-  std::string address;  // ip:port, and where it came in; empty in a simulated world
+  std::string address;  // the client's ip:port; both addresses are empty in simulations
   std::string local_address;
   Instant since{0};
-  Instant last{0};           // its latest request, …
-  std::string_view command;  // … and what that was
+  Instant last{0};           // the time of the latest request
+  std::string_view command;  // the name of the latest command
   std::string library;       // CLIENT SETINFO
   std::string library_version;
-  bool has_quit = false;  // what it sent behind QUIT is not carried out
+  bool has_quit = false;  // requests after QUIT are not executed
 };
 
 struct Session {
   Caller caller;
-  bool resp3 = false;  // HELLO
+  bool resp3 = false;  // set by HELLO
   std::string name;
   Transaction transaction;
 
-  // SESSION
+  // The remaining fields are set by SESSION.
   bool meta = false;
   std::optional<int> r;
   std::optional<int> w;
   std::optional<Mode> mode;
   std::optional<uint64_t> table;
   bool redirect = false;
-  bool undelete = false;  // old snapshots may be restored
+  bool undelete = false;  // RESTORE accepts snapshots that may resurrect deleted keys
 };
 
 using Sessions = std::map<ClientId, Session>;

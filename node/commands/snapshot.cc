@@ -17,10 +17,10 @@ constexpr size_t kPageBytes = 1u << 20;
 struct SnapshotPage {
   std::string next;                   // cursor of the following page; "0" after the last
   std::string requests;               // RESP: RESTORE key record AT time, one after the other
-  std::vector<std::string> left_out;  // keys with more siblings than a request can carry
+  std::vector<std::string> left_out;  // keys whose records are too large for one request
 };
 
-// False: the cursor is not one that was given.
+// Returns false if the cursor is invalid.
 bool snapshot_page(const Replica& replica, Slot first, Slot last, const std::string& cursor, WallTime now,
                    SnapshotPage& page) {
   const std::string at = std::to_string(now.count());

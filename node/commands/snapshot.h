@@ -1,5 +1,5 @@
-// What this node holds of some slots, as requests that bring it back: a file of them is restored by
-// `redis-cli --pipe < FILE`, into this cluster or another one, of any size.
+// The SNAPSHOT command: exports this node's records as RESTORE requests. `redis-cli --pipe < FILE` loads a file of them
+// into this cluster or any other.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace node {
 
-// The reply to SNAPSHOT first-slot last-slot cursor, about 1 MiB, encoded.
+// The encoded reply to SNAPSHOT first-slot last-slot cursor: one page of about 1 MiB.
 std::string snapshot_command(const Replica& replica, const Words& words, WallTime now);
 
 }  // namespace node

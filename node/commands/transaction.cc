@@ -14,7 +14,7 @@ bool Transaction::queues(std::string_view name) const {
 
 std::string Transaction::queue(Words words, const Result<void>& fits) {
   if (!fits) {
-    spoilt_ = true;
+    failed_ = true;
     return error_reply(fits.error());
   }
   if (size_++ == 0) first_ = std::move(words);
@@ -49,7 +49,7 @@ std::optional<Words> Transaction::exec(std::string& reply) {
     resp::error(reply, "EXECABORT Transaction discarded because " + why);
     return std::nullopt;
   };
-  if (ended.spoilt_) return refuse("of previous errors.");
+  if (ended.failed_) return refuse("of previous errors.");
   if (ended.size_ > 1) return refuse("no operation spans several items; send its commands without MULTI");
   if (ended.size_ == 0) {
     resp::array(reply, 0);

@@ -1,5 +1,5 @@
-// MULTI … EXEC of a connection. No operation spans several items here, so several commands are never carried out
-// together: EXEC says so, and none of them has happened. A transaction of one command is that command.
+// A connection's MULTI … EXEC. The node has no operations on several items, so only a transaction of one command is
+// executed. With more commands, EXEC fails and none of them takes effect.
 #pragma once
 
 #include <cstddef>
@@ -18,24 +18,24 @@ class Transaction {
   size_t size() const { return size_; }
   bool watches() const { return watches_; }
 
-  // Between MULTI and EXEC: is the command queued, and not answered at once?
+  // Whether this command must be queued, because a transaction is open.
   bool queues(std::string_view name) const;
-  // The reply to a command that is queued, encoded. `fits`: whether it is one that could be carried out.
+  // Queues a command and returns the encoded reply. If `fits` is an error, returns that error and makes EXEC fail.
   std::string queue(Words words, const Result<void>& fits);
-  // A command was refused before it came here: the rest must not be carried out without it.
-  void lost_one() { spoilt_ = spoilt_ || open_; }
+  // Records that a command was refused before it could be queued. EXEC must then fail.
+  void note_refusal() { failed_ = failed_ || open_; }
 
   // The reply to MULTI, DISCARD, WATCH or UNWATCH, encoded.
   std::string command(std::string_view name);
-  // EXEC: the command to carry out, as its one element; nothing: `reply` is the answer.
+  // Ends the transaction. Returns its one command, to be executed, or nullopt after setting `reply`.
   std::optional<Words> exec(std::string& reply);
 
  private:
   bool open_ = false;
   bool watches_ = false;
-  bool spoilt_ = false;  // a command was refused
+  bool failed_ = false;  // a command was refused
   size_t size_ = 0;
-  Words first_;  // the others are only counted
+  Words first_;  // the first queued command; later ones are only counted
 };
 
 }  // namespace node

@@ -1,6 +1,7 @@
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "node/base/joined.h"
 #include "node/wire/resp.h"
@@ -58,14 +59,15 @@ void Coordinator::succeed(Turn& turn, Request& request) {
 }
 
 void Coordinator::finish(Turn& turn, Request& request, std::string resp) {
-  // Whatever the second coordinator says, the first one may have done it.
+  assert(request.state != State::kAnswered && "a request gets only one reply");
+  // The first home that the write was forwarded to may have executed it, so any error becomes "outcome unknown".
   if (request.may_have_happened && resp.starts_with('-') && !resp.starts_with("-TIMEOUT")) {
     const std::string last = resp.substr(1, resp.find('\r') - 1);
     resp.clear();
     resp::error(resp,
                 to_line({Error::Kind::kTimeout, "the write may have happened through a home that was lost; " + last}));
   }
-  if (request.asker.peer == Ring::kNobody) {  // else the node that forwarded counts it
+  if (request.asker.peer == Ring::kNobody) {  // a forwarded request is counted by the node that forwarded it
     CommandStats& stats = replica_.counters.commands[request.command.name];
     if (resp.starts_with('-')) ++stats.failed;
     const auto took = std::chrono::duration_cast<std::chrono::microseconds>(turn.now - request.started);
@@ -117,12 +119,13 @@ bool Coordinator::refuse_if_unavailable(Turn& turn, Request& request, size_t nee
   const bool reads = request.state == State::kReading && *what == 'R';
   size_t candidates = 0;
   size_t reachable = 0;
-  bool enough = !placement.walk.empty();
+  bool enough = !placement.preference_list.empty();
   for (size_t set = 0; set < placement.owners.size(); ++set) {
-    const std::vector<NodeIndex>& nodes = homes_only ? placement.owners[set] : placement.walk;
+    const std::vector<NodeIndex>& nodes = homes_only ? placement.owners[set] : placement.preference_list;
     candidates = nodes.size();
     reachable = static_cast<size_t>(std::count_if(nodes.begin(), nodes.end(), [&](NodeIndex node) {
-      const bool mute = node == replica_.self() && reads && !replica_.shows(request.quorum.mode == Mode::kSloppy);
+      const bool mute =
+          node == replica_.self() && reads && !replica_.guard.takes_part(request.quorum.mode == Mode::kSloppy);
       return replica_.up(node, turn.now) && !mute;
     }));
     enough = reachable >= placement.needed(set, needed, *what == 'W');
@@ -145,17 +148,17 @@ bool Coordinator::keeps_hints(const Request& request) const {
   return request.quorum.mode != Mode::kLin && replica_.options().hints;
 }
 
-void Coordinator::be_patient(Turn& turn, Request& request) {
-  // Not with reads: those of a sloppy quorum that ask others at once would show what these do not have.
+void Coordinator::start_hint_timeout(Turn& turn, Request& request) {
+  // This rare path skips reads: a sloppy read that asked fallbacks at once would get their empty answers.
   const bool none = request.state != State::kReading && replica_.hooks.rare_path("no-patience", request.id.n);
-  request.patience = none ? turn.now : turn.now + replica_.options().hint_timeout;
-  replica_.timers.add(request.patience, {Timer::Kind::kRequestPatience, request.id.n});
+  request.hint_deadline = none ? turn.now : turn.now + replica_.options().hint_timeout;
+  replica_.timers.add(request.hint_deadline, {Timer::Kind::kHintTimeout, request.id.n});
 }
 
 NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const {
   const Placement& placement = placement_of(request);
-  for (size_t i = placement.homes; i < placement.walk.size(); ++i) {
-    NodeIndex node = placement.walk[i];
+  for (size_t i = placement.homes; i < placement.preference_list.size(); ++i) {
+    NodeIndex node = placement.preference_list[i];
     bool used = request.state == State::kReading ? request.asked_node(node) : request.holds_copy(node);
     if (!used && replica_.up(node, now)) return node;
   }
@@ -165,11 +168,11 @@ NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const 
 // ---- The routing table changes
 
 void Coordinator::begin_epoch(Turn& turn) {
-  if (replica_.hooks.non_expanding()) return;  // whom it drew is all that it has
+  if (replica_.hooks.non_expanding()) return;  // the experiment contacts only the homes that it drew
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);
     if (request == nullptr) continue;
-    if (is_anothers(*request)) {
+    if (coordinator_changed(*request)) {
       give_up(turn, *request);
     } else if (request->state == State::kReading || request->state == State::kRepairing) {
       read_again(turn, n);
@@ -179,8 +182,9 @@ void Coordinator::begin_epoch(Turn& turn) {
   }
 }
 
-// Its one home is another by now: that one takes the retries, and may give it a tag too.
-bool Coordinator::is_anothers(const Request& request) const {
+// Whether this is an identified write in MODE lin that another home must coordinate under the new table. That home
+// receives the retries, and could give the write a second tag.
+bool Coordinator::coordinator_changed(const Request& request) const {
   const bool open = request.state != State::kForwarded && request.state != State::kAnswered;
   return open && has_one_home(request) && !may_coordinate(request, replica_.self());
 }
@@ -203,8 +207,8 @@ Request& Coordinator::renumber(uint64_t n) {
   return request;
 }
 
-// From the start, and with new answers only: a node that was about to become an
-// owner may have answered before it had everything, and would now count alone.
+// Restarts a read and discards its answers. A joining owner may have answered before it had all its data, and under the
+// new table that answer would count fully.
 void Coordinator::read_again(Turn& turn, uint64_t n) {
   Request& request = renumber(n);
   request.asked.clear();
@@ -216,8 +220,8 @@ void Coordinator::read_again(Turn& turn, uint64_t n) {
   begin_read(turn, request);
 }
 
-// Copies stay where they are and count for what their holders are now. Those who have not acknowledged may have refused
-// the older table, and new homes have not been told at all.
+// Continues a write under a new table. Existing copies count according to the new placement. The write is sent again to
+// holders that have not acknowledged, since they may have refused the old epoch, and to the new homes.
 void Coordinator::replicate_again(Turn& turn, Request& request) {
   for (const Request::Copy& copy : request.copies) {
     if (copy.acknowledged || copy.holder == replica_.self()) continue;
@@ -229,18 +233,18 @@ void Coordinator::replicate_again(Turn& turn, Request& request) {
   maybe_acknowledge(turn, request);
 }
 
-// ---- Time passes
+// ---- Timeouts
 
-void Coordinator::on_patience(Turn& turn, uint64_t n) {
+void Coordinator::on_hint_timeout(Turn& turn, uint64_t n) {
   Request* request = find(n);
-  if (request == nullptr || turn.now < request->patience) return;
+  if (request == nullptr || turn.now < request->hint_deadline) return;
   const bool found = request->state == State::kRepairing || request->state == State::kAnswered;
   if (request->command.is_read() && found) {
     close_read(turn, *request);
     return;
   }
   if (request->state == State::kReading && fallbacks_count(*request)) {
-    while (find(n) != nullptr && request->asked.size() < placement_of(*request).walk.size() &&
+    while (find(n) != nullptr && request->asked.size() < placement_of(*request).preference_list.size() &&
            request->state == State::kReading) {
       NodeIndex fallback = free_fallback(*request, turn.now);
       if (fallback == Ring::kNobody) return;
@@ -279,7 +283,7 @@ void Coordinator::on_deadline(Turn& turn, uint64_t n) {
       if (request->command.is_read()) return close_read(turn, *request);
       break;
   }
-  // Neither the home nor a fallback has said that it holds the write: it stays here, until the home can be told.
+  // Keep a local hint for each home for which neither the home nor a fallback has acknowledged the write.
   if (keeps_hints(*request) && !request->command.is_read()) {
     uint64_t number = 0;
     turn.cause = {Cause::Kind::kWrite};

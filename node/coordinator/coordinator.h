@@ -1,13 +1,13 @@
-// Carries out clients' requests: finds the nodes that keep the key, hands the write or the question to them, waits
-// for W or R, answers, and then looks after those that were late (hints, read repair). A read whose R answers differ
-// has those R hold all of it before it answers, so that the next one finds no less.
+// Executes clients' requests. The coordinator sends a read or write to the key's replicas, waits for R answers or W
+// acknowledgements, replies, and then deals with late replicas by hints and read repair. If the R answers of a read
+// differ, those replicas are repaired before the reply, so that the next read sees at least as much.
 //
-// Any node coordinates reads. Writes are coordinated by a home, because a write names itself in the key's version
-// history; a node that is none forwards to the first home that is up, and in sloppy mode stands in if none is.
+// Any node coordinates reads. A write is coordinated by a home of its key, because the write builds on the key's
+// version history. Other nodes forward it to a home that is up. In sloppy mode they coordinate it themselves if no home
+// is up.
 //
-// MODE lin is the same machine in other gears (Attiya, Bar-Noy, Dolev 1995): a write reads the tags of a majority
-// before it takes its own; a read has what it found on a majority before it answers. Only homes take part, and no
-// hints.
+// MODE lin uses the same states to run the ABD algorithm (Attiya, Bar-Noy, Dolev 1995): a write first reads the tags of
+// a majority, and a read writes its result back to a majority before it replies. Only homes take part, without hints.
 #pragma once
 
 #include <cstdint>
@@ -36,47 +36,49 @@ class Coordinator {
   void on_write_reply(Turn& turn, NodeIndex from, const RequestId& id, bool refused);
   void on_forward_reply(Turn& turn, const RequestId& id, std::string resp);
   void on_local_copy(Turn& turn, const LocalCopy& copy);
-  void on_patience(Turn& turn, uint64_t request);  // hint_timeout after it asked, or handed the write out
+  void on_hint_timeout(Turn& turn, uint64_t request);  // hint_timeout has passed since the replicas were contacted
   void on_deadline(Turn& turn, uint64_t request);
-  // What was forwarded to this node may have been lost: it goes to another, or its outcome is unknown.
+  // Handles the writes that were forwarded to `peer`, which may be lost: each goes to another home, or fails with
+  // -TIMEOUT.
   void on_link_broken(Turn& turn, NodeIndex peer);
   void on_disk_failure(Turn& turn, const std::string& reason);
-  // The routing table has changed: what is under way goes on under the new one.
+  // Continues all open requests under a new routing table.
   void begin_epoch(Turn& turn);
-  // A member has said what it remembers of our disk: reads may have waited for that.
+  // Called when `member` has confirmed this node's disk (replica/read_guard.h). Retries the reads that waited for that.
   void on_witness(Turn& turn, NodeIndex member);
-  // A record is dropped here, because others own it: what this incarnation did to it must not be forgotten.
+  // Notes this incarnation's dots and totals in a record that is not kept here, so that they are never reused.
   void remember(const std::string& key, const Record& record);
 
-  // A mended read repair (mend/part.h) is told of reads whose answers differ, and says when one may be answered.
+  // Set if a student's part does read repair (mend/part.h). It is called for reads whose answers differ, and calls
+  // on_repaired() when the client may get its reply.
   std::function<void(const Request& request)> repair_elsewhere;
   void on_repaired(Turn& turn, uint64_t request);
 
-  // Bug::kReuseActor: what a record on this node's own disk says of this actor's past.
+  // For Bug::kReuseActor: restores the actor's count for a key from the record on this node's disk.
   void recall(const std::string& key, const Record& record);
 
-  // Do writes of these keys, in any mode but lin, take effect here as soon as they begin?
+  // Whether this node coordinates writes to the slot itself instead of forwarding them, outside MODE lin.
   bool coordinates(Slot slot) const;
   size_t open_requests() const { return requests_.size(); }
-  // For one more, beside so many that wait elsewhere? Requests that have their answers, and only wait for stragglers,
-  // give way.
+  // Whether there is room for another request, given that `waiting` requests are queued elsewhere. Makes room by ending
+  // requests that were already answered and only wait for late replicas.
   bool has_room(Turn& turn, size_t waiting);
   static void answer(Turn& turn, Replica& replica, const Asker& asker, std::string resp);
 
  private:
   using State = Request::State;
 
-  // Milliseconds to its deadline, for those who work for it.
+  // Milliseconds until the request's deadline, to send along to replicas.
   static uint64_t left(const Turn& turn, const Request& request);
   void begin_read(Turn& turn, Request& request);
   void ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes);
   void take_answer(Turn& turn, Request& request, NodeIndex node, std::string record);
   void finish_read(Turn& turn, Request& request);
   bool repairs(const Request& request) const;
-  std::string truth_of(const Request& request) const;
+  std::string repair_record(const Request& request) const;
   void repair_before_answer(Turn& turn, Request& request);
   void answer_repaired(Turn& turn, Request& request);
-  std::vector<NodeIndex> behind(const Request& request, const std::string& truth) const;
+  std::vector<NodeIndex> behind(const Request& request, const std::string& repaired) const;
   void repair(Turn& turn, Request& request);
   void end_read(Turn& turn, Request& request);
   void close_read(Turn& turn, Request& request);
@@ -88,39 +90,41 @@ class Coordinator {
   NodeIndex home_to_forward_to(const Request& request, Instant now) const;
   void forward(Turn& turn, Request& request, NodeIndex home, const Words& words);
   void forward_again(Turn& turn, uint64_t n);
-  // May another home carry it out, too?
+  // Whether the write may safely be forwarded a second time.
   bool repeatable(const Request& request) const;
-  // `seen`: what R replicas hold, for a write that reads first.
+  // Computes a write's delta and stores the local copy. For a write that reads first, `seen` is the merge of R
+  // replicas.
   void apply(Turn& turn, Request& request, const Record* seen);
   Coordinating coordinating(Turn& turn, const std::string& key, const Record& local) const;
-  bool is_anothers(const Request& request) const;
+  bool coordinator_changed(const Request& request) const;
   void give_up(Turn& turn, Request& request);
-  // Under another number, so that no answer from before counts.
+  // Gives the request a new id, so that answers to the old id are ignored.
   Request& renumber(uint64_t n);
   void read_again(Turn& turn, uint64_t n);
   void replicate_again(Turn& turn, Request& request);
-  void be_patient(Turn& turn, Request& request);
-  // A copy at this node, under `number` in the journal, or at another: for itself as a home, or as a hint for `home`.
+  void start_hint_timeout(Turn& turn, Request& request);
+  // note_own_copy records a local copy, which counts once journal write `number` is on disk. hand_to sends a copy to
+  // `holder`. The copy is a hint if its holder is not `home`.
   void note_own_copy(Request& request, NodeIndex home, uint64_t number);
   void hand_to(Turn& turn, Request& request, NodeIndex holder, NodeIndex home);
   void replicate(Turn& turn, Request& request);
   void keep_few(const Turn& turn, const Request& request, size_t enough, std::vector<NodeIndex>& homes) const;
   void write_to_drawn(Turn& turn, Request& request);
   void hint_for(Turn& turn, Request& request, NodeIndex home);
-  // False: the store of hints is full.
+  // Returns false if the hint was refused, for example because the hint store is full.
   bool keep_own_hint(Turn& turn, Request& request, NodeIndex home);
   void maybe_acknowledge(Turn& turn, Request& request);
 
   size_t needed_writes(const Request& request) const;
   bool refuse_if_unavailable(Turn& turn, Request& request, size_t needed, const char* what);
-  // May fallbacks stand in for homes? Only where they can keep hints: else they would be asked in vain.
+  // Whether fallbacks count towards the quorum: in sloppy mode, and only if hints are on.
   bool fallbacks_count(const Request& request) const;
   bool keeps_hints(const Request& request) const;
-  // Next node behind the homes that is up and that the request does not use yet.
+  // The first fallback in the preference list that is up and not yet used by the request, or kNobody.
   NodeIndex free_fallback(const Request& request, Instant now) const;
   void fail(Turn& turn, Request& request, const Error& error);
   void succeed(Turn& turn, Request& request);
-  // Tells whoever asked, and keeps count.
+  // Sends the reply, and updates the statistics.
   void finish(Turn& turn, Request& request, std::string resp);
   std::string meta_of(const Request& request) const;
   Request* find(uint64_t n) { return requests_.find(n); }
@@ -130,10 +134,10 @@ class Coordinator {
 
   Replica& replica_;
   Requests requests_;
-  std::deque<uint64_t> answered_;  // their numbers, in that order; some are over
+  std::deque<uint64_t> answered_;  // numbers of answered requests, oldest first; some have ended since
 
-  // What this incarnation did to keys that it is no home of. Their hints go away once delivered, but a dot, or a total,
-  // must never be used twice.
+  // This incarnation's updates to keys that it is not a home of. The hints disappear once delivered, but dots must
+  // never be reused, and totals must never go back.
   struct OwnPast {
     uint64_t last_n = 0;
     uint64_t own_count = 0;  // for Bug::kReuseActor, which trusts its own count instead of the key's history

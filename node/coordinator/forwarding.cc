@@ -1,16 +1,16 @@
-// Which home coordinates a write that came to a node that may not, and what becomes of it when that home is lost or
-// refuses to serve.
+// Forwarding: choosing the home that coordinates a write, and handling the failure or refusal of that home.
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "node/base/contains.h"
 #include "node/base/hash.h"
 
 namespace node {
 
-// Identified writes in MODE lin: a retry must meet whoever remembers the tag of the first attempt, for two coordinators
-// could give it two tags, and it would be two writes.
+// Whether only one particular home may coordinate the request. That holds for identified writes in MODE lin: a retry
+// must reach the node that remembers the first attempt's tag, or it would get a second tag and become a second write.
 bool Coordinator::has_one_home(const Request& request) const {
   return request.quorum.mode == Mode::kLin && request.command.identified();
 }
@@ -19,24 +19,25 @@ bool Coordinator::coordinates(Slot slot) const {
   return contains(replica_.layout().at(slot).owners.front(), replica_.self());
 }
 
-// Homes, or the one.
+// Whether `node` may coordinate this write. Any home may, but for an identified write in MODE lin only the home that
+// the session's name hashes to.
 bool Coordinator::may_coordinate(const Request& request, NodeIndex node) const {
-  if (replica_.hooks.non_expanding()) return true;  // whoever is asked draws
-  // A node that is about to become a home may lack what a write builds on.
+  if (replica_.hooks.non_expanding()) return true;  // in the experiment every node coordinates
+  // Only current owners qualify: a joining home may still lack the state that the write builds on.
   const std::vector<NodeIndex>& owners = placement_of(request).owners.front();
   if (std::find(owners.begin(), owners.end(), node) == owners.end()) return false;
   if (!has_one_home(request)) return true;
   return owners[hash64(request.command.session.to_string()) % owners.size()] == node;
 }
 
-// The first that is up and that a connection leads to, unless what it is sent waits there clearly longer than at
-// another.
+// Among the homes that may coordinate and are up and connected, picks the one with the lowest queueing delay. Ties go
+// to the first in the preference list.
 NodeIndex Coordinator::home_to_forward_to(const Request& request, Instant now) const {
   const Placement& placement = placement_of(request);
   NodeIndex best = Ring::kNobody;
   uint64_t least = UINT64_MAX;
   for (size_t i = 0; i < placement.homes; ++i) {
-    const NodeIndex home = placement.walk[i];
+    const NodeIndex home = placement.preference_list[i];
     if (!may_coordinate(request, home) || !replica_.up(home, now) || !replica_.liveness.linked(home)) continue;
     if (contains(request.unfit_homes, home)) continue;
     const uint64_t delay = replica_.delay_of(home);
@@ -48,12 +49,14 @@ NodeIndex Coordinator::home_to_forward_to(const Request& request, Instant now) c
 }
 
 void Coordinator::forward(Turn& turn, Request& request, NodeIndex home, const Words& words) {
+  assert(request.asker.peer == Ring::kNobody && home != replica_.self() && "forwarding cannot loop");
   request.state = State::kForwarded;
   request.coordinator = home;
   ++replica_.counters.forwards;
   auto left = std::chrono::duration_cast<std::chrono::milliseconds>(request.deadline - turn.now);
   Forward message{request.asker.meta, words};
-  // What this connection or this node would have used, spelt out: the last of two options counts.
+  // Append the effective options, since the home does not know this connection's defaults. The last value of an option
+  // wins.
   for (const std::string& word :
        {std::string("R"), std::to_string(request.quorum.r), std::string("W"), std::to_string(request.quorum.w),
         std::string("MODE"), std::string(name_of(request.quorum.mode)), std::string("TIMEOUT"),
@@ -71,8 +74,8 @@ bool Coordinator::repeatable(const Request& request) const {
   return request.command.repeatable() || replica_.hooks.planted(Bug::kRepeatIncrement);
 }
 
-// It may have been carried out, or may be yet. Once more is harmless where the operation has an identity; else only the
-// client can say what it wants, and hears at once that the outcome is unknown.
+// A forwarded write may have been executed, or may still be. A repeatable write is forwarded again. For any other write
+// the client is told at once that the outcome is unknown.
 void Coordinator::on_link_broken(Turn& turn, NodeIndex peer) {
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);

@@ -1,8 +1,7 @@
-// An experiment, never a way to run a store: quorums that do not expand. A read asks R homes and a write reaches W
-// homes, drawn anew each time, and nobody tells the others afterwards. That is the model for which Bailis et al.
-// ("Probabilistically Bounded Staleness", VLDB 2012, section 3.1) give the chance that a read misses the last k writes
-// in closed form: (C(N-W, R) / C(N, R))^k. Repair, hints and anti-entropy must be off (validate() sees to it): they
-// mend what it measures.
+// An experiment, not for production: non-expanding quorums. A read goes to R random homes and a write to W random
+// homes, and the other homes are never updated. For this model Bailis et al. ("Probabilistically Bounded Staleness",
+// VLDB 2012, section 3.1) give the probability that a read misses the last k writes: (C(N-W, R) / C(N, R))^k. Read
+// repair, hints and anti-entropy must be off, because they would reduce the staleness being measured.
 #pragma once
 
 #include <algorithm>
@@ -18,7 +17,7 @@ namespace node {
 
 class NonExpanding {
  public:
-  // `count` of `homes`, decided by the request's id alone.
+  // Picks `count` of the homes pseudo-randomly, seeded by the request's id.
   static std::vector<NodeIndex> draw(std::vector<NodeIndex> homes, size_t count, const RequestId& id) {
     count = std::min(count, homes.size());
     const std::string seed = id.incarnation.to_string() + std::to_string(id.n);
@@ -30,7 +29,7 @@ class NonExpanding {
     return homes;
   }
 
-  // What this node's next write of a key supersedes: its own earlier ones, whether or not any home here has them.
+  // The context that this node's next write of the key supersedes: all its own earlier writes of that key.
   Record building_on(const std::string& key) const {
     Record record;
     auto past = past_.find(key);

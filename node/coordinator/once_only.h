@@ -1,5 +1,5 @@
-// Lets each forwarded request through once. A message between nodes can be doubled, and a doubled write is not
-// harmless: a plain increment would count twice, and an old SET would supersede what was written since.
+// Filters out duplicates of forwarded requests. Executing a write twice is harmful: an increment without an ID would
+// count twice, and an old SET would supersede newer writes.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,8 @@ namespace node {
 
 class OnceOnly {
  public:
-  // False if it came before, or is so much older than its sender's newest that this can no longer be told; then the
-  // sender's deadline answers its client.
+  // Returns true the first time that `id` is seen. Also returns false for an id too old to be tracked; the forwarding
+  // node then times out.
   bool first(const RequestId& id) {
     Window& window = windows_[id.incarnation];
     if (id.n + kWidth <= window.newest || !window.seen.insert(id.n).second) return false;
@@ -23,7 +23,7 @@ class OnceOnly {
   }
 
  private:
-  static constexpr uint64_t kWidth = 1 << 14;  // request numbers
+  static constexpr uint64_t kWidth = 1 << 14;  // how many request numbers are tracked per sender
   struct Window {
     uint64_t newest = 0;
     std::set<uint64_t> seen;  // those within kWidth of the newest

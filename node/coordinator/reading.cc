@@ -1,4 +1,4 @@
-// Reads, and the read that comes before a write: asked, counted, merged, written back, repaired.
+// Reads, including the read that precedes some writes: asking replicas, merging their answers, and read repair.
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
@@ -8,15 +8,15 @@ namespace node {
 void Coordinator::begin_read(Turn& turn, Request& request) {
   request.state = State::kReading;
   if (refuse_if_unavailable(turn, request, request.quorum.r, "R")) return;
-  be_patient(turn, request);
+  start_hint_timeout(turn, request);
   const Placement& placement = placement_of(request);
   std::vector<NodeIndex> targets;
   if (replica_.hooks.non_expanding()) {
     targets = NonExpanding::draw(placement.owners.front(), request.quorum.r, request.id);
   } else {
     for (size_t i = 0; i < placement.homes; ++i) {
-      bool skip = fallbacks_count(request) && !replica_.up(placement.walk[i], turn.now);
-      if (!skip) targets.push_back(placement.walk[i]);
+      bool skip = fallbacks_count(request) && !replica_.up(placement.preference_list[i], turn.now);
+      if (!skip) targets.push_back(placement.preference_list[i]);
     }
   }
   request.asked = targets;
@@ -36,15 +36,15 @@ void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes
   const bool sloppy = request.quorum.mode == Mode::kSloppy;
   const bool ourselves = std::erase(nodes, replica_.self()) > 0;
   replica_.send(turn, nodes, request.id, ReadRequest{request.command.key, sloppy, left(turn, request)});
-  // Last, for it may end the request.
-  if (!ourselves || !replica_.shows(sloppy)) return;
-  if (!sloppy && replica_.lacks_witnesses(request.key.slot(), request.quorum.r, request.quorum.w)) return;
-  request.doubtful = replica_.may_revive;
+  // The local answer comes last, because it may end the request.
+  const size_t witnesses = ReadGuard::witnesses_for(request.quorum.r, request.quorum.w, replica_.replicas());
+  if (!ourselves || !replica_.guard.allows(placement_of(request), {.sloppy = sloppy, .witnesses = witnesses})) return;
+  request.doubtful = replica_.guard.may_resurrect;
   take_answer(turn, request, replica_.self(), replica_.shown(request.key, sloppy));
 }
 
 void Coordinator::on_witness(Turn& turn, NodeIndex member) {
-  if (std::erase(replica_.silent_witnesses, member) == 0) return;
+  if (std::erase(replica_.guard.silent_witnesses, member) == 0) return;
   const NodeIndex self = replica_.self();
   for (const uint64_t n : requests_.numbers()) {
     Request* request = find(n);
@@ -54,7 +54,7 @@ void Coordinator::on_witness(Turn& turn, NodeIndex member) {
 }
 
 void Coordinator::on_read_reply(Turn& turn, NodeIndex from, const RequestId& id, std::string record) {
-  if (id.incarnation != replica_.request_incarnation()) return;  // of a former incarnation
+  if (id.incarnation != replica_.request_incarnation()) return;  // the answer is for an earlier incarnation
   Request* request = find(id.n);
   if (request == nullptr || !request->asked_node(from) || request->answered_by(from)) return;
   take_answer(turn, *request, from, std::move(record));
@@ -64,15 +64,15 @@ void Coordinator::take_answer(Turn& turn, Request& request, NodeIndex node, std:
   if (!request.take(node, std::move(record))) return;
   bool is_read = request.command.is_read();
   if (request.state == State::kReading && request.enough_answers(placement_of(request))) finish_read(turn, request);
-  if (is_read) end_read(turn, request);  // the write that it was for may have ended with it
+  if (is_read) end_read(turn, request);  // for a write, finish_read may have destroyed the request
 }
 
-// Once it is answered and all have told what they hold.
+// Closes the read if the client has its reply and all asked nodes have answered.
 void Coordinator::end_read(Turn& turn, Request& request) {
   if (request.state == State::kAnswered && request.answers.size() == request.asked.size()) close_read(turn, request);
 }
 
-// Nobody is waited for any more.
+// Stops waiting: replies if that is still due, repairs the homes that answered, and ends the request.
 void Coordinator::close_read(Turn& turn, Request& request) {
   if (request.state == State::kRepairing) answer_repaired(turn, request);
   repair(turn, request);
@@ -99,8 +99,8 @@ void Coordinator::finish_read(Turn& turn, Request& request) {
   }
 }
 
-// What a read found may be on fewer than a majority, and a later read would miss it: no answer before a majority has
-// it.
+// The second phase of a read in MODE lin. The value found may be on a minority only, where a later read could miss it,
+// so it is written to a majority before the reply.
 void Coordinator::write_back(Turn& turn, Request& request) {
   Record found;
   found.linear = request.merged.linear;
@@ -126,34 +126,35 @@ bool Coordinator::repairs(const Request& request) const {
   return !request.agreed && !request.doubtful && !replica_.hooks.non_expanding();
 }
 
-// What homes that showed older state get (Dynamo §5): the merged state with its context, not a fresh write. A new dot
-// for old data would make siblings.
-std::string Coordinator::truth_of(const Request& request) const {
-  Record truth = request.merged;
-  if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return truth.encode();
-  // In place of what all of them hold: merely merged with that, any state would do no harm.
+// The record that read repair sends to stale homes (Dynamo §5): the merge of the answers, with its context. Sending it
+// as a new write would add a dot and create siblings.
+std::string Coordinator::repair_record(const Request& request) const {
+  Record repaired = request.merged;
+  if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return repaired.encode();
+  // The planted bug keeps the merged context, so that the first reply supersedes the others. Without that context it
+  // would do no harm.
   Record chosen;
   Record::decode(request.answers.front().record, chosen);
-  truth.siblings = chosen.siblings;
-  return truth.encode();
+  repaired.siblings = chosen.siblings;
+  return repaired.encode();
 }
 
-std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::string& truth) const {
+std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::string& repaired) const {
   std::vector<NodeIndex> homes;
   for (const Request::Answer& a : request.answers) {
-    if (a.record != truth && is_home(request, a.node)) homes.push_back(a.node);
+    if (a.record != repaired && is_home(request, a.node)) homes.push_back(a.node);
   }
   return homes;
 }
 
-// A write that few homes have, because it is under way or has failed, must not be seen by this read and missed by the
-// next: whoever answered holds it first. Who is slower than a hint would be is not waited for, and may miss it.
+// Repairs the homes that answered before replying. Otherwise this read could see a write that only a few homes have,
+// and the next read could miss it. The wait ends after hint_timeout, so a slow home may still miss the write.
 void Coordinator::repair_before_answer(Turn& turn, Request& request) {
   request.state = State::kRepairing;
-  be_patient(turn, request);
+  start_hint_timeout(turn, request);
   if (repair_elsewhere) return repair_elsewhere(request);
   turn.cause = {Cause::Kind::kRepair};
-  request.delta = truth_of(request);
+  request.delta = repair_record(request);
   for (const NodeIndex home : behind(request, request.delta)) {
     ++replica_.counters.repairs;
     if (home == replica_.self()) {
@@ -162,7 +163,7 @@ void Coordinator::repair_before_answer(Turn& turn, Request& request) {
       hand_to(turn, request, home, home);
     }
   }
-  if (request.all_acknowledged()) answer_repaired(turn, request);  // nobody was behind but stand-ins
+  if (request.all_acknowledged()) answer_repaired(turn, request);  // only fallbacks were stale
 }
 
 void Coordinator::on_repaired(Turn& turn, uint64_t n) {
@@ -179,18 +180,18 @@ void Coordinator::answer_repaired(Turn& turn, Request& request) {
   succeed(turn, request);
 }
 
-// Brings the other homes up to date that answered; those that did not are anti-entropy's.
+// Sends the merged record to the stale homes that answered. Homes that did not answer are left to anti-entropy.
 void Coordinator::repair(Turn& turn, Request& request) {
   if (request.answers.size() < 2 || !repairs(request)) return;
   if (repair_elsewhere) return repair_elsewhere(request);
-  const std::string truth = truth_of(request);
+  const std::string repaired = repair_record(request);
   turn.cause = {Cause::Kind::kRepair};
-  for (const NodeIndex home : behind(request, truth)) {
+  for (const NodeIndex home : behind(request, repaired)) {
     ++replica_.counters.repairs;
     if (home == replica_.self()) {
-      replica_.merge(turn, request.key, truth);
+      replica_.merge(turn, request.key, repaired);
     } else {
-      replica_.send(turn, home, request.id, Repair{request.command.key, truth});
+      replica_.send(turn, home, request.id, Repair{request.command.key, repaired});
     }
   }
 }

@@ -1,6 +1,7 @@
 #include "node/coordinator/request.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "node/base/contains.h"
 
@@ -55,7 +56,7 @@ size_t Request::holders(Counts for_home) const {
   };
   size_t holders = 0;
   for (auto copy = copies.begin(); copy != copies.end(); ++copy) {
-    // A node that keeps two hints is still one node, and loses both together.
+    // Count each node once, even if it keeps hints for two homes: it would lose both together.
     const auto same = [&](const Copy& before) { return before.holder == copy->holder && counts(before); };
     holders += counts(*copy) && (counts_copies || std::none_of(copies.begin(), copy, same));
   }
@@ -85,7 +86,8 @@ bool Request::enough_acknowledgements(const Placement& placement, size_t needed)
 }
 
 bool Request::take(NodeIndex node, std::string record) {
-  // Nearly always all homes hold the same: then one answer is decoded.
+  assert(!answered_by(node) && "a node counts only once towards R");
+  // Usually all answers are equal, so only the first has to be decoded.
   const bool known = !answers.empty() && answers.front().record == record;
   if (!known && !record.empty()) {
     Record decoded;

@@ -1,5 +1,5 @@
-// One client request on its way: a state machine, as in Dynamo §5. It knows whom it asked, who answered, and what the
-// client is to be told; coordinator.h moves it from state to state.
+// The state of one open client request (Dynamo §5): which nodes were asked, which have answered, and the reply to send.
+// The Coordinator moves it from state to state.
 #pragma once
 
 #include <string>
@@ -15,24 +15,24 @@ namespace node {
 // Whom to answer: a client of ours, or the node that forwarded the request.
 struct Asker {
   ClientId client = 0;
-  Instant arrived{0};  // 0: now
-  Duration waited{0};  // for requests before it, which did not get on
+  Instant arrived{0};  // when the request arrived; 0: now
+  Duration waited{0};  // time spent behind earlier requests of the connection that made no progress
   uint64_t ticket = 0;
   NodeIndex peer = Ring::kNobody;
   RequestId peer_request;
   bool meta = false;
-  bool resp3 = false;    // after HELLO 3
-  resp::Types types;     // then: of the reply
-  bool in_exec = false;  // the reply is the one element of what EXEC answers
+  bool resp3 = false;    // the client chose RESP3 with HELLO 3
+  resp::Types types;     // the reply's types in RESP3
+  bool in_exec = false;  // wrap the reply in an array, as the result of EXEC
 };
-// The reply as this client is to have it.
+// Converts the reply to RESP3, and wraps it for EXEC, as the asker requires.
 std::string in_form_for(const Asker& asker, std::string reply);
 
-// How the error begins that a home answers to a forwarded write when it serves no clients (Introductions::unfit).
-// Nothing has happened, and another home may take the write.
+// The start of the error with which a home rejects a forwarded write because it serves no clients
+// (Introductions::why_not_serving). The write has not happened, so another home may take it.
 inline constexpr std::string_view kUnfitHome = "a home of the key serves no clients: ";
 
-// How many must take part, and who counts.
+// A request's R and W, and the mode that decides which nodes count towards them.
 struct Quorum {
   size_t r = 2;
   size_t w = 2;
@@ -42,11 +42,11 @@ struct Quorum {
 struct Request {
   enum class State {
     kReading,      // waits for R answers
-    kRepairing,    // a read: waits until those who answered hold what they told together
+    kRepairing,    // a read: waits until the homes that answered have stored the merged record
     kPersisting,   // a write: waits for the disk to have our own copy
     kReplicating,  // waits for W acknowledgements
     kForwarded,    // another node coordinates
-    kAnswered,     // the client has its answer; stragglers are still repaired or hinted
+    kAnswered,     // the client has its reply; late replicas may still get repairs or hints
   };
   struct Answer {
     NodeIndex node;
@@ -54,7 +54,7 @@ struct Request {
   };
   struct Copy {
     NodeIndex holder;
-    NodeIndex home;  // the same, or the home that holder keeps a hint for
+    NodeIndex home;  // equals `holder`, unless the copy is a hint for this home
     bool acknowledged = false;
   };
 
@@ -65,38 +65,39 @@ struct Request {
   Quorum quorum;
   Instant started{0};
   Instant deadline{0};
-  Instant patience{0};  // until then, those who are silent are only waited for
+  Instant hint_deadline{0};  // when hint_timeout expires for the nodes contacted last
   State state = State::kReading;
-  NodeIndex coordinator = Ring::kNobody;  // forwarded: to this node …
-  Words words;                            // … in these words
-  std::vector<NodeIndex> unfit_homes;     // that refused to coordinate it
-  bool may_have_happened = false;         // an earlier coordinator was lost
+  NodeIndex coordinator = Ring::kNobody;  // the home that the write was forwarded to
+  Words words;                            // the forwarded command, kept for another attempt
+  std::vector<NodeIndex> unfit_homes;     // homes that refused to coordinate the write
+  bool may_have_happened = false;         // it was forwarded before, with unknown outcome
 
-  std::vector<NodeIndex> asked;  // reading
+  std::vector<NodeIndex> asked;  // the nodes that a read was sent to
   std::vector<Answer> answers;
-  Record merged;          // of the answers
-  bool agreed = true;     // they were all equal
-  bool doubtful = false;  // our own is among them, and may hold what was deleted (Replica::may_revive)
-  std::string delta;      // writing, or repairing: encoded
-  std::string reply;      // what the client is told once W have it
+  Record merged;          // the merge of the answers
+  bool agreed = true;     // all answers were equal
+  bool doubtful = false;  // no read repair: the local answer may hold deleted data (replica/read_guard.h)
+  std::string delta;      // the encoded record that a write or a repair sends
+  std::string reply;      // the reply, held until the quorum is reached
   std::vector<Copy> copies;
 
   bool asked_node(NodeIndex node) const;
   bool answered_by(NodeIndex node) const;
   bool has_copy_for(NodeIndex home) const;
-  bool has_acknowledged(NodeIndex home) const;  // it, or a fallback in its stead
+  bool has_acknowledged(NodeIndex home) const;  // by the home itself, or by a fallback for it
   std::vector<NodeIndex> unacknowledged_homes() const;
   bool holds_copy(NodeIndex node) const;
-  bool all_acknowledged() const;  // all copies there are
-  // The answer of a read waits for a majority (MODE lin), or for who answered, and not for W.
+  bool all_acknowledged() const;  // whether every copy that was sent is acknowledged
+  // Whether this is a read outside MODE lin. Its copies are repairs, and need no write quorum.
   bool plain_read() const { return command.is_read() && quorum.mode != Mode::kLin; }
-  // Distinct nodes that count towards W.
+  // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
   bool counts_copies = false;  // Bug::kCountCopies
-  // R, or `needed`, of each set of owners; fallbacks count for each.
+  // Whether every set of owners has its quorum. A fallback's answer counts for every set, and its acknowledgement for
+  // the sets of the home that it replaces.
   bool enough_answers(const Placement& placement) const;
   bool enough_acknowledgements(const Placement& placement, size_t needed) const;
-  // False: it is no record, and does not count.
+  // Adds a node's answer; each node may answer only once. Returns false, adding nothing, if the record is malformed.
   bool take(NodeIndex node, std::string record);
 
  private:

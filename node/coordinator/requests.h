@@ -1,7 +1,8 @@
-// The open requests of a coordinator, by number. Numbers count up and most requests end within milliseconds, so they
-// lie in a window over the numbers: to find one is to index it.
+// A coordinator's open requests, by number. Numbers increase and most requests end within milliseconds, so the requests
+// are kept in a sliding window that is indexed by number.
 #pragma once
 
+#include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -15,27 +16,29 @@ namespace node {
 
 class Requests {
  public:
-  // Under its number, which must be larger than that of any before.
+  // Adds a request, whose number must be higher than all earlier ones.
   void add(std::unique_ptr<Request> request) {
     const uint64_t n = request->id.n;
+    assert(n >= first_ + window_.size() && "request numbers only grow");
     if (window_.empty()) first_ = n;
-    window_.resize(n - first_);  // numbers that others have taken
+    window_.resize(n - first_);  // leave gaps for the numbers that background work has used
     window_.push_back(std::move(request));
     ++size_;
   }
-  // Null: it is over.
+  // Returns null if the request has ended.
   Request* find(uint64_t n) const {
     return n < first_ || n - first_ >= window_.size() ? nullptr : window_[n - first_].get();
   }
-  // There must be one.
+  // Removes and returns request `n`, which must be open.
   std::unique_ptr<Request> take(uint64_t n) {
+    assert(find(n) != nullptr && "a request ends only once");
     std::unique_ptr<Request> request = std::move(window_[n - first_]);
     --size_;
     for (; !window_.empty() && window_.front() == nullptr; ++first_) window_.pop_front();
     return request;
   }
   size_t size() const { return size_; }
-  std::vector<uint64_t> numbers() const {  // in order
+  std::vector<uint64_t> numbers() const {  // ascending
     std::vector<uint64_t> numbers;
     for (const auto& request : window_) {
       if (request != nullptr) numbers.push_back(request->id.n);
@@ -45,8 +48,8 @@ class Requests {
   void clear() { *this = {}; }
 
  private:
-  std::deque<std::unique_ptr<Request>> window_;  // null: over
-  uint64_t first_ = 0;                           // number of the front
+  std::deque<std::unique_ptr<Request>> window_;  // null for a request that has ended
+  uint64_t first_ = 0;                           // the request number of window_.front()
   size_t size_ = 0;
 };
 

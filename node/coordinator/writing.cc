@@ -1,7 +1,8 @@
-// Writes: a delta, and its copies at the homes, or as hints at fallbacks.
+// Writes: computing the delta, and sending it to the homes, or to fallbacks as hints.
 #include "node/coordinator/coordinator.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace node {
 
@@ -13,8 +14,8 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
   const Placement& placement = placement_of(request);
   const bool ours = request.asker.peer == Ring::kNobody;
   const bool lin = request.quorum.mode == Mode::kLin;
-  // What sessions have claimed went with the disk; a retry would become another write.
-  if (has_one_home(request) && !replica_.whole) {
+  // The sessions' claims were lost with the disk, so a retry would get a new tag and become a second write.
+  if (has_one_home(request) && !replica_.guard.complete) {
     fail(turn, request, {Error::Kind::kUnavailable, "this node is filling its lost disk again"});
     done(request);
     return;
@@ -72,7 +73,7 @@ void Coordinator::remember(const std::string& key, const Record& delta) {
   OwnPast& past = own_past_[key];
   ++past.own_count;
   past.last_n = std::max(past.last_n, delta.context.last(replica_.incarnation()));
-  // What others own now is dropped late, and may be older than what this node has done since in their place.
+  // Take the maximum: a misplaced record may be dropped after this node has written newer totals as a fallback.
   if (const Tally* tally = delta.find(replica_.incarnation())) past.tally = std::max(past.tally, *tally);
 }
 
@@ -82,8 +83,10 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   const std::string& key = request.command.key;
   const bool drawn = replica_.hooks.non_expanding();
   const Record local = drawn ? experiment_.building_on(key) : replica_.building_on(request.key);
-  Result<Applied> applied =
-      apply_write(request.command, local, seen == nullptr ? local : *seen, coordinating(turn, key, local));
+  const Coordinating by = coordinating(turn, key, local);
+  assert((by.hooks.planted(Bug::kReuseActor) || !local.context.contains(Dot{by.actor, by.next_n})) &&
+         "a dot is never reused");
+  Result<Applied> applied = apply_write(request.command, local, seen == nullptr ? local : *seen, by);
   if (!applied) {
     fail(turn, request, applied.error());
     done(request);
@@ -94,7 +97,7 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   const Record& delta = applied->delta;
   request.delta = delta.encode();
   request.reply = std::move(applied->reply);
-  if (delta.empty()) {  // nothing to remove
+  if (delta.empty()) {  // a removal that found nothing to remove
     succeed(turn, request);
     done(request);
     return;
@@ -108,14 +111,14 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   if (is_home(request, replica_.self())) {
     note_own_copy(request, replica_.self(), *replica_.merge(turn, request.key, request.delta));
   } else {
-    if (!keep_own_hint(turn, request, placement_of(request).walk.front())) {
+    if (!keep_own_hint(turn, request, placement_of(request).preference_list.front())) {
       fail(turn, request,
            {Error::Kind::kUnavailable, "no home can be reached and the store of hints is full (" +
                                            std::to_string(replica_.options().max_hint_bytes) + " bytes)"});
       done(request);
       return;
     }
-    remember(key, delta);  // not before: what was refused must not come back inside a later total
+    remember(key, delta);  // only now, or a refused increment would be included in a later total
   }
 }
 
@@ -133,6 +136,8 @@ void Coordinator::note_own_copy(Request& request, NodeIndex home, uint64_t numbe
 }
 
 void Coordinator::hand_to(Turn& turn, Request& request, NodeIndex holder, NodeIndex home) {
+  // An acknowledgement names only its sender, so with two hints at one fallback it would count for both.
+  assert((holder == home || !request.holds_copy(holder)) && "a fallback gets only one hint of a write");
   request.copies.push_back({holder, home});
   replica_.send(
       turn, holder, request.id,
@@ -153,13 +158,14 @@ void Coordinator::on_local_copy(Turn& turn, const LocalCopy& copy) {
 }
 
 void Coordinator::replicate(Turn& turn, Request& request) {
-  be_patient(turn, request);
+  assert(request.state != State::kPersisting && "a write is on the coordinator's disk before others get it");
+  start_hint_timeout(turn, request);
   const Placement& placement = placement_of(request);
   std::vector<NodeIndex> reached;
   for (size_t i = 0; i < placement.homes; ++i) {
-    NodeIndex home = placement.walk[i];
+    NodeIndex home = placement.preference_list[i];
     if (request.has_copy_for(home)) continue;
-    // Where only homes count, one that seems down is written to as well: it may hear us.
+    // In strict mode, also send to a home that seems down: the message may still reach it.
     if (replica_.up(home, turn.now) || !fallbacks_count(request)) {
       request.copies.push_back({home, home});
       reached.push_back(home);
@@ -171,14 +177,15 @@ void Coordinator::replicate(Turn& turn, Request& request) {
   replica_.send(turn, reached, request.id, WriteRequest{request.command.key, "", request.delta, left(turn, request)});
 }
 
-// For a rare path: so many homes, together with those that have the write already, are just enough. Others each time.
+// For the rare paths few-copies and few-questions: shortens `homes` to just enough for the quorum, choosing different
+// homes for each request.
 void Coordinator::keep_few(const Turn& turn, const Request& request, size_t enough,
                            std::vector<NodeIndex>& homes) const {
   const auto answers = [&](NodeIndex home) {
-    return replica_.up(home, turn.now) && (home != replica_.self() || replica_.whole);
+    return replica_.up(home, turn.now) && (home != replica_.self() || replica_.guard.complete);
   };
   const bool all_answer = !homes.empty() && std::all_of(homes.begin(), homes.end(), answers);
-  if (!all_answer || placement_of(request).changes_hands()) return;  // then more than one quorum is needed
+  if (!all_answer || placement_of(request).changes_hands()) return;  // the request could then fail with so few
   const size_t there = request.acknowledgements();
   std::rotate(homes.begin(), homes.begin() + static_cast<std::ptrdiff_t>(request.id.n % homes.size()), homes.end());
   homes.resize(std::min(homes.size(), enough - std::min(enough, there)));
@@ -195,7 +202,7 @@ void Coordinator::write_to_drawn(Turn& turn, Request& request) {
   }
 }
 
-// Has a fallback keep the write for a home that does not answer (Dynamo §4.6); with no fallback left, this node does.
+// Sends a hint for an unresponsive home to a fallback (Dynamo §4.6). If no fallback is left, this node keeps the hint.
 void Coordinator::hint_for(Turn& turn, Request& request, NodeIndex home) {
   if (!keeps_hints(request)) return;
   NodeIndex fallback = free_fallback(request, turn.now);
@@ -226,7 +233,8 @@ void Coordinator::maybe_acknowledge(Turn& turn, Request& request) {
   if (request.state == State::kReplicating && request.enough_acknowledgements(placement, needed_writes(request))) {
     succeed(turn, request);
   }
-  bool all = std::all_of(placement.walk.begin(), placement.walk.begin() + static_cast<std::ptrdiff_t>(placement.homes),
+  bool all = std::all_of(placement.preference_list.begin(),
+                         placement.preference_list.begin() + static_cast<std::ptrdiff_t>(placement.homes),
                          [&](NodeIndex home) { return request.has_acknowledged(home); });
   if (all && request.state == State::kAnswered) done(request);
 }

@@ -1,9 +1,11 @@
 #include "node/handoff/handoff.h"
 
+#include <cassert>
+
 namespace node {
 
 void Handoff::deliver(Turn& turn) {
-  // An answer that has not come after a request's time never will: offer again.
+  // Treat deliveries that are unanswered after request_timeout as lost, so that they are sent again.
   for (auto it = flights_.begin(); it != flights_.end();) {
     if (turn.now - it->second.sent > replica_.options().request_timeout) {
       by_hint_.erase(it->second.hint_key);
@@ -12,10 +14,10 @@ void Handoff::deliver(Turn& turn) {
       ++it;
     }
   }
-  if (replica_.hints.size() == 0 || replica_.may_revive || replica_.hooks.mended(mend::Role::kHints)) return;
+  if (replica_.hints.size() == 0 || replica_.guard.may_resurrect || replica_.hooks.mended(mend::Role::kHints)) return;
   for (NodeIndex home = 0; home < replica_.nodes().size(); ++home) {
     if (home == replica_.self() || !replica_.up(home, turn.now)) continue;
-    if (replica_.stays(home)) deliver_to(turn, home);  // else see readdress()
+    if (replica_.stays(home)) deliver_to(turn, home);  // readdress() handles hints for leaving homes
   }
 }
 
@@ -34,37 +36,37 @@ void Handoff::readdress(Turn& turn) {
     const Slot slot = slot_of_storage_key(Replica::storage_key_of_hint(hint_key));
     const NodeIndex home = replica_.home_of_hint(hint_key);
     const bool good = home != Directory::kNobody && replica_.is_home(slot, home) && replica_.stays(home);
-    if (!good) give_to_heirs(turn, hint_key);
+    if (!good) readdress_hint(turn, hint_key);
   }
 }
 
-// Not a record of this node, though it may be a home itself: it may be leaving, and the new owners may have asked it
-// for its data before.
-void Handoff::give_to_heirs(Turn& turn, const std::string& hint_key) {
+// Replaces a hint with one for each remaining home. Merging it into this node's own record would not be enough: this
+// node may be leaving, and the new owners may already have fetched its data.
+void Handoff::readdress_hint(Turn& turn, const std::string& hint_key) {
   const Record latest = replica_.hints.latest(hint_key);
-  if (latest.empty()) return;  // it is being dropped
+  if (latest.empty()) return;  // the hint is already being dropped
   const std::string stored = Replica::storage_key_of_hint(hint_key);
-  const std::vector<NodeIndex> to = heirs(slot_of_storage_key(stored));
-  if (to.empty()) return;  // until the next table
-  for (const NodeIndex heir : to) {
-    if (heir == replica_.self()) {
+  const std::vector<NodeIndex> to = remaining_homes(slot_of_storage_key(stored));
+  if (to.empty()) return;  // try again under the next table
+  for (const NodeIndex home : to) {
+    if (home == replica_.self()) {
       replica_.merge(turn, key_of_storage_key(stored), latest);
     } else {
-      replica_.hints.merge(turn, replica_.timers, Replica::hint_key(replica_.name(heir), stored), latest.encode());
+      replica_.hints.merge(turn, replica_.timers, Replica::hint_key(replica_.name(home), stored), latest.encode());
     }
   }
-  replica_.drop_hint(turn, hint_key);  // after that, also on disk
+  replica_.drop_hint(turn, hint_key);  // last, so that the new hints reach the disk first
 }
 
-std::vector<NodeIndex> Handoff::heirs(Slot slot) const {
+std::vector<NodeIndex> Handoff::remaining_homes(Slot slot) const {
   const Placement& placement = replica_.layout().at(slot);
-  std::vector<NodeIndex> homes(placement.walk.begin(),
-                               placement.walk.begin() + static_cast<std::ptrdiff_t>(placement.homes));
+  std::vector<NodeIndex> homes(placement.preference_list.begin(),
+                               placement.preference_list.begin() + static_cast<std::ptrdiff_t>(placement.homes));
   std::erase_if(homes, [this](NodeIndex home) { return !replica_.stays(home); });
   return homes;
 }
 
-// Bug::kMisdeliverHints: some other node that is up, if there is one.
+// The node to send a hint to: its home, or under Bug::kMisdeliverHints any other node that is up.
 NodeIndex Handoff::receiver(NodeIndex home, Instant now) const {
   if (!replica_.hooks.planted(Bug::kMisdeliverHints)) return home;
   for (NodeIndex node = 0; node < replica_.nodes().size(); ++node) {
@@ -77,13 +79,13 @@ void Handoff::deliver_to(Turn& turn, NodeIndex home) {
   const std::string prefix = Replica::hint_prefix(replica_.name(home));
   size_t batch = 0;
   replica_.hints.tree().each({StoredKey(prefix).slot(), 0, 0}, [&](const Tree::Item& hint) {
-    if (!hint.key.starts_with(prefix)) return true;  // of another home
+    if (!hint.key.starts_with(prefix)) return true;  // a hint for another home
     if (batch++ == replica_.options().hint_batch) return false;
     return offer(turn, hint, receiver(home, turn.now));
   });
 }
 
-// False: no more can be sent now.
+// Sends the hint unless it is in flight. Returns false if the background bandwidth is used up.
 bool Handoff::offer(Turn& turn, const Tree::Item& hint, NodeIndex to) {
   const std::string key(hint.key);
   if (by_hint_.count(key) > 0) return true;
@@ -91,6 +93,7 @@ bool Handoff::offer(Turn& turn, const Tree::Item& hint, NodeIndex to) {
   RequestId id = replica_.new_request();
   flights_[id.n] = {key, hint.digest, turn.now};
   by_hint_[key] = id.n;
+  assert(flights_.size() == by_hint_.size() && "a hint has at most one delivery in flight");
   replica_.send(turn, to, id,
                 WriteRequest{key_of_storage_key(Replica::storage_key_of_hint(key)), "", std::string(hint.bytes)});
   return true;

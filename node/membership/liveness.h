@@ -1,9 +1,9 @@
-// Who can be reached, in this node's own opinion (Dynamo §4.8.3: local knowledge is enough). Membership is another
-// matter: a node that is down keeps its keys.
+// The failure detector: which peers this node can reach, in its own opinion (Dynamo §4.8.3). It does not change
+// membership: a node that is down keeps its keys.
 //
-// A node speaks to a few others at each heartbeat. In a small cluster these are all; in a larger one they take turns,
-// so that what a node says does not grow with the cluster, but the silence after which a peer is taken for down does:
-// by the time between two turns. A peer that is late is asked, and answers at once, so that one lost heartbeat is none.
+// At each heartbeat a node contacts a fixed number of peers. In a small cluster that is all of them. In a larger one
+// the peers take turns, so traffic per node stays constant, and the timeout grows by the time between two turns. A peer
+// whose heartbeat is overdue is asked for one, so a single lost heartbeat causes no suspicion.
 #pragma once
 
 #include <algorithm>
@@ -17,55 +17,55 @@ namespace node {
 class Liveness {
  public:
   Liveness(Duration suspect_after, Instant now) : suspect_after_(suspect_after), started_(now) {}
-  // There are more nodes now. Nobody is up before it has been heard: a node that has just started must not count on
-  // others to hear it.
+  // Makes room for `nodes` nodes. A new peer counts as down until its first heartbeat says that it hears us.
   void grow(size_t nodes, NodeIndex self);
-  // What may pass between two heartbeats of a peer beyond heartbeat_interval, because others have their turn.
+  // Sets the extra time between two heartbeats of a peer that results from taking turns.
   void take_turns(Duration between) { between_turns_ = between; }
 
-  // The node begins only now: until then it could not hear anybody.
+  // Resets all peers to down. Called when the node has loaded its data and starts to receive messages.
   void begin(Instant now);
 
-  // A heartbeat came. A peer that does not hear us cannot be reached by us either: it counts as silent.
-  // True if it was down before.
+  // Records a heartbeat. A peer that does not hear us stays down, since our messages do not reach it. Returns true if
+  // the peer was down and is now up.
   bool heard(NodeIndex peer, bool hears_us, Instant now);
-  // It spoke to us lately, whether or not it hears us: what our own heartbeat says.
+  // Whether a heartbeat came from the peer recently, even if the peer does not hear us. Our heartbeats report this.
   bool hears(NodeIndex peer, Instant now) const { return peer == self_ || now - peers_[peer].heard < patience(); }
-  // Its turn is over, and it has not spoken: worth a question. Never where there are no turns: it speaks soon anyhow.
+  // Whether the peer missed its turn, and should be asked for a heartbeat. Always false in a cluster without turns.
   bool late(NodeIndex peer, Instant now) const {
     const Duration turn = between_turns_ + suspect_after_ / 4;
     return between_turns_ > Duration(0) && now - peers_[peer].heard >= turn;
   }
-  // `witness` says that it hears the peer: alive, then, though perhaps not within our reach.
+  // Records that another node hears the peer. The peer is then alive, though we may be unable to reach it.
   void vouched(NodeIndex peer, Instant now) { peers_[peer].vouched = now; }
-  // Down for us alone: the link is cut, not the node dead. (An indirect probe, SWIM §4.1, that costs no message: every
-  // heartbeat names whom its sender hears.)
+  // Whether the peer is alive but unreachable from here. This works like SWIM's indirect probe (§4.1) without extra
+  // messages, because every heartbeat lists the nodes that its sender hears.
   bool cut_off(NodeIndex peer, Instant now) const {
     return !up(peer, now) && (now - peers_[peer].vouched < patience() || hears(peer, now));
   }
-  // The connection to it broke, or is there again. One that broke is no proof that the peer is down, but what we would
-  // send it is lost; and its silence means more: it is down after half of the time.
-  // True if that is news.
+  // Records that the connection to the peer broke or was restored. A broken connection does not mark the peer as down,
+  // but halves the timeout. Returns true if the state changed.
   bool link(NodeIndex peer, bool linked);
   bool linked(NodeIndex peer) const { return peers_[peer].linked; }
-  // How long it has been down for us, at least since our own start.
+  // The time since the peer was last known to be reachable, or since this node's start if that is shorter.
   Duration silence(NodeIndex peer, Instant now) const { return now - std::max(peers_[peer].reached, started_); }
-  // How long ago it said last that it hears us, whoever was paused since.
-  Duration unmet(NodeIndex peer, Instant now) const { return peer == self_ ? Duration{0} : now - peers_[peer].met; }
+  // The time since the peer last said that it hears us, including any time for which this process was paused.
+  Duration since_contact(NodeIndex peer, Instant now) const {
+    return peer == self_ ? Duration{0} : now - peers_[peer].met;
+  }
   bool up(NodeIndex peer, Instant now) const { return peer == self_ || lately_reached(peers_[peer], now); }
 
-  uint64_t suspicions() const { return suspicions_; }  // how often a peer that was up was taken for down
+  uint64_t suspicions() const { return suspicions_; }  // how often a peer went from up to down
 
-  // Called at every heartbeat. One that comes very late means that this process was paused: the silence was ours, so
-  // nobody is suspected for it.
+  // Called at every heartbeat; `late` is how overdue the timer was. A long delay means that this process was paused, so
+  // that time does not count as silence of the peers.
   void tick(Instant now, Duration late);
 
  private:
   struct Peer {
-    Instant heard{0};     // when it last spoke
-    Instant met{0};       // when it last said that it hears us
-    Instant reached{0};   // the same, as if there had been no pauses of ours
-    Instant vouched{0};   // when another one last said that it hears it
+    Instant heard{0};     // its last heartbeat
+    Instant met{0};       // its last heartbeat that said it hears us
+    Instant reached{0};   // like `met`, but moved forward by the length of our own pauses
+    Instant vouched{0};   // when another node last said that it hears this peer
     bool was_up = false;  // at the last tick
     bool linked = true;
   };

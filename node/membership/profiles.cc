@@ -14,7 +14,7 @@ bool newer(const Profile& a, const Profile& b) {
   return a.generation != b.generation ? a.generation > b.generation : a.version > b.version;
 }
 
-// By more than a fiftieth, and not only because small numbers jump.
+// Whether two values differ by more than 2 % and by more than 1.
 bool differs(uint64_t now, uint64_t told) {
   const uint64_t by = now > told ? now - told : told - now;
   return by * 50 > std::max(now, told) && by > 1;
@@ -22,17 +22,17 @@ bool differs(uint64_t now, uint64_t told) {
 
 }  // namespace
 
-void Profiles::begin(WallTime wall, std::string second_door) {
+void Profiles::begin(WallTime wall, std::string second_address) {
   Profile& me = all_[name_];
   me.name = name_;
   me.generation = static_cast<uint64_t>(std::max<WallTime::rep>(wall.count(), 1));
   me.version = 1;
-  me.second_door = std::move(second_door);
+  me.second_address = std::move(second_address);
 }
 
 void Profiles::publish(const Load& load, uint64_t epoch) {
   Profile& me = all_[name_];
-  // Keys are counted, not estimated: they are told exactly.
+  // Any change in the number of keys is published, because that number is exact.
   const bool told = me.epoch == epoch && me.load.keys == load.keys && !differs(load.ops, me.load.ops) &&
                     !differs(load.served, me.load.served) && !differs(load.bytes, me.load.bytes) &&
                     !differs(load.delay_us / 100, me.load.delay_us / 100);
@@ -70,7 +70,7 @@ std::optional<Gossip> Profiles::hear(const Gossip& gossip) {
   return Gossip{Gossip::Step::kBetter, 0, std::move(better)};
 }
 
-// Generation and version say all about a profile.
+// Generation and version identify a profile's content, so the digest covers only them and the name.
 uint64_t Profiles::digest() const {
   std::string bytes;
   Writer w(bytes);
@@ -85,7 +85,8 @@ uint64_t Profiles::digest() const {
 void Profiles::take(const std::vector<Profile>& told) {
   for (const Profile& profile : told) {
     if (profile.name == name_) {
-      // A former incarnation of ours with a faster clock: whoever heard of it would not listen to us.
+      // An earlier incarnation of this node had a clock that ran ahead. Overtake its generation, or peers would ignore
+      // our profile.
       Profile& me = all_[name_];
       if (newer(profile, me)) me.generation = profile.generation + 1;
       continue;
@@ -97,7 +98,7 @@ void Profiles::take(const std::vector<Profile>& told) {
 
 std::vector<Profile> Profiles::better_than(const std::vector<Profile>& told) const {
   const auto by_name = [](const Profile* a, const Profile* b) { return a->name < b->name; };
-  std::vector<const Profile*> sorted;  // as they mostly come
+  std::vector<const Profile*> sorted;  // `told` by name; it usually arrives sorted
   sorted.reserve(told.size());
   for (const Profile& profile : told) sorted.push_back(&profile);
   std::stable_sort(sorted.begin(), sorted.end(), by_name);

@@ -1,11 +1,11 @@
-// What every node tells about itself, spread by gossip (Dynamo §4.8.1): how busy it is, how much it keeps, which
-// routing table it uses, where clients find it.
+// The profiles of all nodes, spread by gossip (Dynamo §4.8.1). A profile says how busy a node is, how much it stores,
+// which routing table it uses, and where clients reach it.
 //
-// Each node writes its own profile and no other; (generation, version) says which of two is newer. So merging is
-// idempotent, commutative and associative, and gossip may lose, double and reorder as it likes. Every interval a node
-// tells all it knows to one other, drawn at random, which answers with what it knows better: a change is known to all
-// of n nodes after about log2(n) intervals. In a large cluster it tells a digest first, and all only to those who know
-// anything else: where nothing changes, what a node says does not grow with the cluster.
+// Only a node itself changes its profile, and (generation, version) orders the changes. Merging is therefore
+// idempotent, commutative and associative, and messages may be lost, duplicated or reordered. In every interval a node
+// sends all profiles to one random peer, which answers with those that it has newer. A change reaches all n nodes in
+// about log2(n) intervals. In a large cluster the exchange starts with a digest, so idle traffic does not grow with the
+// cluster.
 #pragma once
 
 #include <cstdint>
@@ -25,29 +25,29 @@ class Profiles {
   // `seed` decides whom this node gossips with, and when.
   Profiles(std::string name, uint64_t seed) : name_(std::move(name)), seed_(seed) {}
 
-  // A new incarnation begins: it outdoes what others remember of former ones.
-  void begin(WallTime wall, std::string second_door);
-  // Published as a new version if it differs enough to be worth telling.
+  // Starts a new generation of this node's profile, which supersedes those of earlier incarnations.
+  void begin(WallTime wall, std::string second_address);
+  // Publishes a new version of this node's profile, if the values have changed noticeably.
   void publish(const Load& load, uint64_t epoch);
 
   const Profile& mine() const { return all_.at(name_); }
   const Profile* of(std::string_view name) const;
   std::vector<Profile> all() const;
 
-  // What to begin an exchange with.
+  // The message that starts an exchange.
   Gossip tell() const;
-  // Learns what is new. What to answer, if anything.
+  // Merges a received message, and returns the answer, if one is needed.
   std::optional<Gossip> hear(const Gossip& gossip);
 
-  // Whom to tell this time: one of those who are up; now and then one who is down, because a node that thinks so of
-  // another may be wrong, and two halves of a cluster must find each other again. Empty: nobody is there.
+  // Picks the next gossip partner. Usually it is a node that is up, but sometimes one that is down, so that two halves
+  // of a cluster find each other again. Returns an empty string if there are no peers.
   std::string draw_partner(const std::vector<std::string>& up, const std::vector<std::string>& down);
 
  private:
-  static constexpr size_t kFew = 16;  // so many at most are told at once: a round trip costs more
+  static constexpr size_t kFew = 16;  // up to this many profiles are sent without a digest first
 
   void take(const std::vector<Profile>& told);
-  // What is newer here than in what was told, or not told at all.
+  // The profiles that are newer here than in `told`, or missing from it.
   std::vector<Profile> better_than(const std::vector<Profile>& told) const;
   uint64_t digest() const;
 

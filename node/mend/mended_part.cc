@@ -7,7 +7,7 @@ namespace node {
 
 namespace {
 
-// What stories say of the changes that the part makes.
+// The cause that the change log records for the part's writes.
 Cause::Kind cause_of(mend::Role role) {
   switch (role) {
     case mend::Role::kRepair:
@@ -25,7 +25,7 @@ Cause::Kind cause_of(mend::Role role) {
   return Cause::Kind::kOther;
 }
 
-// What is no state knows nothing.
+// Decodes a state. A malformed state counts as empty.
 Record record_of_state(const mend::State& state) {
   Record record;
   return Record::decode(state, record) ? record : Record();
@@ -48,7 +48,7 @@ MendedPart::MendedPart(Turn& turn, Replica& replica, Coordinator& coordinator, M
     coordinator.repair_elsewhere = [this](const Request& request) { note_read(request); };
 }
 
-// ---- What the part is told
+// ---- Events for the part
 
 void MendedPart::act(Turn& turn, const Name& from, const mend::Action& action) {
   turn_ = &turn;
@@ -130,7 +130,7 @@ bool MendedPart::is_up(const Name& node) const {
 
 std::vector<mend::Name> MendedPart::homes(const Key& key) const {
   const Placement& placement = replica_.placement(key);
-  return names_of({placement.walk.data(), placement.homes});
+  return names_of({placement.preference_list.data(), placement.homes});
 }
 
 std::vector<mend::Name> MendedPart::next_homes(const Key& key) const {
@@ -170,7 +170,8 @@ void MendedPart::overwrite(const Key& key, const State& state) {
   if (!record.empty()) merge(key, record.encode());
 }
 
-// Under a table that is on its way to the disk the node may own the key again, and count on what it still sees.
+// Does nothing while a new table is being written: under that table the node may own the key again, and would rely on a
+// record that is being erased.
 void MendedPart::erase(const Key& key) {
   const State state = latest(key);
   if (state.empty() || replica_.awaits_table()) return;

@@ -1,5 +1,5 @@
-// The node's side of a part that somebody else has written (part.h): lends it the replica in simple types, and tells it
-// what happens.
+// Runs a student's part (part.h) inside the node. It implements mend::Node on top of the replica, and reports events to
+// the part.
 #pragma once
 
 #include <deque>
@@ -22,7 +22,7 @@ class MendedPart : private mend::Node {
   void on_synced(Turn& turn, uint64_t through);
   void on_other_table(Turn& turn, NodeIndex from, uint64_t epoch);
   bool hears(Turn& turn, uint64_t epoch, bool request);
-  // In place of Replica::settle: also runs what has waited for the disk, or for the coordinator to be done.
+  // Replaces Replica::settle. Also runs the part's callbacks that waited for the disk or for the coordinator.
   const std::vector<Continuation>& settle(Turn& turn);
 
  private:
@@ -64,11 +64,11 @@ class MendedPart : private mend::Node {
   Coordinator& coordinator_;
   Membership& membership_;
   const mend::Role role_;
-  Turn* turn_;                      // valid while the part is called
-  std::deque<mend::Action> reads_;  // to be told: not from within the coordinator, which the part calls back
-  std::deque<std::pair<uint64_t, mend::Action>> waiting_;  // for these numbers of the journal
-  uint64_t last_change_ = 0;                               // that the part was told of
-  std::vector<Continuation> promised_;                     // the part has let them go
+  Turn* turn_;                      // valid during calls into the part
+  std::deque<mend::Action> reads_;  // deferred on_read calls, since the part calls back into the coordinator
+  std::deque<std::pair<uint64_t, mend::Action>> waiting_;  // when_stored callbacks, with their journal numbers
+  uint64_t last_change_ = 0;                               // the last journal number reported to the part
+  std::vector<Continuation> promised_;                     // the actions that the part has released
   std::unique_ptr<mend::Part> part_;
 };
 

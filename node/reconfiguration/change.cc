@@ -7,7 +7,7 @@ namespace node {
 namespace {
 
 constexpr size_t kMostMembers = 256;
-constexpr size_t kMostNames = 1000;  // those that have left included
+constexpr size_t kMostNames = 1000;  // includes members that have left
 
 using State = Member::State;
 
@@ -27,7 +27,7 @@ Step change_to(RoutingTable table) {
   return {Step::Kind::kChange, "", std::move(table), true};
 }
 
-// Is there a member too few left after this?
+// Returns an error text if fewer than N members would remain without `name`; otherwise an empty string.
 std::string too_few(const RoutingTable& table, const std::string& name, const char* what) {
   const size_t left = table.count_after() - 1;
   const int replicas = table.quorums().n;
@@ -36,7 +36,7 @@ std::string too_few(const RoutingTable& table, const std::string& name, const ch
          " members would be left, fewer than N=" + std::to_string(replicas) + ": let another node " + what;
 }
 
-// Owners stay as they are; so this may come in between the two steps of another change.
+// Changes a member's address. No slots move, so this is allowed during another change.
 Step to_move_in(const RoutingTable& table, const Change& change) {
   RoutingTable next = table;
   ++next.epoch;
@@ -51,8 +51,7 @@ Step to_join(const RoutingTable& table, const Change& change) {
     if (change.moved) return to_move_in(table, change);
     return refusal(change.name + " is a member already, at " + known->address);
   }
-  // It has come with this disk, and gone since: the wish is one of before, that somebody kept or that was long on its
-  // way.
+  // A node with this disk has joined before and left again, so this is a stale or delayed request.
   if (known != nullptr && change.disk != Actor{} && known->disk == change.disk) return {};
   const Member* dead = table.find(change.replaces);
   if (!change.replaces.empty() && dead == nullptr) return refusal("no member is named " + change.replaces);
@@ -130,7 +129,7 @@ Step to_move(const RoutingTable& table, const Change& change) {
   return {Step::Kind::kChange, "", std::move(next)};
 }
 
-// Owners stay as they are; so this may come in between the two steps of another change.
+// Names a member's new disk. No slots move, so this is allowed during another change.
 Step to_renew(const RoutingTable& table, const Change& change) {
   const Member* member = table.find(change.name);
   if (member == nullptr || member->disk == change.disk || !(member->before() || member->after())) return {};
@@ -185,7 +184,7 @@ RoutingTable assigned(const Step& step) {
   table.begin_change();
   const bool differs =
       std::any_of(table.members.begin(), table.members.end(), [](const Member& m) { return m.before() != m.after(); });
-  if (!differs) table.end_change();  // somebody who was joining was taken back
+  if (!differs) table.end_change();  // a join was cancelled, so no data has to move
   return table;
 }
 

@@ -1,4 +1,4 @@
-// What may be done to the members of a cluster, one change at a time, and what it makes of the routing table. Pure.
+// The kinds of membership change, and pure functions that compute the routing table after each.
 #pragma once
 
 #include <string>
@@ -10,42 +10,42 @@ namespace node {
 struct Change {
   enum class Kind {
     kJoin,     // a node becomes a member; it fetches its share first
-    kLeave,    // a member goes; the others fetch its share first
-    kRemove,   // a member is dead; what only it held is given up
-    kMove,     // members stay, ranges change hands
-    kRenew,    // a member has another disk than the table says, and so has no vote
-    kQuorums,  // N, R and W are others: every owner fetches what it lacks
+    kLeave,    // a member leaves; the others fetch its share first
+    kRemove,   // a dead member is removed; data that only it held is lost
+    kMove,     // ranges move between members
+    kRenew,    // a member has a new disk, which the table must name before the member can vote
+    kQuorums,  // N, R or W change; every owner fetches what it lacks
   };
   Kind kind = Kind::kJoin;
   std::string name;
   std::string address;   // kJoin
   std::string replaces;  // kJoin: a dead member that is removed in the same step; or empty
-  Points points = {};    // kMove: the owners afterwards, thought out for the table of that epoch
+  Points points = {};    // kMove: the new points, computed for the table of `epoch`
   uint64_t epoch = 0;
-  Actor disk = {};       // kRenew, kJoin: its disk; null: not known
-  bool moved = false;    // kJoin: if it is a member, it is the same one at another address
+  Actor disk = {};       // kRenew, kJoin: the node's disk; null: unknown
+  bool moved = false;    // kJoin: the node is an existing member at a new address
   Quorums quorums = {};  // kQuorums
   friend bool operator==(const Change&, const Change&) = default;
 };
 
 struct Step {
   enum class Kind {
-    kDone,     // the table says so already
-    kWait,     // another change is under way
-    kRefused,  // `text`: why
-    kChange,   // assigned() is the next table
+    kDone,     // the table already reflects the change
+    kWait,     // another change must finish first
+    kRefused,  // `text` says why
+    kChange,   // assigned() returns the next table
   };
   Kind kind = Kind::kDone;
   std::string text;
-  RoutingTable table;        // of kChange; who owns what after it is still to be thought out
-  bool moves_slots = false;  // if anything changes of that
+  RoutingTable table;        // for kChange: the next table, possibly still without its new points
+  bool moves_slots = false;  // assigned() must compute the new points
 };
 
-// The step from this table that the change needs now. A change that is under way is waited for; only a death may come
-// in between, else a cluster whose member dies while it changes would be stuck.
+// Decides what `change` requires next, given the current table. Changes that move slots wait for the one in progress.
+// The removal of a dead member does not wait, or a death during a change would block the cluster.
 Step next_step(const RoutingTable& table, const Change& change);
 
-// The table that a step of kind kChange leads to. On an equal ring it takes some milliseconds to find.
+// The table that a step of kind kChange leads to. On an equal ring, computing it takes some milliseconds.
 RoutingTable assigned(const Step& step);
 
 // The table that ends the change that is under way.

@@ -11,7 +11,7 @@ namespace {
 constexpr Duration kJitter = std::chrono::milliseconds(200);
 }  // namespace
 
-// Places are those of one table. While tables differ, which is not for long, nobody is vouched for.
+// The bits refer to positions in the routing table, so call this only if the sender has the same epoch.
 void Heartbeats::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) {
   const std::vector<Member>& members = replica_.table().members;
   for (size_t place = 0; place < std::min(members.size(), 8 * heartbeat.hears.size()); ++place) {
@@ -22,16 +22,16 @@ void Heartbeats::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) 
 }
 
 void Heartbeats::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat) {
-  bool strange = !replica_.liveness.hears(from, turn.now);
+  bool was_silent = !replica_.liveness.hears(from, turn.now);
   bool came_back = replica_.liveness.heard(from, heartbeat.hears_you, turn.now);
-  // It cannot know that we hear it again until we say so; the next regular heartbeat may be long in coming.
-  // First how old it remembers to be: once it is heard it may be asked.
-  if (strange) membership_.introductions.meet(turn, from);
-  if (strange || heartbeat.asks) send(turn, from);
+  // A peer that we have not heard for a while gets a heartbeat at once, so that it learns that we hear it again. The
+  // Hello goes first, so that the peer learns whether its disk is an old image before it gets any request.
+  if (was_silent) membership_.introductions.meet(turn, from);
+  if (was_silent || heartbeat.asks) send(turn, from);
   if (!came_back) return;
-  // Nor does it know what we know of others, above all where clients find them.
+  // The peer has missed gossip too, including the addresses at which clients reach other nodes.
   replica_.send(turn, from, {}, replica_.profiles.tell());
-  // Reconcile at once rather than at the next timer; but not all pairs of nodes at the same moment.
+  // Start handoff and anti-entropy soon, after a random delay so that not all pairs of nodes do it at once.
   const uint64_t drawn = hash64(replica_.incarnation().to_string(), from + static_cast<uint64_t>(turn.now.count()));
   replica_.timers.add(turn.now + Duration(drawn % static_cast<uint64_t>(kJitter.count())),
                       {Timer::Kind::kReconcile, from});
@@ -41,7 +41,8 @@ void Heartbeats::send(Turn& turn, NodeIndex to) {
   if (contains(replica_.others(), to)) send(turn, {&to, 1});
 }
 
-// The next ones, and those that should have spoken. Nodes begin with different ones, so that all have as much to hear.
+// The receivers of the next heartbeat: the next peers in rotation, and any that are overdue. Nodes start the rotation
+// at different peers, which spreads the load.
 std::vector<NodeIndex> Heartbeats::whose_turn(Instant now) {
   const std::vector<NodeIndex>& others = replica_.others();
   const size_t fanout = std::min(replica_.options().heartbeat_fanout, others.size());
@@ -89,7 +90,8 @@ void Heartbeats::gossip(Turn& turn) {
   }
 }
 
-// Whoever hears from a node with an older table tells it the newer one. Not for each of a thousand requests at once.
+// Sends heartbeats to all peers, since any peer with a newer table answers with that table. Does so at most once per
+// heartbeat_interval.
 void Heartbeats::ask_for_table(Turn& turn) {
   if (turn.now < may_ask_for_table_at_) return;
   may_ask_for_table_at_ = turn.now + replica_.options().heartbeat_interval;

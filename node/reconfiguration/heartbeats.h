@@ -1,5 +1,6 @@
-// What members tell each other unasked. A heartbeat says whom its sender hears (membership/liveness.h), which table it
-// has, and how far it is with a change. Gossip spreads the members' profiles (membership/profiles.h).
+// Sends and receives heartbeats and gossip. A heartbeat says which nodes its sender hears (membership/liveness.h), its
+// epoch, and whether it has finished its part of a change. Gossip spreads the members' profiles
+// (membership/profiles.h).
 #pragma once
 
 #include <span>
@@ -14,10 +15,11 @@ class Heartbeats {
   Heartbeats(Replica& replica, Membership& membership) : replica_(replica), membership_(membership) {}
 
   void tick(Turn& turn) { send(turn, whose_turn(turn.now)); }
-  void send(Turn& turn, NodeIndex to);  // out of turn
+  void send(Turn& turn, NodeIndex to);  // sends an extra heartbeat now
   void ask_for_table(Turn& turn);
   void on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat);
-  void vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now);  // for those that its sender hears
+  // Marks the nodes that the sender hears as alive.
+  void vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now);
 
   void gossip(Turn& turn);
   void on_gossip(Turn& turn, NodeIndex from, const Gossip& gossip);
@@ -28,7 +30,7 @@ class Heartbeats {
 
   Replica& replica_;
   Membership& membership_;
-  size_t turns_ = 0;  // so many heartbeats were sent as their turn came
+  size_t turns_ = 0;  // counts regular heartbeats, to rotate through the peers
   Instant may_ask_for_table_at_{0};
 };
 

@@ -10,11 +10,11 @@ namespace node {
 
 namespace {
 
-constexpr const char* kAgeKey = "~age";        // of our disk
-constexpr const char* kOtherAgeKey = "~age:";  // and a name: of that one's
+constexpr const char* kAgeKey = "~age";        // our disk's age
+constexpr const char* kOtherAgeKey = "~age:";  // followed by a peer's name: that peer's disk age
 constexpr Duration kGrowInterval = std::chrono::seconds(1);
-constexpr Duration kTellInterval = std::chrono::seconds(1);     // until the other knows
-constexpr Duration kRepeatInterval = std::chrono::seconds(10);  // and then
+constexpr Duration kTellInterval = std::chrono::seconds(1);     // between Hellos until the peer knows our age
+constexpr Duration kRepeatInterval = std::chrono::seconds(10);  // between Hellos after that
 
 uint64_t hash_of(const RoutingTable& table) {
   std::string bytes;
@@ -23,7 +23,7 @@ uint64_t hash_of(const RoutingTable& table) {
   return hash64(bytes);
 }
 
-// What the first table was made from, as far as a difference would tear the data apart.
+// The settings that decide where data is placed, as text. Empty after epoch 1.
 std::string settings_of(const RoutingTable& table) {
   if (table.epoch != 1) return "";
   std::string members;
@@ -56,10 +56,10 @@ void Introductions::begin(Turn& turn) {
   age_ = age_on_disk_ = found_age_;
   found_disk_ = voters_.disk();
   if (found_age_ > 0) {
-    replica_.silent_witnesses = replica_.others();
+    replica_.guard.silent_witnesses = replica_.others();
     old_image_.begin(turn);
   }
-  grow(turn);  // so that a vote of this life is not forgotten either
+  grow(turn);  // so that an image from before this incarnation's votes is detected too
 }
 
 void Introductions::begin_epoch(Turn&) {
@@ -79,7 +79,7 @@ Introductions::Other& Introductions::other(NodeIndex node) {
   return others_[node];
 }
 
-// ---- Telling
+// ---- Sending Hello
 
 void Introductions::meet(Turn& turn, NodeIndex node) {
   other(node).knows_us = false;
@@ -98,10 +98,10 @@ bool Introductions::met(Turn& turn, NodeIndex node) {
 
 void Introductions::tick(Turn& turn) {
   size_t told = 0;
-  // In a larger cluster they take turns, as for heartbeats: a node says no more than in a small one.
+  // In a large cluster Hellos are repeated less often, so that traffic per node stays constant.
   const auto turns =
       static_cast<int>(std::max<size_t>(1, replica_.others().size() / replica_.options().heartbeat_fanout));
-  const bool first = !std::exchange(greeted_, true);  // whoever is there hears of us before anything is asked
+  const bool first = !std::exchange(greeted_, true);  // at the first tick, also greet peers not heard yet
   for (const NodeIndex node : replica_.others()) {
     const Other& one = other(node);
     const Duration pause = one.knows_us ? kRepeatInterval * turns : kTellInterval;
@@ -124,7 +124,7 @@ void Introductions::tell(Turn& turn, NodeIndex to) {
   replica_.send(turn, to, {}, std::move(hello));
 }
 
-// ---- How old disks are
+// ---- Disk ages
 
 void Introductions::grow(Turn& turn) {
   std::string bytes;
@@ -141,7 +141,7 @@ void Introductions::settle(Turn& turn) {
     being_written_ = 0;
     age_on_disk_ = age_;
     for (Other& one : others_) one.knows_us = false;
-    const size_t few = replica_.options().heartbeat_fanout;  // the others hear of it in their turn
+    const size_t few = replica_.options().heartbeat_fanout;  // the remaining peers are told by tick()
     for (size_t i = 0; i < std::min(few, replica_.others().size()); ++i) {
       if (replica_.liveness.hears(replica_.others()[i], turn.now)) tell(turn, replica_.others()[i]);
     }
@@ -160,20 +160,20 @@ void Introductions::remember(Turn& turn, NodeIndex node, const DiskAge& disk) {
   replica_.journal.write(turn, replica_.timers, Table::kState, kOtherAgeKey + replica_.name(node), std::move(bytes));
 }
 
-// ---- Hearing
+// ---- Receiving Hello
 
 void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   Other& one = other(from);
   one.introduced = true;
-  replica_.may_revive = false;  // if it does, it is set aside below
+  replica_.guard.may_resurrect = false;  // if this disk is an old image, the code below sets its records aside
   if (hello.forgotten_ms > replica_.forgotten_ms) replica_.forget_until(turn, hello.forgotten_ms);
   compare(turn, from, epoch, hello);
 
   const DiskAge ours{voters_.disk(), replica_.incarnation(), age_on_disk_};
   one.knows_us = hello.yours == ours;
   const bool another_life = hello.yours.disk == ours.disk && hello.yours.life != ours.life;
-  // Lost since, and replaced: this is an image of the one before. Or the other has not heard of this one yet; to fill
-  // it again does no harm.
+  // The peer remembers a different disk for this node. Either ours is an image of a disk that was replaced since, or
+  // the peer has not heard of ours yet. Recovering is harmless in the second case.
   const bool another_disk = !hello.yours.disk.is_null() && hello.yours.disk != ours.disk && found_age() > 0;
   const bool old = another_disk || (another_life && hello.yours.age > found_age_);
   if (old && !replica_.hooks.planted(Bug::kTrustOldDisk)) {
@@ -190,9 +190,9 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   const bool same_disk = hello.mine.disk == one.disk.disk;
   const bool outdated = same_disk ? hello.mine.life != one.disk.life && hello.found_age < one.disk.age
                                   : !one.disk.disk.is_null() && hello.found_age > 0;
-  if (outdated) return meet(turn, from);  // it hears what is remembered
-  // The name of a first disk counts once it is stored. After a crash before that the node takes another one, which
-  // would pass for an old image, and lose its vote.
+  if (outdated) return meet(turn, from);  // our Hello tells the peer that its disk is an old image
+  // Do not remember the name of a peer's first disk until the peer has stored it. After an earlier crash the peer would
+  // pick a new name, be mistaken for an old image, and lose its vote.
   DiskAge theirs = hello.mine;
   if (theirs.age == 0 && one.disk.disk.is_null()) theirs.disk = {};
   if (theirs == one.disk || (same_disk && theirs.age < one.disk.age)) return;
@@ -200,8 +200,9 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   tell(turn, from);
 }
 
-// Two tables of one epoch: of the first one each node makes its own, and whoever is alone with it is wrong. Later ones
-// were agreed on, and are the same unless two clusters have met.
+// Compares the peer's table with ours, if both have the same epoch. In epoch 1 each node derives its own table, and a
+// node without a majority for its table stops serving. Later tables were agreed on, and differ only if two clusters
+// have met.
 void Introductions::compare(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   Other& one = other(from);
   if (epoch != replica_.table().epoch) return;
@@ -223,7 +224,8 @@ void Introductions::compare(Turn& turn, NodeIndex from, uint64_t epoch, const He
   if (epoch == 1 && others >= same) alone_ = theirs + ", this node with " + settings_;
 }
 
-// A cluster that has another name, or an older program, is no reason to doubt oneself.
+// Only two refusals stop this node from serving: its name is taken, or it is not a member. A refusal because the peer
+// belongs to another cluster does not.
 void Introductions::on_refusal(const std::string& why, Instant now) {
   const bool taken = why.starts_with(kNameTaken);
   if (!taken && !(why.starts_with(kNoMember) && replica_.table().cluster.is_null())) return;
@@ -232,7 +234,7 @@ void Introductions::on_refusal(const std::string& why, Instant now) {
   refused_at_ = now;
 }
 
-std::string Introductions::unfit(Instant now) const {
+std::string Introductions::why_not_serving(Instant now) const {
   constexpr Duration kAskedAgainWithin = std::chrono::seconds(1);
   if (refused_.empty() || now - refused_at_ >= kAskedAgainWithin) return alone_;
   const std::vector<NodeIndex>& others = replica_.others();
@@ -240,7 +242,7 @@ std::string Introductions::unfit(Instant now) const {
   return name_taken_ && heard ? alone_ : refused_;
 }
 
-std::vector<std::string> Introductions::not_at_one() const {
+std::vector<std::string> Introductions::members_not_ready() const {
   std::vector<std::string> names;
   for (const NodeIndex node : replica_.others()) {
     const bool agrees = node < others_.size() && others_[node].introduced && !others_[node].differs;

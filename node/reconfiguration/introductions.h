@@ -1,23 +1,21 @@
-// What nodes tell each other about themselves besides being alive (Hello, wire/message.h), and what follows from it.
+// The Hello exchange (wire/message.h), which answers four questions about this node and its peers.
 //
-// Who runs which program? A node that says Hello understands what this program writes. What programs of commit db89b7f
-// cannot read (tables with the name of the cluster) is written only once every member has said it.
+// Do all members run the current version? Only the current version sends Hello. Tables with a cluster name, which
+// commit db89b7f cannot read, are written only after every member has sent one.
 //
-// Were all started with the same settings? The first table is made from them, by each node for itself. Who has made
-// another one than most others takes no requests of clients.
+// Were all members started with the same settings? Each node derives the first routing table from its own settings. A
+// node whose table differs from most others refuses clients' requests.
 //
-// Do others let it in? They judge by its first words (wire/greeting.h). A node whose name is taken, or that no cluster
-// knows, takes no requests of clients, either.
+// Do the peers accept this node (wire/greeting.h)? A node whose name is taken, or that is not a member, also refuses
+// clients' requests.
 //
-// Is this disk the one that it was? Somebody may have put an old image of it back: a backup, a volume that was rolled
-// back. It then lacks what this node has acknowledged since, and does not know how it has voted. So disks have an age,
-// which grows with what is written to them and is told to all others, once it is on disk itself; these write it down. A
-// disk that is younger at its start than others remember it is an old image. It gets another name, as a lost one does
-// (reconfiguration/voters.h), and the node fills itself again (antientropy/recovery.h). What the image holds is
-// welcome, except where deletions may have been forgotten since: see antientropy/old_image.h.
+// Was this disk replaced by an old image, such as a backup? The node would then lack writes that it acknowledged, and
+// would have forgotten its votes. To detect this, each disk has an age, a counter that grows as the disk is written.
+// The node announces each age once it is on disk, and the peers store it. A disk that starts with a lower age than a
+// peer remembers is an old image. It gets a new name, like a lost disk (reconfiguration/voters.h), and the node
+// recovers (antientropy/recovery.h, antientropy/old_image.h).
 //
-// The age grows with the first change, and then at most once a second. An image that is less than a second older than
-// the disk may so pass for the disk.
+// The age grows at most once per second, so an image that is less than a second old may go undetected.
 #pragma once
 
 #include <deque>
@@ -36,44 +34,44 @@ class Introductions {
   Introductions(Replica& replica, Voters& voters, OldImage& old_image)
       : replica_(replica), voters_(voters), old_image_(old_image) {}
 
-  // From storage, an item of Table::kState whose key begins with Journal::kAside. Error: it cannot be read.
+  // Loads an item of Table::kState whose key begins with Journal::kBookkeeping. Returns false if it is malformed.
   bool load(const std::string& key, const std::string& value);
-  void begin(Turn& turn);        // all that storage has is loaded
-  void begin_epoch(Turn& turn);  // at the start too
+  void begin(Turn& turn);        // called once storage is loaded
+  void begin_epoch(Turn& turn);  // also called at start-up
   void tick(Turn& turn);         // at every heartbeat
-  void settle(Turn& turn);       // after every step: something may have been written, or be on disk now
+  void settle(Turn& turn);       // called after every step, to advance and announce the disk's age
 
-  void meet(Turn& turn, NodeIndex other);  // it was silent, or new, until now
-  // Has it said Hello since this process started? Only then it may count on our disk: it might have remembered more of
-  // it than is there. If not, it is greeted.
+  void meet(Turn& turn, NodeIndex other);  // sends a Hello to a peer that is new or was silent
+  // Whether the peer has sent a Hello since this process started. Until then this node must not answer it from its
+  // disk, because the peer may know that the disk is an old image. If not, sends it a Hello.
   bool met(Turn& turn, NodeIndex other);
-  // May a node with the table of this epoch run a program that says no Hello? Not once the cluster has a name; and ours
-  // may be an image from before that.
+  // Whether a peer at this epoch may run an old version that never sends Hello. That is impossible once the cluster has
+  // a name. A peer with a newer table may know a name that this node has not learnt yet.
   bool may_never_greet(uint64_t epoch) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
 
   void on_refusal(const std::string& why, Instant now);
 
-  // Why this node must not serve clients, whatever it holds; empty: it may.
-  std::string unfit(Instant now) const;
-  // The disk that a member was last known to have; null: none.
+  // Why this node must refuse clients' requests, or an empty string if it may serve them.
+  std::string why_not_serving(Instant now) const;
+  // The last known disk of a member, or null.
   Actor disk_of(NodeIndex node) { return other(node).disk.disk; }
-  // Members that have not said that they understand what this program writes, or were started with other settings.
-  std::vector<std::string> not_at_one() const;
+  // The members that have not sent a Hello yet, or whose routing table differs from ours.
+  std::vector<std::string> members_not_ready() const;
 
  private:
   static constexpr Instant kNever = -std::chrono::hours(1);
   struct Other {
     bool introduced = false;
-    bool knows_us = false;  // it remembers this disk as it is now
+    bool knows_us = false;  // the peer remembers our disk's current age
     Instant told = kNever;
-    DiskAge disk;  // as it was when it was oldest
+    DiskAge disk;  // the highest age known of the peer's disk
     std::string settings;
-    bool differs = false;  // the first table that it has made does
+    bool differs = false;  // the peer's routing table differs from ours in the same epoch
   };
   Other& other(NodeIndex node);
   void tell(Turn& turn, NodeIndex to);
-  uint64_t found_age() const { return voters_.disk() == found_disk_ ? found_age_ : 0; }  // a renamed disk is a new one
+  uint64_t found_age() const { return voters_.disk() == found_disk_ ? found_age_ : 0; }  // a renamed disk counts as new
   void grow(Turn& turn);
   void remember(Turn& turn, NodeIndex node, const DiskAge& disk);
   void compare(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
@@ -82,21 +80,21 @@ class Introductions {
   Voters& voters_;
   OldImage& old_image_;
   bool greeted_ = false;
-  uint64_t found_age_ = 0;      // of our disk, when this process started; 0: it was empty
-  Actor found_disk_ = {};       // its name then
-  uint64_t age_ = 0;            // now, or soon
-  uint64_t age_on_disk_ = 0;    // what may be told
-  uint64_t being_written_ = 0;  // the number of `age_` in the journal; 0: it is on disk
-  uint64_t changes_ = 0;        // of our data, when the age was last looked at
+  uint64_t found_age_ = 0;      // our disk's age at start-up; 0: it was empty
+  Actor found_disk_ = {};       // our disk's name at start-up
+  uint64_t age_ = 0;            // the newest age, which may not be on disk yet
+  uint64_t age_on_disk_ = 0;    // the age that may be announced
+  uint64_t being_written_ = 0;  // journal number of the write of age_; 0: it is on disk
+  uint64_t changes_ = 0;        // Journal::changes() when the age last grew
   Instant grown_{0};
-  std::map<std::string, DiskAge> loaded_;  // of others, by name
-  std::deque<Other> others_;               // by node; grows while one of them is in use
-  uint64_t digest_ = 0;                    // of our table
-  std::string alone_;                      // why this node's first table is not that of most others
-  std::string refused_;                    // why others do not let this node in, …
-  Instant refused_at_ = kNever;            // … as they said last
-  bool name_taken_ = false;                // that is why; counts only while nobody listens to this node
-  std::string settings_;                   // that the first table was made from; empty: it is another one
+  std::map<std::string, DiskAge> loaded_;  // the peers' disk ages read from storage, by node name
+  std::deque<Other> others_;               // indexed by node; a deque, so that references survive growth
+  uint64_t digest_ = 0;                    // digest of our routing table
+  std::string alone_;                      // if our first table differs from most others: how
+  std::string refused_;                    // why a peer last rejected this node's greeting
+  Instant refused_at_ = kNever;            // when that happened
+  bool name_taken_ = false;                // the reason was kNameTaken, which counts only while no peer is up
+  std::string settings_;                   // in epoch 1: the settings from which the table was derived
 };
 
 }  // namespace node

@@ -15,11 +15,11 @@ namespace node {
 namespace {
 
 constexpr Duration kCommandPatience = std::chrono::seconds(10);
-constexpr Duration kJoinPatience = std::chrono::seconds(3);  // a node that wants to join says so again and again
+constexpr Duration kJoinPatience = std::chrono::seconds(3);  // short, because a joining node repeats its request
 constexpr Duration kJoinInterval = std::chrono::milliseconds(500);
 constexpr Duration kSpeakInterval = std::chrono::milliseconds(20);
 constexpr Duration kRemindInterval = std::chrono::seconds(1);
-constexpr int64_t kRangesAtOnce = 16;  // that a rebalancing moves unless told otherwise
+constexpr int64_t kRangesAtOnce = 16;  // default number of ranges for ADMIN REBALANCE
 
 constexpr const char* kUsage =
     "ADMIN JOIN name ip:port [REPLACE name], ADMIN LEAVE [name], ADMIN REMOVE name, ADMIN REBALANCE [ranges], "
@@ -47,7 +47,7 @@ void Membership::begin_epoch(Turn& turn) {
     const NodeIndex node = replica_.nodes().index(member.name);
     if (member.state == Member::State::kJoining && node != replica_.self()) tell_table(turn, node);
   }
-  look_after_wishes(turn);
+  advance_changes(turn);
 }
 
 void Membership::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat, bool same_epoch) {
@@ -57,7 +57,7 @@ void Membership::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heart
 
 void Membership::on_table(Turn& turn, const RoutingTable& table) { replica_.adopt(turn, table); }
 
-// What the members have agreed on, and where this node was asked for something else.
+// A log line with the settings in force, and the settings of this node that the cluster overrides.
 std::string Membership::in_force() const {
   const RoutingTable& table = replica_.table();
   const Options& options = replica_.options();
@@ -94,13 +94,13 @@ bool Membership::may_speak_to(NodeIndex peer, Instant now) {
 
 void Membership::tell_table(Turn& turn, NodeIndex to) {
   if (replica_.table().epoch == 0 || !may_speak_to(to, turn.now)) return;
-  refresh_links(turn);  // it may be one that has left, and does not know it
+  refresh_links(turn);  // the receiver may be a former member, to which there is no link
   replica_.send(turn, to, {}, NewTable{replica_.table()});
 }
 
-// A member that is connected and silent may have lost its disk, and with it the names of all who have joined since. It
-// hears nobody whom it does not know, but takes a table from anybody.
-void Membership::remind_the_silent(Turn& turn) {
+// Sends the table to members that are connected but silent. Such a member may have lost its disk, and with it the names
+// of all nodes that joined later. It ignores messages from unknown nodes, but accepts a table from anybody.
+void Membership::send_table_to_silent_members(Turn& turn) {
   if (replica_.table().epoch == 1 || turn.now - reminded_ < kRemindInterval) return;
   reminded_ = turn.now;
   for (const NodeIndex node : replica_.others()) {
@@ -119,8 +119,9 @@ std::string Membership::own_address() const {
   return vague ? "" : address;
 }
 
-// An operator who moves nodes says so in --peers; and --peers may be older than the table. If they differ, the one that
-// leads to the member is right. Who has moved itself, perhaps with a copied disk, never tries where others were before.
+// The address at which to contact a member. If --peers and the table disagree, either may be outdated, so they are
+// tried in turn until the member answers. A node that has itself moved uses only --peers: it may run on a copied disk,
+// and must not contact the original cluster.
 std::string Membership::expected_at(const Member& member, Instant now) {
   constexpr Duration kTry = std::chrono::seconds(3);
   const std::vector<Peer>& peers = replica_.options().peers;
@@ -135,7 +136,7 @@ std::string Membership::expected_at(const Member& member, Instant now) {
   return place.as_asked ? peer->address : member.address;
 }
 
-// The table says that this node is elsewhere: others must agree on where it is now.
+// If the table lists this node under another address, asks the members to agree on the current one.
 void Membership::tell_address(Turn& turn) {
   const std::string address = own_address();
   const Member* me = replica_.table().find(replica_.name(replica_.self()));
@@ -146,7 +147,8 @@ void Membership::tell_address(Turn& turn) {
   on_join(turn, here);
 }
 
-// It joins; or it has lost its disk, and all those that it was told of may have left since.
+// Whether this node accepts greetings from any cluster. It does while it joins, and when it has lost its disk and hears
+// none of its configured peers, which may all have left since.
 bool Membership::takes_any_cluster(Instant now) const {
   constexpr Duration kLongAlone = std::chrono::seconds(5);
   const RoutingTable& table = replica_.table();
@@ -156,8 +158,8 @@ bool Membership::takes_any_cluster(Instant now) const {
          std::none_of(others.begin(), others.end(), [&](NodeIndex node) { return replica_.liveness.hears(node, now); });
 }
 
-// To all members; to those that have left as long as they are heard, so that they can be told; to the contacts of a
-// node that joins.
+// Emits Links if the set of connections has changed. The node connects to all members, to former members that it still
+// hears (to send them the table), and to its contacts while it joins.
 void Membership::refresh_links(Turn& turn) {
   Links links;
   const RoutingTable& table = replica_.table();
@@ -187,7 +189,7 @@ bool Membership::done(Instant now) const {
   return !replica_.leaving() || (replica_.hints.empty() && misplaced_.slots() == 0);
 }
 
-// Have all who take part said that they are done?
+// Whether all members that take part in the change have reported that they are done.
 bool Membership::may_finish(Instant now) const {
   const std::vector<Member>& members = replica_.table().members;
   return std::all_of(members.begin(), members.end(), [&](const Member& member) {
@@ -212,27 +214,27 @@ void Membership::tick(Turn& turn) {
     if (turn.now - asked_to_join_ < kJoinInterval && asked_to_join_.count() > 0) return;
     asked_to_join_ = turn.now;
     const Options& options = replica_.options();
-    // The next one each time: any may be down, or have left since.
+    // Ask a different contact each time, since any one may be down or have left.
     replica_.send(turn, replica_.contacts()[next_contact_++ % replica_.contacts().size()], {},
                   Join{options.name, options.address, options.replaces, voters.disk()});
     return;
   }
   paxos.tick(turn);
   if (!replica_.member()) return;
-  remind_the_silent(turn);
+  send_table_to_silent_members(turn);
   tell_address(turn);
-  look_after_votes(turn);
-  look_after_wishes(turn);
+  maintain_votes(turn);
+  advance_changes(turn);
   if (paxos.proposing() || !proposes_for_all(turn.now)) return;
   const RoutingTable& table = replica_.table();
   if (table.in_transition()) {
     if (may_finish(turn.now)) paxos.propose(turn, finished(table));
-  } else if (table.cluster.is_null() && voters.votes() && introductions.not_at_one().empty()) {
+  } else if (table.cluster.is_null() && voters.votes() && introductions.members_not_ready().empty()) {
     paxos.propose(turn, named(table, replica_.incarnation()));
   }
 }
 
-// The first member that is up does.
+// The first member in the table that is up proposes, which avoids competing proposals.
 bool Membership::proposes_for_all(Instant now) const {
   const std::vector<Member>& members = replica_.table().members;
   const auto first = std::find_if(members.begin(), members.end(), [&](const Member& member) {
@@ -241,21 +243,22 @@ bool Membership::proposes_for_all(Instant now) const {
   return first != members.end() && first->name == replica_.name(replica_.self());
 }
 
-void Membership::on_join(Turn& turn, const Join& wish) {
+void Membership::on_join(Turn& turn, const Join& request) {
   if (replica_.table().epoch == 0 || !replica_.member()) return;
-  Change change{Change::Kind::kJoin, wish.name, wish.address, wish.replaces};
-  change.disk = wish.disk;
-  const NodeIndex node = replica_.nodes().index(wish.name);
+  Change change{Change::Kind::kJoin, request.name, request.address, request.replaces};
+  change.disk = request.disk;
+  const NodeIndex node = replica_.nodes().index(request.name);
   change.moved = node == replica_.self() ||
-                 (node != Directory::kNobody && !wish.disk.is_null() && introductions.disk_of(node) == wish.disk);
-  if (std::string why = why_not(change, turn.now); !why.empty()) return refuse(turn, wish.name + ": " + why);
-  auto known = std::find_if(wishes_.begin(), wishes_.end(), [&](const Wish& w) { return w.change == change; });
-  if (known == wishes_.end()) known = wishes_.insert(known, Wish{std::move(change), std::nullopt, {}});
+                 (node != Directory::kNobody && !request.disk.is_null() && introductions.disk_of(node) == request.disk);
+  if (std::string why = why_not(change, turn.now); !why.empty()) return refuse(turn, request.name + ": " + why);
+  auto known =
+      std::find_if(pending_.begin(), pending_.end(), [&](const PendingChange& w) { return w.change == change; });
+  if (known == pending_.end()) known = pending_.insert(known, PendingChange{std::move(change), std::nullopt, {}});
   known->until = std::max(known->until, turn.now + kJoinPatience);
-  look_after_wishes(turn);
+  advance_changes(turn);
 }
 
-// What the table alone does not tell: nobody takes the place, or the address, of a member that lives.
+// The check that needs the failure detector: a member that is up cannot be replaced. Returns the reason, or empty.
 std::string Membership::why_not(const Change& change, Instant now) const {
   const auto lives = [&](const std::string& name) {
     const Member* member = replica_.table().find(name);
@@ -274,57 +277,59 @@ void Membership::refuse(Turn& turn, std::string why) {
   turn.effects.push_back(LogLine{"refused: " + refused_});
 }
 
-void Membership::reply(Turn& turn, const Wish& wish, std::string resp) const {
-  if (wish.asker) turn.effects.push_back(Reply{wish.asker->first, wish.asker->second, std::move(resp)});
+void Membership::reply(Turn& turn, const PendingChange& request, std::string resp) const {
+  if (request.asker) turn.effects.push_back(Reply{request.asker->first, request.asker->second, std::move(resp)});
 }
 
-// Its own: it asks for one if it has none. And those of the dead, which a new cluster does not wait for.
-void Membership::look_after_votes(Turn& turn) {
+// Asks for a table that names this node's disk, if the node has no vote. Also tells Voters which members are being
+// removed, so that a new cluster does not wait for them.
+void Membership::maintain_votes(Turn& turn) {
   Change renewal;
   renewal.kind = Change::Kind::kRenew;
   renewal.name = replica_.name(replica_.self());
   renewal.disk = voters.disk();
-  const auto asked = [&](const Wish& wish) { return wish.change == renewal; };
-  if (voters.must_be_named() && std::none_of(wishes_.begin(), wishes_.end(), asked)) {
-    wishes_.push_back({std::move(renewal), std::nullopt, turn.now + kCommandPatience});
+  const auto asked = [&](const PendingChange& request) { return request.change == renewal; };
+  if (voters.must_be_named() && std::none_of(pending_.begin(), pending_.end(), asked)) {
+    pending_.push_back({std::move(renewal), std::nullopt, turn.now + kCommandPatience});
   }
   std::vector<std::string> dead;
-  for (const Wish& wish : wishes_) {
-    if (wish.change.kind == Change::Kind::kRemove) dead.push_back(wish.change.name);
-    if (!wish.change.replaces.empty()) dead.push_back(wish.change.replaces);
+  for (const PendingChange& request : pending_) {
+    if (request.change.kind == Change::Kind::kRemove) dead.push_back(request.change.name);
+    if (!request.change.replaces.empty()) dead.push_back(request.change.replaces);
   }
   voters.give_up(turn, std::move(dead));
 }
 
-// Each wish is fulfilled, impossible, out of time, or proposed in its turn.
-void Membership::look_after_wishes(Turn& turn) {
-  for (auto wish = wishes_.begin(); wish != wishes_.end();) {
-    Step step = next_step(replica_.table(), wish->change);
+// Advances each pending change: answers it if it is done, impossible or timed out, and otherwise proposes it when no
+// other proposal is running.
+void Membership::advance_changes(Turn& turn) {
+  for (auto request = pending_.begin(); request != pending_.end();) {
+    Step step = next_step(replica_.table(), request->change);
     if (step.kind == Step::Kind::kChange && !paxos.proposing()) paxos.propose(turn, assigned(step));
-    const bool hurries = replica_.hooks.planted(Bug::kJoinLosesRange) && wish->change.kind == Change::Kind::kJoin;
+    const bool hurries = replica_.hooks.planted(Bug::kJoinLosesRange) && request->change.kind == Change::Kind::kJoin;
     if (step.kind == Step::Kind::kWait && hurries && !paxos.proposing()) {
       paxos.propose(turn, finished(replica_.table()));
     }
     std::string resp;
     if (step.kind == Step::Kind::kDone) {
       resp::status(resp, "OK");
-      // A member that asks again has lost its disk, or has not heard: it must be told.
-      const NodeIndex node = replica_.nodes().index(wish->change.name);
-      if (!wish->asker && node != Directory::kNobody) tell_table(turn, node);
+      // A member that asks to join again has lost its disk or missed the new table, so send it the table.
+      const NodeIndex node = replica_.nodes().index(request->change.name);
+      if (!request->asker && node != Directory::kNobody) tell_table(turn, node);
     } else if (step.kind == Step::Kind::kRefused) {
-      if (!wish->asker) refuse(turn, wish->change.name + ": " + step.text);
+      if (!request->asker) refuse(turn, request->change.name + ": " + step.text);
       resp = refusal_reply(Error::Kind::kBadRequest, step.text);
-    } else if (turn.now >= wish->until) {
+    } else if (turn.now >= request->until) {
       const std::string under_way = describe_change(replica_.table());
       resp = refusal_reply(Error::Kind::kTimeout,
-                           "it may still come to pass that " + describe(wish->change) + "; " +
+                           "it may still come to pass that " + describe(request->change) + "; " +
                                (under_way.empty() ? "no majority of the members has agreed" : "now " + under_way));
     }
     if (resp.empty()) {
-      ++wish;
+      ++request;
     } else {
-      reply(turn, *wish, std::move(resp));
-      wish = wishes_.erase(wish);
+      reply(turn, *request, std::move(resp));
+      request = pending_.erase(request);
     }
   }
 }
@@ -378,11 +383,11 @@ void Membership::command(Turn& turn, ClientId client, uint64_t ticket, const Wor
   if (!replica_.member()) {
     return answer(refusal_reply(Error::Kind::kUnavailable, "this node is no member of a cluster"));
   }
-  wishes_.push_back({std::move(change), std::pair(client, ticket), turn.now + kCommandPatience});
-  look_after_wishes(turn);
+  pending_.push_back({std::move(change), std::pair(client, ticket), turn.now + kCommandPatience});
+  advance_changes(turn);
 }
 
-// Requests a second that each member deals with, as gossip tells it.
+// Each member's requests per second, as known from gossip.
 std::vector<uint64_t> Membership::busy() const {
   std::vector<uint64_t> busy;
   for (const Member& member : replica_.table().members) {
@@ -392,7 +397,7 @@ std::vector<uint64_t> Membership::busy() const {
   return busy;
 }
 
-// Those without whom a change, or the name of the cluster, does not get on.
+// The members that the current change, or the naming of the cluster, is waiting for.
 std::string Membership::waits_for(Instant now) const {
   const RoutingTable& table = replica_.table();
   std::vector<std::string> names, down;
@@ -405,7 +410,7 @@ std::string Membership::waits_for(Instant now) const {
     }
     if (table.in_transition() && takes_part(member) && !is_done(node, now)) names.push_back(member.name);
   }
-  if (table.epoch > 0 && table.cluster.is_null()) names = introductions.not_at_one();
+  if (table.epoch > 0 && table.cluster.is_null()) names = introductions.members_not_ready();
   if (2 * (voters_count - down.size()) <= voters_count) {
     for (const std::string& name : down) {
       if (!contains(names, name)) names.push_back(name);
@@ -418,9 +423,9 @@ std::string Membership::status(Instant now) const {
   const RoutingTable& table = replica_.table();
   std::vector<std::string> fields = {"epoch", std::to_string(table.epoch), "change", describe_change(table)};
   std::string waiting, members;
-  for (const Wish& wish : wishes_) {
-    if (next_step(table, wish.change).kind != Step::Kind::kWait) continue;
-    waiting += (waiting.empty() ? "" : ", ") + describe(wish.change);
+  for (const PendingChange& request : pending_) {
+    if (next_step(table, request.change).kind != Step::Kind::kWait) continue;
+    waiting += (waiting.empty() ? "" : ", ") + describe(request.change);
   }
   for (const Member& member : table.members) {
     static constexpr const char* kNames[] = {"member", "joining", "leaving", "lost", "left"};

@@ -1,19 +1,18 @@
-// Who is a member, and how that changes: carries out ADMIN commands and the wishes of nodes that want to join, spreads
-// the routing table, and ends a change once it is done.
+// Runs membership changes: executes ADMIN commands and join requests, spreads the routing table, and ends each change.
 //
-//   1. The change is agreed on (paxos.h): a table in transition, in which the owners before it and those after it
-//      both own their slots. Every request needs quorums of both.
-//   2. The new owners fetch what they lack (transfer.h), those who go deliver the hints that they keep. Each says in
-//      its heartbeat when it is done.
-//   3. When all are, the end of the change is agreed on: the new owners are the owners. The old ones drop what they
-//      hold once the new ones have it (misplaced.h).
+//   1. The members agree (paxos.h) on a table in transition, in which both the old and the new owners own the slots.
+//      Every request needs a quorum of both.
+//   2. The new owners fetch what they lack (transfer.h), and leaving members deliver their hints. Each reports in its
+//      heartbeats when it is done.
+//   3. When all are done, the members agree on a table with only the new owners. The old owners drop their copies once
+//      the new ones have them (misplaced.h).
 //
-// Any node carries a wish through: it proposes, and proposes again, until the table says that it is so, or cannot be.
-// So two wishes at once are both fulfilled, one after the other. Nobody is ever removed by a time-out.
+// Any member can drive a change. It keeps proposing until the table reflects the change, or the change is impossible.
+// So concurrent changes happen one after the other. A member is never removed because of a timeout.
 //
-// Tables spread by being noticed: every message tells its sender's epoch. Who hears an older one answers with the
-// table, who hears a newer one answers that it is behind. Replicas refuse the requests of coordinators that are behind;
-// these take the newer table and go on under it (coordinator/).
+// Every message carries its sender's epoch. A node that sees an older epoch sends its table. A node that sees a newer
+// epoch sends a heartbeat, which makes the peer send its table. Replicas refuse requests from coordinators with an
+// older table; those adopt the new table and continue under it (coordinator/).
 #pragma once
 
 #include <map>
@@ -41,22 +40,22 @@ class Membership {
         transfer_(transfer),
         misplaced_(misplaced) {}
 
-  // A table has been installed, at the start too.
+  // Called at start-up, and after each new table is installed.
   void begin_epoch(Turn& turn);
   void tick(Turn& turn);  // at every heartbeat
   void on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat, bool same_epoch);
-  void on_join(Turn& turn, const Join& wish);
+  void on_join(Turn& turn, const Join& request);
   void on_table(Turn& turn, const RoutingTable& table);
 
-  // Somebody spoke in an older epoch: here is the table.
+  // Sends the routing table to a node that has an older one.
   void tell_table(Turn& turn, NodeIndex to);
-  // True now and then: who hears of a newer epoch tells that it is behind, but not for each of a thousand messages.
+  // Rate-limits the messages about differing epochs: returns true at most once per 20 ms for each peer.
   bool may_speak_to(NodeIndex peer, Instant now);
 
-  // This node's part of the change that is under way is done.
+  // Whether this node has finished its part of the current change.
   bool done(Instant now) const;
 
-  // ADMIN …: answers at once, or when the change has begun.
+  // Executes an ADMIN command. Replies at once if it is refused, and otherwise when the change has begun or timed out.
   void command(Turn& turn, ClientId client, uint64_t ticket, const Words& words);
   // The reply to ADMIN STATUS, encoded.
   std::string status(Instant now) const;
@@ -68,48 +67,48 @@ class Membership {
   Introductions introductions;
 
  private:
-  struct Wish {
+  struct PendingChange {
     Change change;
-    std::optional<std::pair<ClientId, uint64_t>> asker;  // none: the node that wants to join
+    std::optional<std::pair<ClientId, uint64_t>> asker;  // the client and ticket to reply to; none if a node asked
     Instant until{0};
   };
   bool may_finish(Instant now) const;
-  bool takes_part(const Member& member) const;  // it has something to fetch or to hand over
+  bool takes_part(const Member& member) const;  // the member has data to fetch or to hand over
   bool is_done(NodeIndex node, Instant now) const;
-  bool proposes_for_all(Instant now) const;  // one of those that could is enough
-  void look_after_wishes(Turn& turn);
-  void look_after_votes(Turn& turn);
+  bool proposes_for_all(Instant now) const;  // whether this node is the one that ends changes and names the cluster
+  void advance_changes(Turn& turn);
+  void maintain_votes(Turn& turn);
   void refresh_links(Turn& turn);
   std::string expected_at(const Member& member, Instant now);
   bool takes_any_cluster(Instant now) const;
-  std::string own_address() const;  // empty: others cannot use it
+  std::string own_address() const;  // empty if it is a wildcard or has port 0
   void tell_address(Turn& turn);
-  void refuse(Turn& turn, std::string why);  // a node that wants to join
+  void refuse(Turn& turn, std::string why);  // logs why a node's request was refused
   std::string why_not(const Change& change, Instant now) const;
   std::string waits_for(Instant now) const;
   std::string in_force() const;
-  void remind_the_silent(Turn& turn);
-  void reply(Turn& turn, const Wish& wish, std::string resp) const;
+  void send_table_to_silent_members(Turn& turn);
+  void reply(Turn& turn, const PendingChange& request, std::string resp) const;
   std::vector<uint64_t> busy() const;
 
   Replica& replica_;
   Transfer& transfer_;
   MisplacedRecords& misplaced_;
-  std::vector<Wish> wishes_;
-  std::map<NodeIndex, bool> done_;       // what others say of this epoch
-  std::map<NodeIndex, Instant> spoken_;  // when a table, or that we are behind, was last told to it
+  std::vector<PendingChange> pending_;
+  std::map<NodeIndex, bool> done_;       // which peers report that they are done in this epoch
+  std::map<NodeIndex, Instant> spoken_;  // per peer: when may_speak_to() last returned true
   std::optional<Links> links_;
   struct Place {
-    bool as_asked = true;  // by --peers; else by the table
+    bool as_asked = true;  // true: the address from --peers is being tried; false: that from the table
     Instant since{0};
   };
-  std::map<std::string, Place> places_;  // of members that these two expect elsewhere
+  std::map<std::string, Place> places_;  // for members whose address in --peers differs from the table
   Instant reminded_{0};
   Instant asked_to_join_{0};
   Instant told_address_{0};
   size_t next_contact_ = 0;
   std::string told_in_force_;
-  std::string refused_;  // the last join that could not be, and why
+  std::string refused_;  // the last refused request of a node, with the reason
 };
 
 }  // namespace node

@@ -1,13 +1,14 @@
 #include "node/reconfiguration/misplaced.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 namespace node {
 
 namespace {
-constexpr size_t kMostSlots = 256;   // on their way at a time
-constexpr size_t kForgotten = 4096;  // records a tick
+constexpr size_t kMostSlots = 256;   // slots being handed over at a time
+constexpr size_t kForgotten = 4096;  // records erased per tick after leaving the cluster
 }  // namespace
 
 void MisplacedRecords::begin_epoch() {
@@ -27,8 +28,8 @@ size_t MisplacedRecords::slots() const {
 
 std::vector<NodeIndex> MisplacedRecords::homes(Slot slot) const {
   const Placement& placement = replica_.layout().at(slot);
-  std::vector<NodeIndex> homes(placement.walk.begin(),
-                               placement.walk.begin() + static_cast<std::ptrdiff_t>(placement.homes));
+  std::vector<NodeIndex> homes(placement.preference_list.begin(),
+                               placement.preference_list.begin() + static_cast<std::ptrdiff_t>(placement.homes));
   homes.erase(std::remove_if(homes.begin(), homes.end(), [this](NodeIndex home) { return replica_.lost(home); }),
               homes.end());
   return homes;
@@ -39,7 +40,7 @@ void MisplacedRecords::tick(Turn& turn) {
   if (!replica_.member()) return forget_some(turn);
   if (replica_.hooks.keeps_what_is_not_its_own() || replica_.hooks.mended(mend::Role::kTables)) return;
   for (auto it = moving_.begin(); it != moving_.end();) {
-    // An answer that has not come by now never will: from the start.
+    // A round that has timed out starts again.
     const bool late = turn.now - it->second.since > replica_.options().request_timeout;
     it = late ? moving_.erase(it) : std::next(it);
   }
@@ -66,7 +67,7 @@ void MisplacedRecords::tick(Turn& turn) {
     return true;
   });
   if (none && moving_.empty()) none_at_ = tree().filled();
-  if (replica_.hooks.planted(Bug::kJoinLosesRange)) {  // does not wait to hear that others have it
+  if (replica_.hooks.planted(Bug::kJoinLosesRange)) {  // drops without waiting for the homes
     for (const auto& entry : std::map<Slot, Moving>(moving_)) drop(turn, entry.first);
     return;
   }
@@ -139,16 +140,19 @@ void MisplacedRecords::push(Turn& turn, NodeIndex to, Slot slot, std::vector<std
 bool MisplacedRecords::acknowledged(Turn& turn, const RequestId& id) {
   auto it = by_request_.find(id.n);
   if (it == by_request_.end()) return false;
-  const OnItsWay record = it->second;
+  const InFlight record = it->second;
   by_request_.erase(it);
   auto moving = moving_.find(record.slot);
   if (moving == moving_.end() || moving->second.round != record.round) return true;
-  --moving->second.homes[record.home].under_way;
+  Home& home = moving->second.homes[record.home];
+  assert(home.under_way > 0 && "each record's acknowledgement counts only once");
+  --home.under_way;
   look_at(turn, record.slot);
   return true;
 }
 
-// Once all homes have said what there is to say: the slot goes, or begins anew.
+// Ends the slot's round if all homes have answered: drops the slot if they have everything, or else lets a new round
+// start.
 void MisplacedRecords::look_at(Turn& turn, Slot slot) {
   auto it = moving_.find(slot);
   bool all = true;
@@ -156,19 +160,20 @@ void MisplacedRecords::look_at(Turn& turn, Slot slot) {
     if (state.asked || state.under_way > 0) return;
     all = all && !state.held_back;
   }
-  // Only what the homes were asked about: something may have come in since.
+  // Drop the slot only if it is unchanged, since the homes were asked about its old contents.
   if (all && tree().digest(slot) == it->second.digest) return drop(turn, slot);
   moving_.erase(it);
 }
 
 void MisplacedRecords::drop(Turn& turn, Slot slot) {
+  assert(!replica_.is_home(slot, replica_.self()) && "a home never drops its slot");
   moving_.erase(slot);
-  // This node may own the slot again under the next table. It would then count on what it still sees while that is
-  // being erased.
+  // This node may own the slot again under the table being written. It would then rely on records that are still
+  // visible but already being erased.
   if (replica_.awaits_table()) return;
   std::vector<std::string> keys;
   tree().each({slot, 0, 0}, [&](const Tree::Item& item) {
-    // What is on its way to the disk was not in the digest.
+    // Keep records with a staged write, which the digest did not cover.
     std::string key(item.key);
     if (replica_.records.unchanged_since(key, item.digest)) keys.push_back(std::move(key));
     return true;

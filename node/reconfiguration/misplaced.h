@@ -1,14 +1,13 @@
-// Data that this node holds but is no home of: slots that it handed over. It goes to the homes, and is dropped only
-// after every one of them has all of it: their digests of the slot are the same, or they have acknowledged each record
-// that they did not have.
+// Hands over and drops misplaced records: those in slots that this node is no longer a home of. A slot is dropped only
+// after every home has all of it, which means that the home's digest is the same, or that the home has acknowledged
+// each record that it lacked.
 //
-//   A: STRAYS        slots with digests  →  each home B
-//   A  ←  B: STRAYS.KNOWN  those that are the same; of the others hash and digest of each key
-//   A: WRITE         what B does not have, or not so  →  B: WRITTEN, once it is on disk
+//   A → each home B  STRAYS         slots with their digests
+//   B → A            STRAYS.KNOWN   the slots that are equal; for the others, the hash and digest of each key
+//   A → B            WRITE          each record that B lacks or holds differently
+//   B → A            WRITTEN        once the record is on disk
 //
-// Hints for homes of before are the business of handoff/.
-//
-// A node that has left the cluster forgets what it holds: others own it now.
+// handoff/ deals with hints for former homes. A node that has left the cluster simply erases its data.
 #pragma once
 
 #include <map>
@@ -28,24 +27,24 @@ class MisplacedRecords {
   void tick(Turn& turn);  // every handoff_interval
   void on_held(Turn& turn, NodeIndex from, const MisplacedHeld& message);
   void on_known(Turn& turn, NodeIndex from, const MisplacedKnown& message);
-  // True if the acknowledgement was for a record sent here.
+  // Handles a WRITTEN. Returns false if `id` does not belong to a record that this class sent.
   bool acknowledged(Turn& turn, const RequestId& id);
 
-  size_t slots() const;  // that have such records in them
+  size_t slots() const;  // the number of slots with misplaced records
 
  private:
   struct Home {
-    bool asked = true;       // whether it holds the same, and has not answered
-    bool held_back = false;  // not all that it lacks could be sent (replica/background.h)
-    size_t under_way = 0;    // records that it has not acknowledged
+    bool asked = true;       // the home has not answered STRAYS yet
+    bool held_back = false;  // the bandwidth limit (replica/background.h) kept some records from being sent
+    size_t under_way = 0;    // records sent to the home and not yet acknowledged
   };
   struct Moving {
-    uint64_t round = 0;   // what is late from an earlier one does not count
-    uint64_t digest = 0;  // of what is to go
+    uint64_t round = 0;   // acknowledgements from earlier rounds are ignored
+    uint64_t digest = 0;  // the slot's digest when the round began
     std::map<NodeIndex, Home> homes;
     Instant since{0};
   };
-  struct OnItsWay {
+  struct InFlight {
     Slot slot = 0;
     NodeIndex home = 0;
     uint64_t round = 0;
@@ -55,14 +54,14 @@ class MisplacedRecords {
   void look_at(Turn& turn, Slot slot);
   void drop(Turn& turn, Slot slot);
   const Tree& tree() const { return replica_.records.tree(); }
-  // Who has to have it: all homes, those before a change and those after it, except the dead.
+  // The nodes that must have the slot before it is dropped: all old and new homes, except dead ones.
   std::vector<NodeIndex> homes(Slot slot) const;
 
   Replica& replica_;
   std::map<Slot, Moving> moving_;
-  std::map<uint64_t, OnItsWay> by_request_;  // records
+  std::map<uint64_t, InFlight> by_request_;  // the records in flight, by request number
   uint64_t last_round_ = 0;
-  // Nothing was misplaced in this epoch when so many slots had been filled: nothing is if that number is the same now.
+  // The value of Tree::filled() when a scan last found nothing misplaced. While it stays the same, no scan is needed.
   std::optional<uint64_t> none_at_;
 };
 

@@ -1,6 +1,7 @@
 #include "node/reconfiguration/paxos.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "node/base/hash.h"
@@ -28,7 +29,7 @@ Paxos::Vote& Paxos::vote() {
   return vote_;
 }
 
-// Writes the vote down, and only then tells.
+// Persists the vote, and sends `body` once it is on disk.
 void Paxos::remember(Turn& turn, NodeIndex then_tell, Body body) {
   std::string bytes;
   Writer w(bytes);
@@ -37,7 +38,7 @@ void Paxos::remember(Turn& turn, NodeIndex then_tell, Body body) {
   vote_.accepted.encode(w);
   vote_.table.encode(w);
   const uint64_t number = replica_.journal.write(turn, replica_.timers, Table::kState, kStateKey, std::move(bytes));
-  replica_.journal.when(number, Tell{then_tell, std::make_unique<Body>(std::move(body))});
+  replica_.journal.when(number, SendVote{then_tell, std::make_unique<Body>(std::move(body))});
 }
 
 // ---- Voting
@@ -75,13 +76,18 @@ std::vector<NodeIndex> Paxos::voters() const {
   return voters;
 }
 
-bool Paxos::majority(const std::map<NodeIndex, bool>& of) const { return of.size() > voters().size() / 2; }
+bool Paxos::majority(const std::map<NodeIndex, bool>& of) const {
+  const size_t all = voters().size();
+  assert(of.size() <= all && "only voters count, and each only once");
+  return of.size() > all / 2;
+}
 
 void Paxos::tell_voters(Turn& turn, const Body& body) {
   for (NodeIndex voter : voters()) replica_.send(turn, voter, {}, body);
 }
 
 void Paxos::propose(Turn& turn, RoutingTable table) {
+  assert(table.epoch == replica_.table().epoch + 1 && "no epoch is skipped or decided twice");
   if (goal_ || voters_.awaits_founders(turn.now)) return;
   goal_ = std::move(table);
   setbacks_ = 0;
@@ -95,8 +101,8 @@ void Paxos::begin_round(Turn& turn) {
   value_ = *goal_;
   promised_.clear();
   accepted_.clear();
-  // Two proposers that stand in each other's way must not do so for ever: each waits a time of its own, and longer each
-  // time that it was outbid. So does one that stands in its own way, since disks or links are slower than its rounds.
+  // Randomised exponential back-off, so that two proposers do not outbid each other for ever. The wait also grows when
+  // answers arrive too late, which means that disks or links are slower than the rounds.
   setbacks_ += std::exchange(too_short_, false);
   const uint64_t longest = static_cast<uint64_t>(kRound.count()) << std::min(setbacks_, 3u);
   const uint64_t drawn = hash64(replica_.incarnation().to_string(), ballot_.round) % longest;

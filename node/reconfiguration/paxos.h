@@ -1,18 +1,17 @@
-// How the members agree on the next routing table: for each epoch one decision, by single-decree Paxos (Lamport 1998,
-// "The Part-Time Parliament"; 2001, "Paxos Made Simple").
+// Agreement on the next routing table: one instance of single-decree Paxos per epoch (Lamport 1998, "The Part-Time
+// Parliament"; 2001, "Paxos Made Simple").
 //
-// The table of epoch e names the voters for that of epoch e+1: those that are members before any change that is under
-// way. Any node may propose. A proposer asks them to promise that they take part in no lower ballot, takes up the table
-// of the highest ballot that a promise tells of (else its own), and asks them to accept it. What a majority has
-// accepted is decided.
+// The voters for the table of epoch e+1 are the members in the table of epoch e, not counting joining ones. Any node
+// may propose. A proposer asks the voters to promise that they will accept no lower ballot. It then asks them to accept
+// the table of the highest ballot reported in the promises, or its own table if there is none. A table that a majority
+// has accepted is decided.
 //
-// Why there is only one outcome: let a table be decided by ballot b. Every higher ballot needs promises of a majority,
-// which meets the one that accepted in b; so it learns of b or of a ballot between, which by induction had the same
-// table, and proposes that one. A voter's promise and its vote are on its disk before it tells anybody of them, so that
-// a crash changes nothing. A table is used only once it is decided; so there is a chain of tables, one for each epoch,
-// and no node ever sees another.
+// Only one table can be decided per epoch. Suppose that ballot b decided a table. Every higher ballot needs promises
+// from a majority, which overlaps the majority that accepted b. So its proposer learns of b or of a later ballot, which
+// by induction had the same table, and proposes that table. A voter writes promises and acceptances to disk before it
+// sends them, so crashes do not affect this. Nodes use only decided tables.
 //
-// A voter that lost its disk does not know what it promised, so it is another voter: see voters.h.
+// A voter that lost its disk has forgotten its promises, so it counts as a different voter (voters.h).
 #pragma once
 
 #include <map>
@@ -27,14 +26,15 @@ class Paxos {
  public:
   Paxos(Replica& replica, Voters& voters) : replica_(replica), voters_(voters) {}
 
-  // From storage. Error: it cannot be read.
+  // Loads the vote from storage. Returns false if it is malformed.
   bool load(const std::string& bytes);
 
-  // Tries until some table is decided for the next epoch; not necessarily this one. One at a time.
+  // Keeps proposing until some table, not necessarily this one, is decided for the next epoch. Does nothing if a
+  // proposal is already running.
   void propose(Turn& turn, RoutingTable table);
   bool proposing() const { return goal_.has_value(); }
   void begin_epoch() { goal_.reset(); }
-  void tick(Turn& turn);  // now and then: a round that did not get through is tried again
+  void tick(Turn& turn);  // starts a new round if the last one has timed out
 
   void on_prepare(Turn& turn, NodeIndex from, const Prepare& message);
   void on_promise(Turn& turn, NodeIndex from, const Promise& message);
@@ -67,14 +67,14 @@ class Paxos {
   Voters& voters_;
   Vote vote_;
 
-  std::optional<RoutingTable> goal_;  // what this node proposes unless it learns of another
+  std::optional<RoutingTable> goal_;  // the table to propose, unless a promise reports another
   Ballot ballot_;
-  Ballot learnt_;       // the highest that a promise told of
+  Ballot learnt_;       // the highest accepted ballot reported in a promise
   RoutingTable value_;  // what is proposed in this ballot
   std::map<NodeIndex, bool> promised_, accepted_;
   uint64_t highest_round_ = 0;
-  unsigned setbacks_ = 0;   // rounds on the way to this goal that were outbid, or too short
-  bool too_short_ = false;  // an answer came for a round that was given up
+  unsigned setbacks_ = 0;   // rounds for this goal that were outbid or timed out too early
+  bool too_short_ = false;  // an answer arrived for a round that was already abandoned
   Instant retry_at_{0};
 };
 

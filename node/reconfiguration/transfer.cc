@@ -10,8 +10,8 @@ namespace {
 
 constexpr size_t kMostPageBytes = 256u << 10;
 constexpr size_t kLeastPageBytes = 4u << 10;
-constexpr size_t kPagesASecond = 20;  // so many at least, at the rate that is allowed
-constexpr size_t kSlotsAPage = 4096;
+constexpr size_t kPagesPerSecond = 20;  // pages are sized so that the rate limit allows at least this many
+constexpr size_t kSlotsPerPage = 4096;
 constexpr Duration kPumpInterval = std::chrono::milliseconds(10);
 constexpr Duration kAnswerWithin = std::chrono::milliseconds(500);
 
@@ -19,7 +19,7 @@ bool owned_by(const std::vector<NodeIndex>& owners, NodeIndex node) {
   return std::find(owners.begin(), owners.end(), node) != owners.end();
 }
 
-// How many of `owners` owners must be asked to the end: see the header.
+// From how many of the old owners a slot must be fetched. transfer.h explains the formula.
 size_t enough(const RoutingTable& table, size_t owners) {
   const size_t read = std::min(static_cast<size_t>(table.read_quorum), owners);
   const size_t write = std::min(static_cast<size_t>(table.write_quorum), owners);
@@ -59,7 +59,7 @@ void Transfer::begin_epoch(Turn& turn) {
       for (unsigned slot = placement.begin; slot < placement.end; ++slot) slots.push_back(static_cast<Slot>(slot));
       ++asked;
     }
-    // Of those that are lost nothing can be had: a human said so.
+    // Do not wait for members that an operator has declared dead.
     const auto needed = static_cast<uint16_t>(std::min(enough(table, before.size()) - owned, asked));
     std::fill(needed_.begin() + placement.begin, needed_.begin() + placement.end, needed);
     const bool gained = !owned && !replica_.hooks.planted(Bug::kJoinLosesRange);
@@ -96,8 +96,7 @@ void Transfer::on_due(Turn& turn) {
   pump(turn);
 }
 
-// Asks the next question, if it is time for one: the same owner's as before, unless that has no more to say, or does
-// not answer.
+// Sends the next request if one is due. It stays with the same owner until that owner is finished or stops answering.
 void Transfer::pump(Turn& turn) {
   if (asked_ && turn.now - asked_->at < kAnswerWithin) return;
   if (asked_) ++last_;
@@ -115,9 +114,9 @@ void Transfer::ask(Turn& turn, size_t source) {
   const Source& from = sources_[source];
   last_ = source;
   asked_ = Question{source, ++last_number_, turn.now};
-  const size_t page = replica_.options().transfer_bytes_per_second / kPagesASecond;
+  const size_t page = replica_.options().transfer_bytes_per_second / kPagesPerSecond;
   Fetch question{last_number_, std::clamp(page, kLeastPageBytes, kMostPageBytes), from.next, {}};
-  const size_t end = std::min(from.slots.size(), from.complete + kSlotsAPage);
+  const size_t end = std::min(from.slots.size(), from.complete + kSlotsPerPage);
   for (size_t i = from.complete; i < end; ++i) {
     question.slots.emplace_back(from.slots[i], replica_.records.tree().digest(from.slots[i]));
   }
@@ -125,7 +124,7 @@ void Transfer::ask(Turn& turn, size_t source) {
 }
 
 void Transfer::on_fetch(Turn& turn, NodeIndex from, const Fetch& message) {
-  if (!replica_.whole) return;
+  if (!replica_.guard.complete) return;
   const Tree& tree = replica_.records.tree();
   Fetched page;
   page.number = message.number;
@@ -163,7 +162,7 @@ void Transfer::on_fetched(Turn& turn, NodeIndex from, const Fetched& message) {
   const auto rate = static_cast<int64_t>(std::max<size_t>(replica_.options().transfer_bytes_per_second, 1));
   constexpr int64_t kSecond = std::chrono::nanoseconds(std::chrono::seconds(1)).count();
   not_before_ = turn.now + Duration(static_cast<int64_t>(bytes) * kSecond / rate);
-  asked_->at = turn.now;  // the disk may take its time
+  asked_->at = turn.now;  // restart the timeout, to give our disk time to store the page
   replica_.journal.when(on_disk, PageKept{message.number, message.slots, message.next});
 }
 

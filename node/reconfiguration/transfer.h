@@ -1,25 +1,25 @@
-// How a node that becomes an owner of slots gets their data (Dynamo §4.9): it asks their owners, one after another,
-// slot by slot, for what they hold and it lacks, and merges the answers. A slot whose digest is the same costs eight
-// bytes; so a transfer that was interrupted, by whichever end, goes on where it was.
+// How a new owner of slots gets their data (Dynamo §4.9). It asks the old owners, one after another and slot by slot,
+// for their records, and merges them. A slot with an equal digest is skipped, so an interrupted transfer resumes
+// cheaply.
 //
-// When may the new owner count alone? While the slot changes hands, writes and reads need quorums of the owners before
-// and of those after. Two things remain: writes of coordinators that do not know of the change yet, and reads of theirs
-// once it is over. Owners answer here only in the epoch of the change, and from then on refuse older ones. So when
-// max(N-W, N-R, N/2)+1 owners (rounded down) have been asked to the end,
-//   - every write that was acknowledged under an older table is on one of them: W of the owners held it, and fewer
-//     than W were not asked; it was on that one's disk before that one took up the table of the change (a coordinator
-//     does not count an acknowledgement under a newer table than its own), so it was in the answer;
-//   - no further write or read gets through under an older table: fewer than W, or R, owners are left to take part.
-// Owners that are asked but not needed by that rule are those that can be reached: a request with a smaller R or W than
-// the cluster's is served by them too.
+// Why no acknowledged write is missed: during the change, requests need quorums of both the old and the new owners.
+// That leaves requests from coordinators that still use an older table. An old owner answers a fetch only in the epoch
+// of the change, and from then on refuses requests of older epochs. The new owner fetches everything from max(N-W, N-R,
+// N/2)+1 old owners (rounded down). Then:
+//   - It has every write that was acknowledged under an older table. W owners held the write, and fewer than W were not
+//     asked, so one that was asked held it. That owner stored the write before it adopted the new table, because a
+//     coordinator ignores acknowledgements from a newer epoch than its own.
+//   - No further request can succeed under an older table, because fewer than R or W owners would still serve it.
 //
-// When N, R or W change, every owner fetches what it lacks from the others, by the same rule: then all of them hold all
-// that was acknowledged before, and any quorum will find it.
+// The new owner also fetches from all other old owners that are up, for the sake of requests with a smaller R or W.
 //
-// An owner that fills a lost disk again does not answer before it is whole. A new owner whose disk was empty at its
-// start waits until nothing that a former incarnation of its own acknowledged can count any more (replica/replica.h).
-// That incarnation may also have said that it was done, and the change may end on its word. Who so comes to own what it
-// has not fetched fills its disk like a lost one.
+// When N, R or W change, every owner fetches from the others by the same rule. Afterwards all owners hold every write
+// that was acknowledged before, so any quorum finds it.
+//
+// An old owner that is recovering from a lost disk does not answer until it is complete. A new owner that started with
+// an empty disk first waits until no request can rely on its previous incarnation (Replica::former_life_over). That
+// incarnation may already have reported the transfer as done, so the change can end early. A node that thereby owns
+// slots that it has not fetched recovers as if it had lost its disk.
 #pragma once
 
 #include <cstdint>
@@ -37,27 +37,28 @@ class Transfer {
   explicit Transfer(Replica& replica) : replica_(replica) {}
 
   void begin_epoch(Turn& turn);
-  void on_due(Turn& turn);  // timer kTransfer, while anything is left
+  void on_due(Turn& turn);  // handles Timer::Kind::kTransfer
   void on_fetch(Turn& turn, NodeIndex from, const Fetch& message);
   void on_fetched(Turn& turn, NodeIndex from, const Fetched& message);
   void on_kept(Turn& turn, const PageKept& page);
 
-  // This node has what its new slots need.
+  // Whether this node has fetched enough for all its new slots.
   bool done(Instant now) const;
-  // Is it a slot that this node gains, and has not fetched yet?
+  // Whether this node is gaining the slot, and has not fetched it yet.
   bool lacks(Slot slot) const { return needy_ > 0 && needed_[slot] > 0 && gained_[slot]; }
-  // Before its `begin_epoch`: does a newer table make this node an owner of such a slot?
+  // Whether `table` makes this node an owner of a slot that it still lacks. Call it before begin_epoch() for that
+  // table.
   bool is_cut_short_by(const RoutingTable& table) const;
   size_t slots_left() const { return needy_; }
-  // Who becomes an owner of something by the change that is under way.
+  // The nodes that must fetch something in the current change.
   const std::set<NodeIndex>& gaining() const { return gaining_; }
 
  private:
   struct Source {
     NodeIndex node = Directory::kNobody;
-    std::vector<Slot> slots;  // that it owns and this node becomes an owner of
-    size_t complete = 0;      // so many of them
-    std::string next;         // of the one after: where to go on; empty: at its beginning
+    std::vector<Slot> slots;  // the slots to fetch from this owner
+    size_t complete = 0;      // how many of them are finished
+    std::string next;         // storage key at which to resume in the next slot; empty: at its start
     bool finished() const { return complete == slots.size(); }
   };
   struct Question {
@@ -71,13 +72,13 @@ class Transfer {
   Replica& replica_;
   std::set<NodeIndex> gaining_;
   std::vector<Source> sources_;
-  std::vector<bool> gained_;      // by slot
-  std::vector<uint16_t> needed_;  // by slot: so many owners more must be asked to the end
-  size_t needy_ = 0;              // slots where that is not 0
+  std::vector<bool> gained_;      // per slot: this node is a new owner
+  std::vector<uint16_t> needed_;  // per slot: how many more owners it must be fetched from
+  size_t needy_ = 0;              // the number of slots for which needed_ is not 0
   std::optional<Question> asked_;
-  size_t last_ = 0;  // source
+  size_t last_ = 0;  // index of the source that was asked last
   uint64_t last_number_ = 0;
-  Instant not_before_{0};  // the next question: pages are paced
+  Instant not_before_{0};  // earliest time for the next request, by the rate limit
   bool due_set_ = false;
 };
 

@@ -47,7 +47,7 @@ void Voters::begin(Turn& turn) {
     if (node != Directory::kNobody) others_[node].disk = disk;
   }
   loaded_.clear();
-  found(turn);
+  check_founder(turn);
 }
 
 bool Voters::votes() const {
@@ -77,8 +77,8 @@ bool Voters::awaits_founders(Instant now) {
   return !(votes() || must_be_named()) || std::any_of(replica_.others().begin(), replica_.others().end(), awaited);
 }
 
-// Makes this node a founder if it is one.
-void Voters::found(Turn& turn) {
+// Makes this node a founder if every other live member has seen its disk while having no vote.
+void Voters::check_founder(Turn& turn) {
   if (founder_ || replica_.table().epoch != 1) return;
   if (met_us_ < replica_.others().size() && given_up_.empty()) return;
   for (const NodeIndex node : replica_.others()) {
@@ -100,7 +100,7 @@ void Voters::give_up(Turn& turn, std::vector<std::string> names) {
     given_up_.erase(replica_.self());
   } else {
     given_up_[replica_.self()] = std::move(names);
-    found(turn);
+    check_founder(turn);
   }
 }
 
@@ -111,14 +111,14 @@ void Voters::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat
   } else {
     given_up_[from] = heartbeat.given_up;
   }
-  if (heartbeat.disk.is_null()) return found(turn);
+  if (heartbeat.disk.is_null()) return check_founder(turn);
   if (others_.size() <= from) others_.resize(replica_.nodes().size());
   Other& other = others_[from];
   if (!founder_) other.disk = heartbeat.disk;
   if (heartbeat.met == disk_ && !std::exchange(other.met_us, true)) ++met_us_;
   other.votes = heartbeat.votes;
   other.votes_without = heartbeat.votes && heartbeat.met != disk_;
-  found(turn);
+  check_founder(turn);
 }
 
 void Voters::put_into(Heartbeat& heartbeat, NodeIndex to) const {

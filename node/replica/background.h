@@ -1,8 +1,7 @@
-// How much repair, handoff and transfer may send: as much as they like while clients are answered quickly, less and
-// less while clients wait (Dynamo §6.5: background tasks get their share from what foreground latency leaves over).
+// Limits the bandwidth of anti-entropy, handoff and transfer, so that they yield to clients' requests (Dynamo §6.5).
 //
-// A bucket of bytes, filled at a rate that halves in every window in which more than one request in a hundred was slow,
-// down to a floor, and grows again in every other.
+// It is a token bucket of bytes. The fill rate halves, down to kFloor, after every window in which more than 1 % of the
+// requests were slow. After any other window it grows by half, up to kCeiling.
 #pragma once
 
 #include <algorithm>
@@ -15,12 +14,12 @@ namespace node {
 
 class Background {
  public:
-  static constexpr size_t kFloor = 1u << 20;  // bytes a second
+  static constexpr size_t kFloor = 1u << 20;  // bytes per second
   static constexpr size_t kCeiling = 64u << 20;
   static constexpr Duration kWindow = std::chrono::milliseconds(100);
   static constexpr Duration kSlow = std::chrono::milliseconds(20);
 
-  // A client's request took so long, its wait for its turn included.
+  // Records the latency of a client's request, including its time in the queue.
   void served(Duration took) {
     ++requests_;
     slow_ += took > kSlow;
@@ -29,16 +28,17 @@ class Background {
     requests_ += requests;
     slow_ += requests;
   }
-  // May so many bytes go out now? Takes them if so; a little debt is allowed, so that nothing is too large for ever.
+  // Whether `bytes` may be sent now; if so, takes them from the bucket. The bucket may go into debt, so that even a
+  // large record is sent eventually.
   bool may(Instant now, size_t bytes) {
     refill(now);
     if (level_ <= 0) return false;
     level_ -= static_cast<int64_t>(bytes);
     return true;
   }
-  // Also where nothing is to be sent: the rate recovers by itself.
+  // Called periodically, so that the rate recovers even while nothing is sent.
   void tick(Instant now) { refill(now); }
-  size_t rate() const { return rate_; }  // bytes a second, at present
+  size_t rate() const { return rate_; }  // the current limit, in bytes per second
 
  private:
   void refill(Instant now) {
@@ -46,7 +46,7 @@ class Background {
     const bool pressed = slow_ * 100 > requests_;
     rate_ = pressed ? std::max(kFloor, rate_ / 2) : std::min(kCeiling, rate_ + rate_ / 2);
     requests_ = slow_ = 0;
-    // What was not spent in a window is not saved up: it would come as a burst.
+    // Unused bytes do not carry over to the next window, since they would allow a burst.
     const auto share = static_cast<int64_t>(rate_ / 10);
     level_ = std::min(level_ + share, share);
     filled_ = now;

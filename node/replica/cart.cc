@@ -1,16 +1,16 @@
-// Shopping carts and sets, reconciled in one of three ways. In all of them an addition has a tag of its own, (session,
-// seq) or a dot of the node, so that a retry through any node is the same addition.
+// Shopping carts and sets. Every addition has its own tag: the client's (session, seq) if it gave an ID, which makes a
+// retry through any node the same addition, or else a dot of the coordinator. There are three ways to merge:
 //
-//   observed-remove   every addition is a sibling under its tag; removing an item drops the tags that were seen.
-//                     Additions that the remover had not seen survive.
-//   union             every version is a whole cart, as in Dynamo §4.4: concurrent versions are united, so no addition
-//                     is lost, and an item that one side removed comes back from the other.
-//   last-write-wins   every version is a whole cart, the one with the latest wall clock is taken: additions of the
-//                     others are lost. For teaching what it costs.
+//   observed-remove   Every addition is a sibling under its tag. Removing an item drops the tags that the remover saw,
+//                     so additions that it had not seen survive.
+//   union             Every sibling is a whole cart, as in Dynamo §4.4. Concurrent carts are united, so no addition
+//                     is lost, but an item that one side removed comes back from the other.
+//   last-write-wins   Every sibling is a whole cart, and the one with the latest wall clock time wins. Additions to
+//                     the others are lost. It exists to demonstrate that loss.
 //
-// A set keeps one addition of a member: a new one supersedes those that its coordinator holds. An identified one, which
-// may be made again by other coordinators that hold others, supersedes earlier ones of its own session alone: else two
-// that are retried could supersede each other, and the member would be gone.
+// A set keeps one addition per member: a new addition supersedes those that its coordinator holds. An addition with an
+// ID supersedes only earlier ones of its own session. Otherwise two retried additions could supersede each other at
+// different coordinators, and the member would vanish.
 #include <algorithm>
 #include <map>
 
@@ -23,7 +23,7 @@ namespace {
 
 bool by_tag(const CartEntry& a, const CartEntry& b) { return a.tag < b.tag; }
 
-// The live additions, whatever the mode: siblings reconciled. By tag.
+// Reconciles the siblings under the given merge rule. Returns the live additions, sorted by tag.
 std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
   std::vector<CartEntry> entries;
   entries.reserve(record.siblings.size());
@@ -40,7 +40,7 @@ std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
     }
   }
   if (latest != nullptr) entries = latest->entries;
-  // As siblings they are in order.
+  // Observed-remove entries are already sorted, because siblings are.
   if (!std::is_sorted(entries.begin(), entries.end(), by_tag)) std::stable_sort(entries.begin(), entries.end(), by_tag);
   entries.erase(std::unique(entries.begin(), entries.end(),
                             [](const CartEntry& a, const CartEntry& b) { return a.tag == b.tag; }),
@@ -50,7 +50,7 @@ std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
 
 using Items = std::map<std::string, std::vector<CartEntry>>;
 
-// The additions that a command of carts sees, or a command of sets.
+// The live additions grouped by item: those of the set if `of_set`, otherwise those of the cart.
 Items items_of(const Record& record, Merge merge, bool of_set) {
   Items items;
   for (CartEntry& entry : reconcile(record, merge)) {
@@ -59,7 +59,7 @@ Items items_of(const Record& record, Merge merge, bool of_set) {
   return items;
 }
 
-// Of the additions of the command's item.
+// The tags of the live additions of the command's item.
 std::vector<Dot> tags_of(const Record& record, Merge merge, const Command& command) {
   std::vector<Dot> tags;
   for (const CartEntry& entry : reconcile(record, merge)) {
@@ -93,7 +93,7 @@ Dot tag_of(const Command& command, const Coordinating& by) {
   return command.identified() ? Dot{command.session, command.seq} : Dot{by.actor, by.next_n};
 }
 
-// Which of the additions that are held a new one of the same member takes the place of, in a set.
+// Which of the additions `held` a new addition of the same set member supersedes. For a cart, none.
 std::vector<Dot> superseded(const Command& command, const Dot& tag, std::vector<Dot> held) {
   const auto stays = [&tag](const Dot& earlier) { return earlier.actor != tag.actor || earlier.n >= tag.n; };
   if (!command.of_set()) return {};
@@ -106,8 +106,8 @@ Applied observed_remove(const Command& command, const Record& local, const Recor
   if (command.adds_item()) {
     const Dot tag = tag_of(command, by);
     const std::vector<Dot> held = command.of_set() ? tags_of(local, by.merge, command) : std::vector<Dot>();
-    // Seen before: a retry. It is sent on unchanged, for the replicas that missed it; if it was removed since, the
-    // context alone says so and the addition stays removed.
+    // A known tag means a retry. Send the addition again, for replicas that missed it. If it has been removed since,
+    // send only its dot, so that it stays removed.
     const Sibling* before = local.find(tag);
     if (before != nullptr) {
       applied.delta.put(*before);
@@ -160,7 +160,7 @@ void put_cart(std::string& reply, const Items& items) {
     for (const CartEntry& entry : entries) quantity += entry.line.quantity;
     resp::array(reply, 3);
     resp::bulk(reply, item);
-    // Clamped only here: in the state, a removal of one that arrives before its addition must still cancel it.
+    // Clamp only in the reply. The record keeps negative quantities, which may arrive before the addition they cancel.
     resp::integer(reply, std::max<int64_t>(quantity, 0));
     resp::array(reply, entries.size() * 2);
     for (const CartEntry& entry : entries) {

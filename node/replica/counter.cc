@@ -1,6 +1,6 @@
-// Counters: for each actor its own running totals, the later one wins. An identified increment carries the totals of
-// its client's session, so a retry through any node changes nothing; an unidentified one is added to the totals of the
-// node that coordinates it, once for each attempt.
+// Counters. Each actor has its own running totals, and the later totals win a merge. An increment with an ID carries
+// the totals of the client's session, so a retry through any node changes nothing. An increment without an ID is added
+// to the coordinator's totals, so every attempt counts.
 #include <algorithm>
 #include <limits>
 
@@ -11,12 +11,12 @@ namespace node {
 
 namespace {
 
-// Sums of totals, each of 64 bits and a sign: of fewer than 2^63 actors none overflows.
+// Wide enough to add up the 64-bit totals of any realistic number of actors without overflow.
 __extension__ using Sum = __int128;
 
 constexpr uint64_t kMaxTotal = uint64_t{1} << 62;
 
-// What the totals come to.
+// The counter's value.
 Sum sum_of(const Record& record) {
   Sum sum = 0;
   for (const Tally& tally : record.tallies) sum += Sum{tally.plus} - Sum{tally.minus};
@@ -25,11 +25,11 @@ Sum sum_of(const Record& record) {
 
 bool fits(Sum sum) { return sum >= std::numeric_limits<int64_t>::min() && sum <= std::numeric_limits<int64_t>::max(); }
 
-// False: the totals would need more than 64 bits.
+// Adds `amount` to the tally. Returns false if a total would overflow 64 bits.
 bool add(Tally& tally, int64_t amount) {
   uint64_t& total = amount >= 0 ? tally.plus : tally.minus;
   const uint64_t size = amount >= 0 ? static_cast<uint64_t>(amount) : 0 - static_cast<uint64_t>(amount);
-  // What was added and subtracted again needs no keeping: only the difference counts.
+  // Near the limit, make room by reducing both totals equally. Only their difference matters.
   if (size > kMaxTotal || total > kMaxTotal - size) {
     const uint64_t both = std::min(tally.plus, tally.minus);
     tally.plus -= both;

@@ -1,6 +1,7 @@
 #include "node/replica/journal.h"
 
 #include <algorithm>
+#include <cassert>
 
 namespace node {
 
@@ -12,7 +13,7 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
                         std::optional<std::string> value, std::string_view news) {
   Persist persist{next_++, table, key, std::move(value), turn.cause, std::string(news)};
   uint64_t number = persist.number;
-  changes_ += table != Table::kState || key.front() != kAside;
+  changes_ += table != Table::kState || key.front() != kBookkeeping;
   if (hooks_.planted(Bug::kPersistLate)) {
     late_.push_back(std::move(persist));
     timers.add(turn.now + kLateness, {Timer::Kind::kLatePersist, number});
@@ -25,6 +26,7 @@ uint64_t Journal::write(Turn& turn, Timers& timers, Table table, const std::stri
 }
 
 void Journal::when(uint64_t number, Continuation then) {
+  assert(number <= newest() && "an action waits only for a write that was made");
   if (waits_.empty() || waits_.back().number <= number) return waits_.push_back({number, std::move(then)});
   const auto at = std::upper_bound(waits_.begin(), waits_.end(), number,
                                    [](uint64_t n, const Wait& wait) { return n < wait.number; });

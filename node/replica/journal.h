@@ -1,5 +1,5 @@
-// The order in which states reach the disk, and what may be said once they have: nothing is acknowledged, shown to a
-// reader or sent to a peer before its Persisted has arrived.
+// Numbers the node's writes to storage, and holds back the actions that depend on them. No state is acknowledged, shown
+// to a reader or sent to a peer before the Persisted input for it has arrived.
 #pragma once
 
 #include <algorithm>
@@ -20,61 +20,59 @@
 
 namespace node {
 
-// What waits for the disk.
-struct Acknowledge {  // tell a coordinator that its write is kept here
+// The actions that can wait for a write to reach the disk.
+struct Acknowledge {  // acknowledge a write to its coordinator
   NodeIndex to = Directory::kNobody;
   RequestId id;
 };
-struct LocalCopy {  // the coordinator's own copy, or its own hint for another home
+struct LocalCopy {  // count the coordinator's own copy, or its own hint for `home`, towards W
   uint64_t request = 0;
   NodeIndex home = Directory::kNobody;
 };
-struct Install {  // take a table that was agreed on into use
+struct Install {  // start using a newly agreed routing table
   std::unique_ptr<RoutingTable> table;
 };
-struct Tell {  // a promise or a vote (reconfiguration/paxos.h)
+struct SendVote {  // send a Paxos promise or acceptance (reconfiguration/paxos.h)
   NodeIndex to = Directory::kNobody;
   std::unique_ptr<Body> body;
 };
-struct PageKept {  // part of a slot that this node becomes an owner of (reconfiguration/transfer.h)
+struct PageKept {  // count a fetched page as stored (reconfiguration/transfer.h)
   uint64_t number = 0;
   uint64_t slots = 0;
   std::string next;
 };
-using Continuation = std::variant<Acknowledge, LocalCopy, Install, Tell, PageKept>;
+using Continuation = std::variant<Acknowledge, LocalCopy, Install, SendVote, PageKept>;
 
 class Journal {
  public:
   explicit Journal(const TestHooks& hooks) : hooks_(hooks) {}
 
-  // Emits the Persist and returns its number.
-  // `news`: of Persist.
+  // Emits a Persist effect and returns its number. For `news`, see Persist.
   uint64_t write(Turn& turn, Timers& timers, Table table, const std::string& key, std::optional<std::string> value,
                  std::string_view news = {});
-  // Runs `then` once `number` is on disk: see take_due. Numbers must not decrease from one call to the next of the same
-  // key.
+  // Queues `then`, which take_due() returns once write `number` is on disk. For any one key, the numbers must not
+  // decrease from call to call.
   void when(uint64_t number, Continuation then);
-  // Nothing that is on its way to the disk is to be told as kept.
+  // Cancels the acknowledgements of all writes that are still waiting for the disk.
   void acknowledge_nothing();
   void persisted(uint64_t through) { on_disk_ = std::max(on_disk_, through); }
   uint64_t visible_through() const { return hooks_.planted(Bug::kPersistLate) ? newest() : on_disk_; }
   uint64_t newest() const { return next_ - 1; }
-  // So many writes changed what the node must not forget. What it notes about disks does not count: its keys in
-  // Table::kState begin with kAside.
+  // The number of writes so far, not counting bookkeeping: items of Table::kState whose keys begin with kBookkeeping.
   uint64_t changes() const { return changes_; }
-  static constexpr char kAside = '~';
-  uint64_t unsynced() const { return newest() - visible_through(); }  // states on their way to the disk
-  // Continuations whose states may be shown now, in order.
+  static constexpr char kBookkeeping = '~';
+  uint64_t unsynced() const { return newest() - visible_through(); }  // writes that are not on disk yet
+  // Replaces the contents of `due` with the actions whose writes are now on disk, in order.
   void take_due(std::vector<Continuation>& due);
 
   const TestHooks& hooks() const { return hooks_; }
 
-  // ---- For Bug::kPersistLate and a mended journal, which hold writes back
+  // ---- For Bug::kPersistLate and a student's journal (mend/part.h), which both hold writes back
   struct Wait {
     uint64_t number;
     Continuation then;
   };
-  void release(Turn& turn, uint64_t through);  // to the disk
+  void release(Turn& turn, uint64_t through);  // emits the held-back writes up to this number
   std::deque<Wait> take_all() { return std::exchange(waits_, {}); }
 
  private:
@@ -82,7 +80,7 @@ class Journal {
   uint64_t next_ = 1;
   uint64_t on_disk_ = 0;
   uint64_t changes_ = 0;
-  std::deque<Wait> waits_;  // by number
+  std::deque<Wait> waits_;  // sorted by number
   std::deque<Persist> late_;
 };
 

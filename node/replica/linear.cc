@@ -1,4 +1,4 @@
-// Values in MODE lin: each write takes a tag above all that a majority knows, and the largest tag wins.
+// Values in MODE lin. Each write takes a tag above all tags that it read from a majority, and the largest tag wins.
 #include <algorithm>
 
 #include "node/replica/operations.h"
@@ -8,20 +8,21 @@ namespace node {
 
 namespace {
 
-// What this incarnation has given out, or, before the table made it the session's home, another home: the later.
+// The session's latest claim: from the local record, or from a replica that coordinated the session under an earlier
+// routing table.
 const Claim* claim_of(const Actor& session, const Linear& local, const Linear& seen) {
   const Claim* ours = local.find(session);
   const Claim* theirs = seen.find(session);
   return ours == nullptr || (theirs != nullptr && *ours < *theirs) ? theirs : ours;
 }
 
-// Under each routing table counting begins anew, above all tags of the tables before. So what a former home hands on
-// late loses to whatever was written since: it may be a write whose retry got a second tag here, and was overwritten.
+// Tag counters in each epoch start above all counters of earlier epochs. A former home may deliver a write late, after
+// its retry got a second tag here and was overwritten. The late copy must lose to everything written since.
 uint64_t first_counter(uint64_t epoch) { return (epoch - 1) << 32; }
 
 }  // namespace
 
-// `local` holds every tag that this incarnation has given out under the key, so that none is given out twice.
+// `local` includes the highest tag that this incarnation has given out for the key, so no tag is given out twice.
 Result<Applied> apply_linear(const Command& command, const Record& local, const Record& seen, const Coordinating& by) {
   const Claim* claim = command.identified() ? claim_of(command.session, local.linear, seen.linear) : nullptr;
   if (claim != nullptr && claim->seq > command.seq) {

@@ -40,7 +40,7 @@ Type type_of(const Command& command) {
   }
 }
 
-using Types = std::array<bool, 5>;  // by Type
+using Types = std::array<bool, 5>;  // indexed by Type
 
 Types types_in(const Record& record) {
   Types types{};
@@ -58,7 +58,8 @@ Types types_in(const Record& record) {
   return types;
 }
 
-// A key holds one kind. (Two kinds can still meet when a partition heals; each is then seen by its own commands.)
+// Fails if the key holds another type than the command expects. A key can hold two types after a partition heals; each
+// command then sees its own type.
 Result<void> check_type(const Command& command, const Record& record) {
   if (command.kind == Command::Kind::kExists && record.linear.empty()) return {};
   const Type wanted = type_of(command);
@@ -68,7 +69,8 @@ Result<void> check_type(const Command& command, const Record& record) {
     if (!held[static_cast<size_t>(type)]) continue;
     const bool counter = type == Type::kCounter;
     const bool linear = type == Type::kLinear || wanted == Type::kLinear;
-    // As in Redis: GET shows a counter, DEL deletes whatever there is. But totals can only grow (counter.cc).
+    // As in Redis, GET can read a counter, and DEL deletes any type. But DEL cannot delete a counter, because its
+    // totals only grow (counter.cc).
     if (!linear && (counter ? command.kind == Command::Kind::kGet : command.kind == Command::Kind::kDel)) return {};
     if (counter && !linear && command.kind == Command::Kind::kDel) {
       return tl::unexpected(Error{Error::Kind::kWrongType, "a counter cannot be deleted; DECRBY what GET shows"});
@@ -79,7 +81,7 @@ Result<void> check_type(const Command& command, const Record& record) {
   return {};
 }
 
-// Of all that is alive under a key but plain values, which have limits of their own.
+// The approximate size of the record's cart, set or counter. Plain values have separate limits.
 size_t bytes_of(const Record& record) {
   constexpr size_t kBytesOfATag = 32;
   size_t bytes = record.tallies.size() * 2 * kBytesOfATag;
@@ -98,13 +100,14 @@ size_t siblings_of(const Record& record) {
   }));
 }
 
-// A client's write may not make an item that exceeds the limits larger still. Merges are never refused: what both sides
-// hold was acknowledged on both.
+// Refuses a client's write that would grow a record beyond the limits. Merges between replicas are never refused,
+// because they carry writes that were already acknowledged.
 Result<void> check_limits(const Command& command, const Record& local, Applied& applied) {
-  if (command.kind == Command::Kind::kSet || command.kind == Command::Kind::kDel) return {};  // replaces what there is
+  // These replace all siblings.
+  if (command.kind == Command::Kind::kSet || command.kind == Command::Kind::kDel) return {};
   const bool few = siblings_of(local) + siblings_of(applied.delta) < Options::kManySiblings;
   const bool small = bytes_of(local) + bytes_of(applied.delta) <= Options::kMaxValueBytes;
-  if (few && small) return {};  // what they merge to holds no more than both
+  if (few && small) return {};  // a merge is never larger than its two inputs together
   Record after = local;
   after.merge(applied.delta);
   const size_t siblings = siblings_of(after);
@@ -140,8 +143,8 @@ Result<Applied> apply(const Command& command, const Record& local, const Record&
   return tl::unexpected(Error{});
 }
 
-// What a snapshot remembers is merged, not put in place of what there is: later writes and deletions stand. It was
-// acknowledged once, so limits do not count; but a key does not change its kind.
+// Merges a snapshot's record into the key, so later writes and deletions remain in effect. Size limits do not apply,
+// since the data was acknowledged once, but the key's type must match.
 Result<Applied> restore(const Command& command, const Record& local) {
   Applied applied;
   Record::decode(command.value, applied.delta);

@@ -1,9 +1,9 @@
-// What a command means to the record under its key: the semantic layer. Pure functions, one file a type: plain.cc,
-// cart.cc (sets too), counter.cc, linear.cc.
+// What each command does to the record under its key. These are pure functions, with one file per data type: plain.cc,
+// cart.cc (also sets), counter.cc, linear.cc.
 //
-// A write never changes a record directly. It makes a delta, a small record that, merged into any replica in any order
-// and any number of times, brings about the change. The same delta goes to the coordinator's own copy, to the other
-// homes, and into hints.
+// A write never changes a record directly. It produces a delta: a small record that has the write's effect when merged
+// into any replica, in any order and any number of times. The same delta goes to the coordinator's own copy, to the
+// other homes, and into hints.
 #pragma once
 
 #include <string>
@@ -16,44 +16,44 @@
 
 namespace node {
 
-// What a key holds; each command is about one of these.
+// The data types. A key holds one of them, and each command applies to one.
 enum class Type { kPlain, kCart, kSet, kCounter, kLinear };
 
-// Who coordinates, and what it must not forget.
+// What a write needs to know about its coordinator.
 struct Coordinating {
   Actor actor;      // this incarnation
-  uint64_t next_n;  // its next dot on this key
-  Tally tally;      // its totals on this key so far (plain increments)
+  uint64_t next_n;  // the number of its next dot for this key
+  Tally tally;      // its totals for this key so far, from increments without an ID
   int64_t wall_ms = 0;
   Merge merge = Merge::kObservedRemove;
   TestHooks hooks = {};
-  uint64_t epoch = 1;  // of the routing table by which it coordinates
+  uint64_t epoch = 1;  // the epoch of its routing table
 };
 
 struct Applied {
   Record delta;
   std::string reply;           // RESP
-  bool many_siblings = false;  // it leaves Options::kManySiblings or more
+  bool many_siblings = false;  // the write leaves at least Options::kManySiblings siblings
 };
 
-// `local`: what the coordinating replica holds; `seen`: what R replicas hold, for a write that reads first, else
-// `local`.
+// Computes a write's delta and reply. `local` is the coordinator's record. `seen` is the merge of R replicas if the
+// write reads first, and otherwise equals `local`.
 Result<Applied> apply_write(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 
 // The reply (RESP) of a read, from the merged answers of R replicas.
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge);
 
-// The parts of these two, by type.
+// The implementations of apply_write and answer_read for each data type.
 Applied apply_plain(const Command& command, const Record& local, const Coordinating& by);
 Applied apply_cart(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 Result<Applied> apply_counter(const Command& command, const Record& local, const Coordinating& by);
 Result<Applied> apply_linear(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 std::string answer_plain(const Command& command, const Record& merged);
 std::string answer_cart(const Command& command, const Record& merged, Merge merge);
-Result<std::string> answer_counter(const Record& merged);  // error: an integer of RESP is too short for it
+Result<std::string> answer_counter(const Record& merged);  // fails if the value exceeds 64 bits
 std::string answer_linear(const Record& merged);
 
-// The value in decimal, however many bits it takes: increments on both sides of a partition may exceed 64 together.
+// The counter's value in decimal. It may exceed 64 bits, when increments from both sides of a partition add up.
 std::string counter_text(const Record& record);
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// Plain values: siblings are handed to the client, who knows what they mean (Dynamo §4.4).
+// Plain values. The node does not reconcile their siblings, but returns them to the client (Dynamo §4.4).
 #include <algorithm>
 
 #include "node/replica/operations.h"
@@ -16,7 +16,7 @@ std::vector<const PlainValue*> values_of(const Record& record) {
   return values;
 }
 
-// Of what the write supersedes, does anything carry a later time?
+// Whether any value that the write supersedes has a later wall clock time than the write.
 bool clock_is_behind(const Record& local, const Context& superseded, int64_t wall_ms) {
   return std::any_of(local.siblings.begin(), local.siblings.end(), [&](const Sibling& sibling) {
     const auto* value = std::get_if<PlainValue>(&sibling.content);
@@ -29,8 +29,8 @@ bool clock_is_behind(const Record& local, const Context& superseded, int64_t wal
 Applied apply_plain(const Command& command, const Record& local, const Coordinating& by) {
   bool versioned = command.kind == Command::Kind::kVput || command.kind == Command::Kind::kVdel;
   Applied applied;
-  // SET and DEL supersede what this replica holds; VPUT and VDEL exactly what the client saw, so that what it has not
-  // seen stays beside its own version.
+  // SET and DEL supersede everything that this replica holds. VPUT and VDEL supersede exactly what the client saw, so
+  // versions that it has not seen remain as siblings.
   applied.delta.context = versioned ? command.context.value_or(Context{}) : local.context;
   bool deletes = command.kind == Command::Kind::kDel || command.kind == Command::Kind::kVdel;
   if (by.hooks.planted(Bug::kClockDecides) && clock_is_behind(local, applied.delta.context, by.wall_ms)) {

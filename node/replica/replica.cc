@@ -1,6 +1,7 @@
 #include "node/replica/replica.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "node/base/hash.h"
 
@@ -30,21 +31,21 @@ Replica::Replica(const Options& options, Actor incarnation, Instant now)
                                                                 : incarnation) {
   counters.since = now;
   if (options.join.empty()) {
-    install(RoutingTable::first(options));
+    set_table(RoutingTable::first(options));
   } else {
-    // By their addresses: their names are not known yet.
+    // The contacts' names are not known yet, so their addresses serve as names.
     for (const std::string& contact : options.join) contacts_.push_back(nodes_.add(contact));
-    install({});
+    set_table({});
   }
 }
 
 void Replica::adopt(Turn& turn, RoutingTable table) {
-  // A table that does not name this node is another cluster's.
+  // Ignore tables that are not newer, and tables of other clusters, which omit this node or have another cluster name.
   if (table.epoch <= std::max(table_.epoch, adopted_) || table.find(name(self_)) == nullptr) return;
   if (!table_.cluster.is_null() && table.cluster != table_.cluster) return;
   adopted_ = table.epoch;
-  // Who joins brings nothing along: what it held as a member of old was handed over or given up then, and deleted
-  // since.
+  // A joining node starts empty. Any data from an earlier membership was handed over or given up, and may contain keys
+  // that have been deleted since.
   const auto joins = [&](const RoutingTable& t) {
     const Member* me = t.find(name(self_));
     return me != nullptr && me->state == Member::State::kJoining;
@@ -80,9 +81,14 @@ bool Replica::leaving() const {
 }
 
 void Replica::install(RoutingTable table) {
+  assert(table.epoch > table_.epoch && "epochs only grow");
+  set_table(std::move(table));
+}
+
+void Replica::set_table(RoutingTable table) {
   table_ = std::move(table);
   layout_ = table_.members.empty() ? Layout() : Layout(table_, nodes_);
-  if (table_.epoch > 0) {  // the cluster's, whatever this node was started with
+  if (table_.epoch > 0) {  // the cluster's N, R, W and ring override this node's settings
     const Quorums all = table_.quorums();
     options_.replicas = all.n;
     options_.read_quorum = std::max(all.r, std::min(options_.asked.read_quorum, all.n));
@@ -204,14 +210,6 @@ NodeIndex Replica::home_of_hint(const std::string& hint_key) const {
     if (hint_key.compare(0, 8, hint_prefix(name(node))) == 0) return node;
   }
   return Ring::kNobody;
-}
-
-bool Replica::lacks_witnesses(Slot slot, size_t r, size_t w) const {
-  if (silent_witnesses.empty() || r + w <= replicas()) return false;
-  const Placement& placement = layout().at(slot);
-  size_t silent = 0;
-  for (const NodeIndex node : silent_witnesses) silent += placement.is_home(node);
-  return silent > 0 && placement.homes - silent < w;
 }
 
 }  // namespace node

@@ -1,5 +1,5 @@
-// A key as it is filed: behind its slot, so that a slot is a range ("\x2a\x01cart:17"), and with the hash that trees
-// and tables find it by. Made once a request, for what it holds is asked for at every step.
+// A storage key is a key prefixed with its slot ("\x2a\x01cart:17"), so that the keys of a slot are adjacent. StoredKey
+// pairs it with its hash, so that a request computes the hash only once.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,12 @@ std::string key_of_storage_key(std::string_view storage_key);
 
 struct StoredKey {
   StoredKey() = default;
-  StoredKey(std::string storage_key);  // not explicit: it is the same key
+  StoredKey(std::string storage_key);  // implicit on purpose: both types denote the same key
   static StoredKey of(const std::string& key) { return StoredKey(storage_key(slot_of(key), key)); }
-  void assign(std::string_view key);  // the same, in the memory that it has
+  void assign(std::string_view key);  // like of(), but reuses this object's buffer
 
-  Slot slot() const { return slot_of_storage_key(bytes) & (kSlots - 1); }  // whatever its first two bytes mean
+  // Masked, because the key of a hint begins with a hash.
+  Slot slot() const { return slot_of_storage_key(bytes) & (kSlots - 1); }
 
   std::string bytes;
   uint64_t hash = 0;

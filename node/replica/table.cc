@@ -1,6 +1,7 @@
 #include "node/replica/table.h"
 
 #include <algorithm>
+#include <cassert>
 
 #include "node/base/hash.h"
 
@@ -8,12 +9,12 @@ namespace node {
 
 namespace {
 
-// With the key, so that two keys that swapped their states do not cancel out in the digest of their slot.
+// The digest covers the key, so that equal records under two keys do not cancel out in the slot's XOR.
 uint64_t digest_of(const StoredKey& key, std::string_view bytes, const TestHooks& hooks) {
   return hooks.planted(Bug::kDigestsCancel) ? hash64(bytes) : hash64(bytes, key.hash);
 }
 
-// Of bytes that were a record before.
+// Decodes bytes that are known to be a valid record, or empty.
 Record decoded(std::string_view bytes) {
   Record record;
   if (!bytes.empty()) Record::decode(bytes, record);
@@ -106,6 +107,7 @@ void RecordTable::hide_erased(Instant now) {
 uint64_t RecordTable::stage(Turn& turn, Timers& timers, const StoredKey& key, std::optional<std::string> bytes,
                             std::string_view news) {
   const uint64_t number = journal_.write(turn, timers, table_, key.bytes, bytes, bytes == news ? "" : news);
+  assert((staged_.empty() || staged_.back().number < number) && "states become visible in the order of their writes");
   uint64_t& newest = staging_[key.hash];
   staged_.push_back({number, newest, key, !bytes, std::move(bytes).value_or("")});
   newest = number;

@@ -9,7 +9,8 @@ namespace node {
 namespace {
 constexpr unsigned kWord = 64;
 
-// The beginning only: the processor follows a longer read by itself. Inlined by force, or g++ drops the call as idle.
+// Prefetches only the first cache lines and the last; the hardware prefetcher follows a longer read. Inlining is
+// forced, because g++ would otherwise remove the call as having no effect.
 [[gnu::always_inline]] inline void prefetch_bytes(const void* begin, size_t size) {
   constexpr size_t kLine = 64, kMost = 8 * kLine;
   const auto* bytes = static_cast<const char*>(begin);
@@ -60,8 +61,8 @@ std::vector<Slot> Tree::take_changed() {
   return std::exchange(news_, {});
 }
 
-// A leaf is small, and seldom in the cache. To count asks for all of it at once, where a search would wait step by
-// step.
+// Scans linearly. A leaf is small and seldom cached, so a scan loads it all at once, while a binary search would take
+// one cache miss after another.
 size_t Tree::place_of(const std::vector<Kept>& items, const StoredKey& key) {
   size_t place = 0;
   for (const Kept& kept : items) place += kept.hash < key.hash;
@@ -177,7 +178,7 @@ const Tree::Branch& Tree::closest(const Region& region) const {
 
 uint64_t Tree::digest(const Region& region) const {
   const Branch& branch = closest(region);
-  if (branch.children != nullptr) return branch.digest;  // then it is exactly the region
+  if (branch.children != nullptr) return branch.digest;  // an inner branch covers exactly the region
   uint64_t digest = 0;
   for (const Kept& kept : branch.items) {
     if (region.contains(kept.hash)) digest ^= kept.digest;

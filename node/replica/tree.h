@@ -1,10 +1,9 @@
-// Items by key, in the leaves of a Merkle tree (Dynamo §4.7): two nodes find what differs between them by comparing
-// digests from the root of each slot down.
+// A map from keys to items, stored in the leaves of one Merkle tree per slot (Dynamo §4.7). Two nodes find their
+// differences by comparing digests from the root of each slot downwards.
 //
-// A slot's leaf splits sixteen ways when it holds more than some tens of items, by the next four bits of the hash of
-// the key; so a key is found by its slot, its hash and a short search. A digest is the XOR of the digests below it, so
-// that a write changes one number on each level and nothing is ever rebuilt; and it is the digest of a set, the same
-// however the set is split, so that trees of different shapes compare.
+// A leaf with too many items splits into sixteen, by the next four bits of the key's hash. A branch's digest is the XOR
+// of the digests below it. So a write updates one number per level, and nothing is ever rebuilt. A digest also depends
+// only on the set of items, so trees of different shapes can be compared.
 #pragma once
 
 #include <array>
@@ -26,9 +25,9 @@ namespace node {
 class Tree {
  public:
   struct Item {            // valid until the next change
-    uint64_t hash = 0;     // of the key
-    uint64_t digest = 0;   // of key and bytes
-    std::string_view key;  // of storage
+    uint64_t hash = 0;     // hash of the key
+    uint64_t digest = 0;   // hash of key and bytes
+    std::string_view key;  // a storage key
     std::string_view bytes;
   };
 
@@ -36,22 +35,22 @@ class Tree {
   ~Tree();
 
   std::optional<Item> find(const StoredKey& key) const;
-  // Has the processor load what `find` will need for these keys. A lookup waits for memory three times in a row; here
-  // all keys wait together.
+  // Prefetches the memory that find() will need for these keys. One lookup has three cache misses in a row; this
+  // overlaps the misses of all the keys.
   void prefetch(std::span<const StoredKey> keys) const;
   void put(const StoredKey& key, std::string_view bytes, uint64_t digest, Instant now);
   void erase(const StoredKey& key, Instant now);
 
   size_t size() const { return size_; }
-  size_t bytes() const { return bytes_; }  // of all keys and values
+  size_t bytes() const { return bytes_; }  // total size of keys and values
   uint64_t digest(Slot slot) const { return digests_[slot]; }
-  // How often an empty slot got an item: who looks for slots that hold something need not look again before it grows.
+  // Counts how often an empty slot received an item. While the count stays the same, no further slot has items.
   uint64_t filled() const { return filled_; }
   bool empty(Slot slot) const { return slots_[slot] == nullptr || slots_[slot]->count == 0; }
-  // The next slot that holds something, this one or behind it; kSlots: none.
+  // The first non-empty slot at or after `slot`, or kSlots if there is none.
   unsigned next_filled(unsigned slot) const;
   uint64_t digest(const Region& region) const;
-  Instant changed(Slot slot) const { return changed_[slot]; }  // the last time
+  Instant changed(Slot slot) const { return changed_[slot]; }  // the time of the slot's last change
   // The slots that were changed since the last call, each once.
   std::vector<Slot> take_changed();
   size_t count(const Region& region) const;
@@ -62,14 +61,15 @@ class Tree {
     const Branch& branch = closest(region);
     return each_below(branch, region, visit);
   }
-  // The items of the slot of this key (there or not), from it on. A slot's number alone, as a key, comes before all.
+  // Like each(), for the items in the slot of `key`, starting at the position of `key`, which need not exist. A key
+  // that consists of the slot number alone starts at the slot's first item.
   template <typename Visit>
   bool each_in_slot_from(const StoredKey& key, Visit visit) const {
     return each({key.slot(), 0, 0}, [&](const Item& item) {
       return (key.bytes.size() > kSlotBytes && before(item.hash, item.key, key)) || visit(item);
     });
   }
-  // All items from this key on; an empty one comes before all.
+  // Like each(), for all items from `key` on, across slots. An empty key starts at the first item.
   template <typename Visit>
   bool each_from(const std::string& key, Visit visit) const {
     const StoredKey from = key.size() < kSlotBytes ? storage_key(0, "") : key;
@@ -81,12 +81,11 @@ class Tree {
   }
 
  private:
-  // Small, so that those of a leaf lie close together, and with key and bytes in one piece: most of what it takes to
-  // find an item is to wait for memory that was not used lately.
+  // A stored item. It is small, and key and bytes share one allocation, because cache misses dominate a lookup.
   struct Kept {
     uint64_t hash = 0;
     uint64_t digest = 0;
-    std::unique_ptr<char[]> text;  // the key, and behind it the bytes
+    std::unique_ptr<char[]> text;  // the key, followed by the bytes
     uint32_t key_size = 0;
     uint32_t bytes_size = 0;
 
@@ -97,8 +96,8 @@ class Tree {
   struct Branch {
     uint64_t digest = 0;
     size_t count = 0;
-    std::vector<Kept> items;                           // of a leaf, by hash and key
-    std::unique_ptr<std::array<Branch, 16>> children;  // else
+    std::vector<Kept> items;                           // in a leaf: sorted by hash and key
+    std::unique_ptr<std::array<Branch, 16>> children;  // null in a leaf
   };
 
   static constexpr size_t kSlotBytes = 2;
@@ -106,13 +105,13 @@ class Tree {
     return hash != other.hash ? hash < other.hash : key < other.bytes;
   }
   static unsigned nibble(uint64_t hash, unsigned depth) { return static_cast<unsigned>(hash >> (60 - 4 * depth)) & 15; }
-  // Where the key is, or belongs.
+  // The index of the key in `items`, or the index at which it would be inserted.
   static size_t place_of(const std::vector<Kept>& items, const StoredKey& key);
-  const Branch* leaf_of(const StoredKey& key) const;  // null: its slot never held anything
+  const Branch* leaf_of(const StoredKey& key) const;  // null if the key's slot never held an item
   Branch& branch_of(Slot slot);
   void change(Slot slot, uint64_t digest, Instant now);
   void mark(Slot slot, bool holds);
-  // The branch that holds the region, and perhaps more than it.
+  // The deepest branch that contains the region. If that is a leaf, it may also hold items outside the region.
   const Branch& closest(const Region& region) const;
   static void split(Branch& leaf, unsigned depth);
 
@@ -131,12 +130,12 @@ class Tree {
   }
 
   size_t leaf_items_;
-  std::vector<std::unique_ptr<Branch>> slots_;  // null: empty so far
-  // Of whole slots, side by side: anti-entropy looks through all of them.
+  std::vector<std::unique_ptr<Branch>> slots_;  // null for a slot that never held an item
+  // The root digest of each slot, stored contiguously because anti-entropy scans all of them.
   std::vector<uint64_t> digests_;
   std::vector<Instant> changed_;
   std::vector<uint64_t> holds_;  // a bit for each slot that holds something
-  std::vector<Slot> news_;       // changed since they were last taken
+  std::vector<Slot> news_;       // the slots changed since the last take_changed()
   std::vector<bool> is_news_;
   size_t size_ = 0;
   size_t bytes_ = 0;

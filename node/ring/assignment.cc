@@ -36,7 +36,7 @@ Points draw_tokens(int tokens, const std::vector<Member>& members, const Points&
   return points;
 }
 
-// Members take turns, the heavier ones more often, each as far from its last turn as its weight allows.
+// Deals the partitions by smooth weighted round robin: heavier members get more, spread evenly around the ring.
 Points deal_partitions(int partitions, const std::vector<Member>& members) {
   const int width = kSlots / partitions;
   std::vector<int> credit(members.size(), 0);

@@ -1,5 +1,5 @@
-// Who gets which points of the circle. The rule of the kind of ring decides it when members come and go; the outcome
-// stands in the routing table, point by point, so that it may also be changed by hand (rebalancing).
+// Assigns the points of the ring to members when members come and go. The routing table stores the result point by
+// point, so rebalancing can also move single points.
 #pragma once
 
 #include <vector>
@@ -10,13 +10,13 @@
 
 namespace node {
 
-// The points for those members that are members after the change, made from `now` (empty: from nothing) by as few
-// moves as the rule allows:
+// Returns the points for the members that remain after the change. Starts from `now` (empty for a new cluster), and
+// moves as little as the kind of ring allows:
 //
-// tokens  A newcomer draws its points, weight × tokens of them, from the hash of its name; who goes drops its own.
-//         Nothing else moves (Dynamo §6.2, strategy 1).
-// equal   Equal partitions. A newcomer steals some from those that have the most, who goes leaves its own to those
-//         that have the fewest (strategy 3).
+// tokens  A new member gets weight × tokens points, derived from the hash of its name. A leaving member's points
+//         disappear. Nothing else moves (Dynamo §6.2, strategy 1).
+// equal   The points are fixed and equally spaced. A new member takes some from the members that have the most. A
+//         leaving member's points go to the members that have the fewest (strategy 3).
 Points assign(const RingKind& kind, const std::vector<Member>& members, int replicas, const Points& now);
 
 }  // namespace node

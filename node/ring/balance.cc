@@ -13,9 +13,9 @@ Balance balance_of(const RoutingTable& table) {
   const size_t homes = std::min(members.size(), static_cast<size_t>(table.replicas));
   Balance balance{std::vector<int>(table.members.size(), 0), std::vector<int>(table.members.size(), 0), 0};
   for (int slot = 0; slot < kSlots; ++slot) {
-    const std::vector<NodeIndex>& walk = ring.walk(static_cast<Slot>(slot));
-    for (size_t i = 0; i < homes; ++i) ++balance.kept[walk[i]];
-    if (homes > 0) ++balance.first[walk[0]];
+    const std::vector<NodeIndex>& preference_list = ring.preference_list(static_cast<Slot>(slot));
+    for (size_t i = 0; i < homes; ++i) ++balance.kept[preference_list[i]];
+    if (homes > 0) ++balance.first[preference_list[0]];
   }
   int weights = 0;
   double most = 0;

@@ -8,14 +8,14 @@
 namespace node {
 
 struct Balance {
-  std::vector<int> kept;   // by place in the list of members: slots that it keeps a copy of
-  std::vector<int> first;  // of those that it is the first home of
-  // Mean over the largest of what members keep for their weight: 1 is perfect. At 0.5, some member keeps twice its
-  // share, and the cluster is full when it is half full.
+  std::vector<int> kept;   // per member: the number of slots that it is a home of
+  std::vector<int> first;  // per member: the number of slots that it is the first home of
+  // The mean load divided by the largest load, both relative to weight. 1 is perfect. At 0.5 some member keeps twice
+  // its share, so its disk fills up when the cluster is half full.
   double efficiency = 0;
 };
 
-// Of the owners before any change that is under way.
+// Measures the current owners, ignoring a membership change in progress.
 Balance balance_of(const RoutingTable& table);
 
 }  // namespace node

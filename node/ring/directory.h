@@ -1,5 +1,5 @@
-// Every node that this process has ever heard of, under a number that it keeps: members, nodes that joined later, nodes
-// that have left. So what is under way may speak of nodes by number while the members change.
+// Numbers every node that this process has heard of, including nodes that have left. A node's number never changes, so
+// open requests can refer to nodes by number across membership changes.
 #pragma once
 
 #include <cstdint>
@@ -10,14 +10,14 @@
 
 namespace node {
 
-using NodeIndex = uint16_t;  // position in the directory of one process; between nodes, only names count
+using NodeIndex = uint16_t;  // valid only within one process; messages use names
 
 class Directory {
  public:
   static constexpr NodeIndex kNobody = UINT16_MAX;
-  static constexpr size_t kMost = 1024;  // names; a cluster has at most 256 members at a time
+  static constexpr size_t kMost = 1024;  // limit on names; a cluster has at most 256 members at a time
 
-  // Its number, new or old; kNobody when the directory is full.
+  // Returns the node's number, assigning one if the name is new. Returns kNobody if the directory is full.
   NodeIndex add(const std::string& name) {
     auto known = numbers_.find(name);
     if (known != numbers_.end()) return known->second;

@@ -22,36 +22,36 @@ bool same_set(const Nodes& a, const Nodes& b) {
 }
 
 Placement place(const Nodes& before, const Nodes& after, const RoutingTable& table) {
-  const auto owners = [&](const Nodes& walk, int replicas) {
-    const size_t count = std::min(static_cast<size_t>(replicas), walk.size());
-    return Nodes(walk.begin(), walk.begin() + static_cast<std::ptrdiff_t>(count));
+  const auto owners = [&](const Nodes& preference_list, int replicas) {
+    const size_t count = std::min(static_cast<size_t>(replicas), preference_list.size());
+    return Nodes(preference_list.begin(), preference_list.begin() + static_cast<std::ptrdiff_t>(count));
   };
   const bool other_n = table.changes_quorums() && table.next_quorums.n != table.replicas;
   const int n_after = other_n ? table.next_quorums.n : table.replicas;
   Placement placement;
-  placement.walk.reserve(std::max(before.size(), after.size()) + static_cast<size_t>(table.replicas));
+  placement.preference_list.reserve(std::max(before.size(), after.size()) + static_cast<size_t>(table.replicas));
   placement.owners.push_back(owners(before, table.replicas));
-  placement.walk = placement.owners[0];
+  placement.preference_list = placement.owners[0];
   if ((before != after || other_n) && !same_set(placement.owners[0], owners(after, n_after))) {
     placement.owners.push_back(owners(after, n_after));
     if (other_n) placement.quorums = {{table.replicas, table.read_quorum, table.write_quorum}, table.next_quorums};
-    add_missing(placement.walk, placement.owners[1]);
+    add_missing(placement.preference_list, placement.owners[1]);
   }
-  placement.homes = placement.walk.size();
-  add_missing(placement.walk, after);  // who is about to go stands in for nobody
+  placement.homes = placement.preference_list.size();
+  add_missing(placement.preference_list, after);  // leaving members are not used as fallbacks
   return placement;
 }
 
 }  // namespace
 
 bool Placement::is_home(NodeIndex node) const {
-  const auto fallbacks = walk.begin() + static_cast<std::ptrdiff_t>(homes);
-  return std::find(walk.begin(), fallbacks, node) != fallbacks;
+  const auto fallbacks = preference_list.begin() + static_cast<std::ptrdiff_t>(homes);
+  return std::find(preference_list.begin(), fallbacks, node) != fallbacks;
 }
 
-// While N changes, requests ask for what the larger set needs. A smaller one needs fewer: if R and W together are
-// reduced by the difference of the sizes, they still meet. Never fewer than before or after the change, unless asked
-// for.
+// While N changes, requests carry the quorums of the larger set. For the smaller set, R and W together are reduced by
+// the difference in size, so reads and writes still overlap. The result is never below the set's own quorum, unless the
+// request asked for less.
 size_t Placement::needed(size_t set, size_t asked, bool writes) const {
   const size_t size = owners[set].size();
   if (quorums.empty()) return std::min(asked, size);
@@ -75,28 +75,28 @@ Layout::Layout(const RoutingTable& table, Directory& directory) {
     next.emplace(table.in_transition() ? table.next : table.points, after);
   }
   const Ring& young = next ? *next : old;
-  Nodes walk_before, walk_after;
-  const auto walk = [&](const Ring& ring, Slot slot, Nodes& nodes) {
+  Nodes list_before, list_after;
+  const auto fill = [&](const Ring& ring, Slot slot, Nodes& nodes) {
     nodes.clear();
-    for (NodeIndex place : ring.walk(slot)) nodes.push_back(number_of_place[place]);
+    for (NodeIndex place : ring.preference_list(slot)) nodes.push_back(number_of_place[place]);
   };
   placements_.clear();
   kept_.resize(directory.size());
   placements_.reserve(table.points.size() + table.next.size() + 2);
-  // Neighbours mostly share their walks.
+  // Each iteration covers a range of slots that share their preference lists.
   for (unsigned begin = 0, end = 0; begin < kSlots; begin = end) {
     const auto slot = static_cast<Slot>(begin);
     end = std::min(old.end(slot), young.end(slot));
     std::fill(placement_of_slot_.begin() + begin, placement_of_slot_.begin() + end,
               static_cast<uint16_t>(placements_.size()));
-    walk(old, slot, walk_before);
-    walk(young, slot, walk_after);
-    Placement& placement = placements_.emplace_back(place(walk_before, walk_after, table));
+    fill(old, slot, list_before);
+    fill(young, slot, list_after);
+    Placement& placement = placements_.emplace_back(place(list_before, list_after, table));
     placement.begin = begin;
     placement.end = end;
     const Nodes& owners = placement.owners.front();
     for (size_t i = 0; i < owners.size(); ++i) {
-      if (owners[i] >= kept_.size()) continue;  // the directory was full
+      if (owners[i] >= kept_.size()) continue;  // kNobody: the Directory was full
       const int slots = static_cast<int>(end - begin);
       kept_[owners[i]].slots += slots;
       if (i == 0) kept_[owners[i]].first += slots;

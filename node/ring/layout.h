@@ -10,15 +10,15 @@
 namespace node {
 
 struct Placement {
-  unsigned begin = 0, end = kSlots;  // the slots, the last exclusive
-  std::vector<NodeIndex> walk = {};  // homes first, then fallbacks
+  unsigned begin = 0, end = kSlots;             // the range of slots; `end` is exclusive
+  std::vector<NodeIndex> preference_list = {};  // homes first, then fallbacks
   size_t homes = 0;
-  // Each of these must give R answers, or W acknowledgements: the homes; while the slot changes hands, those before the
-  // change and those after it.
+  // The sets of homes that must each supply a quorum. Normally there is one. While the slot changes owners there are
+  // two: the homes before the change and the homes after it.
   std::vector<std::vector<NodeIndex>> owners;
-  std::vector<Quorums> quorums = {};  // of each set, while N changes; else empty
+  std::vector<Quorums> quorums = {};  // while N changes: the N, R and W of each set; otherwise empty
 
-  // How many of a set must take part in a request that asks for so many.
+  // How many nodes of owners[set] must take part in a read or write whose quorum is `asked`.
   size_t needed(size_t set, size_t asked, bool writes) const;
   bool is_home(NodeIndex node) const;
   bool changes_hands() const { return owners.size() > 1; }
@@ -26,14 +26,14 @@ struct Placement {
 
 class Layout {
  public:
-  Layout() = default;  // of a node that knows of no cluster yet
-  // Members that the directory does not know are added to it.
+  Layout() = default;  // for a node that has not joined a cluster yet
+  // Adds the table's members to `directory` if they are new.
   Layout(const RoutingTable& table, Directory& directory);
 
   const Placement& at(Slot slot) const { return placements_[placement_of_slot_[slot]]; }
-  // Each that some slot has. Neighbours mostly share one: there are far fewer than slots.
+  // All distinct placements, in slot order. Neighbouring slots mostly share one, so there are far fewer than slots.
   const std::vector<Placement>& placements() const { return placements_; }
-  // Slots that the node owns before any change that is under way: all, or those that it is the first home of.
+  // How many slots the node is a home of (or the first home of), ignoring a membership change in progress.
   int slots_kept(NodeIndex node, bool first_only) const;
 
  private:
@@ -42,7 +42,7 @@ class Layout {
     int slots = 0;
     int first = 0;
   };
-  std::vector<Kept> kept_;  // by node; of those that it does not reach: nothing
+  std::vector<Kept> kept_;  // indexed by node; nodes beyond its end keep no slots
   std::vector<uint16_t> placement_of_slot_ = std::vector<uint16_t>(kSlots, 0);
 };
 

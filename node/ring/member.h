@@ -10,16 +10,16 @@ namespace node {
 struct Member {
   enum class State {
     kMember,
-    kJoining,  // a member after the change
-    kLeaving,  // a member before it; hands its data over
-    kLost,     // a member before it; dead, its data is given up
-    kLeft,     // was a member; its place in the list stays, because points name members by place
+    kJoining,  // a member only after the current change
+    kLeaving,  // a member only before the current change; hands its data over
+    kLost,     // a member only before the current change; dead, so its data is given up
+    kLeft,     // a former member; it stays in the list because points refer to members by position
   };
   std::string name;
   std::string address;
   State state = State::kMember;
   int weight = kOrdinary;  // its share of the slots, in percent of an ordinary member's
-  Actor disk = {};         // whose memory counts when it votes (reconfiguration/voters.h); null: that of a founder
+  Actor disk = {};         // the disk that holds its vote (reconfiguration/voters.h); null: the disk of a founder
 
   static constexpr int kOrdinary = 100;
   static constexpr int kHeaviest = 10'000;

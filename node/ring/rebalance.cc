@@ -10,7 +10,7 @@ namespace node {
 
 namespace {
 
-// What a slot costs each member that keeps it, in a unit in which all slots together cost about 2^17.
+// The estimated cost of one slot at each member, scaled so that all slots together cost about 2^17.
 std::vector<double> costs_of_slots(const RoutingTable& table, std::vector<uint64_t> busy) {
   const std::vector<int> kept = balance_of(table).kept;
   busy.resize(kept.size(), 0);
@@ -42,7 +42,7 @@ Points rebalanced(const RoutingTable& table, const std::vector<uint64_t>& busy, 
   for (size_t i = 0; i < table.points.size(); ++i) {
     const int before = i == 0 ? table.points.back().slot - kSlots : table.points[i - 1].slot;
     double cost = 0;
-    for (size_t home = 0; home < homes; ++home) cost += costs[ring.walk(table.points[i].slot)[home]];
+    for (size_t home = 0; home < homes; ++home) cost += costs[ring.preference_list(table.points[i].slot)[home]];
     const double load = (table.points[i].slot - before) * cost / static_cast<double>(homes);
     loads.push_back(static_cast<uint32_t>(load + 0.5));
   }

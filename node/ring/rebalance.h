@@ -1,4 +1,4 @@
-// Moves ranges off members that have too much to do.
+// Moves ranges from busy members to less busy ones.
 #pragma once
 
 #include <cstdint>
@@ -8,11 +8,11 @@
 
 namespace node {
 
-// The points after at most `most` moves, each the one that helps most. `busy`, by place in the list of members: what
-// each has to do, in any unit (requests a second, bytes). Nobody knows what a single range costs, so a slot counts as
-// much as one of its homes spends on a slot, in the mean. If nobody is busy, slots are what is evened out.
+// Returns the table's points after at most `most` greedy moves. `busy` is each member's load, in any unit, in the order
+// of table.members. The load of a single range is unknown, so a slot is estimated to cost the mean of its homes' load
+// per slot. If all loads are 0, the numbers of slots are evened out.
 //
-// Equal to table.points if no move helps. Not during a change.
+// Returns table.points unchanged if no move helps. Must not be used during a membership change.
 Points rebalanced(const RoutingTable& table, const std::vector<uint64_t>& busy, size_t most);
 
 }  // namespace node

@@ -1,4 +1,4 @@
-// A part of a slot that two nodes compare, or one hands to another.
+// A part of a slot, which two nodes compare or transfer.
 #pragma once
 
 #include <cstdint>
@@ -8,13 +8,13 @@
 
 namespace node {
 
-// The keys of a slot whose hashes begin with these bits. Depth 0 is the whole slot.
+// The keys of a slot whose hashes begin with a given prefix. Depth 0 is the whole slot.
 struct Region {
-  static constexpr unsigned kDeepest = 16;  // all bits of the hash
+  static constexpr unsigned kDeepest = 16;  // at this depth the prefix is the whole hash
 
   Slot slot = 0;
-  uint8_t depth = 0;    // how many nibbles of the hash
-  uint64_t prefix = 0;  // these, in the upper bits; the others are 0
+  uint8_t depth = 0;    // length of the prefix, in nibbles
+  uint64_t prefix = 0;  // in the upper bits; the other bits are 0
 
   bool contains(uint64_t hash) const { return depth == 0 || (hash ^ prefix) >> (64 - 4 * depth) == 0; }
   Region child(unsigned nibble) const {

@@ -15,39 +15,39 @@ Slot slot_of(std::string_view key) {
   return crc16(key) % kSlots;
 }
 
-Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : walk_of_slot_(kSlots, 0) {
+Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_of_slot_(kSlots, 0) {
   const size_t numbers = members.empty() ? 0 : *std::max_element(members.begin(), members.end()) + size_t{1};
-  std::vector<size_t> met(numbers, points.size());  // by member: on the walk from which point
-  walks_.reserve(points.size());
+  std::vector<size_t> met(numbers, points.size());  // per member: the last starting point whose list includes it
+  lists_.reserve(points.size());
   ends_.reserve(points.size());
-  size_t next = 0;  // first slot whose walk is not known yet
+  size_t next = 0;  // the first slot that has no preference list yet
   for (size_t start = 0; start < points.size(); ++start) {
-    std::vector<NodeIndex> walk;
-    walk.reserve(members.size());
+    std::vector<NodeIndex> preference_list;
+    preference_list.reserve(members.size());
     const auto meet = [&](NodeIndex member) {
       if (met[member] == start) return;
       met[member] = start;
-      walk.push_back(member);
+      preference_list.push_back(member);
     };
-    // A member met before is skipped: N homes are N machines, however its points cluster (Dynamo §4.3).
-    for (size_t step = 0; step < points.size() && walk.size() < members.size(); ++step) {
+    // Skip members that are already listed, so that N homes are N different machines (Dynamo §4.3).
+    for (size_t step = 0; step < points.size() && preference_list.size() < members.size(); ++step) {
       const size_t point = start + step;
       meet(points[point < points.size() ? point : point - points.size()].member);
     }
     for (NodeIndex member : members) meet(member);
-    for (; next <= points[start].slot; ++next) walk_of_slot_[next] = static_cast<uint16_t>(walks_.size());
-    walks_.push_back(std::move(walk));
+    for (; next <= points[start].slot; ++next) list_of_slot_[next] = static_cast<uint16_t>(lists_.size());
+    lists_.push_back(std::move(preference_list));
     ends_.push_back(points[start].slot + 1u);
   }
-  // Slots behind the last point belong to the first: they hold 0.
-  if (walks_.empty()) {
-    walks_.push_back(members);
+  // The slots after the last point keep index 0, because they belong to the first point.
+  if (lists_.empty()) {
+    lists_.push_back(members);
     ends_.push_back(kSlots);
   }
 }
 
 unsigned Ring::end(Slot slot) const {
-  const unsigned end = ends_[walk_of_slot_[slot]];
+  const unsigned end = ends_[list_of_slot_[slot]];
   return end > slot ? end : kSlots;
 }
 

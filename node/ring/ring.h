@@ -1,8 +1,8 @@
 // Consistent hashing: which nodes keep a key (Dynamo §4.2, §4.3).
 //
-// A key hashes to one of 16,384 slots (CRC16, hash tags as in Redis Cluster). Points cut the circle of slots into
-// ranges, and each point belongs to a member: its virtual nodes. The walk of a slot is the list of all members in the
-// order in which one meets their points clockwise, each member once: the first N are the key's homes, the others its
+// A key hashes to one of 16,384 slots (CRC16, with hash tags as in Redis Cluster). Points cut the ring of slots into
+// ranges. Each point belongs to a member, and is one of its virtual nodes. A slot's preference list names every member
+// once, in the order in which their points follow the slot clockwise. The first N are the key's homes, the others its
 // fallbacks.
 #pragma once
 
@@ -17,32 +17,32 @@ namespace node {
 using Slot = uint16_t;
 inline constexpr Slot kSlots = 16384;
 
-// The part of a key between the first '{' and the next '}', if not empty, decides alone: such keys share a slot.
+// If the key has a non-empty hash tag (the text between the first '{' and the next '}'), only the tag is hashed.
 Slot slot_of(std::string_view key);
 
-// Owns its slot and those before it, down to the point before (exclusive).
+// A point owns the slots after the previous point, up to and including its own slot.
 struct Point {
   Slot slot = 0;
   NodeIndex member = 0;  // position in the list of members
   friend bool operator==(const Point&, const Point&) = default;
 };
-using Points = std::vector<Point>;  // by slot, no slot twice
+using Points = std::vector<Point>;  // sorted by slot; no slot occurs twice
 
 class Ring {
  public:
-  // `members`: all that take part; those without a point come last in every walk.
+  // `members` lists all members on the ring. Those without a point come last in every preference list.
   Ring(const Points& points, const std::vector<NodeIndex>& members);
   static constexpr NodeIndex kNobody = Directory::kNobody;
 
-  // All members, in the order of the walk.
-  const std::vector<NodeIndex>& walk(Slot slot) const { return walks_[walk_of_slot_[slot]]; }
-  // The first slot behind this one whose walk may be another; kSlots: none.
+  // All members, homes first.
+  const std::vector<NodeIndex>& preference_list(Slot slot) const { return lists_[list_of_slot_[slot]]; }
+  // The end (exclusive) of the range of slots from `slot` on that share its preference list.
   unsigned end(Slot slot) const;
 
  private:
-  std::vector<std::vector<NodeIndex>> walks_;  // one for each point
-  std::vector<unsigned> ends_;                 // the slots behind them
-  std::vector<uint16_t> walk_of_slot_;         // kSlots entries
+  std::vector<std::vector<NodeIndex>> lists_;  // one for each point
+  std::vector<unsigned> ends_;                 // for each point, the first slot after it
+  std::vector<uint16_t> list_of_slot_;         // for each slot, an index into the preference lists
 };
 
 }  // namespace node

@@ -8,8 +8,8 @@ namespace node {
 
 namespace {
 
-// Of what follows the points. Without it: that of commit db89b7f, which ends there. A table comes last in whatever
-// message or stored item has one.
+// The version of the optional fields after the points. Tables written by commit db89b7f end after the points. The
+// decoder can tell, because a table always comes last in a message or stored item.
 constexpr uint64_t kFormat = 2;
 
 void put(Writer& w, const Points& points) {

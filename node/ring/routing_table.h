@@ -1,9 +1,8 @@
-// Who takes part, and which ranges of slots each owns: the little that all nodes must agree on. Everything else about
-// the ring follows from it. Epochs count the changes; the nodes agree on the table of each
-// (reconfiguration/paxos.h).
+// The routing table lists the members and the ranges of slots that each owns. It is the only state on which all nodes
+// must agree. Each version has an epoch number, and the members agree on every version (reconfiguration/paxos.h).
 //
-// A change takes two epochs. In the first the ring is in transition: the owners before and the owners after it both
-// keep their slots, and data moves. In the second only the latter are left.
+// A membership change takes two epochs. In the first, the ring is in transition: old and new owners both keep the
+// slots, and data moves. In the second, only the new owners remain.
 #pragma once
 
 #include <algorithm>
@@ -32,31 +31,31 @@ struct RoutingTable {
   int read_quorum = 0;
   int write_quorum = 0;
   RingKind ring;
-  std::vector<Member> members;  // the first ones by name, then in the order in which they joined
-  Points points;                // the owners; while in transition, those before the change
-  Points next;                  // those after it, while in transition; else empty
-  // Names the cluster, for ever: drawn when its members have first met. Null: not yet, or one of them runs a program
-  // that knows no such names (and reads no table that has one).
+  std::vector<Member> members;  // the founding members sorted by name, then the others in the order of joining
+  Points points;                // the owners; during a transition, the old owners
+  Points next;                  // during a transition, the new owners; otherwise empty
+  // The cluster's permanent random name, chosen once all founding members have met. It stays null until then, and as
+  // long as some member runs an old version that cannot read tables with a name.
   Actor cluster = {};
-  Quorums next_quorums = {};  // in force after the change that is under way, if it changes them; else 0
+  Quorums next_quorums = {};  // the new N, R and W while they are being changed; otherwise all 0
 
-  // The one that nodes start with that were told of each other: epoch 1.
+  // The table of epoch 1, which each founding member derives from its --peers.
   static RoutingTable first(const Options& options);
 
-  // Once members were marked as joining, leaving or lost: the points after that, by the rule of the kind of ring. A
-  // change that needs no rule (rebalancing) sets `next` itself.
+  // Computes `next` by the rule of the ring's kind. Call it after marking members as joining, leaving or lost.
+  // Rebalancing does not call it, and sets `next` directly.
   void begin_change();
-  // The owners after the change are the owners.
+  // Ends the transition: the new owners become the only owners.
   void end_change();
   bool in_transition() const { return !next.empty(); }
   bool changes_quorums() const { return next_quorums.n > 0; }
-  // While they change, those that serve both.
+  // N, R and W. While they are being changed, the larger of the old and the new value of each.
   Quorums quorums() const {
     return {std::max(replicas, next_quorums.n), std::max(read_quorum, next_quorums.r),
             std::max(write_quorum, next_quorums.w)};
   }
   const Member* find(std::string_view name) const;
-  // How many points of the ring are its own now: its virtual nodes.
+  // The number of points (virtual nodes) that the member has now.
   size_t points_of(std::string_view name) const;
   size_t count_before() const;
   size_t count_after() const;

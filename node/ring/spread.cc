@@ -15,7 +15,7 @@ Spread::Spread(Points points, std::vector<int> weights, size_t replicas, std::ve
       kept_(weights_.size(), 0),
       first_(weights_.size(), 0) {
   if (loads_.empty()) loads_.assign(points_.size(), 1);
-  // Never more than there are owners: a walk would go round and round for one that it cannot meet.
+  // Limit the number of replicas to the number of owners, or count() would scan the whole ring in vain.
   std::vector<NodeIndex> owners;
   for (const Point& point : points_) {
     if (!contains(owners, point.member)) owners.push_back(point.member);
@@ -26,14 +26,14 @@ Spread::Spread(Points points, std::vector<int> weights, size_t replicas, std::ve
 
 void Spread::add(int64_t& load, int64_t more, NodeIndex member, int64_t& cost) const {
   constexpr int64_t kPrecision = 100 * Member::kHeaviest;
-  // Whoever should keep nothing costs more than anybody else.
+  // A member of weight 0 gets the highest price.
   const int64_t price = kPrecision / std::max(weights_[member], 1);
   cost -= load * load * price;
   load += more;
   cost += load * load * price;
 }
 
-// The range that ends at this point, added to what its homes keep, or taken away.
+// Adds the load of the range that ends at point `start` to its homes (sign 1), or subtracts it (sign -1).
 void Spread::count(size_t start, int64_t sign) {
   const int64_t load = sign * static_cast<int64_t>(loads_[start]);
   met_.clear();
@@ -50,7 +50,7 @@ void Spread::count(size_t start, int64_t sign) {
 }
 
 void Spread::hand_over(size_t point, NodeIndex taker) {
-  // The ranges that it is among the homes of: back from it, until N others stand between.
+  // Find the ranges whose homes depend on this point: go backwards from it until N distinct members were passed.
   starts_.clear();
   between_.clear();
   for (size_t i = point; starts_.size() < points_.size() && between_.size() < replicas_;) {
@@ -75,7 +75,7 @@ Spread::Cost Spread::cost_after(size_t point, NodeIndex taker) {
   return std::exchange(cost_, before);
 }
 
-// Those that have the least for their weight first.
+// Sorts the members by load relative to weight, lightest first.
 std::vector<NodeIndex> Spread::by_need(std::vector<NodeIndex> takers) const {
   std::stable_sort(takers.begin(), takers.end(), [this](NodeIndex a, NodeIndex b) {
     const int64_t left = kept_[a] * weights_[b], right = kept_[b] * weights_[a];

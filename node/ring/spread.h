@@ -1,8 +1,8 @@
-// Evens out what members keep by handing points over, one at a time, each time the one that helps most.
+// Evens out the members' loads greedily, by giving one point at a time to another member.
 //
-// A member keeps a range if it is among the first N distinct members that one meets from it on; so one point that
-// changes hands changes what several members keep. Sought is the least sum, over the members, of load² / weight: it is
-// least when every load is in proportion to the weight.
+// A range is kept by the first N distinct members that follow it on the ring, so moving one point changes the loads of
+// several members. The cost to minimise is the sum of load² / weight over all members, which is smallest when every
+// load is proportional to its weight.
 #pragma once
 
 #include <cstdint>
@@ -14,19 +14,19 @@ namespace node {
 
 class Spread {
  public:
-  // `weights` by place in the list of members; 0: should keep nothing. `loads` by point, of its range; at most 2^18 in
-  // all. None: every range weighs the same.
+  // `weights` has one entry per member; 0 means that the member should keep nothing. `loads` has one entry per point,
+  // the load of its range, and must sum to at most 2^18. If it is empty, all ranges have the same load.
   Spread(Points points, std::vector<int> weights, size_t replicas, std::vector<uint32_t> loads = {});
 
-  // Hands movable points to some of the takers until no single one helps any more, or `most` are moved. A point whose
-  // owner weighs nothing is always handed over. Returns how many were.
+  // Gives movable points to members in `takers` until no single move lowers the cost, or `most` points have moved. A
+  // point whose owner has weight 0 moves even if that raises the cost. Returns the number of moves.
   size_t even_out(const std::vector<bool>& movable, const std::vector<NodeIndex>& takers, size_t most = kSlots);
 
   const Points& points() const { return points_; }
   int64_t load(NodeIndex member) const { return kept_[member]; }
 
  private:
-  // The sum of all that members keep; among equals, that of the ranges that they are the first home of.
+  // Compared by the cost of all kept ranges. The cost of the ranges kept as first home breaks ties.
   struct Cost {
     int64_t kept = 0;
     int64_t first = 0;
@@ -44,10 +44,10 @@ class Spread {
   std::vector<int> weights_;
   size_t replicas_;
   std::vector<uint32_t> loads_;
-  std::vector<int64_t> kept_;   // by member: load of the ranges that it keeps
-  std::vector<int64_t> first_;  // of those that it is the first home of
+  std::vector<int64_t> kept_;   // per member: the load of the ranges that it keeps
+  std::vector<int64_t> first_;  // per member: the load of the ranges that it is the first home of
   Cost cost_;
-  std::vector<int64_t> kept_before_;  // these five kept for their memory
+  std::vector<int64_t> kept_before_;  // these five are scratch buffers, kept to avoid allocations
   std::vector<int64_t> first_before_;
   std::vector<NodeIndex> met_;
   std::vector<NodeIndex> between_;

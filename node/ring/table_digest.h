@@ -1,4 +1,4 @@
-// The digest of a routing table: nodes that show the same one agree on every owner.
+// The digest of a routing table, in hex. Nodes with equal digests agree on every owner.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-# The only part of the node that meets the world: sockets, clocks, threads, disks.
+# The only part of the node that does I/O: sockets, clocks, threads, disks.
 add_library(node_runtime STATIC
   address.cc
   change_log_file.cc

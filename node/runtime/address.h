@@ -1,5 +1,5 @@
-// Where a node listens: a numeric IP address and a port. Names are not looked up: a resolver can hang for seconds, and
-// a node must start without one.
+// A numeric IP address and a port. Host names are not supported, because a resolver can hang for seconds, and a node
+// must be able to start without one.
 #pragma once
 
 #include <sys/socket.h>
@@ -12,11 +12,11 @@ namespace node {
 
 class Address {
  public:
-  // "10.0.0.1:7000" or "[::1]:7000". Error: what is wrong with `text`.
+  // Parses "10.0.0.1:7000" or "[::1]:7000". The error says what is wrong with `text`.
   static tl::expected<Address, std::string> parse(std::string_view text);
-  // The address that a bound socket has (its port may have been 0 before).
+  // The local address of a bound socket, with the actual port if it was bound to port 0.
   static tl::expected<Address, std::string> of_socket(int fd);
-  // That a connected socket leads to.
+  // The remote address of a connected socket.
   static tl::expected<Address, std::string> of_other_end(int fd);
 
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage_); }

@@ -10,7 +10,7 @@ namespace node {
 
 namespace {
 
-constexpr double kPaceWindow = 0.1;  // seconds that it is an average of
+constexpr double kPaceWindow = 0.1;  // the capacity is averaged over this many seconds
 constexpr double kTryMore = 1.1;
 
 std::string busy_reply(Duration longest_wait) {
@@ -29,7 +29,7 @@ size_t AdmissionControl::turned(Instant now, size_t served, size_t waiting, Inst
   const size_t refused = std::exchange(refused_, 0);
   if (wait_ == Duration{0}) return refused;
   const double passed = std::chrono::duration<double>(now - std::exchange(last_, now)).count();
-  // What was served tells what the node can do; where there was not always somebody to serve, it could do more.
+  // The served rate estimates the capacity. If the queue ran empty, the capacity may be higher, so do not lower it.
   const bool dry = std::exchange(waited_before_, waiting) == 0 || waiting == 0;
   const double pace = passed > 0 ? static_cast<double>(served) / passed : 0;
   if (!dry || pace > pace_) pace_ += (pace - pace_) * std::min(1.0, passed / kPaceWindow);
@@ -41,10 +41,10 @@ size_t AdmissionControl::turned(Instant now, size_t served, size_t waiting, Inst
   } else if (!slow_since_) {
     slow_since_ = now;
   }
-  if (refused > 0 || (waited >= 2 * wait_ && now - *slow_since_ >= kStanding)) pressed_ = now;
-  if (pressed_ && now - *pressed_ >= kCalm) pressed_.reset();
+  if (refused > 0 || (waited >= 2 * wait_ && now - *slow_since_ >= kStanding)) overloaded_at_ = now;
+  if (overloaded_at_ && now - *overloaded_at_ >= kCalm) overloaded_at_.reset();
   const double room = pace_ * std::chrono::duration<double>(wait_).count();
-  room_ = pressed_ ? std::max<size_t>(1, static_cast<size_t>(room)) : SIZE_MAX;
+  room_ = overloaded_at_ ? std::max<size_t>(1, static_cast<size_t>(room)) : SIZE_MAX;
   return refused;
 }
 

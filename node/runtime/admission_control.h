@@ -1,16 +1,15 @@
-// Whether one more request of a client may come in. What a node cannot do in time it must refuse, and to refuse must
-// cost next to nothing, or the refused ones take what the others need: so they are refused where they are read, before
-// they are taken apart, and the core is told no more than how many they were.
+// Admission control: decides whether another client request may enter the queue. Refusing must be cheap, or refused
+// requests would use up the capacity that the others need. So the connection refuses them before parsing, and the core
+// learns only their number.
 //
-// Overload is a queue that stands: for kStanding nobody had to wait for less than half of the limit (Nichols, Jacobson:
-// "Controlling queue delay", 2012), and now somebody waits for all of it. From then on no more wait than can have their
-// turn within half of the limit, at the pace of late (Little: length = rate × delay), until nobody had to be refused
-// for kCalm. It is the length that is bounded, and not how long the first has waited: by the time that this is too
-// long, as many stand behind it as came meanwhile. And the first goes first: the answers of a connection leave in the
-// order of its requests, so that one who waits holds up all behind.
+// Overload is a standing queue (Nichols, Jacobson: "Controlling queue delay", 2012): the delay has stayed above half
+// the limit for kStanding, and has now reached the limit. The queue's length is then capped at what the node can serve
+// in half the limit at its recent rate (Little's law: length = rate × delay). The cap is lifted after kCalm without
+// refusals. Capping the length acts sooner than checking the oldest request's delay would. The queue stays first in,
+// first out, because a connection's replies leave in order, so one delayed request would block all later ones.
 //
-// Turns of the loop are shorter meanwhile: an operation takes a turn or two of each of its nodes, one after the other,
-// and clients wait for all of them.
+// Under overload the event loop also takes shorter turns, because a request needs one or two turns on each of its
+// nodes.
 #pragma once
 
 #include <cstddef>
@@ -29,30 +28,30 @@ class AdmissionControl {
   static constexpr Duration kTurn = std::chrono::milliseconds(4);
   static constexpr Duration kTurnUnderPressure = std::chrono::microseconds(500);
 
-  // Nobody waits longer than this, as far as it can be helped. 0: however long.
+  // `longest_wait` is the target limit for the queueing delay; 0 means no limit.
   explicit AdmissionControl(Duration longest_wait = Duration{0});
 
-  // May a request come in behind so many others? Who is told no is told so by `reply`, and counted.
+  // Whether a request may join a queue of length `waiting`. If not, the caller sends reply() and calls count_refused().
   bool admits(size_t waiting) const { return waiting < room_; }
   void count_refused() { ++refused_; }
-  const std::string& reply() const { return reply_; }  // RESP
-  // Clients' requests get so much of a turn; then it is the sockets' again.
-  Duration turn() const { return pressed_ ? kTurnUnderPressure : kTurn; }
+  const std::string& reply() const { return reply_; }  // the encoded -BUSY reply
+  // How long one turn of the loop may spend on clients' requests before it polls the sockets again.
+  Duration turn() const { return overloaded_at_ ? kTurnUnderPressure : kTurn; }
 
-  // A turn of the loop is over: so many had their turn in it, so many wait for another, the first of them since then.
-  // Returns how many were refused since the last call.
+  // Updates the cap after a turn of the loop. `served` requests ran in the turn, `waiting` are still queued, and the
+  // oldest of those arrived at `first_came`. Returns the number of refusals since the last call.
   size_t turned(Instant now, size_t served, size_t waiting, Instant first_came);
 
  private:
-  const Duration wait_;  // that is aimed at; 0: any
+  const Duration wait_;  // the target delay, half of the limit; 0: no limit
   const std::string reply_;
   size_t room_ = SIZE_MAX;
   size_t refused_ = 0;
-  double pace_ = 0;  // a second
+  double pace_ = 0;  // estimated capacity, in requests per second
   size_t waited_before_ = 0;
   Instant last_{0};
   std::optional<Instant> slow_since_;
-  std::optional<Instant> pressed_;  // overload; when somebody was refused, or waited, last
+  std::optional<Instant> overloaded_at_;  // set during overload: the last time of a refusal or an excessive delay
 };
 
 }  // namespace node

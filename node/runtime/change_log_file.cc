@@ -34,7 +34,7 @@ tl::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesyst
     return tl::unexpected(fmt::format("--change-log {}: {}", path.string(), why));
   }
   ChangeLogFile file(fd, most);
-  // A process that was killed left its last window behind, with nothing but zeros after the last entry.
+  // Find the end of the last entry. A killed process leaves zeros after it, up to the end of its window.
   const auto size = static_cast<size_t>(facts.st_size);
   if (size > 0) {
     void* all = mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);
@@ -63,7 +63,7 @@ ChangeLogFile::~ChangeLogFile() {
 
 bool ChangeLogFile::map(size_t from) {
   const size_t begins = from / kWindow * kWindow;
-  // Allocated, not only promised: a write to a page that a full disk cannot take would kill the node.
+  // Allocate the blocks now: on a full disk, a write to an unallocated mapped page would kill the node.
   if (begins + kWindow > most_ || posix_fallocate(fd_, static_cast<off_t>(begins), kWindow) != 0) return false;
   void* window = mmap(nullptr, kWindow, PROT_READ | PROT_WRITE, MAP_SHARED, fd_, static_cast<off_t>(begins));
   if (window == MAP_FAILED) return false;

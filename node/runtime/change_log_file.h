@@ -1,5 +1,5 @@
-// A node's change log (change_log.h) in a file that survives the node: written through a shared mapping, so that a
-// change costs no system call, and what was written when the process is killed stays.
+// Writes a node's change log (change_log.h) to a file through a shared memory mapping. A change costs no system call,
+// and survives a kill of the process.
 #pragma once
 
 #include <filesystem>
@@ -15,27 +15,27 @@ class ChangeLogFile {
  public:
   static constexpr size_t kMostBytes = size_t{1} << 30;
 
-  // Goes on behind what the file holds. The error names the file and the reason.
+  // Opens the file for appending. The error names the file and the reason.
   static tl::expected<ChangeLogFile, std::string> open(const std::filesystem::path& path, size_t most = kMostBytes);
   ~ChangeLogFile();
   ChangeLogFile(ChangeLogFile&& other) noexcept;
   ChangeLogFile& operator=(ChangeLogFile&&) = delete;
 
-  // False, once: from here on nothing is written any more, because the file has `most` bytes or the disk is full.
+  // Returns false once, when the file reaches `most` bytes or the disk is full. Later calls write nothing.
   bool append(std::string_view bytes);
 
  private:
   ChangeLogFile(int fd, size_t most) : fd_(fd), most_(most) {}
   bool map(size_t from);
 
-  int fd_ = -1;  // -1: nothing is written any more
+  int fd_ = -1;  // -1: logging has stopped
   size_t most_ = 0;
   char* window_ = nullptr;
-  size_t begins_ = 0;  // of the window in the file
-  size_t end_ = 0;     // of what is written
+  size_t begins_ = 0;  // file offset of the mapped window
+  size_t end_ = 0;     // file offset after the last entry
 };
 
-// A step that keeps the node's change log in `file`.
+// Wraps a step function so that it writes the node's change log to `file`.
 Runtime::Step logged(Runtime::Step step, const Options& options, ChangeLogFile file);
 
 }  // namespace node

@@ -36,7 +36,7 @@ constexpr const char* kEmptyValue = "the value is empty; give one, or leave the 
 
 using Wrong = tl::unexpected<std::string>;
 
-// "--mode sloppy|strict   what it does [sloppy]"
+// Formats an option in --help like this: "--mode sloppy|strict   what it does [sloppy]".
 class HelpFormat : public CLI::Formatter {
  public:
   HelpFormat() { column_width(36); }
@@ -65,7 +65,7 @@ std::string wrapped(std::string text) {
   return text;
 }
 
-// The flag of a setting; what is given goes into `options`.
+// Declares the flag of a setting. Parsing stores its value in `options`.
 CLI::Option* declare(CLI::App& app, const Setting& setting, Options& options) {
   using Kind = Form::Kind;
   using Texts = std::vector<std::string>;
@@ -103,18 +103,18 @@ CLI::Option* declare(CLI::App& app, const Setting& setting, Options& options) {
   return app.add_option_function<std::string>(flag, take_text);
 }
 
-// An empty value is what a template leaves whose variable was not set. To take it for "none" would, for example, start
-// a node without its disk. Only a setting that the example file shows as "" may be given so.
+// Rejects empty values, which usually come from an unset variable in a template. Treating one as "none" could, for
+// example, start a node without its disk. Only settings that the example file shows as "" may be empty.
 void refuse_empty(CLI::Option& option, const Setting& setting) {
   if (setting.in_files && setting.example.empty() && default_of(setting).empty()) return;
   const auto why_not = [](const std::string& value) -> std::string {
     const bool empty = value.find_first_not_of(" \t") == std::string::npos;
     return empty ? kEmptyValue : "";
   };
-  option.transform(CLI::Validator(why_not, ""));  // as a transformation it comes before the other checks
+  option.transform(CLI::Validator(why_not, ""));  // a transform runs before the other checks
 }
 
-// Of all settings. `app` writes into `options` when it parses, and must not outlive them.
+// Declares the flags of all settings. `app` writes into `options` when it parses, so it must not outlive them.
 void declare_all(CLI::App& app, Options& options) {
   app.footer(kEnd);
   app.formatter(std::make_shared<HelpFormat>());
@@ -196,7 +196,7 @@ Asked asked_for(const CLI::App& app, const Options& options) {
   return asked;
 }
 
-// "DYNAMO_NODE_REQUEST_TIMEOUT"
+// The setting's environment variable, such as "DYNAMO_NODE_REQUEST_TIMEOUT".
 std::string variable_of(const Setting& setting) {
   std::string name = "DYNAMO_NODE_" + setting.name;
   std::transform(name.begin(), name.end(), name.begin(),

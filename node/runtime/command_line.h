@@ -19,7 +19,7 @@ namespace node {
 
 enum class StorageKind { kMemory, kLmdb, kRedis };
 
-// What a node is started with; has passed validate().
+// The parsed settings of a node. They have passed validate().
 struct CommandLine {
   Options options;
   Address listen;
@@ -31,15 +31,15 @@ struct HelpAsked {
   std::string text;
 };
 
-// The value of an environment variable, or null. A simulated node has none: its command line alone decides.
+// Returns the value of an environment variable, or null. Simulated nodes have no environment.
 using Environment = std::function<const char*(const char* name)>;
 
-// What is not given in `argv` is taken from the environment, then from the file of --config. Error: one line, what is
-// wrong with which argument.
+// Parses `argv`. Settings missing there are taken from the environment, and then from the --config file. The error is
+// one line that names the argument and the problem.
 tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
                                                                                    const Environment& environment = {});
 
-// Lets `look` read the grammar of the command line, from which manual pages and completion are made.
+// Calls `look` with the command line's grammar, from which manual pages and shell completion are generated.
 void show_command_line(const std::function<void(const CLI::App&)>& look);
 
 }  // namespace node

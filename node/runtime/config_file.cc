@@ -32,7 +32,7 @@ CLI::Option* option_of(CLI::App& app, const std::string& name) {
   return option != nullptr && option->get_configurable() ? option : nullptr;
 }
 
-// A value as the command line would have it; none: it has no such thing.
+// Converts a TOML value to command line text. Returns nullopt for a table or an array.
 std::optional<std::string> word_of(const toml::node& value) {
   if (value.is_table() || value.is_array()) return std::nullopt;
   if (const auto* text = value.as_string()) return text->get();
@@ -42,7 +42,8 @@ std::optional<std::string> word_of(const toml::node& value) {
   return written.str();
 }
 
-// Sections are for people: a setting has the same name in all of them. Only [peers] says something, name = "ip:port".
+// Collects the settings from all sections, whose names have no meaning. The exception is [peers], where each line is
+// name = "ip:port".
 tl::expected<void, std::string> collect(const toml::table& table, Entries& settings) {
   for (const auto& [key, value] : table) {
     const size_t line = value.source().begin.line;
@@ -75,7 +76,7 @@ tl::expected<void, std::string> collect(const toml::table& table, Entries& setti
   return {};
 }
 
-// The line that sets it, counted from 1.
+// The number of the line that sets `name`, counted from 1.
 size_t line_of(const std::string& text, const std::string& name) {
   std::istringstream in(text);
   size_t number = 0;
@@ -87,10 +88,10 @@ size_t line_of(const std::string& text, const std::string& name) {
   return number;
 }
 
-// Files were read as INI once, and may have words without quotes, or ';' before a comment. None: it is no such file,
-// because a setting is unknown or half a pair of quotes is left over.
+// Reads the older INI syntax, which allows unquoted words and comments after ';'. Returns nullopt if the text is not
+// such a file: a setting is unknown, or a quote is unbalanced.
 std::optional<Entries> read_ini(CLI::App& app, const std::string& text) {
-  // Lines that end otherwise than INI knows would all belong to the first, and to its comment.
+  // Reject lone carriage returns: the INI parser would read the whole file as one line, possibly a comment.
   const auto lone_return = [](char a, char b) { return a == '\r' && b != '\n'; };
   if (std::adjacent_find(text.begin(), text.end(), lone_return) != text.end()) return std::nullopt;
   std::istringstream in(text);
@@ -126,7 +127,7 @@ tl::expected<std::string, std::string> read_file(const std::string& path) {
   if (!in.is_open() || in.bad()) return Wrong(fmt::format("cannot be read: {}", std::strerror(errno)));
   std::ostringstream text;
   text << in.rdbuf();
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors put it before UTF-8; it says nothing
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors put it at the start of UTF-8 files
   std::string whole = text.str();
   if (whole.rfind(kByteOrderMark, 0) == 0) whole.erase(0, kByteOrderMark.size());
   return whole;

@@ -10,8 +10,7 @@ class App;
 
 namespace node {
 
-// Gives `app` what the file says, of those options that the command line has not given. Error: what is wrong, and in
-// which line.
+// Applies the file's settings to those options of `app` that are not set yet. The error names the line and the problem.
 tl::expected<void, std::string> take_config_file(CLI::App& app, const std::string& path);
 
 }  // namespace node

@@ -17,7 +17,7 @@ namespace node {
 namespace {
 
 constexpr size_t kReadBytes = 128u << 10;
-// A client that has been told why it is closed gets this long, and may still send this much, before it is cut.
+// Limits for the lingering state: how long it lasts, and how much input is discarded, before the connection is closed.
 constexpr auto kLingerTime = std::chrono::seconds(1);
 constexpr size_t kLingerBytes = 4u << 20;
 
@@ -25,8 +25,13 @@ constexpr std::string_view kGreeting = "PEER";
 
 }  // namespace
 
-Connection::Connection(event_base* base, Fd fd, ClientId id, int door, Host& host, std::string refusal)
-    : fd_(std::move(fd)), id_(id), door_(door), host_(host), refusal_(std::move(refusal)), reader_(host.limits.client) {
+Connection::Connection(event_base* base, Fd fd, ClientId id, int listener, Host& host, std::string refusal)
+    : fd_(std::move(fd)),
+      id_(id),
+      listener_(listener),
+      host_(host),
+      refusal_(std::move(refusal)),
+      reader_(host.limits.client) {
   readable_.reset(event_new(base, fd_.get(), EV_READ | EV_PERSIST, &Connection::on_event, this));
   writable_.reset(event_new(base, fd_.get(), EV_WRITE, &Connection::on_event, this));
   event_add(readable_.get(), nullptr);
@@ -72,7 +77,7 @@ void Connection::take_requests() {
       event_del(readable_.get());
       return;
     }
-    if (refuse_if_pressed()) continue;
+    if (refuse_if_overloaded()) continue;
     switch (reader_.next(words, error)) {
       case resp::RespReader::Result::kMore:
         return;
@@ -89,15 +94,15 @@ void Connection::take_requests() {
   }
 }
 
-// There is no room for more, and most of those who wait are its own: a client that sends so far ahead is not refused
-// but slowed down.
+// Whether the queue is full, and mostly of this connection's requests. Such a client is slowed down instead of refused.
 bool Connection::crowds_the_queue() const {
   const size_t waiting = host_.inbox->clients.size();
   return !host_.inbox->admission.admits(waiting) && peer().empty() && open_.size() > waiting / 2;
 }
 
-// The next request, if there is no room for it. What costs nothing (PING) is let in all the same.
-bool Connection::refuse_if_pressed() {
+// Refuses the next request if the queue is full, and returns whether it did. Only data commands are refused; cheap ones
+// such as PING pass.
+bool Connection::refuse_if_overloaded() {
   AdmissionControl& admission = host_.inbox->admission;
   if (admission.admits(host_.inbox->clients.size()) || !peer().empty() || !refusal_.empty()) return false;
   const auto unwanted = [](std::string_view name) { return is_data_command(to_upper(std::string(name))); };
@@ -117,11 +122,11 @@ void Connection::take_request(Words& words) {
   }
   if (next_ticket_ == 0 && words.front() == kGreeting) return become_peer(words);
   if (!refusal_.empty()) return answer_here(refusal_, true);
-  // Lines of a browser's request must not be taken for commands: any page on the web could have it send some.
+  // Never execute the later lines of an HTTP request as commands: any web page could make a browser send them.
   http_ = next_ticket_ == 0 && words.size() == 3 && words[2].starts_with("HTTP/");
   open_.emplace_back();
   host_.inbox->clients.emplace_back(
-      ClientRequest{id_, next_ticket_++, std::move(words), door_, read_at_, std::exchange(refused_one_, false)});
+      ClientRequest{id_, next_ticket_++, std::move(words), listener_, read_at_, std::exchange(refused_one_, false)});
 }
 
 void Connection::become_peer(const Words& words) {
@@ -140,7 +145,7 @@ bool Connection::is_alive() const {
   return !closed && std::chrono::steady_clock::now().time_since_epoch() - read_at_ < kLately;
 }
 
-// An answer that the core has no part in. Between nodes nothing is answered: what is refused there is as good as lost.
+// Replies with an error without involving the core. A peer gets no reply: the error is logged, and the message dropped.
 void Connection::answer_here(std::string_view error, bool close) {
   if (!peer().empty()) {
     log_line(host_.name, fmt::format("from {}: {}{}", peer(), error, close ? "; link closed" : "; message dropped"));
@@ -160,8 +165,8 @@ void Connection::answer_here(std::string_view error, bool close) {
 void Connection::reply(Reply&& reply) {
   const uint64_t ticket = reply.ticket;
   if (gone() || ticket < first_ticket_ || ticket - first_ticket_ >= open_.size()) return;
-  if (ticket == first_ticket_ && !reply.close) {  // nearly always
-    if (is_heard(reply.answers)) out_.append(std::move(reply.resp));
+  if (ticket == first_ticket_ && !reply.close) {  // fast path: the reply is next in order
+    if (should_send(reply.answers)) out_.append(std::move(reply.resp));
     open_.pop_front();
     ++first_ticket_;
   } else {
@@ -173,7 +178,7 @@ void Connection::reply(Reply&& reply) {
   emit_ready_replies();
 }
 
-bool Connection::is_heard(Answers from_here_on) {
+bool Connection::should_send(Answers from_here_on) {
   const Answers before = answers_;
   if (from_here_on == Answers::kAsBefore) {
     if (before == Answers::kNotTheNext) answers_ = Answers::kAll;
@@ -189,7 +194,7 @@ void Connection::emit_ready_replies() {
     Slot slot = std::move(open_.front());
     open_.pop_front();
     ++first_ticket_;
-    const bool heard = is_heard(slot.answers);
+    const bool heard = should_send(slot.answers);
     if (slot.refused) {
       if (heard) out_.copy({host_.inbox->admission.reply()});
       continue;
@@ -233,7 +238,7 @@ void Connection::flush() {
   }
   if (paused_ && state_ == State::kOpen && !over_limits(2)) {
     paused_ = false;
-    read_at_ = std::chrono::steady_clock::now().time_since_epoch();  // what is left has waited for its own client
+    read_at_ = std::chrono::steady_clock::now().time_since_epoch();  // the pause does not count as queueing delay
     event_add(readable_.get(), nullptr);
     take_requests();
   }
@@ -246,7 +251,7 @@ void Connection::stop_reading() {
   event_del(readable_.get());
 }
 
-// Goes on to the end if there is nothing left to say.
+// Ends the finishing state once all replies are written.
 void Connection::finish() {
   if (state_ != State::kFinishing || !open_.empty() || !out_.empty()) return;
   if (end_of_file_) return drop();

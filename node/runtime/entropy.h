@@ -5,7 +5,7 @@
 
 namespace node {
 
-// 64 bits that nobody can repeat. Ends the process if the kernel has none to give.
+// Returns 64 random bits. Aborts the process if the kernel cannot supply them.
 uint64_t random_bits();
 
 }  // namespace node

@@ -29,7 +29,7 @@ class Fd {
   int fd_ = -1;
 };
 
-// Of a socket. Without such an option it is slower to notice or to send, but works: a refusal is let pass.
+// Sets a socket option, ignoring errors: the options used here affect only speed and the detection of failures.
 inline void set_option(const Fd& socket, int level, int option, int value) {
   setsockopt(socket.get(), level, option, &value, sizeof value);
 }

@@ -1,5 +1,5 @@
-// Reads what storage holds on a thread of its own, page by page, while the core takes in the pages before: with a
-// million items, half of a start's time goes into either.
+// Reads the stored items page by page on its own thread, while the core loads the earlier pages. With a million items,
+// reading and loading each take about half of the start-up time.
 #pragma once
 
 #include <condition_variable>
@@ -18,13 +18,13 @@ namespace node {
 class ImageReader {
  public:
   explicit ImageReader(Storage& storage);
-  ~ImageReader();  // reads to the end; what nobody asked for is thrown away
+  ~ImageReader();  // waits for the thread, which discards the remaining items
 
   struct Page {
     std::vector<StoredItem> items;
     bool more = false;
   };
-  // Waits for the next page. Error: storage failed. Not to be called after the last one.
+  // Waits for the next page. Fails if storage has failed. Must not be called after the last page.
   tl::expected<Page, std::string> next();
 
  private:
@@ -37,7 +37,7 @@ class ImageReader {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<std::vector<StoredItem>> pages_;
-  std::optional<tl::expected<void, std::string>> end_;  // once all is read
+  std::optional<tl::expected<void, std::string>> end_;  // the result of reading, once it has ended
   bool unwanted_ = false;
   std::thread thread_;
 };

@@ -1,5 +1,5 @@
-// What waits to be stepped by the core, in two lines: what clients ask, and all else. The second goes first, so that an
-// acknowledgement of another node is never behind the work that clients pile up.
+// The inputs that wait for the core, in two queues: clients' requests, and everything else. The queue `first` has
+// priority, so that a peer's acknowledgement never waits behind a backlog of client requests.
 #pragma once
 
 #include <algorithm>
@@ -14,17 +14,17 @@ namespace node {
 struct Inbox {
   std::vector<Input> first;
   std::deque<Input> clients;   // ClientRequest, ClientGone
-  AdmissionControl admission;  // that clients' requests come in by
+  AdmissionControl admission;  // decides whether a request may enter `clients`
 
   bool empty() const { return first.empty() && clients.empty(); }
 
-  // Since when a request waits for others. A client that sends ahead is its own queue, and that is no sign of overload:
-  // what came before the one in front of it had its turn has waited for others as long as that one did.
+  // The time from which a request's queueing delay is counted. Waiting behind the same client's pipelined requests is
+  // no sign of overload, so a request that directly follows one is charged at most that one's delay.
   Instant came(Instant now, const ClientRequest& request) const {
     const bool behind_its_own = request.client == last_client && request.arrived <= last_turn;
     return behind_its_own ? std::max(request.arrived, now - last_waited) : request.arrived;
   }
-  // Its turn has come. What `arrived` says from here on is that.
+  // Called when the request is handed to the core. Sets its `arrived` to the result of came().
   void take_turn(Instant now, ClientRequest& request) {
     request.arrived = came(now, request);
     last_client = request.client;
@@ -32,7 +32,7 @@ struct Inbox {
     last_waited = now - request.arrived;
   }
 
-  // The client's request that had its turn last.
+  // These describe the last request that was handed to the core.
   ClientId last_client = 0;
   Instant last_turn{0};
   Duration last_waited{0};

@@ -39,7 +39,7 @@ using Cursor = std::unique_ptr<MDB_cursor, CloseCursor>;
 MDB_val view(const std::string& bytes) { return {bytes.size(), const_cast<char*>(bytes.data())}; }
 std::string copy(const MDB_val& value) { return {static_cast<const char*>(value.mv_data), value.mv_size}; }
 
-// A full disk cuts a write short, which LMDB calls an I/O error.
+// The text for an LMDB error code. LMDB reports a full disk as an I/O error, so this checks the free space.
 std::string reason(const std::string& directory, int rc) {
   constexpr uintmax_t kFull = 1u << 20;
   std::error_code ignored;
@@ -127,7 +127,7 @@ tl::expected<void, std::string> sync_directory(const std::string& directory) {
   return {};
 }
 
-// With those above it that are missing.
+// Creates the directory and any missing parents, and syncs them.
 tl::expected<void, std::string> make_directory(const std::filesystem::path& directory) {
   std::error_code code;
   if (directory.empty() || std::filesystem::is_directory(directory, code)) return {};
@@ -178,8 +178,8 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
   }
 }
 
-// The version of the directory, logs included, stands beside the names of the tables, where programs that know of none
-// do not look.
+// Checks the directory's format version, or stores it if there is none. It also covers the logs. It is kept in LMDB's
+// main database beside the table names, where older versions do not look.
 tl::expected<void, std::string> note_version(const std::string& directory, MDB_txn* txn) {
   static const std::string kName = "version", kCurrent = std::to_string(kStorageVersion);
   MDB_dbi names = 0;
@@ -196,7 +196,7 @@ tl::expected<void, std::string> note_version(const std::string& directory, MDB_t
   return {};
 }
 
-// Makes those that are missing, and has them on disk.
+// Opens the tables, creating and committing any that are missing.
 tl::expected<LmdbStorage::Tables, std::string> open_tables(const std::string& directory, MDB_env* env) {
   MDB_txn* raw = nullptr;
   if (const int rc = mdb_txn_begin(env, nullptr, 0, &raw)) return trouble(directory, reason(directory, rc));
@@ -213,8 +213,8 @@ tl::expected<LmdbStorage::Tables, std::string> open_tables(const std::string& di
   return tables;
 }
 
-// A file of LMDB gets its name once it is complete: one whose first pages a power cut has torn would be refused for
-// ever.
+// Creates the LMDB file under a temporary name, and renames it when complete. LMDB could never open a file whose first
+// pages were torn by a power cut.
 tl::expected<void, std::string> make_file(const std::string& directory, size_t map_bytes) {
   const std::string unfinished = std::string(kFile) + ".new";
   const std::filesystem::path folder(directory);
@@ -242,7 +242,7 @@ tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const Lmdb
   if (!opened) return tl::unexpected(opened.error());
   const auto tables = open_tables(directory, opened->env.get());
   if (!tables) return tl::unexpected(tables.error());
-  // What a killed process wrote may be in the memory of the kernel alone.
+  // Sync first: a killed process may have left writes that are only in the page cache.
   if (const int rc = mdb_env_sync(opened->env.get(), 1)) {
     return trouble(directory, fmt::format("cannot be synced: {}", mdb_strerror(rc)));
   }

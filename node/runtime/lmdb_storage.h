@@ -1,5 +1,5 @@
-// Storage in a directory: LMDB with one named database a table, behind a log (write_ahead_log.h). The map is address
-// space, not memory or disk: the file grows as it fills.
+// Storage in a directory: LMDB with one named database per table, behind a write-ahead log (write_ahead_log.h). LMDB's
+// map only reserves address space; the file grows as it fills.
 #pragma once
 
 #include <cstddef>
@@ -14,14 +14,14 @@ namespace node {
 
 struct LmdbOptions {
   std::string directory;  // made if missing
-  // The most that the directory can ever hold. Where the process may not reserve so much (ulimit -v), half is tried,
-  // and so on down to 64 MiB.
+  // The size limit of the database. If the process may not reserve that much address space (ulimit -v), the size is
+  // halved repeatedly, down to 64 MiB.
   size_t map_bytes = size_t{64} << 30;
   Bug bug = Bug::kNone;
 };
 
-// Error: the directory and what is wrong, for instance that another node uses it. A lock lasts as long as the storage;
-// a killed process leaves none behind.
+// Opens and locks the directory. The lock lasts until the storage is destroyed or the process dies. The error names the
+// directory and the problem, for example that another node uses it.
 tl::expected<std::unique_ptr<Storage>, std::string> open_lmdb_storage(const LmdbOptions& options);
 
 }  // namespace node

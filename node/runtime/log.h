@@ -1,5 +1,5 @@
-// A node's log: few lines, on stderr, each with the time (UTC). A line says what a person would want to know who asks
-// why the node did what it did; nothing is logged per request.
+// The node's log, on stderr, with UTC timestamps. It records events that help an operator understand the node's
+// behaviour, and never single requests.
 #pragma once
 
 #include <string_view>

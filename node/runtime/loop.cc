@@ -16,7 +16,7 @@ LoopPtr make_loop() {
 }
 
 Wakeup::Wakeup(event_base* base) : fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  // Waking is all it does: whoever runs the loop looks at every source of input after each turn.
+  // The callback only drains the counter, because the runtime checks every source of input after each wake-up.
   const auto drain = [](evutil_socket_t fd, short, void*) {
     uint64_t rings = 0;
     while (read(fd, &rings, sizeof rings) < 0 && errno == EINTR) {

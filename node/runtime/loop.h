@@ -1,4 +1,4 @@
-// What the rest of runtime/ uses of libevent: one loop, one thread, events that free themselves.
+// Wrappers around libevent: the single-threaded loop, and owning pointers for its events.
 #pragma once
 
 #include <event2/event.h>
@@ -21,7 +21,7 @@ struct FreeLoop {
 };
 using LoopPtr = std::unique_ptr<event_base, FreeLoop>;
 
-// Without locks: the loop belongs to the thread that runs it, others reach it through a Wakeup.
+// Creates a loop without locks. Other threads may reach it only through a Wakeup.
 LoopPtr make_loop();
 
 inline timeval to_timeval(std::chrono::nanoseconds time) {
@@ -29,7 +29,7 @@ inline timeval to_timeval(std::chrono::nanoseconds time) {
   return {static_cast<time_t>(us / 1'000'000), static_cast<suseconds_t>(us % 1'000'000)};
 }
 
-// Ends a turn of the loop from another thread or from a signal handler.
+// Wakes the loop from another thread or from a signal handler.
 class Wakeup {
  public:
   explicit Wakeup(event_base* base);

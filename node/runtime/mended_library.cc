@@ -8,7 +8,8 @@
 namespace node {
 
 tl::expected<const mend::Plug*, std::string> load_mended(const std::string& file) {
-  const std::string path = std::filesystem::absolute(file).string();  // else it would be looked for among the system's
+  // dlopen would search the system's directories for a bare name.
+  const std::string path = std::filesystem::absolute(file).string();
   void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) return tl::unexpected(std::string(::dlerror()));
   const void* plug = ::dlsym(library, "kPlug");

@@ -1,4 +1,4 @@
-// A library that stands in for a part of the node (mend/part.h).
+// Loads a library with a student's part (mend/part.h).
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace node {
 
-// Stays loaded as long as the process. The error names the file and the reason.
+// The library is never unloaded. The error names the file and the reason.
 tl::expected<const mend::Plug*, std::string> load_mended(const std::string& file);
 
 }  // namespace node

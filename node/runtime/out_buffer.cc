@@ -10,7 +10,7 @@ namespace node {
 
 namespace {
 constexpr size_t kChunkBytes = 16u << 10;
-constexpr size_t kFirstBytes = 4u << 10;  // of the first chunk; more as it fills
+constexpr size_t kFirstBytes = 4u << 10;  // initial capacity of the first chunk
 constexpr size_t kChunksAtOnce = 64;
 }  // namespace
 
@@ -53,7 +53,7 @@ OutBuffer::Flush OutBuffer::flush(int fd) {
     message.msg_iov = parts;
     message.msg_iovlen = count;
     constexpr int kFlags = MSG_NOSIGNAL | MSG_DONTWAIT;
-    // Nearly always one, and the plain call is cheaper.
+    // There is usually one chunk, and send() is cheaper than sendmsg().
     const ssize_t result = count == 1 ? send(fd, parts[0].iov_base, offered, kFlags) : sendmsg(fd, &message, kFlags);
     if (result < 0) {
       if (errno == EINTR) continue;

@@ -1,4 +1,4 @@
-// Bytes on their way to a socket. Small pieces are gathered, large ones moved in as they are, and everything leaves in
+// The output buffer of a socket. It copies small pieces together, keeps large ones as they are, and sends them all with
 // one system call.
 #pragma once
 
@@ -20,15 +20,15 @@ class OutBuffer {
 
   // A small piece is copied and `piece` keeps its memory for the next one; a large piece is moved from.
   void append(std::string&& piece);
-  void copy(std::initializer_list<std::string_view> parts);  // of one piece
-  // Before everything else. Only while no byte has left, and not counted as a piece.
+  void copy(std::initializer_list<std::string_view> parts);  // appends the concatenated parts as one piece
+  // Inserts bytes at the front; they do not count as a piece. Allowed only before anything has been sent.
   void prepend(std::string bytes);
   Flush flush(int fd);
 
-  // Throws whole pieces away, oldest first, until at most `max_bytes` are left; one whose first bytes have left stays,
-  // and so does the newest. Returns how many pieces went.
+  // Discards whole pieces, oldest first, until at most `max_bytes` remain. Keeps a partly sent piece and the newest
+  // one. Returns the number of discarded pieces.
   size_t drop_oldest(size_t max_bytes);
-  // Returns how many pieces went.
+  // Discards everything, and returns the number of discarded pieces.
   size_t clear();
 
   size_t bytes() const { return bytes_; }
@@ -40,7 +40,7 @@ class OutBuffer {
     size_t pieces;
   };
   std::deque<Chunk> chunks_;
-  size_t sent_ = 0;   // of the first chunk
+  size_t sent_ = 0;   // bytes of the first chunk that have been sent
   size_t bytes_ = 0;  // not yet sent
 };
 

@@ -20,11 +20,11 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// A link that breaks sooner after it came up was never of use, and is not told as lost.
+// A link that breaks sooner than this after connecting is not logged as lost.
 constexpr auto kSettled = std::chrono::milliseconds(500);
-// A peer that cannot be reached for so long is worth a line; all nodes of a cluster start within less.
+// An unreachable peer is logged only after this time, which is enough for all nodes of a cluster to start.
 constexpr auto kWorthTelling = std::chrono::seconds(3);
-constexpr std::string_view kOneWord = "*1\r\n";  // a packet travels as such a request
+constexpr std::string_view kOneWord = "*1\r\n";  // a packet is sent as a RESP array of one word
 
 std::string seconds_since(steady_clock::time_point start) {
   return fmt::format("{:.1f} s", std::chrono::duration<double>(steady_clock::now() - start).count());
@@ -105,7 +105,7 @@ void PeerLink::connected() {
   socklen_t length = sizeof error;
   getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &length);
   if (error != 0) return fail(strerror(error));
-  // Where nobody listens, TCP may pick the very port that it connects to, and the socket ends up talking to itself.
+  // If nobody listens on a local port, TCP may pick that port as the source, and connect the socket to itself.
   const auto own = Address::of_socket(fd_.get());
   if (own && own->text() == ends_.to.text()) return fail("nobody listens");
   if (told_down_) {
@@ -121,7 +121,7 @@ void PeerLink::connected() {
   flush();
 }
 
-// A peer answers nothing, except why it closes.
+// A peer sends nothing on this connection, except its reason for closing it.
 void PeerLink::read_and_discard() {
   char bytes[512];
   const ssize_t count = recv(fd_.get(), bytes, sizeof bytes, MSG_DONTWAIT);
@@ -139,7 +139,7 @@ void PeerLink::fail(const std::string& reason) {
   const bool refused = state_ == State::kUp && remark_.starts_with('-');
   if (refused && told_refusal_ != remark_) {
     told_refusal_ = remark_;
-    const bool named = ends_.peer != ends_.to.text();  // else it is one through whom this node joins
+    const bool named = ends_.peer != ends_.to.text();  // a --join contact has its address as its name
     log(fmt::format("{}{} refuses this node: {}", named ? ends_.peer + " at " : "", ends_.to.text(),
                     remark_.substr(1)));
   }

@@ -1,8 +1,9 @@
-// The outgoing half of the way to one other node: one TCP connection, always wanted, made anew whenever it breaks.
-// Messages are lost without notice while there is none; the core copes with that, and is told when it breaks. After a
-// partition has healed the nodes must talk again at once, so nothing here waits for TCP: an attempt gets
-// `connect_timeout`, a link with data unacknowledged for `user_timeout` is given up, and the next attempt uses a new
-// socket (an old one would sleep through the heal in exponential back-off).
+// The outgoing TCP connection to one peer, which reconnects whenever it breaks. Messages sent while it is down are
+// dropped; the core tolerates that, and is told of the break.
+//
+// Nodes must reconnect quickly after a partition heals, so the link does not rely on TCP's exponential back-off. It
+// abandons a connection attempt after `connect_timeout`, and a connection with unacknowledged data after
+// `user_timeout`. Each attempt uses a new socket.
 #pragma once
 
 #include <chrono>
@@ -21,11 +22,11 @@ namespace node {
 
 struct PeerLinkOptions {
   std::chrono::milliseconds connect_timeout{300};
-  // From the start of a failed attempt to the start of the next, drawn anew each time.
+  // The time between the starts of two connection attempts is drawn from this range.
   std::chrono::milliseconds retry_min{100};
   std::chrono::milliseconds retry_max{200};
-  std::chrono::milliseconds user_timeout{600};  // 0: the kernel's own, minutes
-  // What may wait while connecting, or behind a slow peer; beyond it the oldest messages go.
+  std::chrono::milliseconds user_timeout{600};  // 0: the kernel's default, which is minutes
+  // Limit on the bytes queued while connecting or for a slow peer. Beyond it, the oldest messages are dropped.
   size_t queue_bytes = 16u << 20;
 };
 
@@ -33,12 +34,13 @@ class PeerLink {
  public:
   struct Ends {
     std::string self;  // name of this node
-    std::string peer;  // name of the other
+    std::string peer;  // name of the peer
     Address to;
-    std::optional<Address> from;  // bound to this address, any port
+    std::optional<Address> from;  // the local IP address to bind to; the port is ignored
     std::string greeting;         // encoded; the first bytes of every connection
   };
-  // The connection is there, or broke; or the peer does not want it: why not (wire/greeting.h).
+  // Called when the connection comes up or breaks. `refusal` is the peer's reason if it rejected the greeting
+  // (wire/greeting.h).
   using Tell = std::function<void(bool up, const std::string& refusal)>;
   PeerLink(event_base* base, Ends ends, PeerLinkOptions options, Tell tell);  // begins to connect at once
 
@@ -46,10 +48,10 @@ class PeerLink {
   void set_greeting(const std::string& greeting) { ends_.greeting = greeting; }  // from the next connection on
   const Address& to() const { return ends_.to; }
   bool up() const { return state_ == State::kUp; }
-  uint64_t dropped() const { return dropped_; }  // messages, since the start
+  uint64_t dropped() const { return dropped_; }  // messages dropped since the start
 
   void send(const Packet& packet);
-  // At the end of a turn: one write.
+  // Sends the queued messages with one write. Called at the end of each turn.
   void flush();
 
  private:
@@ -73,13 +75,13 @@ class PeerLink {
   EventPtr writable_;
   EventPtr retry_;
   OutBuffer out_;
-  std::string head_;    // of a message; kept for its memory
-  std::string remark_;  // what the peer said: something it does only before it closes
+  std::string head_;    // scratch buffer for a message's RESP header
+  std::string remark_;  // the peer's last reply, which it sends only before closing
   uint64_t dropped_ = 0;
-  uint64_t dropped_before_ = 0;  // when the link was last up
+  uint64_t dropped_before_ = 0;  // the value of dropped_ when the link last broke
   std::chrono::steady_clock::time_point attempt_at_;
   std::chrono::steady_clock::time_point state_since_;
-  bool told_down_ = false;  // the log says that the peer cannot be reached
+  bool told_down_ = false;  // the outage has been logged
   std::string told_refusal_;
 };
 

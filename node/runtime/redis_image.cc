@@ -11,12 +11,12 @@ namespace node {
 
 namespace {
 
-// The image is written back beside the old hashes, which it then replaces in one step.
+// write_image() fills hashes with these names, and then renames them atomically over the old ones.
 constexpr std::array<std::string_view, 3> kNewNames = {"dynamo:records:new", "dynamo:hints:new", "dynamo:state:new"};
 
 constexpr std::string_view kVersionKey = "dynamo:version";
 
-constexpr size_t kCommandsAtOnce = 4096;  // while the image is written back
+constexpr size_t kCommandsAtOnce = 4096;  // pipeline depth in write_image()
 
 size_t index_of(Table table) { return static_cast<size_t>(table); }
 
@@ -42,7 +42,8 @@ RedisResult<void> RedisImage::commit(const std::vector<Persist>& batch) {
 
 RedisImage::Sizes RedisImage::sizes() const { return {image_[0].size(), image_[1].size(), image_[2].size()}; }
 
-// Neighbours that do the same to the same table go as one command. Returns how many commands were sent.
+// Sends the batch, joining consecutive writes or deletions in one table into one command. Returns the number of
+// commands.
 size_t RedisImage::write(const std::vector<Persist>& batch) {
   constexpr size_t kMostWords = 256;
   size_t commands = 0;
@@ -60,7 +61,7 @@ size_t RedisImage::write(const std::vector<Persist>& batch) {
   return commands;
 }
 
-// Returns how much each table holds then: eviction or a FLUSHALL show there.
+// Commits the batch, and returns the size of each hash afterwards, which reveals an eviction or a FLUSHALL.
 RedisResult<RedisImage::Sizes> RedisImage::transact(const std::vector<Persist>& batch) {
   link_.send({"MULTI"});
   const size_t writes = write(batch);
@@ -98,7 +99,7 @@ RedisResult<void> RedisImage::read() {
   return {};
 }
 
-// An item may come twice.
+// Calls `take` for every item of the table in Redis. HSCAN may return an item twice.
 RedisResult<void> RedisImage::scan(Table table, const std::function<void(std::string key, std::string value)>& take) {
   std::string cursor = "0";
   do {
@@ -113,7 +114,7 @@ RedisResult<void> RedisImage::scan(Table table, const std::function<void(std::st
 
 // ---- Writing back
 
-// What Redis has need not be written: for a second image beside it there may be no memory.
+// Writes only the differences, unless most items differ, because Redis may lack the memory for a second copy.
 RedisResult<void> RedisImage::write_back() {
   if (bug_ == Bug::kNoWriteBack) return {};
   if (bug_ == Bug::kSecondImage) return write_image();
@@ -148,12 +149,12 @@ RedisResult<std::vector<RedisImage::Difference>> RedisImage::find_differences() 
     const auto size = link_.ask({"HLEN", kRedisHashes[index_of(table)]});
     if (!size) return tl::unexpected(size.error());
     if (static_cast<size_t>(size->number) == *held) continue;
-    if (auto done = find_strangers(table, differences); !done) return tl::unexpected(done.error());
+    if (auto done = find_extra_keys(table, differences); !done) return tl::unexpected(done.error());
   }
   return differences;
 }
 
-// How many keys of the image Redis holds, with whatever value.
+// Appends the image's items that Redis lacks or holds differently. Returns how many of the image's keys exist in Redis.
 RedisResult<size_t> RedisImage::compare(Table table, std::vector<Difference>& differences) {
   constexpr size_t kKeysAtOnce = 1000, kBytesAtOnce = size_t{4} << 20;
   const auto& image = image_[index_of(table)];
@@ -180,17 +181,17 @@ RedisResult<size_t> RedisImage::compare(Table table, std::vector<Difference>& di
   return held;
 }
 
-// Keys that the image does not have.
-RedisResult<void> RedisImage::find_strangers(Table table, std::vector<Difference>& differences) {
-  std::set<std::string> strangers;  // a key may come twice
+// Appends the keys that Redis holds but the image does not.
+RedisResult<void> RedisImage::find_extra_keys(Table table, std::vector<Difference>& differences) {
+  std::set<std::string> extra;  // HSCAN may return a key twice
   auto done = scan(table, [&](std::string key, const std::string&) {
-    if (!items(table).contains(key)) strangers.insert(std::move(key));
+    if (!items(table).contains(key)) extra.insert(std::move(key));
   });
-  for (const std::string& stranger : strangers) differences.push_back({table, stranger, nullptr});
+  for (const std::string& key : extra) differences.push_back({table, key, nullptr});
   return done;
 }
 
-// All of it or nothing, whoever dies meanwhile.
+// Replaces Redis's contents with the image atomically, even if the node or Redis dies meanwhile.
 RedisResult<void> RedisImage::write_image() {
   link_.send({"DEL", kNewNames[0], kNewNames[1], kNewNames[2]});
   size_t sent = 1;

@@ -1,7 +1,7 @@
-// What a node's Redis should hold, and the commands that make it so: one hash a table, one MULTI … EXEC a batch.
+// The node's data as stored in Redis: one hash per table, and one MULTI … EXEC per batch.
 //
-// Redis may come back with less than it had acknowledged, or lose a part while it runs. So there is a copy of
-// everything here, which doubles the node's memory; what Redis lacks of it is written back.
+// Redis may restart with less than it acknowledged, or lose data while it runs. So this class keeps a copy of
+// everything (the image), and writes back whatever Redis lacks. The copy doubles the node's memory.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@ namespace node {
 // In the order of kTables.
 inline constexpr std::array<std::string_view, 3> kRedisHashes = {"dynamo:records", "dynamo:hints", "dynamo:state"};
 
-// After a trouble each call may be made again: to write the same twice does no harm.
+// Every call may be repeated after a failure, since writing the same data twice does no harm.
 class RedisImage {
  public:
   using Items = std::unordered_map<std::string, std::string>;
@@ -30,13 +30,13 @@ class RedisImage {
   bool is_read() const { return read_; }
   // Also writes back what Redis turns out to have lost. The batch may be empty.
   RedisResult<void> commit(const std::vector<Persist>& batch);
-  // Compares all that Redis holds with the copy, and makes it the same in one step.
+  // Compares Redis's contents with the image, and corrects all differences atomically.
   RedisResult<void> write_back();
   const Items& items(Table table) const { return image_[static_cast<size_t>(table)]; }
 
  private:
   using Sizes = std::array<size_t, kTables.size()>;
-  // An item that Redis does not hold as the image does. No value: the image has none.
+  // An item that differs between Redis and the image. `value` is null if the image does not have the key.
   struct Difference {
     Table table;
     std::string key;
@@ -50,7 +50,7 @@ class RedisImage {
   RedisResult<void> scan(Table table, const std::function<void(std::string key, std::string value)>& take);
   RedisResult<std::vector<Difference>> find_differences();
   RedisResult<size_t> compare(Table table, std::vector<Difference>& differences);
-  RedisResult<void> find_strangers(Table table, std::vector<Difference>& differences);
+  RedisResult<void> find_extra_keys(Table table, std::vector<Difference>& differences);
   RedisResult<void> write(const std::vector<Difference>& differences);
   RedisResult<void> write_image();
 

@@ -17,12 +17,12 @@ constexpr std::string_view kClientName = "dynamo-node";
 
 constexpr milliseconds kFirstPause{5};
 constexpr milliseconds kLongestPause{250};
-constexpr milliseconds kStart{3000};              // to be there at all when the node starts
-constexpr milliseconds kLongestRefusal{600'000};  // a state that passes may last so long: LOADING, READONLY …
-constexpr milliseconds kWatched{3000};            // a node that lives has said something by then; a killed one is gone
-constexpr int kSilentSeconds = 5;                 // and one that has said nothing for so long is dead
+constexpr milliseconds kStart{3000};              // how long to wait for Redis at start-up
+constexpr milliseconds kLongestRefusal{600'000};  // how long to wait out LOADING, READONLY and the like
+constexpr milliseconds kWatched{3000};            // a live node sends a command within this time
+constexpr int kSilentSeconds = 5;                 // a node that is idle for this long counts as dead
 
-// What follows `label` up to the end of the line, or of the word.
+// The text after `label`, up to the first of the characters in `end`.
 std::string_view after(std::string_view text, std::string_view label, const char* end) {
   const size_t at = text.find(label);
   if (at == std::string_view::npos) return {};
@@ -57,7 +57,7 @@ RedisKeeper::Try RedisKeeper::commit(const std::vector<Persist>& batch) {
   return attempt([&] { return image_.commit(batch); }, options_.patience);
 }
 
-// `patience`: with a Redis that is silent.
+// Connects if necessary, and runs `action` once. `patience` is how long to keep retrying a silent Redis.
 RedisKeeper::Try RedisKeeper::attempt(const std::function<RedisResult<void>()>& action, Duration patience) {
   const Instant began = link_.now();
   const Waiting waiting = std::exchange(waiting_, std::nullopt).value_or(Waiting{began, began, kFirstPause});
@@ -93,7 +93,7 @@ RedisResult<void> RedisKeeper::connect() {
   link_.send({"INFO", "server"});
   const auto info = link_.receive(3);
   if (!info) return tl::unexpected(info.error());
-  if (image_.is_read()) {  // whoever was silent for too long may have been taken for dead
+  if (image_.is_read()) {  // while this node was disconnected, another may have taken over
     if (auto alone = find_no_other_node(link_.now()); !alone) return alone;
   }
   const std::string run_id(after(info->text, "run_id:", "\r\n"));
@@ -109,9 +109,9 @@ RedisResult<void> RedisKeeper::connect() {
   return {};
 }
 
-// A connection is the lock: it ends with the process that holds it, but not with a host that lost its power. So a
-// node that lives speaks all the time, and the connection of one that does not is closed. `since`: when this was
-// asked first.
+// Checks that no other node uses this Redis. A named connection serves as the lock. It ends when its process dies, but
+// not when its host loses power, so live nodes send commands constantly, and an idle connection is closed. `since` is
+// the time of the first attempt.
 RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   const auto self = link_.ask({"CLIENT", "ID"});
   if (!self) return tl::unexpected(self.error());
@@ -138,7 +138,7 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   return {};
 }
 
-// What Redis keeps, in words, as far as it tells. With some settings it cannot keep what a node promises.
+// Rejects settings with which Redis could lose acknowledged writes unnoticed. Returns a description of its durability.
 RedisResult<std::string> RedisKeeper::read_settings() {
   if (options_.bug == Bug::kTrustAnyRedis) return "whatever its settings are";
   const auto info = link_.ask({"INFO"});
@@ -169,7 +169,8 @@ RedisResult<std::string> RedisKeeper::read_settings() {
   return durability_of(*append_only == "yes", *sync);
 }
 
-// A node that runs waits for its operator: its memory may be all that is left of the image.
+// An unsafe setting is fatal at start-up. A running node waits for the operator instead, because its memory may hold
+// the only copy of the data.
 tl::unexpected<RedisTrouble> RedisKeeper::refused(const std::string& setting, std::string_view instead,
                                                   const std::string& why) const {
   return tl::unexpected(RedisTrouble{fmt::format("its setting {} is refused: {}. Set it to {}", setting, why, instead),

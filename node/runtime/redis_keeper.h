@@ -1,9 +1,9 @@
-// Keeps a node's image in a Redis through all that happens to a server: decides which Redis can be trusted, who may use
-// it, and how long a trouble is waited for. It never waits itself: a call is one try, and says when to make the next.
+// The policy for storing in Redis: which server settings are safe, that only one node uses the server, and how long to
+// retry after a failure. It never sleeps: each call is one attempt, and returns when to make the next.
 //
-// A Redis that answers that it cannot do something now (it loads, its disk is full, it lacks replicas) is waited for;
-// one that is silent is not, for long. Settings with which Redis could not keep its word are refused at the start; a
-// Redis that comes back with them is written nothing until they are changed.
+// A Redis that reports a temporary problem (loading, disk full, too few replicas) is retried for a long time, a silent
+// one only briefly. Unsafe settings are rejected at start-up. If Redis restarts with unsafe settings, the node writes
+// nothing until they are fixed.
 #pragma once
 
 #include <atomic>
@@ -18,27 +18,30 @@ namespace node {
 
 class RedisKeeper {
  public:
-  // Nothing: it is done. A time: make the same call again after it. Error: the storage has failed, and why.
+  // The result of an attempt: nullopt if it succeeded, a delay after which to repeat the call, or an error if storage
+  // has failed for good.
   using Try = tl::expected<std::optional<Duration>, std::string>;
-  // After so long without a batch an empty one is due: it shows a Redis that has changed, and that this node lives.
+  // After this time without a batch, the caller commits an empty one. That detects changes in Redis, and shows that
+  // this node is alive.
   static constexpr std::chrono::milliseconds kSilence{250};
 
   RedisKeeper(RedisLink& link, RedisOptions options)
       : link_(link), options_(std::move(options)), image_(link, options_.bug) {}
 
-  // In this order.
+  // Call open(), then read(), then commit() for each batch.
   Try open();
   Try read();
   Try commit(const std::vector<Persist>& batch);
 
   const RedisImage& image() const { return image_; }
-  const std::string& durability() const { return durability_; }  // of the Redis that was opened, in words
-  void hurry() { hurried_ = true; }  // from any thread: a Redis that refuses is waited for no longer than a silent one
+  const std::string& durability() const { return durability_; }  // describes what this Redis keeps after a crash
+  // For shutdown, from any thread: gives up on a refusing Redis as early as on a silent one.
+  void hurry() { hurried_ = true; }
 
  private:
   struct Waiting {
     Instant began;
-    Instant heard;  // of Redis, last
+    Instant heard;  // when Redis last answered
     Duration pause;
   };
 
@@ -52,13 +55,13 @@ class RedisKeeper {
   RedisLink& link_;
   const RedisOptions options_;
   RedisImage image_;
-  std::optional<Waiting> waiting_;  // the try before has failed
-  std::optional<Instant> reached_;  // when Redis was first found fit
-  std::string run_id_;              // of the process that holds the image
-  std::string greeted_;             // run_id of the last one that the log tells of
+  std::optional<Waiting> waiting_;  // set if the previous attempt failed
+  std::optional<Instant> reached_;  // when Redis was first reached with safe settings
+  std::string run_id_;              // run_id of the Redis process that holds the image
+  std::string greeted_;             // run_id of the last Redis process mentioned in the log
   std::string durability_;
   bool connected_ = false;
-  std::string complaint_;  // in the log, about the trouble that lasts
+  std::string complaint_;  // the last log line about the current problem
   std::atomic<bool> hurried_ = false;
 };
 

@@ -7,7 +7,7 @@ namespace node {
 
 namespace {
 
-// What Redis answers while it cannot do something that it will be able to do again.
+// The Redis errors that are temporary.
 constexpr std::array<std::string_view, 8> kPassing = {"LOADING",    "BUSY",     "MISCONF",     "READONLY",
                                                       "NOREPLICAS", "TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN"};
 

@@ -1,5 +1,5 @@
-// All that storage in a Redis needs of the world: a connection, a clock and a log. A node has them from hiredis and the
-// system (redis_storage.h); the simulated world has its own, so that the same code meets its faults.
+// The I/O that the Redis storage needs: a connection, a clock and a log. A real node implements it with hiredis
+// (redis_storage.h). The simulator has its own implementation, so that the same storage code is tested under faults.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +15,16 @@ namespace node {
 struct RedisReply {
   enum class Kind { kNil, kText, kNumber, kList, kError };
   Kind kind = Kind::kNil;
-  std::string text = {};  // of an error, too
+  std::string text = {};  // also the text of an error
   int64_t number = 0;
   std::vector<RedisReply> list = {};
 };
 
 struct RedisTrouble {
   enum class Kind {
-    kLasting,   // another try does not help
-    kAway,      // nothing is heard of Redis
-    kRefusing,  // Redis is there, and cannot do this now
+    kLasting,   // permanent: retrying does not help
+    kAway,      // Redis does not answer
+    kRefusing,  // Redis answers with a temporary error
   };
   std::string what;
   Kind kind = Kind::kLasting;
@@ -39,12 +39,12 @@ class RedisLink {
   virtual ~RedisLink() = default;
   virtual RedisResult<void> connect() = 0;
   virtual void close() = 0;
-  virtual void send(const Command& words) = 0;       // at the latest when a reply is awaited
-  virtual RedisResult<RedisReply> next_reply() = 0;  // an error that Redis answers is a reply here
+  virtual void send(const Command& words) = 0;       // may buffer the command until next_reply()
+  virtual RedisResult<RedisReply> next_reply() = 0;  // an error reply from Redis is returned as a value
   virtual Instant now() const = 0;
-  virtual void log(const std::string& text) = 0;  // the rest of a sentence about this Redis: "is back"
+  virtual void log(const std::string& text) = 0;  // `text` completes a sentence about this Redis: "is back"
 
-  // The last reply to `count` commands, if none of them is an error.
+  // Reads `count` replies. Returns the last one, or the first error among them.
   RedisResult<RedisReply> receive(size_t count);
   RedisResult<RedisReply> ask(const Command& words);
 };

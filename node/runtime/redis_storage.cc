@@ -77,11 +77,11 @@ class HiredisLink : public RedisLink {
 
   const RedisOptions options_;
   std::unique_ptr<redisContext, void (*)(redisContext*)> connection_{nullptr, redisFree};
-  std::vector<const char*> word_starts_;  // kept for their memory
+  std::vector<const char*> word_starts_;  // scratch buffers, kept to avoid allocations
   std::vector<size_t> word_sizes_;
 };
 
-tl::expected<void, std::string> persevere(const std::function<RedisKeeper::Try()>& attempt) {
+tl::expected<void, std::string> retry_until_done(const std::function<RedisKeeper::Try()>& attempt) {
   while (true) {
     const RedisKeeper::Try tried = attempt();
     if (!tried) return tl::unexpected(tried.error());
@@ -97,17 +97,17 @@ class RedisStorage : public Storage {
       : where_(options.address.text()), link_(options), keeper_(link_, options) {}
 
   tl::expected<void, std::string> open() {
-    return persevere([this] { return keeper_.open(); });
+    return retry_until_done([this] { return keeper_.open(); });
   }
 
   tl::expected<void, std::string> read(const Take& take) override {
-    if (auto done = persevere([this] { return keeper_.read(); }); !done) return done;
+    if (auto done = retry_until_done([this] { return keeper_.read(); }); !done) return done;
     Instant spoke = link_.now();
     for (const Table table : kTables) {
       for (const auto& [key, value] : keeper_.image().items(table)) {
         take({table, key, value});
         if (link_.now() - spoke < RedisKeeper::kSilence) continue;
-        if (auto done = commit({}); !done) return done;  // whoever takes its items slowly is not dead
+        if (auto done = commit({}); !done) return done;  // keeps our connection from looking dead during a slow load
         spoke = link_.now();
       }
     }
@@ -115,7 +115,7 @@ class RedisStorage : public Storage {
   }
 
   tl::expected<void, std::string> commit(const std::vector<Persist>& batch) override {
-    return persevere([&] { return keeper_.commit(batch); });
+    return retry_until_done([&] { return keeper_.commit(batch); });
   }
 
   void hurry() override { keeper_.hurry(); }

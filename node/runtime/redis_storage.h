@@ -1,5 +1,5 @@
-// Storage in a Redis that belongs to this node alone. A batch counts as on disk once Redis has answered; what that is
-// worth is what its appendfsync says, see describe(). Here are the socket and the waiting; redis_keeper.h decides.
+// Storage in a Redis that only this node uses. A batch counts as on disk once Redis has answered, so durability depends
+// on Redis's appendfsync setting. This file does the socket I/O and the sleeping; redis_keeper.h makes the decisions.
 #pragma once
 
 #include <chrono>
@@ -17,7 +17,7 @@ namespace node {
 struct RedisAddress {
   std::string host;
   int port = 0;
-  std::string path;  // of a Unix socket, instead of host and port
+  std::string path;  // path of a Unix socket, instead of host and port
   int database = 0;
 
   std::string text() const;  // "127.0.0.1:6379" or the path, for people
@@ -26,15 +26,15 @@ tl::expected<RedisAddress, std::string> parse_redis_url(std::string_view url);
 
 struct RedisOptions {
   RedisAddress address;
-  std::string name;  // of this node, for its log
-  // Redis may be away or stuck for so long; then storage has failed.
+  std::string name;  // this node's name, for log lines
+  // Storage fails if Redis is unreachable or silent for longer than this.
   std::chrono::milliseconds patience{10'000};
   Bug bug = Bug::kNone;
 };
 
 std::unique_ptr<RedisLink> make_redis_link(const RedisOptions& options);  // not connected yet
 
-// Error: where, and why it cannot be had: not there, or another node uses the same Redis.
+// The error gives the address and the reason, for example that Redis is unreachable or used by another node.
 tl::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options);
 
 }  // namespace node

@@ -13,11 +13,11 @@ namespace node {
 
 namespace {
 
-// A core that keeps talking to itself must not keep the sockets waiting.
-constexpr int kRoundsATurn = 16;
-// The clock is read once for so many: a step takes a microsecond or two, and to ask for the time a part of that.
-constexpr size_t kStepsAClock = 16;
-constexpr size_t kInputsAPrefetch = 32;
+// Limits the rounds per turn, so that a core that keeps sending to itself cannot starve the sockets.
+constexpr int kRoundsPerTurn = 16;
+// The clock is read only once per this many steps, because reading it costs a noticeable part of a step.
+constexpr size_t kStepsPerClockRead = 16;
+constexpr size_t kInputsPerPrefetch = 32;
 constexpr auto kFinalPatience = std::chrono::milliseconds(300);
 
 Instant monotonic_now() { return std::chrono::steady_clock::now().time_since_epoch(); }
@@ -65,7 +65,7 @@ Runtime::~Runtime() = default;
 
 tl::expected<void, std::string> Runtime::start() {
   const Instant began = monotonic_now();
-  // First, so that an address that cannot be had is told before a long load.
+  // Listen first, so that an unavailable address is reported before a long load.
   if (auto listening = server_.listen(); !listening) return listening;
   std::array<size_t, kTables.size()> loaded{};
   if (auto done = load(loaded); !done) return done;
@@ -85,7 +85,8 @@ tl::expected<void, std::string> Runtime::start() {
   return {};
 }
 
-// The last page is left in the inbox: what the core does then may need all the rest.
+// Passes the stored items to the core. The last page is left in the inbox, because it makes the core start, which needs
+// the storage thread.
 tl::expected<void, std::string> Runtime::load(std::array<size_t, kTables.size()>& counts) {
   ImageReader reader(*options_.storage);
   bool first = true;
@@ -138,7 +139,7 @@ void Runtime::set_links(const Links& links) {
     ends.to = to;
     if (!address().is_wildcard() && address().family() == to.family()) ends.from = address();
     ends.greeting = greeting;
-    // Before the requests of clients that came in the same turn: they go elsewhere.
+    // This input overtakes the client requests of the same turn, so that they are not forwarded over a broken link.
     const auto tell = [this, peer = name](bool up, const std::string& refusal) {
       inbox_.first.emplace_back(LinkChanged{peer, up, refusal});
     };
@@ -163,7 +164,7 @@ void Runtime::stop() {
 void Runtime::turn() {
   collect_from_storage();
   const Instant until = monotonic_now() + inbox_.admission.turn();
-  for (int i = 0; i < kRoundsATurn && !inbox_.empty() && !halt_; ++i) round(until);
+  for (int i = 0; i < kRoundsPerTurn && !inbox_.empty() && !halt_; ++i) round(until);
   for (const auto& link : links_) link.second->flush();
   server_.flush();
   set_alarm();
@@ -180,7 +181,7 @@ void Runtime::look_at_the_queue() {
 }
 
 void Runtime::prefetch(auto next, auto end) {
-  std::array<const Input*, kInputsAPrefetch> inputs{};
+  std::array<const Input*, kInputsPerPrefetch> inputs{};
   size_t count = 0;
   for (; next != end && count < inputs.size(); ++next) inputs[count++] = &*next;
   if (count > 1 && options_.prefetch) options_.prefetch({inputs.data(), count});
@@ -192,13 +193,13 @@ void Runtime::round(Instant until) {
   stepping_.clear();
   std::swap(stepping_, inbox_.first);
   for (size_t i = 0; i < stepping_.size(); ++i) {
-    if (i % kInputsAPrefetch == 0) prefetch(stepping_.data() + i, stepping_.data() + stepping_.size());
+    if (i % kInputsPerPrefetch == 0) prefetch(stepping_.data() + i, stepping_.data() + stepping_.size());
     step(wall, std::move(stepping_[i]));
     if (halt_) return;
   }
-  // At least one, however long the turn was: clients go on, too.
+  // Serve at least one client request, even if the turn's time is used up.
   for (size_t i = 0, all = inbox_.clients.size(); i < all; ++i) {
-    if (i % kInputsAPrefetch == 0) prefetch(inbox_.clients.begin(), inbox_.clients.end());
+    if (i % kInputsPerPrefetch == 0) prefetch(inbox_.clients.begin(), inbox_.clients.end());
     ++served_;
     step(wall, std::move(inbox_.clients.front()));
     inbox_.clients.pop_front();
@@ -214,7 +215,7 @@ void Runtime::round(Instant until) {
 }
 
 void Runtime::step(WallTime wall, Input&& input) {
-  if (steps_++ % kStepsAClock == 0) now_ = monotonic_now();
+  if (steps_++ % kStepsPerClockRead == 0) now_ = monotonic_now();
   if (auto* request = std::get_if<ClientRequest>(&input)) inbox_.take_turn(now_, *request);
   Effects effects = step_(now_, wall, std::move(input));
   for (Effect& effect : effects) carry_out(effect);
@@ -258,7 +259,7 @@ void Runtime::log(const std::string& text) {
 void Runtime::set_alarm() {
   if (!alarm_ || alarm_ == armed_) return;
   armed_ = alarm_;
-  // Never at once: a core that asks for the past would keep the loop from its sockets.
+  // Use a delay above zero: an alarm in the past would otherwise starve the sockets.
   const timeval delay = to_timeval(std::max<Duration>(*alarm_ - monotonic_now(), std::chrono::microseconds(1)));
   event_add(alarm_event_.get(), &delay);
 }
@@ -267,7 +268,7 @@ int Runtime::shut_down() {
   server_.stop_accepting();
   storage_->hurry();
   if (!halt_) {
-    // What was taken is committed and answered; a commit that fails now still ends with the core's Halt.
+    // Commit and answer the accepted requests. If a commit fails now, the core's Halt still sets the exit code.
     storage_->wait_until_idle();
     turn();
     storage_->wait_until_idle();

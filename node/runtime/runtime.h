@@ -1,12 +1,12 @@
-// Makes a core a server: sockets, links, disk, clocks and one event loop around a step function.
+// Runs a core as a server: an event loop with sockets, peer links, storage and clocks around a step function.
 //
 //   Runtime runtime(std::move(options), [&](Instant now, WallTime wall, Input&& input) { return node.step(…); });
 //   if (auto ready = runtime.start(); !ready) …
 //   return runtime.run();
 //
-// One turn of the loop: every input that is there is stepped; all they persist is one batch; all that goes to one
-// connection is one write. run(), start() and everything they call stay on one thread; only stop() may come from
-// outside.
+// In each turn of the loop, the waiting inputs are passed to the core, their Persists are committed as a batch, and
+// each connection's output is sent with one write. start() and run() use one thread; only stop() may be called from
+// another.
 #pragma once
 
 #include <array>
@@ -33,14 +33,14 @@
 namespace node {
 
 struct RuntimeOptions {
-  std::string name;       // of this node
-  Address listen;         // links to other nodes leave from its ip, unless that is a wildcard
+  std::string name;       // this node's name
+  Address listen;         // peer links also use this IP address as their source, unless it is a wildcard
   int inherited_fd = -1;  // see ServerOptions
   size_t max_clients = 10'000;
-  Duration max_queue_delay{0};            // of clients' requests, see AdmissionControl; 0: any
+  Duration max_queue_delay{0};            // limit for clients' requests (AdmissionControl); 0: none
   std::array<uint64_t, 2> incarnation{};  // see Start
   std::unique_ptr<Storage> storage;
-  std::string remark;  // ends the ready line in the log: what kind of node this is
+  std::string remark;  // text for the end of the "ready" log line
   ConnectionLimits limits;
   PeerLinkOptions links;
   std::function<void(std::span<const Input* const>)> prefetch;  // Node::prefetch; may be empty
@@ -53,11 +53,12 @@ class Runtime {
   Runtime(RuntimeOptions options, Step step);
   ~Runtime();
 
-  // Listens, loads what storage holds and hands it to the core. Error: what cannot be had, and why.
+  // Opens the listening sockets, and loads the stored items into the core. The error says what failed and why.
   tl::expected<void, std::string> start();
-  // Until stop() or a Halt; returns the exit code: 0, or the Halt's.
+  // Runs until stop() or a Halt effect. Returns the exit code: 0, or that of the Halt.
   int run();
-  // From any thread or signal handler: accept nothing more, commit what was taken, answer it, return from run().
+  // Makes run() stop accepting requests, commit and answer the accepted ones, and return. Safe from any thread or
+  // signal handler.
   void stop();
 
   const Address& address() const { return server_.listen_address(); }
@@ -65,8 +66,8 @@ class Runtime {
  private:
   tl::expected<void, std::string> load(std::array<size_t, kTables.size()>& counts);
   void turn();
-  // Steps what is in the inbox; what that puts there is for the next round. Of clients' requests as many as fit in
-  // `until`: the others wait for the next turn, and what comes from other nodes meanwhile goes before them.
+  // Passes the inbox's inputs to the core; inputs that arise meanwhile wait for the next round. Clients' requests run
+  // only until the time `until`. The rest wait for the next turn, behind any new messages from peers.
   void round(Instant until);
   void step(WallTime wall, Input&& input);
   void prefetch(auto next, auto end);
@@ -84,16 +85,16 @@ class Runtime {
   Wakeup wakeup_;
   EventPtr alarm_event_;
   Inbox inbox_;
-  std::vector<Input> stepping_;  // kept for its memory
+  std::vector<Input> stepping_;  // the inputs of the current round; kept to avoid allocations
   Instant now_{0};
-  size_t steps_ = 0;   // of this round
-  size_t served_ = 0;  // clients' requests, in this turn, that were not refused
+  size_t steps_ = 0;   // steps in this round
+  size_t served_ = 0;  // clients' requests served, not refused, in this turn
   std::vector<Persist> batch_;
-  uint64_t last_persist_ = 0;     // where storage remembers nothing: the number that would end the batch; 0: none
+  uint64_t last_persist_ = 0;     // for memory storage: the number of the batch's last Persist; 0: none
   std::optional<Instant> alarm_;  // asked for by the core
   std::optional<Instant> armed_;  // what alarm_event_ waits for
   std::optional<Halt> halt_;
-  bool ready_ = false;  // and has said so
+  bool ready_ = false;  // the "ready" line has been logged
   std::atomic<bool> stop_asked_ = false;
   Server server_;
   std::map<std::string, std::unique_ptr<PeerLink>> links_;

@@ -20,8 +20,8 @@ namespace node {
 namespace {
 
 constexpr int kBacklog = 1024;
-constexpr int kAcceptsATurn = 64;
-// Room for links from other nodes when clients have taken all of theirs.
+constexpr int kAcceptsPerTurn = 64;
+// Connections reserved for each peer, so that peers can connect when max_clients is reached.
 constexpr size_t kReservedPerPeer = 4;
 constexpr auto kComplainEvery = std::chrono::seconds(10);
 constexpr auto kAcceptPause = std::chrono::milliseconds(100);
@@ -45,7 +45,7 @@ tl::expected<Fd, std::string> adopt_listener(int inherited) {
   if (getsockopt(inherited, SOL_SOCKET, SO_TYPE, &type, &length) != 0) return trouble(strerror(errno));
   if (type != SOCK_STREAM) return trouble("not a TCP socket");
   if (const auto address = Address::of_socket(inherited); !address) return trouble(address.error());
-  // Again, if it listens already, which does no harm; else for the first time.
+  // Calling listen() on a socket that already listens is harmless.
   if (::listen(inherited, kBacklog) != 0) return trouble(fmt::format("cannot listen: {}", strerror(errno)));
   if (fcntl(inherited, F_SETFD, FD_CLOEXEC) != 0 ||
       fcntl(inherited, F_SETFL, fcntl(inherited, F_GETFL) | O_NONBLOCK) != 0) {
@@ -100,9 +100,9 @@ void Server::add_listener(Fd fd) {
 void Server::on_accept(evutil_socket_t fd, short, void* self) { static_cast<Server*>(self)->accept_some(fd); }
 
 void Server::accept_some(int listening_fd) {
-  const int door = listeners_.size() > 1 && listeners_[1]->fd.get() == listening_fd ? 1 : 0;
+  const int listener = listeners_.size() > 1 && listeners_[1]->fd.get() == listening_fd ? 1 : 0;
   const size_t all_seats = options_.max_clients + kReservedPerPeer * expected_peers_;
-  for (int i = 0; i < kAcceptsATurn; ++i) {
+  for (int i = 0; i < kAcceptsPerTurn; ++i) {
     Fd fd(accept4(listening_fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (!fd) {
       if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) pause_accepting(listening_fd);
@@ -112,7 +112,7 @@ void Server::accept_some(int listening_fd) {
     if (connections_.size() >= options_.max_clients) {
       refusal = fmt::format("ERR max number of clients reached: {} are connected", connections_.size());
     }
-    if (connections_.size() >= all_seats) {  // not even a peer could sit down
+    if (connections_.size() >= all_seats) {  // even the connections reserved for peers are taken
       refusal = "-" + refusal + "\r\n";
       send(fd.get(), refusal.data(), refusal.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
       continue;
@@ -129,7 +129,8 @@ void Server::accept_some(int listening_fd) {
       host_.inbox->first.emplace_back(
           ClientCame{id, text(Address::of_other_end(fd.get())), text(Address::of_socket(fd.get()))});
     }
-    connections_.emplace(id, std::make_unique<Connection>(base_, std::move(fd), id, door, host_, std::move(refusal)));
+    connections_.emplace(id,
+                         std::make_unique<Connection>(base_, std::move(fd), id, listener, host_, std::move(refusal)));
   }
 }
 
@@ -156,7 +157,8 @@ std::string Server::refusal_of(const std::string& name, const std::optional<Orig
 
 std::string Server::admit_peer(Connection& newcomer, const Greeting& greeting) {
   std::string why = refusal_of(greeting.name, greeting.origin);
-  // A partition leaves the older link half open here for hours; its sender has given it up.
+  // Close the peer's older connections, which a partition can leave half open for hours. But if one is alive and has
+  // another incarnation, the newcomer is a second node with the same name.
   for (const auto& entry : connections_) {
     Connection& older = *entry.second;
     if (!why.empty() || &older == &newcomer || older.peer() != greeting.name) continue;
@@ -170,7 +172,7 @@ std::string Server::admit_peer(Connection& newcomer, const Greeting& greeting) {
   return why;
 }
 
-void Server::know(const Acquaintances& known) {
+void Server::know(const KnownPeers& known) {
   if (known_ == known) return;
   known_ = known;
   for (const auto& entry : connections_) {
@@ -179,11 +181,11 @@ void Server::know(const Acquaintances& known) {
     const std::string why = refusal_of(connection.peer(), connection.greeting().origin);
     if (why.empty()) continue;
     log_refusal(why);
-    connection.drop();  // it will come again, and be told
+    connection.drop();  // the peer learns the reason when it reconnects
   }
 }
 
-// Who is refused tries again some times a second.
+// Logs each distinct refusal at most once in ten minutes, because a rejected peer retries several times per second.
 void Server::log_refusal(const std::string& refusal) {
   constexpr auto kAgainAfter = std::chrono::minutes(10);
   constexpr size_t kMost = 1000;
@@ -201,7 +203,7 @@ void Server::reply(Reply&& reply) {
 }
 
 void Server::flush() {
-  // By index: a connection that reads on after its pause may answer something itself, and joins at the end.
+  // Iterate by index: a connection that resumes reading may reply by itself, and append itself to the list.
   for (size_t i = 0; i < to_flush_.size(); ++i) to_flush_[i]->flush();
   to_flush_.clear();
   for (const ClientId id : gone_) {

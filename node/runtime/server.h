@@ -1,5 +1,5 @@
-// The listening sockets and every connection that came in by them. Requests and messages go to an inbox, replies come
-// back by (client, ticket).
+// Owns the listening sockets and all accepted connections. It puts requests and messages into an inbox, and routes each
+// reply to its connection by client id and ticket.
 #pragma once
 
 #include <chrono>
@@ -21,7 +21,7 @@ struct ServerOptions {
   Address listen;
   int inherited_fd = -1;  // a second listening socket, opened by whoever started the process; -1: none
   size_t max_clients = 10'000;
-  std::string name;  // of this node
+  std::string name;  // this node's name
   ConnectionLimits limits;
 };
 
@@ -31,21 +31,22 @@ class Server {
   Server(event_base* base, ServerOptions options, Inbox* inbox);
   ~Server();
 
-  // Error: address and reason.
+  // Opens the listening sockets. The error gives the address and the reason.
   tl::expected<void, std::string> listen();
-  const Address& listen_address() const { return options_.listen; }  // with the true port once it listens
+  const Address& listen_address() const { return options_.listen; }  // has the actual port after listen()
   std::string inherited_address() const;                             // empty if there is none
 
-  // Who this node is, and whom it lets in. Those who are in and would not be any more have to go.
-  void know(const Acquaintances& known);
-  // Room for so many other nodes is kept free of clients.
+  // Updates the rules for accepting peers, and disconnects the peers that no longer pass them.
+  void know(const KnownPeers& known);
+  // Reserves connections for this many peers, beyond max_clients.
   void expect_peers(size_t count) { expected_peers_ = count; }
   void reply(Reply&& reply);
-  // At the end of a turn: one write a connection. May put inputs of connections that read on into the inbox.
+  // Sends each connection's output with one write, at the end of a turn. A connection that resumes reading may add
+  // inputs to the inbox.
   void flush();
 
   void stop_accepting();
-  // Last: waits at most `patience` for slow readers.
+  // The last flush before exit. Waits at most `patience` for slow readers.
   void flush_finally(std::chrono::milliseconds patience);
 
   size_t connections() const { return connections_.size(); }
@@ -54,7 +55,7 @@ class Server {
   struct Listener {
     Fd fd;
     EventPtr readable;
-    EventPtr resume;  // after a pause for want of file descriptors
+    EventPtr resume;  // timer that resumes accepting after file descriptors ran out
   };
   static void on_accept(evutil_socket_t fd, short, void* self);
   void accept_some(int listening_fd);
@@ -74,8 +75,8 @@ class Server {
   ClientId next_client_ = 1;
   size_t expected_peers_ = 0;
   std::chrono::steady_clock::time_point complain_again_at_;
-  Acquaintances known_;
-  std::map<std::string, std::chrono::steady_clock::time_point> refusals_;  // when each was last told in the log
+  KnownPeers known_;
+  std::map<std::string, std::chrono::steady_clock::time_point> refusals_;  // when each refusal was last logged
 };
 
 }  // namespace node

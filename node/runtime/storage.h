@@ -1,7 +1,7 @@
-// Where a node's items survive its crash. The core holds everything in memory; a storage only gives it back once, at
-// the next start, and takes batches in between.
+// The interface of persistent storage. The core holds all data in memory, so storage is read only once, at start-up,
+// and afterwards only receives batches of writes.
 //
-// Calls come one at a time, from any thread: read() first, then commit(). Implementations block as they like.
+// Calls come one at a time, from any thread: first read(), then commit(). Implementations may block.
 #pragma once
 
 #include <chrono>
@@ -21,32 +21,31 @@ class Storage {
  public:
   virtual ~Storage() = default;
 
-  // Hands over all that is there, each item once. Error: why there may be more.
+  // read() calls `take` once for each stored item. After an error, the items so far may be incomplete.
   using Take = std::function<void(StoredItem)>;
   virtual tl::expected<void, std::string> read(const Take& take) = 0;
 
-  // All of the batch, in order, or (Error: the reason) none of it. On success it survives kill -9 and, as far as disk
-  // and storage promise it, power loss. After an error nothing is committed any more.
+  // Applies the whole batch in order, or fails and applies none of it. A committed batch survives kill -9, and also
+  // power loss if disk and storage guarantee that. After an error, commit() is not called again.
   virtual tl::expected<void, std::string> commit(const std::vector<Persist>& batch) = 0;
 
-  // If given: commit() is called after so long a pause even with nothing in it, so that the storage can see whether it
-  // is still there.
+  // If set, commit() is called with an empty batch after this much idle time, so that the storage can check its
+  // connection.
   virtual std::optional<std::chrono::milliseconds> longest_silence() const { return std::nullopt; }
-  // From any thread: the node ends. Whatever commit() waits for, it waits no longer than it must.
+  // Called from any thread when the node shuts down. commit() should then give up waiting as early as it can.
   virtual void hurry() {}
-  // False: it forgets whatever it is given. Then nothing is, and what is to be kept is kept at once.
+  // False for a storage that keeps nothing. It then gets no batches, and every write counts as persisted at once.
   virtual bool remembers() const { return true; }
   // For the log: "lmdb in /var/lib/n1, 65536 MiB at most".
   virtual std::string describe() const = 0;
 };
 
-// Of the format in which storages keep their items (docs/files.md). The version stands beside the items; where there is
-// none, it is 1.
+// The version of the storage format (docs/files.md). It is stored beside the items; data without it has version 1.
 inline constexpr int kStorageVersion = 1;
-// Error: what was found was written by a later program, or is no version.
+// Fails if `found` is not a version number, or is newer than this program supports.
 tl::expected<void, std::string> check_storage_version(std::string_view found);
 
-// Remembers nothing: a restarted node has lost its disk.
+// A storage that keeps nothing, so a restart is like a lost disk.
 std::unique_ptr<Storage> make_memory_storage();
 
 }  // namespace node

@@ -66,7 +66,7 @@ void StorageThread::run() {
     lock.lock();
     committing_ = false;
     changed_.notify_all();
-    lock.unlock();  // whoever is woken may hold a lock of its own, and ask us for the outcome
+    lock.unlock();  // wake_ may take its own lock and call collect()
     wake_();
     lock.lock();
   }

@@ -1,5 +1,5 @@
-// Commits batches off the loop's thread. While one commit is under way the next batches gather, and all of them make
-// the next commit: the slower the disk, the larger the group, and one sync serves all (group commit).
+// Commits batches on a separate thread, with group commit: the batches that arrive during one commit are combined into
+// the next, and share one sync.
 #pragma once
 
 #include <condition_variable>
@@ -16,18 +16,17 @@ namespace node {
 
 class StorageThread {
  public:
-  // `wake` is called on the storage thread when collect() has something new. A storage that remembers nothing gets no
-  // thread: what submit() is given can be collected at once.
+  // `wake` is called on the storage thread when collect() may have news. A storage that keeps nothing gets no thread,
+  // and its results can be collected right after submit().
   StorageThread(std::unique_ptr<Storage> storage, std::function<void()> wake);
   ~StorageThread();  // commits what was submitted, then ends
 
-  // Called by the loop's thread. After a failure what is submitted is thrown away: no number from there on will be on
-  // disk.
+  // Called by the loop's thread. After a storage failure, batches are discarded.
   void submit(std::vector<Persist> batch);
-  // To a storage that remembers nothing: the last number of a batch.
+  // For a storage that keeps nothing: marks all writes up to this number as persisted.
   void submit(uint64_t through);
   bool remembers() const { return storage_->remembers(); }
-  // What has become of the batches: at most one Persisted and one PersistFailed (told once).
+  // Returns the results since the last call: at most one Persisted and one PersistFailed.
   std::vector<Input> collect();
   void hurry() { storage_->hurry(); }
   // Waits until everything submitted is on disk, or has failed.
@@ -44,11 +43,11 @@ class StorageThread {
   std::condition_variable changed_;
   std::vector<Persist> gathering_;
   std::vector<Input> outcomes_;
-  uint64_t committed_ = 0;  // number of the last item
+  uint64_t committed_ = 0;  // number of the last committed Persist
   bool committing_ = false;
   bool failed_ = false;
   bool ending_ = false;
-  std::thread thread_;  // last: it uses all the others. None for a storage that remembers nothing
+  std::thread thread_;  // declared last, because it uses the other members
 };
 
 }  // namespace node

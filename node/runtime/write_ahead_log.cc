@@ -19,9 +19,9 @@ namespace {
 constexpr size_t kHeadBytes = 24;  // number, length, checksum
 constexpr size_t kStep = size_t{1} << 20;
 constexpr size_t kMaxKeyBytes = 511;
-constexpr const char* kLogsKept = "logs kept";  // in Table::kState: the number of the last one
+constexpr const char* kLogsKept = "logs kept";  // in Table::kState: the number of the last log committed beneath
 
-// pread or pwrite, until all is through. False: errno says why.
+// Repeats pread or pwrite until all bytes are transferred. On failure returns false, with errno set.
 template <typename Call, typename Byte>
 bool transfer_all(Call call, int fd, Byte* bytes, size_t size, size_t at) {
   while (size > 0) {
@@ -87,7 +87,8 @@ std::string LogFile::frame(const std::vector<Persist>& batch) const {
 }
 
 tl::expected<void, std::string> LogFile::append(std::string_view frame) {
-  // Zeros first: to write over what is there the file system has nothing to note down, and a sync is cheap.
+  // Extend the file with zeros in large steps. Overwriting existing blocks changes no metadata, so most syncs are
+  // cheap.
   if (const size_t end = end_ + frame.size(); end > filled_) {
     const std::string zeros(std::max(kStep, end - filled_), '\0');
     if (!transfer_all(pwrite, fd_.get(), zeros.data(), zeros.size(), filled_)) return failure("write");
@@ -99,10 +100,9 @@ tl::expected<void, std::string> LogFile::append(std::string_view frame) {
   return {};
 }
 
-// What a crash cut off in the middle, and whatever lies behind the end of the last life, does not fit its checksum or
-// has another number.
+// Stops at the first frame with a wrong checksum (torn by a crash) or another number (left from an older log).
 tl::expected<LogFile::Content, std::string> LogFile::read() const {
-  // What a killed process wrote may be in the memory of the kernel alone.
+  // Sync first: a killed process may have left writes that are only in the page cache.
   if (fdatasync(fd_.get()) != 0) return failure("sync");
   std::string bytes(filled_, '\0');
   if (!transfer_all(pread, fd_.get(), bytes.data(), bytes.size(), 0)) return failure("read");
@@ -122,7 +122,7 @@ tl::expected<LogFile::Content, std::string> LogFile::read() const {
   return content;
 }
 
-// ---- Two files before a storage
+// ---- Two log files in front of a storage
 
 tl::expected<std::unique_ptr<Storage>, std::string> WriteAheadLog::open(const std::string& directory,
                                                                         std::unique_ptr<Storage> beneath, Bug bug) {
@@ -142,11 +142,11 @@ WriteAheadLog::~WriteAheadLog() {
 }
 
 tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
-  std::vector<StoredItem> state;  // held back until it is known what the logs have to say
+  std::vector<StoredItem> state;  // held back until the logs have been read
   tl::expected<Unkept, std::string> unkept;
   bool laying = false;
   auto newer = items_.begin();
-  // What the logs hold from here up to that item: all of it is new, or replaces it.
+  // Emits the logs' items that sort before `where`, or all remaining ones if it is null.
   const auto up_to = [&](const Where* where) {
     for (; newer != items_.end() && (where == nullptr || InReadingOrder()(newer->first, *where)); ++newer) {
       if (newer->second) take({newer->first.first, newer->first.second, *newer->second});
@@ -185,7 +185,7 @@ tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
   up_to(nullptr);
   if (!items_.empty()) {
     commit_in_background(unkept->last);
-    if (unkept->both) {  // then neither log is free yet
+    if (unkept->both) {  // neither file can be reused until this commit ends
       if (done = await_commit(); !done) return done;
     }
   }
@@ -205,7 +205,7 @@ tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(ui
     if (!content) return tl::unexpected(content.error());
     contents[i] = std::move(*content);
   }
-  active_ = contents[1].number < contents[0].number ? 1 : 0;  // the older one
+  active_ = contents[1].number < contents[0].number ? 1 : 0;  // the file with the older log
   if (active_ == 1) std::swap(contents[0], contents[1]);
   for (LogFile::Content& content : contents) {
     if (content.number <= kept) continue;
@@ -216,13 +216,14 @@ tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(ui
 
 tl::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>& batch) {
   if (batch.empty()) return {};
-  if (log().number() == 0) {  // what the logs hold comes first
+  if (log().number() == 0) {  // read() has not run, and must apply the logs first
     if (Done done = read([](const StoredItem&) {}); !done) return done;
   }
   std::string frame = log().frame(batch);
   const bool odd =
       std::any_of(batch.begin(), batch.end(), [](const Persist& p) { return p.key.size() > kMaxKeyBytes; });
-  if (odd || frame.size() > LogFile::kBytes / 4) {  // large, or refused: storage beneath is asked at once
+  // Bypass the log for a large batch, or for a key that the storage beneath will reject.
+  if (odd || frame.size() > LogFile::kBytes / 4) {
     if (Done done = await_commit(); !done) return done;
     if (Done done = commit_beneath(items_, batch, log().number()); !done) return done;
     items_.clear();
@@ -233,8 +234,8 @@ tl::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>
     if (Done done = change_logs(); !done) return done;
     frame = log().frame(batch);
   }
-  // Were this log full before the other one is beneath, all would wait for that at once, and longer than clients do. So
-  // from half of it on everybody waits a little, at most a second for each MiB.
+  // Back-pressure: if this log filled up before the other is committed, all writes would stall for longer than clients
+  // wait. So once it is half full, each batch waits a little, at most one second per MiB.
   if (commit_.valid() && !log().fits(LogFile::kBytes / 2)) commit_.wait_for(std::chrono::microseconds(frame.size()));
   if (Done done = log().append(frame); !done) return done;
   gather(batch);
@@ -262,7 +263,7 @@ void WriteAheadLog::commit_in_background(uint64_t through) {
 
 WriteAheadLog::Done WriteAheadLog::await_commit() { return commit_.valid() ? commit_.get() : Done(); }
 
-// All of it, then the batch, and that logs up to this number are kept with that: one commit.
+// Commits `items`, then `batch`, and the mark that the logs up to `through` are included, all in one transaction.
 WriteAheadLog::Done WriteAheadLog::commit_beneath(const Items& items, const std::vector<Persist>& batch,
                                                   uint64_t through) const {
   std::vector<Persist> all;

@@ -1,9 +1,9 @@
-// Before a storage whose commits are dear, a log whose commits are cheap: a batch is on disk once it is written to the
-// end of a log, with one sync. What gathers in the log goes beneath in one large commit, in the background, while
-// another log fills.
+// A write-ahead log in front of a storage with expensive commits, called the storage beneath. A batch is durable once
+// it is appended to a log file and synced. When that file is full, its contents go to the storage beneath in one large
+// background commit, while a second file takes new batches.
 //
-// A crash leaves at most two logs with something that storage beneath may lack; read() gives back what it holds with
-// the logs laid over it. Storage beneath remembers in a state item of its own which logs it has.
+// After a crash, both files may hold items that the storage beneath lacks. read() returns the stored items with the
+// logs applied on top. A state item in the storage beneath records the number of the last log that it contains.
 #pragma once
 
 #include <array>
@@ -24,32 +24,35 @@
 
 namespace node {
 
-// In which storage beneath must read: by tables in this order, each by key. What the log must know comes first.
+// The storage beneath must return its tables in this order, each sorted by key. The state table comes first, because it
+// says which logs to apply.
 inline constexpr std::array kReadingOrder = {Table::kState, Table::kRecords, Table::kHints};
 
-// One file of frames: number of the log, length, checksum, items.
+// One log file: a sequence of frames, each with the log's number, a length, a checksum and items. The file is reused
+// for later logs, which have higher numbers.
 class LogFile {
  public:
   static constexpr size_t kBytes = size_t{8} << 20;
 
-  // Makes it if it is missing.
+  // Creates the file if it is missing.
   static tl::expected<LogFile, std::string> open(const std::string& path, Bug bug = Bug::kNone);
 
-  // The number of its last life, and all that was whole then, in order; 0: none. All that is read is on disk.
+  // The result of read(): the number of the newest log in the file (0: none), and the items of its intact frames, in
+  // order. read() syncs the file first.
   struct Content {
     uint64_t number = 0;
     std::vector<Persist> items;
   };
   tl::expected<Content, std::string> read() const;
 
-  // What was in it is gone with the first frame under the new number.
+  // Starts a new log in this file. The old log becomes unreadable with the first new frame.
   void begin(uint64_t number) {
     number_ = number;
     end_ = 0;
   }
   uint64_t number() const { return number_; }
   bool fits(size_t bytes) const { return end_ + bytes <= kBytes; }
-  // Returns once it is on disk.
+  // Returns once the frame is on disk.
   tl::expected<void, std::string> append(std::string_view frame);
   std::string frame(const std::vector<Persist>& batch) const;
 
@@ -62,12 +65,12 @@ class LogFile {
   Bug bug_ = Bug::kNone;
   uint64_t number_ = 0;
   size_t end_ = 0;
-  size_t filled_ = 0;  // of the file
+  size_t filled_ = 0;  // the size of the file
 };
 
 class WriteAheadLog : public Storage {
  public:
-  // The files are in `directory`, which must be there.
+  // The log files are kept in `directory`, which must exist.
   static tl::expected<std::unique_ptr<Storage>, std::string> open(const std::string& directory,
                                                                   std::unique_ptr<Storage> beneath,
                                                                   Bug bug = Bug::kNone);
@@ -83,12 +86,14 @@ class WriteAheadLog : public Storage {
   struct InReadingOrder {
     bool operator()(const Where& a, const Where& b) const;
   };
-  using Items = std::map<Where, std::optional<std::string>, InReadingOrder>;  // the newest of each
+  // The newest value per key; nullopt: erased.
+  using Items = std::map<Where, std::optional<std::string>, InReadingOrder>;
 
   WriteAheadLog(std::array<LogFile, 2> logs, std::unique_ptr<Storage> beneath)
       : logs_(std::move(logs)), beneath_(std::move(beneath)) {}
   LogFile& log() { return logs_[active_]; }
-  // What the logs hold beyond the last log that is kept beneath. The number of the last one of all; whether both count.
+  // gather_unkept() loads the logs numbered above `kept` into items_. `last` is the highest log number so far, and
+  // `both` says whether both files had such a log.
   struct Unkept {
     uint64_t last = 0;
     bool both = false;
@@ -102,8 +107,8 @@ class WriteAheadLog : public Storage {
 
   std::array<LogFile, 2> logs_;
   size_t active_ = 0;
-  Items items_;               // in the active log
-  std::future<Done> commit_;  // of the other one
+  Items items_;               // the contents of the active log
+  std::future<Done> commit_;  // the background commit of the other log
   std::unique_ptr<Storage> beneath_;
 };
 

@@ -8,7 +8,7 @@ namespace {
 
 constexpr size_t kWidth = 118;
 
-// As lines of a comment.
+// Wraps the text into TOML comment lines.
 std::string commented(const std::string& text) {
   std::string lines, line = "#";
   std::istringstream words(text);
@@ -24,7 +24,7 @@ std::string commented(const std::string& text) {
 
 std::string in_quotes(const std::string& text) { return "\"" + text + "\""; }
 
-// As TOML has it.
+// The setting's example or default value in TOML syntax.
 std::string value_of(const Setting& setting) {
   std::string text = setting.example.empty() ? setting.form.show(Options{}) : setting.example;
   switch (setting.form.kind) {
@@ -57,11 +57,9 @@ std::string about(const Setting& setting) {
 
 std::string example_file() {
   std::string file = commented(
-      "Settings of a node, for `dynamo-node --config FILE`. Each is the flag of the same name; those on the command "
-      "line "
-      "and in the environment (DYNAMO_NODE_REQUEST_TIMEOUT=2000) go before those here. What is commented out shows the "
-      "default, or an example where there is none. Times are in "
-      "milliseconds.");
+      "Settings of a node, for `dynamo-node --config FILE`. Each has the name of its flag. The command line and the "
+      "environment (DYNAMO_NODE_REQUEST_TIMEOUT=2000) override this file. Each line that is commented out shows the "
+      "default, or an example if there is none. Times are in milliseconds.");
   file += "#\n";
   file += commented(
       "The file is TOML. Sections may group settings, under any names; only [peers] has a meaning: there, each member "

@@ -1,4 +1,4 @@
-// Makes the forms of settings out of the fields of Options where they stand.
+// Helpers that build the Form (setting.h) of a setting from a pointer to its field in Options.
 #pragma once
 
 #include <algorithm>
@@ -61,7 +61,7 @@ Form long_number(T Owner::*field) {
           }};
 }
 
-// The field counts in parts of a `unit`, the setting in units: bytes and MiB.
+// The field holds the setting's value times `unit`: for example, the setting is in MiB and the field in bytes.
 template <std::integral T>
 Form number(T Options::*field, int64_t least, int64_t most = INT32_MAX, int64_t unit = 1) {
   return {.kind = Form::Kind::kNumber,
@@ -74,7 +74,7 @@ Form number(T Options::*field, int64_t least, int64_t most = INT32_MAX, int64_t 
           }};
 }
 
-// In milliseconds, at least one.
+// A duration, given in milliseconds; at least 1.
 inline Form time(Duration Options::*field) {
   using std::chrono::milliseconds;
   return {.kind = Form::Kind::kNumber,

@@ -11,7 +11,7 @@ namespace node {
 
 namespace {
 
-// "1.5", in percent; 0 if it is no such number.
+// Parses a weight such as "1.5" into percent. Returns 0 if the text is not a valid weight.
 int parse_weight(const std::string& text) {
   char* end = nullptr;
   const double times = std::strtod(text.c_str(), &end);

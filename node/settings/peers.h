@@ -7,7 +7,7 @@
 
 namespace node {
 
-// Addresses are taken as they are: what a good one is, the runtime knows.
+// Does not check the addresses; the runtime does that (runtime/command_line.h).
 Form peers_form();
 std::string to_text(const Peer& peer);
 

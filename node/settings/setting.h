@@ -1,4 +1,4 @@
-// What the rows of the table of settings consist of (settings.h).
+// The types that describe one row of the table of settings (settings.h).
 #pragma once
 
 #include <cstdint>
@@ -11,12 +11,12 @@
 
 namespace node {
 
-// How a value is written, and where in Options it stands.
+// The syntax of a setting's value, and the functions that read and write its field in Options.
 struct Form {
   enum class Kind {
     kText,
     kWord,        // one of `words`
-    kList,        // of texts; behind a flag with commas between them
+    kList,        // a list of texts, separated by commas on the command line
     kNumber,      // from `least` to `most`, in the unit that the setting's argument names
     kLongNumber,  // from 0 to 2^64 - 1
     kSwitch,      // true or false; the flag by itself means true
@@ -25,25 +25,26 @@ struct Form {
   std::vector<std::string> words = {};
   int64_t least = INT32_MIN;
   int64_t most = INT32_MAX;
-  // As it would be given; empty: there is none.
+  // Returns the current value as a user would write it, or an empty string if there is none.
   std::function<std::string(const Options&)> show = {};
-  // One text, or those of a list; a word or number is one that is allowed. Error: what is wrong with it.
+  // Stores the given text (or texts, for a list) in the options. The caller has already checked words and number
+  // ranges. The error says what is wrong with the value.
   std::function<tl::expected<void, std::string>(Options&, const std::vector<std::string>&)> take = {};
 };
 
 struct Setting {
-  std::string group = {};     // under which --help has it
+  std::string group = {};     // the heading under which --help lists the setting
   std::string name;           // "request-timeout": the flag without its dashes
   std::string argument = {};  // what the flag takes: "MS"; empty for a switch
-  // What it does, in a line or three; after a line break, what --help alone has room for. Empty: nobody gives it, it
-  // follows from others, and CONFIG GET shows it.
+  // The description, in one to three lines. Text after a line break appears only in --help. Empty for a derived
+  // setting, which has no flag and appears only in CONFIG GET.
   std::string help = {};
-  std::string more = {};  // what those should know, too, who are about to change it; in sentences
+  std::string more = {};  // further sentences, for the example file
   Form form;
-  std::string otherwise = {};  // in words, what holds where it is not given, if that depends on other settings
-  std::string example = {};    // a value to show where there is no default, or `otherwise`
-  std::string below = {};      // a setting than which it must be less
-  bool in_files = true;        // may stand in a file, or in the environment
+  std::string otherwise = {};  // describes the default in words, if it depends on other settings
+  std::string example = {};    // the value for the example file, if there is no fixed default
+  std::string below = {};      // name of a setting that this one must be less than
+  bool in_files = true;        // may also be given in a config file or the environment
 };
 
 }  // namespace node

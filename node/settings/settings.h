@@ -1,5 +1,5 @@
-// The settings of a node by name: each is one row of a table (table.cc). Flags, environment, the file of --config,
-// --help, CONFIG GET and the example file come from the rows. A new setting is a field of Options and a row.
+// The node's settings by name. Each is one row in table.cc. Flags, environment variables, the --config file, --help,
+// CONFIG GET and the example file all derive from these rows. To add a setting, add a field to Options and a row.
 #pragma once
 
 #include <string>
@@ -14,20 +14,20 @@ namespace node {
 
 // In the order of --help.
 const std::vector<Setting>& all_settings();
-const Setting& setting_named(std::string_view name);  // there is one
+const Setting& setting_named(std::string_view name);  // the setting must exist
 
-// What holds if nobody gives it: a value, or in words on what that depends. Empty: nothing does.
+// The default as text: a value, or a description of what it depends on. Empty if there is no default.
 std::string default_of(const Setting& setting);
 
-// Name and value of each, as CONFIG GET shows them.
+// The name and value of every setting, as CONFIG GET shows them.
 std::vector<std::pair<std::string, std::string>> settings(const Options& options);
 
 // An example for --config: every setting with its default, commented out.
 std::string example_file();
 
-// Error: the setting that does not fit, with both numbers.
+// Checks all settings, alone and against each other. The error names the setting, its value and the limit.
 tl::expected<void, std::string> validate(const Options& options);
-// Is this number one that the setting may have? Error as above.
+// Checks that `value` is in the setting's range. The error names the setting, the value and the limit.
 tl::expected<void, std::string> in_range(const Setting& setting, int64_t value);
 
 }  // namespace node

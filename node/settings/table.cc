@@ -55,7 +55,7 @@ Form bug_form() {
 }
 
 std::string bug_help() {
-  std::string help = "Plant a bug, to see whether a judge finds it:";
+  std::string help = "Plant a bug, to see whether a checker finds it:";
   for (const BugName& bug : all_bugs()) help += "\n" + std::string(bug.name) + ": " + std::string(bug.what);
   return help;
 }
@@ -69,52 +69,52 @@ std::vector<Setting> cluster() {
        .form = forms::text(&Options::name)},
       {.name = "listen",
        .argument = "IP:PORT",
-       .help = "Where clients and other nodes connect, unless --peers says it; port 0: any free one",
-       .more = "Nothing is encrypted or authenticated: keep it inside.",
+       .help = "The address for clients and other nodes, unless --peers gives it; port 0 picks a free port",
+       .more = "Nothing is encrypted or authenticated, so use a private network.",
        .form = forms::text(&Process::listen)},
       {.name = "listen-fd",
        .argument = "FD",
        .help = "Serve this inherited listening socket too",
-       .more = "Whoever started the node opened it.",
+       .more = "The process that starts the node must have opened it.",
        .form = socket_form(),
        .example = "3"},
       {.name = "peers",
        .argument = "LIST",
-       .help =
-           "All members, this node included: n1=10.0.0.1:7000,n2=10.0.0.2:7000*1.5 (n2 is to keep 1.5 times as much "
-           "as n1)",
-       .more = "The same list everywhere.",
+       .help = "All members, this node included: n1=10.0.0.1:7000,n2=10.0.0.2:7000*1.5 (n2 keeps 1.5 times as much "
+               "data as n1)",
+       .more = "The list must be the same on all nodes.",
        .form = peers_form(),
        .otherwise = "this node alone",
        .example = "n1=10.0.0.1:7000,n2=10.0.0.2:7000,n3=10.0.0.3:7000*1.5"},
       {.name = "join",
        .argument = "IP:PORT,…",
-       .help = "Join the cluster of the node there, any of its members; of several, they are asked in turn. The "
-               "cluster's N, R, W and ring hold then. A node with data of a former life as a member just comes back",
-       .more = "Instead of --peers.",
+       .help = "Join a running cluster through any of these members, which are asked in turn. The cluster's N, R, W "
+               "and ring then apply. A node whose disk shows that it is a member simply resumes",
+       .more = "Use it instead of --peers.",
        .form = forms::list(&Options::join),
        .example = "10.0.0.1:7000,10.0.0.2:7000"},
-      // Not to be given: where others find a node that joins.
+      // This setting has no flag: the address at which others reach a joining node is derived from --listen.
       {.name = "address", .form = forms::text(&Options::address)},
       {.name = "replace",
        .argument = "NAME",
-       .help = "With --join: in place of this member, which is dead",
-       .more = "Its share comes from the others in the same step.",
+       .help = "With --join: take the place of this dead member",
+       .more = "The other members supply its data.",
        .form = forms::text(&Options::replaces),
        .example = "n3"},
       {.name = "ring",
        .argument = "KIND",
-       .help = "How slots are given to members, the same everywhere. tokens:64: random ranges, so many a node; "
-               "equal:256: so many equal ones in all, better balanced. More: better balance, longer table",
-       .more = "With tokens nothing moves but what a newcomer takes. `harness bench ring` prints how even rings are.",
+       .help = "How slots are assigned to members; the same on all nodes. tokens:64: 64 random ranges per member; "
+               "equal:256: 256 equal ranges in all, better balanced. A larger count gives better balance and a longer "
+               "table",
+       .more = "With tokens, a join moves data only to the new member. `harness bench ring` prints how even rings are.",
        .form = ring_form()},
       {.name = "max-clients",
        .argument = "N",
-       .help = "Connections of clients at most; further ones get an error",
+       .help = "The most client connections; further ones get an error",
        .form = forms::long_number(&Process::max_clients)},
       {.name = "config",
        .argument = "FILE",
-       .help = "Settings from a file, as in node/dynamo-node.toml; what is given here goes before it",
+       .help = "Read settings from a file like node/dynamo-node.toml; flags override it",
        .form = forms::text(&Process::config),
        .in_files = false},
   };
@@ -124,8 +124,8 @@ std::vector<Setting> promises() {
   return {
       {.name = "replicas",
        .argument = "N",
-       .help = "N: homes of a key",
-       .more = "A write that N hold survives N-1 lost disks.",
+       .help = "N: the number of nodes that keep each key, its homes",
+       .more = "A write that all N hold survives N-1 lost disks.",
        .form = forms::number(&Options::replicas, 1),
        .otherwise = "3, or all if fewer",
        .example = "3"},
@@ -145,12 +145,12 @@ std::vector<Setting> promises() {
        .otherwise = "majority of N",
        .example = "2"},
       {.name = "mode",
-       .help = "Who counts. sloppy: the first N nodes that can be reached, and stand-ins keep hints for homes that "
-               "cannot; strict: homes only, fewer requests succeed; lin: a majority of the homes, GET, SET and DEL "
-               "only, linearizable",
+       .help = "Which nodes count towards R and W. sloppy: the first N reachable nodes, where fallbacks keep hints for "
+               "unreachable homes; strict: only homes, so fewer requests succeed; lin: a majority of the homes, which "
+               "makes GET, SET and DEL linearizable",
        .form = forms::one_of(&Options::mode, named({Mode::kSloppy, Mode::kStrict, Mode::kLin}))},
       {.name = "merge",
-       .help = "Concurrent carts. observed-remove: nothing is lost; union: removed items can come back; "
+       .help = "How concurrent carts are merged. observed-remove: nothing is lost; union: removed items can come back; "
                "last-write-wins: additions are lost",
        .more = "Sets are merged like carts.",
        .form = forms::one_of(&Options::merge, named({Merge::kObservedRemove, Merge::kUnion, Merge::kLastWriteWins}))},
@@ -161,14 +161,14 @@ std::vector<Setting> storage() {
   return {
       {.name = "storage",
        .argument = "memory|lmdb|redis://…",
-       .help = "memory: a restart loses all; lmdb: what is acknowledged is on disk; redis://HOST:PORT[/DB] or "
-               "redis+unix:///PATH: in a Redis of this node's own, as safe as that",
+       .help = "memory: a restart loses everything; lmdb: acknowledged writes are on disk; redis://HOST:PORT[/DB] or "
+               "redis+unix:///PATH: a Redis that only this node uses, as durable as that Redis is",
        .form = forms::text(&Process::storage),
        .otherwise = "lmdb with --data",
        .example = "lmdb"},
       {.name = "data",
        .argument = "DIR",
-       .help = "Directory of this node's data, made if missing",
+       .help = "The directory for this node's data, created if missing",
        .form = forms::text(&Process::data),
        .example = "/var/lib/dynamo/n1"},
   };
@@ -177,38 +177,37 @@ std::vector<Setting> storage() {
 std::vector<Setting> repair() {
   return {
       {.name = "hints",
-       .help = "off: nobody keeps writes for an absent home",
-       .more = "Such a home catches up by anti-entropy and read repair only.",
+       .help = "Whether nodes keep writes for a home that is unreachable",
+       .more = "Without hints, such a home catches up only by anti-entropy and read repair.",
        .form = forms::on_off(&Options::hints)},
       {.name = "hint-batch",
        .argument = "N",
-       .help = "Hints under way to one home at most; more: faster, and burstier",
+       .help = "The most hints in flight to one home; more is faster, but burstier",
        .form = forms::number(&Options::hint_batch, 1)},
       {.name = "max-hints",
        .argument = "MIB",
-       .help = "Size of all hints at most; further ones are refused, not counted",
+       .help = "The size limit of all hints; further hints are refused, and do not count towards W",
        .form = forms::number(&Options::max_hint_bytes, 0, 1 << 20, kMib)},
       {.name = "max-hint-age",
        .argument = "MS",
-       .help = "For a home silent for longer no further hints are kept, and anti-entropy alone fills it",
+       .help = "Keep no new hints for a home that has been silent for longer; anti-entropy repairs it instead",
        .form = forms::time(&Options::max_hint_age),
        .below = "reap-after"},
       {.name = "reap-after",
        .argument = "MS",
-       .help = "What is left of a deleted key is forgotten after so long, once all nodes agree; longer than "
-               "--max-hint-age, and than clients retry",
+       .help = "Erase a deleted key's tombstone after this time, once all nodes agree; must exceed --max-hint-age, and "
+               "the time for which clients retry",
        .form = forms::time(&Options::reap_after)},
       {.name = "transfer-rate",
        .argument = "MIB/S",
-       .help = "What a node that joins, or takes over, fetches at most; less: it takes longer, and requests are "
-               "quicker meanwhile",
+       .help = "The rate limit at which a new owner fetches its data; a lower rate leaves more capacity for clients",
        .form = forms::number(&Options::transfer_bytes_per_second, 1, 1 << 20, kMib)},
       {.name = "anti-entropy",
-       .help = "off: replicas that nobody reads stay behind",
+       .help = "Whether replicas are compared in the background; if off, replicas that nobody reads stay stale",
        .form = forms::on_off(&Options::anti_entropy)},
       {.name = "read-repair",
-       .help = "background: reads are answered before they bring replicas up to date",
-       .more = "Then one read may show a write that is under way, and the next one miss it.",
+       .help = "Whether a read repairs stale replicas before its reply (blocking) or after it (background)",
+       .more = "With background, one read may show a write in progress that the next read misses.",
        .form = forms::one_of<bool>(&Options::repair_first, {{"blocking", true}, {"background", false}})},
   };
 }
@@ -217,51 +216,52 @@ std::vector<Setting> times() {
   return {
       {.name = "request-timeout",
        .argument = "MS",
-       .help = "A request unanswered for so long gets -TIMEOUT; longer rides out more, and holds clients longer",
+       .help = "A request that is unanswered after this time gets -TIMEOUT",
        .form = forms::time(&Options::request_timeout)},
       {.name = "max-queue-delay",
        .argument = "MS",
-       .help = "A request that waited so long for its turn, in a queue that stands, gets -BUSY",
-       .more = "Longer lets a queue grow.",
+       .help = "Under sustained overload, a request that was queued for this long gets -BUSY",
+       .more = "A higher value allows a longer queue.",
        .form = forms::time(&Options::max_queue_delay)},
       {.name = "hint-timeout",
        .argument = "MS",
-       .help = "A home silent for so long gets a hint at a stand-in",
+       .help = "If a home has not acknowledged a write after this time, a fallback gets a hint for it",
        .form = forms::time(&Options::hint_timeout),
        .below = "request-timeout"},
       {.name = "max-open-requests",
        .argument = "N",
-       .help = "Of clients at a time; further ones get -BUSY",
+       .help = "The most client requests open at a time; further ones get -BUSY",
        .form = forms::number(&Options::max_open_requests, 1)},
       {.name = "heartbeat-interval",
        .argument = "MS",
-       .help = "Between signs of life to other nodes",
-       .more = "The same at all nodes.",
+       .help = "The time between heartbeats to other nodes",
+       .more = "It must be the same on all nodes.",
        .form = forms::time(&Options::heartbeat_interval),
        .below = "suspect-after"},
       {.name = "heartbeat-fanout",
        .argument = "N",
-       .help = "To so many others at a time, the same at all nodes; of more, they take turns, silent for longer",
-       .more = "Of 40 others a node is silent for four tenths of a second longer with the defaults, and what it says "
-               "does not grow with the cluster.",
+       .help = "How many peers get each heartbeat; in a larger cluster they take turns. The same on all nodes",
+       .more = "Taking turns keeps a node's traffic constant as the cluster grows. With 40 peers and the defaults, it "
+               "delays failure detection by 0.4 s.",
        .form = forms::number(&Options::heartbeat_fanout, 1)},
       {.name = "suspect-after",
        .argument = "MS",
-       .help = "A node silent for so long is taken for down; shorter: quicker, and more often wrong",
+       .help = "A node that is silent for this long counts as down; a shorter time detects failures sooner, but errs "
+               "more often",
        .form = forms::time(&Options::suspect_after)},
       {.name = "gossip-interval",
        .argument = "MS",
-       .help = "Between telling one other node how busy nodes are",
-       .more = "That node is drawn at random: all know after about log2(nodes) of these.",
+       .help = "The time between two gossip messages, which spread the nodes' loads",
+       .more = "Each goes to a random peer, so all nodes know of a change after about log2(nodes) intervals.",
        .form = forms::time(&Options::gossip_interval)},
       {.name = "anti-entropy-interval",
        .argument = "MS",
-       .help = "Between two comparisons with another node",
-       .more = "Shorter: divergence lasts shorter, idle nodes talk more.",
+       .help = "The time between two comparisons with another node",
+       .more = "A shorter time repairs replicas sooner, and costs more idle traffic.",
        .form = forms::time(&Options::anti_entropy_interval)},
       {.name = "handoff-interval",
        .argument = "MS",
-       .help = "Between two offers of hints to homes that are back",
+       .help = "The time between two deliveries of hints to homes that are back",
        .form = forms::time(&Options::handoff_interval)},
   };
 }
@@ -269,12 +269,12 @@ std::vector<Setting> times() {
 std::vector<Setting> for_tests() {
   return {
       {.name = "debug-commands",
-       .help = "Allow DEBUG: dumps, and damage on purpose",
+       .help = "Allow the DEBUG command, which dumps records and can damage them on purpose",
        .form = forms::flag(&Options::debug_commands)},
       {.name = "change-log",
        .argument = "FILE",
-       .help = "Write down each change of this node's data, with its cause: harness story reads it",
-       .more = "Best outside the directory of the data, so that it outlives that.",
+       .help = "Log each change of this node's data with its cause, for `harness story`",
+       .more = "Keep the file outside the data directory, so that it survives the loss of that directory.",
        .form = forms::text(&Process::change_log),
        .example = "/tmp/n1.changes"},
       {.name = "experiment",
@@ -290,12 +290,12 @@ std::vector<Setting> for_tests() {
        .example = "forget-hints"},
       {.name = "mend",
        .argument = "FILE",
-       .help = "A library that stands in for a part of this node, as students of the course write it (node/mend/)",
+       .help = "A library that replaces a part of this node, written by a student of the course (node/mend/part.h)",
        .form = forms::text(&Options::mend)},
       {.name = "rare-paths",
        .argument = "N",
-       .help = "Makes what a node seldom does common: tiny limits, short times, late answers; others for each number. "
-               "No promise is broken by it. 0: off",
+       .help = "A seed that makes seldom-used code run often, with tiny limits, short times and late answers. It "
+               "breaks no promise. 0: off",
        .form = forms::long_number(&Options::rare_paths)},
   };
 }

@@ -40,7 +40,7 @@ Verdict good_peers(const Options& options) {
 }
 
 Verdict good_ring(const Options& options) {
-  constexpr int kPoints = 16384;  // as many as slots (ring/ring.h)
+  constexpr int kPoints = 16384;  // the number of slots (ring/ring.h)
   constexpr int kMost = 4096;
   const RingKind& ring = options.ring;
   const std::string name = "ring " + ring.to_string();
@@ -55,9 +55,9 @@ Verdict good_ring(const Options& options) {
   return at_most(name + " of all members: points", points, "the number of slots,", kPoints);
 }
 
-// What one setting says about another, and only together is wrong.
+// Checks that N does not exceed the number of peers, and that R and W do not exceed N.
 Verdict good_quorums(const Options& options) {
-  // The cluster's N, R and W hold for a node that joins.
+  // A joining node has no list of peers to check against: it takes N, R and W from the cluster.
   const int peers = options.join.empty() ? static_cast<int>(options.peers.size()) : options.replicas;
   if (Verdict verdict = at_most("replicas", options.replicas, "the number of peers,", peers); !verdict) return verdict;
   if (Verdict verdict = at_most("read_quorum", options.read_quorum, "replicas", options.replicas); !verdict) {
@@ -77,7 +77,7 @@ int64_t number_of(const Setting& setting, const Options& options) {
   return std::strtoll(setting.form.show(options).c_str(), nullptr, 10);
 }
 
-// Times go by other names than their flags in what is said of them: request_timeout 0 ms.
+// Formats a duration setting for an error message, with underscores in its name: "request_timeout 0 ms".
 std::string in_words(const Setting& setting, int64_t time) {
   std::string name = setting.name;
   std::replace(name.begin(), name.end(), '-', '_');

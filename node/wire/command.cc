@@ -15,10 +15,10 @@ using Kind = Command::Kind;
 struct Shape {
   std::string_view name;
   Kind kind;
-  size_t arguments;  // after the name; the first is the key
+  size_t arguments;  // the number after the name; the first is the key
   const char* usage;
   const char* what;
-  int64_t unit = 0;  // INCR and its kin: the sign, or the amount itself
+  int64_t unit = 0;  // the amount of INCR and DECR; -1 for DECRBY, which negates its argument
 };
 
 constexpr std::array kShapes = {
@@ -49,12 +49,12 @@ constexpr std::array kShapes = {
           "merges what SNAPSHOT told of a key, at that time, into it"},
 };
 
-// Redis clients send these; here no operation spans several items.
+// Redis commands that span several keys. The node recognises them only to explain that it does not support them.
 constexpr std::array kSeveralItems = {"MGET",        "MSET",        "MSETNX",     "RENAME", "RENAMENX",
                                       "COPY",        "SUNION",      "SINTER",     "SDIFF",  "SMOVE",
                                       "SUNIONSTORE", "SINTERSTORE", "SDIFFSTORE", "BITOP",  "SINTERCARD"};
 
-constexpr int64_t kSnapshotVersion = 1;  // of the records in RESTORE (docs/files.md)
+constexpr int64_t kSnapshotVersion = 1;  // version of the record format in RESTORE (docs/files.md)
 constexpr int64_t kMaxQuantity = 1'000'000'000'000;
 constexpr size_t kMaxItemBytes = 1000;
 
@@ -66,7 +66,7 @@ const Shape* find_shape(const std::string& name) {
 tl::unexpected<Error> bad(std::string text) { return tl::unexpected(Error{Error::Kind::kBadRequest, std::move(text)}); }
 tl::unexpected<Error> too_big(std::string text) { return tl::unexpected(Error{Error::Kind::kTooBig, std::move(text)}); }
 
-// What is added: a quantity, or the delta of a counter.
+// Parses the quantity of CART.ADD, or the delta of a counter command.
 Result<int64_t> parse_amount(const Words& words, const Shape& shape) {
   if (shape.arguments == 1) return shape.unit;  // INCR, DECR
   const std::string& text = words[shape.arguments];
@@ -83,7 +83,7 @@ Result<int64_t> parse_amount(const Words& words, const Shape& shape) {
   return -*amount;
 }
 
-// A snapshot of a later format says so in each request, as VERSION n behind the record; without it, it has version 1.
+// Checks the snapshot's format version, given as VERSION n after the record. Without that option the version is 1.
 Result<void> check_snapshot(const Words& words, size_t options) {
   for (size_t i = options; i + 1 < words.size(); ++i) {
     const std::optional<int64_t> version = to_upper(words[i]) == "VERSION" ? parse_integer(words[i + 1]) : 1;
@@ -96,7 +96,18 @@ Result<void> check_snapshot(const Words& words, size_t options) {
   return {};
 }
 
-// Reads the options behind the fixed arguments.
+// Whether a node can count on from the record's dots, tallies and tag without overflow. Real records stay far below the
+// limit, even after a client has named Dot::kMaxNamed.
+bool leaves_room_to_count(const Record& record) {
+  constexpr uint64_t kLimit = 2 * Dot::kMaxNamed;
+  const std::vector<Context::Run>& runs = record.context.runs();
+  return std::all_of(runs.begin(), runs.end(), [](const Context::Run& run) { return run.last < kLimit; }) &&
+         std::all_of(record.tallies.begin(), record.tallies.end(),
+                     [](const Tally& tally) { return tally.n < kLimit; }) &&
+         record.linear.tag.counter < kLimit;
+}
+
+// Parses the options that follow the fixed arguments.
 class OptionParser {
  public:
   OptionParser(const Words& words, size_t position, const Options& options, Command& command)
@@ -135,12 +146,13 @@ class OptionParser {
     if (name == "AT" && command_.kind == Kind::kRestore) {
       std::optional<int64_t> ms = number();
       if (!ms || *ms < 0) return bad("AT is the time of the snapshot, in milliseconds since 1970");
-      command_.told_ms = static_cast<uint64_t>(*ms);
+      command_.snapshot_ms = static_cast<uint64_t>(*ms);
       return {};
     }
     if (name == "ID") return identity();
     if (name == "CTX") return context();
-    if (name == "VERSION" && command_.kind == Kind::kRestore && number()) return {};  // known: see check_snapshot
+    // Already checked by check_snapshot.
+    if (name == "VERSION" && command_.kind == Kind::kRestore && number()) return {};
     if (name == "WITHTAGS" && command_.kind == Kind::kSmembers) {
       command_.with_tags = true;
       return {};
@@ -370,9 +382,11 @@ Result<Command> parse_command(const Words& words, const Options& options) {
   if (shape->kind == Kind::kRestore) {
     if (Result<void> known = check_snapshot(words, shape->arguments + 1); !known) return tl::unexpected(known.error());
     Record record;
-    if (!Record::decode(words[2], record)) return bad("the record of RESTORE is none that SNAPSHOT gave");
+    if (!Record::decode(words[2], record) || !leaves_room_to_count(record)) {
+      return bad("the record of RESTORE is none that SNAPSHOT gave");
+    }
     command.value = words[2];
-    command.mode = Mode::kStrict;  // into the homes, whatever else is the rule here
+    command.mode = Mode::kStrict;  // RESTORE writes to homes only, whatever the default mode
   }
   Result<void> parsed = OptionParser(words, shape->arguments + 1, options, command).parse();
   if (!parsed) return tl::unexpected(parsed.error());

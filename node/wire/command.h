@@ -1,5 +1,5 @@
-// The requests of clients, as values. The table of all data commands, with their arguments, is in command.cc; what each
-// means to its key is in replica/.
+// Clients' data commands, parsed. command.cc has the table of these commands and their arguments; replica/operations.h
+// defines what each does to its key.
 #pragma once
 
 #include <cstdint>
@@ -39,21 +39,21 @@ struct Command {
   Kind kind = Kind::kGet;
   std::string_view name;  // as in the table of commands: "INCR"
   std::string key;
-  std::string value;                     // SET, VPUT; the record of RESTORE, encoded
+  std::string value;                     // the value of SET or VPUT; the encoded record of RESTORE
   std::string item;                      // CART.ADD, CART.REMOVE; the member of SADD, SREM, SISMEMBER
-  int64_t amount = 0;                    // quantity, or delta
+  int64_t amount = 0;                    // the quantity of CART.ADD, or the delta of an increment
   bool with_tags = false;                // SMEMBERS
   std::optional<Context> context;        // CTX of VPUT, VDEL
   std::optional<std::vector<Dot>> tags;  // CTX of CART.REMOVE, SREM
-  Actor session;                         // ID; null: unidentified
+  Actor session;                         // from the option ID; null if the command has no identity
   uint64_t seq = 0;
-  uint64_t plus = 0;  // ID of COUNTER.INCR: running totals
+  uint64_t plus = 0;  // the session's running totals, from the ID of COUNTER.INCR
   uint64_t minus = 0;
-  uint64_t told_ms = 0;  // RESTORE: when SNAPSHOT told the record, by the wall clock; 0: not known
+  uint64_t snapshot_ms = 0;  // RESTORE: wall clock time of the snapshot; 0: unknown
 
   std::optional<int> r;
   std::optional<int> w;
-  std::optional<Mode> mode;  // once it has been taken up: the one that it is carried out in
+  std::optional<Mode> mode;  // the MODE option; ClientApi fills in the default before the command starts
   std::optional<Duration> timeout;
   std::optional<uint64_t> table;  // epoch of the routing table by which the client chose this node
 
@@ -63,38 +63,40 @@ struct Command {
   bool adds_item() const { return kind == Kind::kCartAdd || kind == Kind::kSadd; }
   bool removes_item() const { return kind == Kind::kCartRemove || kind == Kind::kSrem; }
   bool of_set() const { return kind >= Kind::kSadd && kind <= Kind::kSismember; }
-  // A write that must first see what R replicas hold.
+  // Whether this write must first read from R replicas.
   bool reads_first() const { return mode == Mode::kLin || (removes_item() && !tags); }
-  // To carry it out again, wherever, changes nothing more, whenever the first time was or is still to come, and the
-  // answer is the same. (Not SADD: it tells whether the member was there before.)
+  // Whether executing the command twice, at any nodes and in any order, has the same effect and reply as executing it
+  // once. SADD is not repeatable, because its reply says whether the member existed before.
   bool repeatable() const;
-  // Error: MODE lin is not for this command, or its ID is for MODE lin only.
+  // Fails if the command is not allowed in this mode, or has an ID that only MODE lin supports.
   Result<void> fits(Mode mode) const;
 };
 
-// Is the first word a data command? (The others are answered by the node itself, client/client_api.h.)
+// Whether `name` is a data command. The node answers all other commands locally (client/client_api.h).
 bool is_data_command(const std::string& name);
-// Written so similarly that one may stand for the other: a letter less, more, another or two swapped, and that at most
-// once for each three letters.
+// Whether `a` could be a typo for `b`: at most one inserted, deleted, changed or swapped letter per three letters.
 bool is_near(std::string_view a, std::string_view b);
 struct CommandForm {
   const char* name;
   const char* usage;
   const char* what;
-  size_t arguments;  // after the name, at least; the first is the key
+  size_t arguments;  // the minimum number after the name; the first is the key
   bool is_write;
 };
 std::vector<CommandForm> data_commands();
-// How a request gets on with others of its key, its second word: told from little more than its name. kNone: it is no
-// data command, or lacks the key. kBlindWrite: it needs not see what other replicas hold, and later ones build on it as
-// soon as a home has begun it. kOther: neither this nor a read, or in MODE lin, where reads never go back.
+// Classifies a request for pipelining (client/pipelines.h), without parsing it fully.
+//
+//   kNone         not a data command, or the key is missing
+//   kRead         a read that may run alongside other reads of its key
+//   kBlindWrite   a write that reads no other replica, so the next write can build on it as soon as it has started
+//   kOther        must run alone: a write that reads first, or any request in MODE lin
 enum class Access { kNone, kRead, kBlindWrite, kOther };
 Access access_of(const Words& words, Mode usual);
 Result<Command> parse_command(const Words& words, const Options& options);
 
 std::string to_upper(std::string text);
 std::string to_lower(std::string text);
-// The whole text, decimal, as Redis reads it: without a plus sign or leading zeros.
+// Parses the whole text as a decimal integer. Like Redis, it rejects a plus sign and leading zeros.
 std::optional<int64_t> parse_integer(const std::string& text);
 std::optional<Mode> parse_mode(const std::string& text);
 

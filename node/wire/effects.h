@@ -1,4 +1,4 @@
-// What goes into the core and what comes out of it: plain values, so that they can be queued, logged, hashed and drawn.
+// The inputs and effects of the core. They are plain values, so they can be queued, logged and hashed.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ using ClientId = uint64_t;               // a client's connection; never reused 
 enum class Table {
   kRecords,
   kHints,
-  kState,  // the little that a node must remember about itself, by name
+  kState,  // the node's own metadata, by name: routing table, votes, disk name
 };
 inline constexpr std::array kTables = {Table::kRecords, Table::kHints, Table::kState};
 struct StoredItem {
@@ -32,66 +32,67 @@ struct StoredItem {
 
 // ---- Inputs
 
-// Once, first. More of the image may follow in Stored, and nothing else until all of it is there. `incarnation` is 128
-// random bits, new at every start of the process: part of every actor id and request id.
+// The first input, sent once. If `more` is set, the rest of the storage image follows in Stored inputs, before any
+// other input. `incarnation` is 128 random bits, new at every start; the node uses it as its actor id and in its
+// request ids.
 struct Start {
   std::array<uint64_t, 2> incarnation{};
   std::vector<StoredItem> image;  // what storage holds
-  // Where clients find this node, as ip:port: the address that other nodes use, and (if there is one) that of a second
-  // listening socket, in another network.
-  std::array<std::string, 2> doors{};
+  // The node's listening addresses, as ip:port. The first is the one that other nodes use. The second is empty, or
+  // belongs to a second socket in another network.
+  std::array<std::string, 2> addresses{};
   bool more = false;
 };
 struct Stored {
   std::vector<StoredItem> image;
   bool more = false;
 };
-// A connection was accepted. It may turn out to be another node's: then it is gone at once.
+// A connection was accepted. If it turns out to belong to another node, a ClientGone follows.
 struct ClientCame {
   ClientId client = 0;
-  std::string address;  // ip:port of the other end, and of ours
+  std::string address;  // ip:port of the client; local_address is ours
   std::string local_address;
 };
 struct ClientRequest {
   ClientId client = 0;
-  uint64_t ticket =
-      0;  // returned in the Reply; requests of a connection are answered in any order, the adapter restores theirs
+  // Returned in the Reply. The core may answer in any order; the runtime restores the order of the requests.
+  uint64_t ticket = 0;
   Words words;         // not empty
-  int door = 0;        // of Start::doors: by which it came in
+  int listener = 0;    // the listening socket that it came in on: an index into Start::addresses
   Instant arrived{0};  // when it was read from its connection; 0: now
-  // A request of the connection between this one and the one before was refused without the core.
+  // The runtime refused a request of this connection since the previous one that the core saw.
   bool after_refusal = false;
 };
 struct ClientGone {
   ClientId client = 0;
 };
-// So many requests of clients were refused before they came in, because too many wait already. Told now and then.
+// Reports periodically how many client requests admission control has refused before they reached the core.
 struct Refused {
   uint64_t requests = 0;
 };
-// A message of another node, as it was put into a Send there.
+// A message from a peer: the packet of a Send effect there.
 struct PeerMessage {
   Packet packet;
-  Instant arrived{0};  // as above
+  Instant arrived{0};  // when it was read from its connection; 0: now
 };
-// The connection that Sends to this peer take broke, or is there again. What was sent before it broke may have arrived
-// or not; what is sent until it is there again is lost. That says little about the peer: its process may have died, or
-// the way to it may be bad. A peer of which nothing was said yet has a connection, or will have.
+// The outgoing connection to this peer broke, or was restored. Messages sent before the break may or may not have
+// arrived; messages sent while it is down are lost. A break does not prove that the peer died: the network may be at
+// fault. Until the first such input, a peer counts as connected.
 struct LinkChanged {
   std::string peer;
   bool up = false;
-  std::string refusal = {};  // why the peer does not listen to this node (wire/greeting.h)
+  std::string refusal = {};  // why the peer rejected this node, if it did (wire/greeting.h)
 };
-// Everything persisted up to and including this number is on disk.
+// Every Persist up to and including this number is on disk.
 struct Persisted {
   uint64_t through = 0;
 };
-// Nothing from this number on will ever be on disk: what waits is answered -TIMEOUT, then the process ends.
+// No Persist from this number on will reach the disk. The core answers open requests with -TIMEOUT, and halts.
 struct PersistFailed {
   uint64_t from = 0;
   std::string reason;
 };
-// The time last asked for by SetAlarm has come (late or early does no harm).
+// The time of the last SetAlarm has come. An early or late alarm does no harm.
 struct Alarm {};
 using Input = std::variant<Start, Stored, ClientRequest, ClientGone, Refused, PeerMessage, LinkChanged, Persisted,
                            PersistFailed, Alarm, ClientCame>;
@@ -99,53 +100,53 @@ using Input = std::variant<Start, Stored, ClientRequest, ClientGone, Refused, Pe
 // ---- Effects, in order
 
 struct Send {
-  std::string
-      to;  // a peer's name; may be this node itself: then deliver it as a PeerMessage through the queue like any other
+  // A peer's name. If it is this node's own name, the runtime queues the packet as a PeerMessage.
+  std::string to;
   Packet packet;  // lost without notice if the peer cannot be reached
 };
-// Which replies a client is sent from this one on, in the order of its requests (CLIENT REPLY).
+// Which replies the client receives from this one on, as set by CLIENT REPLY.
 enum class Answers { kAsBefore, kAll, kNone, kNotTheNext };
 struct Reply {
   ClientId client = 0;
   uint64_t ticket = 0;
   std::string resp;    // encoded reply
-  bool close = false;  // then close the connection
+  bool close = false;  // close the connection after this reply
   Answers answers = Answers::kAsBefore;
 };
-// Why the data of a node changes.
+// Why a node's data changes. Recorded in the change log.
 struct Cause {
   enum class Kind : uint8_t {
     kOther,     // none of these
-    kWrite,     // a client's write, which this node coordinates; of the peer that forwarded it, if one did
-    kCopy,      // one that the peer coordinates
-    kHandoff,   // what a node kept for another one, or held though others own it, gets there; then it is dropped
-    kRepair,    // a read found that this node lacked something
-    kSync,      // anti-entropy did
-    kRefill,    // a lost disk is filled again
+    kWrite,     // a client's write that this node coordinates; `peer` forwarded it, if set
+    kCopy,      // a client's write that `peer` coordinates
+    kHandoff,   // a hint or a misplaced record reaches its home, or its sender drops it afterwards
+    kRepair,    // read repair
+    kSync,      // anti-entropy
+    kRefill,    // recovery after the loss of a disk
     kTransfer,  // a new owner fetches what the peer holds
-    kReap,      // a tombstone ends
+    kReap,      // a tombstone is erased
   };
   Kind kind = Kind::kOther;
   std::string peer = {};  // the other node that took part, if one did
 };
-// Write (or, without value, erase) an item; numbers count up by one. All those of one turn of the event loop make one
-// batch.
+// Write an item to storage, or erase it if there is no value. Numbers are consecutive. The runtime commits all Persists
+// of one turn of its event loop as one batch.
 struct Persist {
   uint64_t number = 0;
   Table table = Table::kRecords;
   std::string key;
   std::optional<std::string> value;
-  // For whoever tells the story of the data (change_log.h); storage needs neither.
+  // These two fields are for the change log (change_log.h); storage ignores them.
   Cause cause = {};
-  std::string news = {};  // of a record: what was merged into it; empty: `value` is all new
+  std::string news = {};  // the delta that was merged into the record; empty: all of `value` is new
 };
-// From now on keep links to exactly these nodes, by name and address. A node whose name is not known yet goes by its
-// address. `known` says who this node is, and whom it lets in.
+// Keep connections to exactly these nodes, given by name and address. For a node whose name is not known yet, the
+// address serves as the name. `known` tells the runtime how to introduce this node, and which peers to accept.
 struct Links {
   std::vector<std::pair<std::string, std::string>> to;
-  Acquaintances known = {};
+  KnownPeers known = {};
 };
-// Wake me with an Alarm at this time; replaces the alarm set before.
+// Deliver an Alarm input at this time. Replaces the previous alarm.
 struct SetAlarm {
   Instant at{0};
 };
@@ -154,8 +155,7 @@ struct Halt {
   int code = 0;
   std::string reason;
 };
-// For whoever operates the node: a line for its log. What is told at the start belongs to the line that says that the
-// node is ready.
+// A line for the node's log. Lines emitted during start-up are appended to the "ready" line.
 struct LogLine {
   std::string text;
 };
@@ -167,7 +167,7 @@ struct Turn {
   Instant now{0};
   WallTime wall{0};
   Effects effects;
-  Cause cause = {};  // of what is written next
+  Cause cause = {};  // the cause recorded for the next Persist
 };
 
 }  // namespace node

@@ -1,13 +1,13 @@
-// How the fields of messages travel. Each message says once which fields it has, in a function `fields`
-// (wire/message.h); called with a FieldWriter it writes them, with a FieldReader it reads them.
+// Encodes and decodes the fields of messages. Each message lists its fields once, in a function `fields`
+// (wire/message.h). Called with a FieldWriter, that function encodes; called with a FieldReader, it decodes.
 //
-// The type of a field decides about its form:
-//   number, Slot, bool             varint
-//   string                         length, bytes
-//   list                           count, elements; a number in a list is a hash or a digest
-//   hash or digest                 8 bytes, big-endian: varints of such numbers would be longer
-//   what has `fields`              these
-//   what has `encode`, `decode`    as these say: it is stored, too
+// A field's type decides its encoding:
+//   number, Slot, bool               varint
+//   string                           length, bytes
+//   list                             count, elements; a uint64_t in a list is encoded as a hash
+//   hash or digest                   8 bytes, big-endian, because a varint would be longer
+//   a type with `fields`             its fields
+//   a type with `encode`, `decode`   its own encoding, which storage uses too
 #pragma once
 
 #include <algorithm>
@@ -29,13 +29,13 @@ class FieldWriter {
 
   void operator()(const auto&... fields) { (put(fields), ...); }
   void hash(uint64_t value) { w_.fixed64(value); }
-  // In one number, the first of them as its lowest bit.
+  // Packs the flags into one number, with the first flag in the lowest bit.
   void flags(std::same_as<bool> auto... flags) {
     uint64_t bits = 0, bit = 1;
     ((bits |= flags ? bit : 0, bit <<= 1), ...);
     w_.u64(bits);
   }
-  // One of an enumeration that counts from 0. Receivers take what comes after the last for the last.
+  // Writes a value of an enumeration that counts from 0. A receiver reads any value beyond `last` as `last`.
   template <typename Enum>
   void choice(Enum value, Enum /*last*/) {
     w_.u64(static_cast<uint64_t>(value));
@@ -134,7 +134,7 @@ class FieldReader {
   Reader& r_;
 };
 
-// About how many bytes a message takes, by its strings: memory for them is had once.
+// Estimates a message's encoded size from its strings, so that its buffer is allocated only once.
 class FieldSizes {
  public:
   void operator()(const auto&... fields) { (add(fields), ...); }

@@ -7,7 +7,7 @@ namespace node {
 
 namespace {
 
-constexpr char kBetween = '/';  // in no address, no name and no life
+constexpr char kBetween = '/';  // a separator that occurs in no address or name
 
 std::string sentence(std::string_view word, const std::string& text) { return std::string(word) + " " + text; }
 
@@ -15,7 +15,7 @@ std::string at(const std::optional<Origin>& origin) {
   return origin && !origin->address.empty() ? " at " + origin->address : "";
 }
 
-// Enough to tell clusters apart by eye.
+// A prefix of the cluster's name, long enough for people to tell clusters apart.
 std::string short_name(const Actor& cluster) { return cluster.to_string().substr(0, 8); }
 
 }  // namespace
@@ -40,7 +40,7 @@ std::optional<Origin> Origin::decode(std::string_view word) {
   return Origin{Actor::parse(parts[1]), disk, std::string(parts[3]), parts[4] == "joins"};
 }
 
-std::string refusal(const Acquaintances& known, std::string_view self, std::string_view name,
+std::string refusal(const KnownPeers& known, std::string_view self, std::string_view name,
                     const std::optional<Origin>& origin) {
   const std::string who = std::string(name) + at(origin);
   if (name == self) return refusal_of_second(name, known.self, origin);
@@ -60,7 +60,8 @@ std::string refusal(const Acquaintances& known, std::string_view self, std::stri
     return sentence(kNoMember, who + " is no member of the cluster of " + std::string(self) +
                                    ": it must --join, or be named by ADMIN JOIN");
   }
-  // Whoever has lost its disk, or is new, learns from those that it was told of which cluster is its own.
+  // This node knows no cluster name: it is new, or has lost its disk. It accepts a named cluster only from a peer that
+  // it was configured with, or if it wants to join.
   if (origin->cluster.is_null() || ours.joins) return "";
   if (member != known.members.end() && member->second == origin->address) return "";
   return sentence(

@@ -1,9 +1,11 @@
-// The first words on a connection between nodes, PEER name life, and who is let in by them. The last word is that of
-// commit db89b7f, the process's random name, and behind it what its program does not look at: on whose behalf the node
-// speaks. So an address that was given to another cluster, a second node of the same name and a copied disk are noticed
-// before anything else is heard.
+// The greeting that opens a connection between nodes, `PEER name life`, and the rules for accepting it.
 //
-// Pure: the core says what it knows (Links, wire/effects.h), the runtime asks at each connection.
+// `life` is the sender's incarnation, followed by its Origin, which nodes of commit db89b7f ignore. The receiver
+// thereby detects a node of another cluster, a second node with the same name, or a copied disk, before it reads any
+// message.
+//
+// These functions are pure. The core publishes what it knows in the Links effect (wire/effects.h), and the runtime
+// calls them for each new connection.
 #pragma once
 
 #include <map>
@@ -15,36 +17,37 @@
 
 namespace node {
 
-// Where a node comes from.
+// The cluster, disk and address of a node, as stated in its greeting.
 struct Origin {
-  Actor cluster;        // null: it belongs to none yet
-  Actor disk;           // its name, see reconfiguration/voters.h
+  Actor cluster;        // null: the node knows no cluster name yet
+  Actor disk;           // the name of its disk (reconfiguration/voters.h)
   std::string address;  // where others find the node
-  bool joins = false;   // it asks to become a member
+  bool joins = false;   // the node wants to become a member
 
-  std::string encode() const;  // one word, behind a life
-  // Of the last word of a greeting. Nothing: the program is too old to say it.
+  std::string encode() const;  // the text to append to the incarnation in a greeting
+  // Parses the last word of a greeting. Returns nullopt if the sender is an old version that states no origin.
   static std::optional<Origin> decode(std::string_view word);
   friend bool operator==(const Origin&, const Origin&) = default;
 };
 
-// What a node goes by when others introduce themselves.
-struct Acquaintances {
+// What a node needs to know to accept or reject greetings.
+struct KnownPeers {
   Origin self;
-  std::map<std::string, std::string> members;  // and where it expects them
-  friend bool operator==(const Acquaintances&, const Acquaintances&) = default;
+  std::map<std::string, std::string> members;  // name → expected address
+  friend bool operator==(const KnownPeers&, const KnownPeers&) = default;
 };
 
-// Why a node that introduces itself so is not let in: a word for programs and a sentence for people; empty: it is.
-std::string refusal(const Acquaintances& known, std::string_view self, std::string_view name,
+// Why the greeting of node `name` is rejected: a keyword for programs, then a sentence for people. Empty if it is
+// accepted.
+std::string refusal(const KnownPeers& known, std::string_view self, std::string_view name,
                     const std::optional<Origin>& origin);
-// The same if a node of this name is connected, and alive.
+// The refusal for a node whose name is already used by a live, connected node.
 std::string refusal_of_second(std::string_view name, const std::optional<Origin>& first,
                               const std::optional<Origin>& second);
 
-// The first words of refusals.
-inline constexpr std::string_view kStranger = "STRANGER";    // it belongs to another cluster
-inline constexpr std::string_view kNoMember = "NOMEMBER";    // the cluster does not know it
-inline constexpr std::string_view kNameTaken = "NAMETAKEN";  // another node has its name
+// The keywords that begin a refusal.
+inline constexpr std::string_view kStranger = "STRANGER";    // the sender belongs to another cluster
+inline constexpr std::string_view kNoMember = "NOMEMBER";    // the sender is not a member
+inline constexpr std::string_view kNameTaken = "NAMETAKEN";  // another node has the sender's name
 
 }  // namespace node

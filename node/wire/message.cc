@@ -9,7 +9,7 @@ namespace node {
 
 namespace {
 
-// By their places in Body, which are what travels.
+// The names of the messages, indexed by position in Body. That position is the kind on the wire.
 template <typename... Kinds>
 constexpr std::array<std::string_view, sizeof...(Kinds)> names_of(const std::variant<Kinds...>*) {
   return {Kinds::kKind...};
@@ -28,7 +28,7 @@ bool get_body(uint64_t kind, Reader& r, Body& body) {
   }
 }
 
-// Most messages of the background come from no request, and the same few over and over: they name no incarnation.
+// Background messages have request number 0, and omit the incarnation to save 16 bytes.
 void put(Writer& w, const RequestId& id) {
   w.u64(id.n);
   if (id.n > 0) id.incarnation.encode(w);

@@ -1,11 +1,10 @@
-// What nodes say to each other: one-way messages, each a packet of bytes (kind, cause, epoch, sender, body).
-// Nothing is guaranteed of them: they may be lost, doubled, delayed and reordered, and every receiver copes.
+// The messages between nodes. Each is one-way, and travels as a packet of bytes: kind, request id, epoch, sender, body.
+// Messages may be lost, duplicated, delayed and reordered, and every receiver tolerates that.
 //
-// The epoch is that of the sender's routing table, so that whoever is behind is noticed by the first word that it
-// says or hears.
+// The epoch is that of the sender's routing table, so any message reveals which of the two nodes has an outdated table.
 //
-// A message is described once, here: its name, its fields, and in `fields` the order in which they travel
-// (wire/fields.h). A new one is a struct and the last place in Body.
+// Each message is defined once, here: its name, its fields, and their order on the wire in `fields` (wire/fields.h). To
+// add a message, add a struct and append it to Body.
 #pragma once
 
 #include <array>
@@ -24,68 +23,67 @@
 
 namespace node {
 
-// Names a request of one coordinator for ever: a request id of a former incarnation never matches one of this
-// incarnation.
+// Identifies one request of one coordinator. It includes the incarnation, so ids from before a restart never match.
 struct RequestId {
   Actor incarnation;  // null if n is 0
   uint64_t n = 0;     // 0: background work that no client asked for
   friend bool operator==(const RequestId&, const RequestId&) = default;
 };
 
-// I am alive; this is whom I hear. (A cut in one direction makes both ends silent to each other.)
+// Says that the sender is alive, and which nodes it hears. With `hears_you`, both ends notice a one-way cut.
 struct Heartbeat {
   static constexpr std::string_view kKind = "HEARTBEAT";
   bool hears_you = false;
-  bool asks = false;  // have not heard you for long: answer with one of these
-  // A bit for each member of the sender's routing table, in its order: place / 8, 1 << place % 8.
+  bool asks = false;  // the sender has not heard the receiver for a while, and wants a heartbeat back
+  // One bit per member of the sender's routing table: member i is bit i % 8 of byte i / 8.
   std::string hears = {};
-  bool done = false;  // my part of the change that is under way is done (reconfiguration/membership.h)
-  // Who may vote on changes (reconfiguration/voters.h).
-  Actor disk = {};     // the sender's
-  Actor met = {};      // the receiver's, as the sender knew it while it had no vote; null: it did not
-  bool votes = false;  // the sender does
-  std::vector<std::string> given_up = {};  // these are dead for good: a human said so to the sender
+  bool done = false;  // the sender has finished its part of the current change (reconfiguration/membership.h)
+  // The remaining fields decide who may vote on changes (reconfiguration/voters.h).
+  Actor disk = {};     // the sender's disk
+  Actor met = {};      // the receiver's disk, if the sender saw it before it had a vote itself; otherwise null
+  bool votes = false;  // the sender has a vote
+  std::vector<std::string> given_up = {};  // members that an operator has declared dead to the sender
   static void fields(auto& wire, auto& m) {
     wire.flags(m.hears_you, m.asks);
     wire(m.hears, m.done, m.disk, m.met, m.votes, m.given_up);
   }
 };
-// Records travel encoded (causality/record.h); who needs to look inside decodes them.
+// Records in messages are encoded (causality/record.h). A receiver decodes them only if it must.
 //
-// Merge this into what you hold. With `home`: keep it as a hint for that node.
+// Asks the receiver to merge `delta` into its record or, if `home` is set, to keep it as a hint for that node.
 struct WriteRequest {
   static constexpr std::string_view kKind = "WRITE";
   std::string key;
   std::string home;
   std::string delta;
-  uint64_t left_ms = 0;  // the sender needs no answer after so long; 0: whenever
+  uint64_t left_ms = 0;  // time until the sender stops waiting for the answer; 0: no deadline
   static void fields(auto& wire, auto& m) { wire(m.key, m.home, m.delta, m.left_ms); }
 };
-struct WriteReply {  // it is on my disk
+struct WriteReply {  // the write is on the sender's disk
   static constexpr std::string_view kKind = "WRITTEN";
-  bool refused = false;  // a hint over the limit: not kept, do not count me
+  bool refused = false;  // the sender did not keep the hint, so this is no acknowledgement
   static void fields(auto& wire, auto& m) { wire(m.refused); }
 };
 struct ReadRequest {
   static constexpr std::string_view kKind = "READ";
   std::string key;
-  bool hints = false;    // include what you keep for others (sloppy quorum)
-  uint64_t left_ms = 0;  // as above
+  bool hints = false;    // a sloppy read: include hints kept for other nodes
+  uint64_t left_ms = 0;  // time until the sender stops waiting for the answer; 0: no deadline
   static void fields(auto& wire, auto& m) { wire(m.key, m.hints, m.left_ms); }
 };
 struct ReadReply {
   static constexpr std::string_view kKind = "HOLDS";
-  std::string record;  // empty: nothing
+  std::string record;  // empty: the sender holds nothing under the key
   static void fields(auto& wire, auto& m) { wire(m.record); }
 };
-// A replica showed older state than others: here is what they know. Not acknowledged.
+// A record for the receiver to merge, sent by read repair or anti-entropy. It is not acknowledged.
 struct Repair {
   static constexpr std::string_view kKind = "REPAIR";
   std::string key;
   std::string record;
   static void fields(auto& wire, auto& m) { wire(m.key, m.record); }
 };
-// A client's write, for a home to coordinate; options are spelt out in the words.
+// Passes a client's write to a home, which coordinates it. `words` includes all options explicitly.
 struct Forward {
   static constexpr std::string_view kKind = "FORWARD";
   bool meta = false;
@@ -97,13 +95,13 @@ struct ForwardReply {
   std::string resp;
   static void fields(auto& wire, auto& m) { wire(m.resp); }
 };
-// Anti-entropy (antientropy/merkle_sync.h), level by level: digests of all slots, of groups of them, of slots, of
-// branches of large slots, of keys, then records. Keys go by their hashes.
+// Anti-entropy (antientropy/merkle_sync.h) compares digests level by level: all slots, groups of slots, single slots,
+// branches of large slots, keys. Then it sends records. Keys are identified by their hashes.
 struct SyncGroups {
   static constexpr std::string_view kKind = "SYNC.GROUPS";
-  bool all = false;                             // after a silence: slots that have just changed take part, too
-  std::vector<uint64_t> digests;                // of groups; or one, of all groups together
-  std::vector<std::pair<Slot, uint64_t>> busy;  // some of the slots that change all the time, whose turn it is
+  bool all = false;               // include recently changed slots; set after the two nodes were out of contact
+  std::vector<uint64_t> digests;  // one per group, or a single digest of all groups
+  std::vector<std::pair<Slot, uint64_t>> busy;  // the recently changed slots that are compared in this round
   static void fields(auto& wire, auto& m) { wire(m.all, m.digests, m.busy); }
 };
 struct SyncSlots {
@@ -115,7 +113,7 @@ struct SyncBranches {
   static constexpr std::string_view kKind = "SYNC.BRANCHES";
   struct Branch {
     Region region;
-    std::array<uint64_t, 16> digests{};  // of its children
+    std::array<uint64_t, 16> digests{};  // one per child of the region
     static void fields(auto& wire, auto& m) { wire(m.region, m.digests); }
   };
   std::vector<Branch> branches;
@@ -136,67 +134,67 @@ struct SyncWant {
   std::vector<std::pair<Slot, uint64_t>> hashes;
   static void fields(auto& wire, auto& m) { wire(m.hashes); }
 };
-// A node fills itself again (antientropy/recovery.h).
+// A recovering node asks for the records that it lacks (antientropy/recovery.h).
 struct SyncPull {
   static constexpr std::string_view kKind = "SYNC.PULL";
   std::string next;                                // storage key to begin at; empty: from the start
-  Slot until = kSlots - 1;                         // the last slot that this is about
-  std::vector<std::pair<Slot, uint64_t>> digests;  // of slots up to there, in order; the sender has nothing of others
+  Slot until = kSlots - 1;                         // the last slot that this request covers
+  std::vector<std::pair<Slot, uint64_t>> digests;  // sorted; a slot that is not listed is empty at the sender
   static void fields(auto& wire, auto& m) { wire(m.next, m.until, m.digests); }
 };
 struct SyncPage {
   static constexpr std::string_view kKind = "SYNC.PAGE";
-  Actor incarnation;                                         // of the sender
-  bool whole = false;                                        // it holds all that it ever acknowledged
-  std::string asked;                                         // the `next` that this answers
-  std::string next;                                          // where to go on; empty: that was all
+  Actor incarnation;                                         // the sender's
+  bool complete = false;                                     // the sender holds everything that it ever acknowledged
+  std::string asked;                                         // the `next` of the SyncPull being answered
+  std::string next;                                          // where the next pull should begin; empty: no more records
   std::vector<std::pair<std::string, std::string>> records;  // key, record
-  static void fields(auto& wire, auto& m) { wire(m.incarnation, m.whole, m.asked, m.next, m.records); }
+  static void fields(auto& wire, auto& m) { wire(m.incarnation, m.complete, m.asked, m.next, m.records); }
 };
-// Tombstones that may end (antientropy/reaper.h): storage keys and digests.
-using Tombs = std::vector<std::pair<std::string, uint64_t>>;
+// Tombstones to be erased (antientropy/reaper.h), as storage keys and digests.
+using Tombstones = std::vector<std::pair<std::string, uint64_t>>;
 struct ReapAsk {
   static constexpr std::string_view kKind = "REAP.ASK";
-  Tombs tombs;
-  static void fields(auto& wire, auto& m) { wire(m.tombs); }
+  Tombstones tombstones;
+  static void fields(auto& wire, auto& m) { wire(m.tombstones); }
 };
 struct ReapAgree {
   static constexpr std::string_view kKind = "REAP.AGREE";
-  Tombs tombs;
-  static void fields(auto& wire, auto& m) { wire(m.tombs); }
+  Tombstones tombstones;
+  static void fields(auto& wire, auto& m) { wire(m.tombstones); }
 };
 struct Reap {
   static constexpr std::string_view kKind = "REAP";
-  Tombs tombs;
-  static void fields(auto& wire, auto& m) { wire(m.tombs); }
+  Tombstones tombstones;
+  static void fields(auto& wire, auto& m) { wire(m.tombstones); }
 };
 // How busy a node is, and how much it keeps.
 struct Load {
-  uint64_t ops = 0;       // requests of its own clients, a second
-  uint64_t served = 0;    // requests of other nodes, a second
-  uint64_t delay_us = 0;  // how long what comes in waits until it is looked at
-  uint64_t keys = 0;      // records, deleted ones included until they are forgotten
+  uint64_t ops = 0;       // requests per second from its own clients
+  uint64_t served = 0;    // requests per second from other nodes
+  uint64_t delay_us = 0;  // how long incoming work waits before the node handles it
+  uint64_t keys = 0;      // records, including tombstones
   uint64_t bytes = 0;
   friend bool operator==(const Load&, const Load&) = default;
   static void fields(auto& wire, auto& m) { wire(m.ops, m.served, m.delay_us, m.keys, m.bytes); }
 };
-// What a node tells about itself (membership/profiles.h).
+// What a node publishes about itself (membership/profiles.h).
 struct Profile {
   std::string name;
-  uint64_t generation = 0;  // of its process: when it started, by its own clock, in ms
-  uint64_t version = 0;     // counts the changes since then
-  uint64_t epoch = 0;       // of the routing table that it uses
-  std::string second_door;  // ip:port where clients of another network find it; or empty
+  uint64_t generation = 0;     // start time of its process, in ms by its own clock
+  uint64_t version = 0;        // counts the changes within one generation
+  uint64_t epoch = 0;          // the epoch of its routing table
+  std::string second_address;  // ip:port for clients in another network, or empty
   Load load;
   friend bool operator==(const Profile&, const Profile&) = default;
-  static void fields(auto& wire, auto& m) { wire(m.name, m.second_door, m.generation, m.version, m.epoch, m.load); }
+  static void fields(auto& wire, auto& m) { wire(m.name, m.second_address, m.generation, m.version, m.epoch, m.load); }
 };
 struct Gossip {
   static constexpr std::string_view kKind = "GOSSIP";
   enum class Step : uint8_t {
-    kAll,     // what I know of everybody: tell me what you know better
-    kBetter,  // what I know better, in answer to that
-    kDigest,  // of what I know: tell me all if you know anything else
+    kAll,     // all profiles that the sender knows; the receiver answers with any newer ones
+    kBetter,  // the newer profiles, in answer to kAll
+    kDigest,  // a digest of all profiles; the receiver answers with kAll if its own digest differs
   };
   Step step = Step::kAll;
   uint64_t digest = 0;
@@ -213,7 +211,7 @@ struct NewTable {
   RoutingTable table;
   static void fields(auto& wire, auto& m) { wire(m.table); }
 };
-// From a node that is no member yet, and wants to be one. `replaces`: in place of this dead member.
+// Asks to make the sender a member, in place of the dead member `replaces` if that is set.
 struct Join {
   static constexpr std::string_view kKind = "JOIN";
   std::string name;
@@ -222,10 +220,10 @@ struct Join {
   Actor disk;
   static void fields(auto& wire, auto& m) { wire(m.name, m.address, m.replaces, m.disk); }
 };
-// Agreement on the table of the epoch after the sender's (reconfiguration/paxos.h).
+// The Paxos messages, which decide the routing table of the sender's next epoch (reconfiguration/paxos.h).
 struct Ballot {
   uint64_t round = 0;  // 0: none
-  Actor proposer;      // its incarnation
+  Actor proposer;      // the proposer's incarnation
   void encode(Writer& w) const {
     w.u64(round);
     proposer.encode(w);
@@ -244,10 +242,10 @@ struct Prepare {
 };
 struct Promise {
   static constexpr std::string_view kKind = "VOTE.PROMISE";
-  Ballot ballot;       // the Prepare's
-  Ballot promised;     // the highest; if it is not the Prepare's, this is a refusal
-  Ballot accepted;     // none, or that of …
-  RoutingTable table;  // … the table accepted so far
+  Ballot ballot;       // the ballot of the Prepare being answered
+  Ballot promised;     // the highest ballot promised; if it differs from `ballot`, this is a refusal
+  Ballot accepted;     // the ballot that the sender last accepted, if any
+  RoutingTable table;  // the table accepted in that ballot
   static void fields(auto& wire, auto& m) { wire(m.ballot, m.promised, m.accepted, m.table); }
 };
 struct Accept {
@@ -259,28 +257,28 @@ struct Accept {
 struct Accepted {
   static constexpr std::string_view kKind = "VOTE.ACCEPTED";
   Ballot ballot;
-  Ballot promised;  // the highest; if it is not the Accept's, this is a refusal
+  Ballot promised;  // the highest ballot promised; if it differs from `ballot`, this is a refusal
   static void fields(auto& wire, auto& m) { wire(m.ballot, m.promised); }
 };
-// A new owner asks an owner for what that holds of slots (reconfiguration/transfer.h).
+// A new owner asks a current owner for the records of some slots (reconfiguration/transfer.h).
 struct Fetch {
   static constexpr std::string_view kKind = "FETCH";
-  uint64_t number = 0;                           // of the question
-  uint64_t bytes = 0;                            // that the answer should have at most
-  std::string next;                              // where to go on in the first slot; empty: at its beginning
-  std::vector<std::pair<Slot, uint64_t>> slots;  // with the digest of what the asker holds
+  uint64_t number = 0;  // identifies this request in the answer
+  uint64_t bytes = 0;   // size limit for the answer
+  std::string next;     // storage key at which to resume in the first slot; empty: at its start
+  std::vector<std::pair<Slot, uint64_t>> slots;  // each slot with the digest of what the sender holds
   static void fields(auto& wire, auto& m) { wire(m.number, m.bytes, m.next, m.slots); }
 };
 struct Fetched {
   static constexpr std::string_view kKind = "FETCHED";
   uint64_t number = 0;
-  uint64_t slots = 0;  // so many of those asked for are complete with this page
-  std::string next;    // of the next one: complete up to this storage key, exclusive
-  std::vector<std::pair<std::string, std::string>> records;  // by storage key
+  uint64_t slots = 0;                                        // how many of the requested slots this page completes
+  std::string next;                                          // storage key at which to resume in the next slot
+  std::vector<std::pair<std::string, std::string>> records;  // storage key, record
   static void fields(auto& wire, auto& m) { wire(m.number, m.slots, m.next, m.records); }
 };
-// A node that is no home of these slots has data in them all the same (reconfiguration/misplaced.h): do you hold the
-// same?
+// The sender holds records in slots that it is not a home of, and asks whether a home has the same digests
+// (reconfiguration/misplaced.h).
 struct MisplacedHeld {
   static constexpr std::string_view kKind = "STRAYS";
   std::vector<std::pair<Slot, uint64_t>> slots;
@@ -289,29 +287,29 @@ struct MisplacedHeld {
 struct MisplacedKnown {
   static constexpr std::string_view kKind = "STRAYS.KNOWN";
   std::vector<Slot> same;
-  std::vector<SyncLeaves::Leaf> others;  // what the answerer holds of them
+  std::vector<SyncLeaves::Leaf> others;  // for the slots that differ: the keys that the sender holds
   static void fields(auto& wire, auto& m) { wire(m.same, m.others); }
 };
 
-// How far a disk had got when it told so. A disk grows older with what is written to it; one that comes back younger
-// than others remember it is an old image of itself (reconfiguration/introductions.h).
+// A disk's age, a counter that grows as the disk is written. A disk that restarts with a lower age than its peers
+// remember was restored from an old image (reconfiguration/introductions.h).
 struct DiskAge {
-  Actor disk;  // its name, see reconfiguration/voters.h; null: not known
-  Actor life;  // of the process that wrote to it last
+  Actor disk;  // the disk's name (reconfiguration/voters.h); null: unknown
+  Actor life;  // the incarnation that wrote to the disk last
   uint64_t age = 0;
   friend bool operator==(const DiskAge&, const DiskAge&) = default;
   static void fields(auto& wire, auto& m) { wire(m.disk, m.life, m.age); }
 };
-// What a node tells each other one about itself when they meet, when it changes, and now and then. Programs of commit
-// db89b7f overhear it. Who says it understands all that this program writes.
+// A node's description of itself, sent on first contact, after a change, and periodically. Nodes of commit db89b7f
+// ignore it and never send it, so a Hello also proves that its sender can read the current formats.
 struct Hello {
   static constexpr std::string_view kKind = "HELLO";
   DiskAge mine;
-  uint64_t found_age = 0;     // of the sender's disk when its process started; 0: empty, or renamed since
-  DiskAge yours;              // as the sender remembers it
-  uint64_t forgotten_ms = 0;  // deletions up to this time, by the wall clock, may have been forgotten
-  uint64_t digest = 0;        // of the sender's routing table
-  std::string settings = {};  // that it was made from; of the first one only
+  uint64_t found_age = 0;     // the age of the sender's disk at start-up; 0: it was empty, or has been renamed
+  DiskAge yours;              // the receiver's disk, as the sender remembers it
+  uint64_t forgotten_ms = 0;  // tombstones up to this wall clock time may have been erased
+  uint64_t digest = 0;        // digest of the sender's routing table
+  std::string settings = {};  // in epoch 1: the settings from which the table was derived
   static void fields(auto& wire, auto& m) {
     wire(m.mine, m.found_age, m.yours, m.forgotten_ms);
     wire.hash(m.digest);
@@ -319,7 +317,7 @@ struct Hello {
   }
 };
 
-// Between parts that somebody else has written (mend/part.h). Nodes without one overhear it.
+// A message between students' parts (mend/part.h). A node without such a part ignores it.
 struct PartMessage {
   static constexpr std::string_view kKind = "PART";
   std::string kind;
@@ -337,15 +335,16 @@ struct Message {
   std::string from;
   RequestId id;  // the client's request that caused it
   Body body;
-  uint64_t epoch = 0;  // of the sender's routing table
+  uint64_t epoch = 0;  // the epoch of the sender's routing table
 };
 
 Packet encode(std::string_view from, const RequestId& id, uint64_t epoch, const Body& body);
 inline Packet encode(const Message& message) { return encode(message.from, message.id, message.epoch, message.body); }
 bool decode(std::string_view packet, Message& message);
-// Of a packet, without decoding it: "WRITE", or empty if there is no such kind; and the bytes of its id.
+// These inspect a packet without decoding it. kind_of returns a name such as "WRITE", or empty for an unknown kind.
+// cause_of returns the encoded request id.
 std::string_view kind_of(std::string_view packet);
 std::string_view cause_of(std::string_view packet);
-std::string_view key_of(std::string_view packet);  // of a READ or WRITE; else empty
+std::string_view key_of(std::string_view packet);  // the key of a READ or WRITE; otherwise empty
 
 }  // namespace node

@@ -9,12 +9,12 @@ namespace node::resp {
 
 namespace {
 
-// Redis' own bounds: beyond them a number is no request but noise, and waiting for that many bytes would be for ever.
+// Redis's own limits. A larger length is taken for garbage, since waiting for that many bytes could take for ever.
 constexpr int64_t kMostWords = 1 << 20;
 constexpr int64_t kMostWordBytes = int64_t{512} << 20;
-// `*`, a sign, 19 digits and the line end fit; a longer header is noise.
+// Enough for `*`, a sign, 19 digits and the line end. A longer header is garbage.
 constexpr size_t kMaxHeaderBytes = 32;
-// A word announces its length before its bytes arrive; more than this is allocated only as they do.
+// At most this much is reserved for a word's announced length. The rest is allocated as its bytes arrive.
 constexpr size_t kTrustedReserveBytes = 64u << 10;
 constexpr size_t kKeptBufferBytes = 16u << 10;
 
@@ -75,10 +75,11 @@ bool take_single_quoted(std::string_view line, size_t& i, std::string& word) {
   return false;
 }
 
-// Takes a whole header line of this type; nothing: it is none, or not all of it is there.
+// Fast path: consumes a complete header line of this type, and returns its number. Returns nullopt, consuming nothing,
+// if the line is incomplete or unusual.
 std::optional<size_t> take_header(std::string_view& bytes, char type) {
   if (bytes.empty() || bytes.front() != type) return std::nullopt;
-  constexpr size_t kFewDigits = 9;  // more is for those who look closely
+  constexpr size_t kFewDigits = 9;  // longer numbers take the slow path in read_header
   size_t number = 0;
   size_t at = 1;
   for (; at < std::min(bytes.size(), kFewDigits + 1) && bytes[at] >= '0' && bytes[at] <= '9'; ++at) {
@@ -89,7 +90,8 @@ std::optional<size_t> take_header(std::string_view& bytes, char type) {
   return number;
 }
 
-// As redis-cli and Redis split a line; nothing if a quote is not closed, or its word goes on behind it.
+// Splits a line into words as redis-cli does. Returns nullopt if a quote is not closed, or text follows directly after
+// a closing quote.
 std::optional<std::vector<std::string>> split_line(std::string_view line) {
   std::vector<std::string> words;
   size_t i = 0;
@@ -128,7 +130,8 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
-  if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());  // a reply by itself
+  // The whole reply is this string.
+  if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());
   bulk_head(out, bytes.size());
   out += bytes;
   out += kLineEnd;
@@ -145,7 +148,7 @@ void RespReader::feed(std::string_view bytes) {
   if (state_ == State::kBroken) return;
   if (position_ > 0) buffer_.erase(0, position_);
   position_ = 0;
-  // The bulk of a large word goes straight to where it belongs.
+  // Copy the body of a large word directly into the word, bypassing the buffer.
   if (buffer_.empty() && state_ == State::kBody) bytes.remove_prefix(take_body(bytes));
   buffer_ += bytes;
 }
@@ -169,7 +172,7 @@ RespReader::Result RespReader::next(std::vector<std::string>& words, std::string
     }
   }
   if (result_ == Result::kRequest) {
-    words.swap(words_);  // and keep its memory for the next one
+    words.swap(words_);  // the caller's old vector is reused for the next request
     words_.clear();
   }
   if (result_ == Result::kTooBig) error = std::move(error_), error_ = {};
@@ -254,7 +257,7 @@ RespReader::Step RespReader::read_length() {
   } else if (request_bytes_ > limits_.max_request_bytes) {
     refuse("request of " + std::to_string(request_bytes_) + " bytes or more exceeds " +
            std::to_string(limits_.max_request_bytes));
-  } else if (refusal_.empty() && body_left_ <= available()) {  // nearly always
+  } else if (refusal_.empty() && body_left_ <= available()) {  // common case: the whole word is buffered
     words_.emplace_back(buffer_, position_, body_left_);
     position_ += std::exchange(body_left_, 0);
   } else if (refusal_.empty()) {
@@ -295,7 +298,7 @@ RespReader::Step RespReader::finish_request() {
 
 RespReader::Step RespReader::read_header(const char* what, int64_t& number) {
   std::string_view rest = std::string_view(buffer_).substr(position_);
-  if (const std::optional<size_t> plain = take_header(rest, rest.front())) {  // nearly always
+  if (const std::optional<size_t> plain = take_header(rest, rest.front())) {  // fast path
     number = static_cast<int64_t>(*plain);
     position_ = buffer_.size() - rest.size();
     return Step::kGoOn;

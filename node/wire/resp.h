@@ -16,31 +16,31 @@ void status(std::string& out, std::string_view text);  // +text; line breaks bec
 void error(std::string& out, std::string_view text);   // -text; line breaks become spaces
 void integer(std::string& out, int64_t value);         // :value
 void bulk(std::string& out, std::string_view bytes);   // $n bytes
-void bulk_head(std::string& out, size_t bytes);        // $n; so many bytes follow, and kLineEnd
-void null(std::string& out);                           // $-1
+void bulk_head(std::string& out, size_t bytes);        // $n; the caller appends n bytes and kLineEnd
+void null(std::string& out);                           // $-1, the null reply
 void array(std::string& out, size_t elements);         // *n; the elements follow
 // An array of bulk strings: how requests and messages between nodes travel.
 void words(std::string& out, const std::vector<std::string>& words);
 
-// Takes the bytes of one connection apart into requests: arrays of bulk strings, or inline lines of words (quotes as
-// in redis-cli). Never holds more than the limits and what was fed last; what exceeds them is read and thrown away,
-// and told once it is past. How the bytes were cut into pieces never shows in the results.
+// Parses the bytes of one connection into requests: arrays of bulk strings, or inline commands quoted as in redis-cli.
+// It buffers no more than the limits plus the last input. A request over the limits is read and discarded, and reported
+// when it has ended. Results do not depend on how the input is split across calls of feed().
 //
-// Sizes that Redis would not take for a request either (an array over 1,048,576 words, a word over 512 MiB, an inline
-// line over the limit) are not waited for: they are kBroken.
+// Sizes that Redis also rejects (an array of over 1,048,576 words, a word over 512 MiB, an inline line over the limit)
+// give kBroken at once.
 class RespReader {
  public:
   struct Limits {
     size_t max_words = 64;
-    size_t max_word_bytes = (1u << 20) + (64u << 10);  // of one bulk string; a value, or its record with a context
-    size_t max_request_bytes = (2u << 20);             // of all together
-    size_t max_inline_bytes = 64u << 10;               // of one line, its end included
+    size_t max_word_bytes = (1u << 20) + (64u << 10);  // fits a value, or its record with a context
+    size_t max_request_bytes = (2u << 20);             // all words of a request together
+    size_t max_inline_bytes = 64u << 10;               // one inline command, including its line end
   };
   enum class Result {
-    kRequest,  // `words` holds one
+    kRequest,  // `words` holds a request
     kMore,     // feed more bytes
-    kTooBig,   // a request over the limits has passed; `error` names which; the connection goes on
-    kBroken,   // not RESP; `error` says why; close the connection: every later call says the same
+    kTooBig,   // a request over the limits was skipped; `error` names the limit; reading may continue
+    kBroken,   // the input is not RESP; `error` says why; close the connection
   };
   explicit RespReader(Limits limits);
   RespReader() : RespReader(Limits{}) {}
@@ -48,10 +48,10 @@ class RespReader {
   void feed(std::string_view bytes);
   // Call until kMore or kBroken. An empty array or line is skipped, as Redis does.
   Result next(std::vector<std::string>& words, std::string& error);
-  // Is the next request there as a whole, and unwanted by its first word? Then it is passed over, for less than it
-  // takes to take it apart; else nothing is done.
+  // Skips the next request if it is completely buffered and `unwanted` returns true for its first word. This is cheaper
+  // than parsing it. Returns whether a request was skipped.
   bool pass_over(bool (*unwanted)(std::string_view first_word));
-  // Holds from the next request on. For a connection that turns out to be another node's.
+  // Applies from the next request on. Used when a connection turns out to belong to another node.
   void set_limits(Limits limits) { limits_ = limits; }
 
  private:
@@ -62,7 +62,7 @@ class RespReader {
   Step read_inline();
   Step read_length();
   Step read_body();
-  // Moves what belongs to the present word out of `bytes`; returns how much that was.
+  // Appends the part of `bytes` that belongs to the current word to that word. Returns the number of bytes used.
   size_t take_body(std::string_view bytes);
   // The number between the type byte and the line's end.
   Step read_header(const char* what, int64_t& number);
@@ -73,15 +73,15 @@ class RespReader {
   size_t available() const { return buffer_.size() - position_; }
 
   Limits limits_;
-  std::string buffer_;  // what was fed and not yet taken; starts at position_
+  std::string buffer_;  // input; the unparsed part starts at position_
   size_t position_ = 0;
   size_t scanned_ = 0;  // bytes from position_ on that are known to hold no line end
   State state_ = State::kStart;
   Result result_ = Result::kMore;
   int64_t words_left_ = 0;
-  size_t body_left_ = 0;  // of the present word, without its line end
+  size_t body_left_ = 0;  // bytes missing from the current word, without its line end
   size_t request_bytes_ = 0;
-  std::string refusal_;  // not empty: this request is being thrown away
+  std::string refusal_;  // if set, why the current request is being discarded
   std::string error_;
   std::vector<std::string> words_;
 };

@@ -9,9 +9,10 @@ namespace node::resp {
 
 namespace {
 
-constexpr int kDeepest = 16;  // levels that a reply may have; none of ours has half as many
+constexpr int kDeepest = 16;  // limit on nesting; the node's replies use less than half of it
 
-// Copies a reply, value by value, under its new types. It may come from another node: what is no RESP2 is not followed.
+// Copies a reply value by value, changing the types. The reply may come from another node, so invalid RESP2 makes the
+// conversion fail.
 class Retyped {
  public:
   explicit Retyped(std::string_view from) : from_(from) { to.reserve(from.size() + 16); }
@@ -74,7 +75,7 @@ class Retyped {
 
 std::string to_resp3(std::string reply, Types types) {
   const bool same = !reply.starts_with('*') && !reply.starts_with("$-") && !types.starts_with('=');
-  if (same) return reply;  // most are, and large ones need no copy
+  if (same) return reply;  // most replies are the same in RESP3, and need no copy
   Retyped retyped(reply);
   return retyped.value(types) && retyped.done() ? std::move(retyped.to) : reply;
 }

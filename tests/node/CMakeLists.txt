@@ -1,4 +1,4 @@
-# The language of scenarios, in the harness's simulated world.
+# Helpers for writing scenarios in the harness's simulated world.
 add_library(node_sim STATIC
   sim/answer.cc
   sim/changing.cc
@@ -12,9 +12,11 @@ add_executable(node_test
   base/histogram_test.cc
   base/timers_test.cc
   causality/causality_properties_test.cc
+  coordinator/invariants_test.cc
   membership/profiles_test.cc
   published/reconciliation_test.cc
   published/staleness_test.cc
+  replica/read_guard_test.cc
   replica/tree_test.cc
   ring/assignment_test.cc
   ring/ring_test.cc
@@ -59,14 +61,14 @@ add_executable(node_test
   wire/wire_properties_test.cc)
 target_link_libraries(node_test PRIVATE node_sim nlohmann_json::nlohmann_json GTest::gtest_main rapidcheck)
 target_compile_definitions(node_test PRIVATE SOURCE_ROOT="${CMAKE_SOURCE_DIR}")
-# Minutes under sanitizers: bin/test has them, the sanitized run leaves them out.
+# These tests take minutes under sanitizers, so the sanitized run skips them. bin/test runs them.
 string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults* EqualRing.NodesKeep*
        LargeCluster.* PublishedLosses.* Pbs/* AntiEntropyBytes.* AntiEntropyAfterAHeal.* AntiEntropyTest.MoreThanOne*
        Availability.OfSloppyWrites* PlainCounter.EndsBetween* Diverge.OfManyKeys* IdleTraffic.* BackgroundTest.HintsTrickle*)
 discover_tests(node_test TEST_FILTER -${soaks})
 discover_tests(node_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
-# Row CH2: the scenarios once more on a ring of equal partitions. Left out: those that count tokens, and those with keys
-# whose homes no such ring has.
+# Row CH2: the scenarios once more on a ring of equal partitions. It skips the scenarios that count tokens,
+# or that need a combination of homes which such a ring does not have.
 string(JOIN ":" on_both_rings QuorumTest.* HandoffTest.* AntiEntropyTest.* DurabilityTest.* RecoveryTest.* ReadRepair.*
        CartTest.* CounterTest.* SetTest.* SiblingsTest.* LinearTest.* LivenessTest.* Membership.* Transfer.* OldTables.*
        -QuorumTest.AHintThatWasRefused* Membership.RebalancingEvens* LivenessTest.WithoutFaults*

@@ -150,7 +150,7 @@ void find_homes(const RoutingTables& tables, const std::string& key, KeyLife& li
     const node::Layout layout(known.table, directory);
     const node::Placement& placement = layout.at(node::slot_of(key));
     Homes homes{known.from, {}};
-    for (size_t i = 0; i < placement.homes; ++i) homes.nodes.push_back(directory.name(placement.walk[i]));
+    for (size_t i = 0; i < placement.homes; ++i) homes.nodes.push_back(directory.name(placement.preference_list[i]));
     std::sort(homes.nodes.begin(), homes.nodes.end());
     if (life.homes.empty() || life.homes.back().nodes != homes.nodes) life.homes.push_back(std::move(homes));
   }

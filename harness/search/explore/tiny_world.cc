@@ -62,7 +62,7 @@ TinyWorld::TinyWorld(const ExploreSettings& settings)
   for (int node = 0; node < settings_.nodes; ++node) {
     // Marks the disk as complete. A node with a new disk would refuse strict reads until some time has passed.
     Member& m = member(node);
-    m.disk.write(node::Persist{1, node::Table::kState, node::Recovery::kWhole, std::string()});
+    m.disk.write(node::Persist{1, node::Table::kState, node::Recovery::kCompleteKey, std::string()});
     m.disk.begin_sync();
     m.disk.finish_sync();
     start(node);
@@ -274,7 +274,7 @@ void TinyWorld::carry_out(int node, node::Effects effects) {
       }
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
       // Notes on the age of disks are not explored: they are stored at once, without a sync step.
-      const bool aside = persist->table == node::Table::kState && persist->key.front() == node::Journal::kAside;
+      const bool aside = persist->table == node::Table::kState && persist->key.front() == node::Journal::kBookkeeping;
       if (!aside) {
         m.disk.write(std::move(*persist));
       } else if (persist->value) {

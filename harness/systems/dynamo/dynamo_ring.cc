@@ -27,9 +27,9 @@ class DynamoRing : public RingLayout {
     for (unsigned slot = 0; slot < node::kSlots;) {
       const unsigned end = ring.end(static_cast<node::Slot>(slot));
       Arc arc{static_cast<double>(slot) / node::kSlots, static_cast<double>(end) / node::kSlots, {}};
-      const auto& walk = ring.walk(static_cast<node::Slot>(slot));
-      const size_t homes = std::min(walk.size(), static_cast<size_t>(settings.replicas));
-      for (size_t i = 0; i < homes; ++i) arc.homes.push_back(table.members[walk[i]].name);
+      const auto& nodes = ring.preference_list(static_cast<node::Slot>(slot));
+      const size_t homes = std::min(nodes.size(), static_cast<size_t>(settings.replicas));
+      for (size_t i = 0; i < homes; ++i) arc.homes.push_back(table.members[nodes[i]].name);
       arcs.push_back(std::move(arc));
       slot = end;
     }

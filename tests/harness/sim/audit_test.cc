@@ -28,7 +28,7 @@ class Rules : public ::testing::Test {
     for (const std::string& name : names_) options.peers.push_back({name, "10.0.0.1:1"});
     options.name = names_.front();
     quorums_.on_start(options);
-    for (int node = 0; node < kNodes; ++node) put(node, Table::kState, node::Recovery::kWhole, "");
+    for (int node = 0; node < kNodes; ++node) put(node, Table::kState, node::Recovery::kCompleteKey, "");
   }
 
   // Writes to the node's disk and syncs at once.
@@ -167,9 +167,9 @@ TEST_F(AnAcknowledgedWrite, IsOnWOwnersFromThenOn) {
   // The second owner loses its disk. It may lack the write until it declares its recovery complete.
   disks_[1].erase();
   quorums_.on_lost_disk();
-  put(2, Table::kState, node::Recovery::kWhole, "");
+  put(2, Table::kState, node::Recovery::kCompleteKey, "");
   EXPECT_EQ(broken_.size(), 1u);
-  put(1, Table::kState, node::Recovery::kWhole, "");
+  put(1, Table::kState, node::Recovery::kCompleteKey, "");
   EXPECT_EQ(broken_.size(), 2u);
 }
 

@@ -1,4 +1,4 @@
-// Laws of contexts and records, each against a model that is too simple to be wrong.
+// Algebraic laws of contexts and records, checked against simple models.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -76,7 +76,7 @@ RC_GTEST_PROP(ContextProperty, ComesBackFromItsToken, ()) {
   RC_ASSERT(read == context);
 }
 
-// Equal states must have equal bytes, so only one spelling of each may be read.
+// Equal states must have equal bytes, so the decoder must accept only one encoding of each state.
 RC_GTEST_PROP(ContextProperty, ATokenIsRefusedOrIsTheOnlySpelling, ()) {
   std::string bytes = from_hex((*a_context()).token());
   bytes[*generators::in_range<size_t>(0, bytes.size())] = static_cast<char>(*generators::in_range(0, 256));
@@ -173,7 +173,7 @@ RC_GTEST_PROP(RecordProperty, EverySiblingIsInTheContext, ()) {
 
 // ---- Records of legal histories: the siblings are exactly the maximal writes
 
-struct Event {  // a write; without a dot a deletion, or an addition to the counter
+struct Event {  // a write; if it has no dot, a deletion or a counter increment
   Dot dot;
   DotSet covers;
   int64_t amount = 0;
@@ -209,7 +209,7 @@ struct World {
     records[step.replica].merge(delta);
   }
 
-  // Known writes that no known event covers.
+  // The writes that the replica knows of, and that no event known to it supersedes.
   DotSet maximal(size_t replica) const {
     DotSet dots;
     for (size_t i : known[replica]) {
@@ -222,8 +222,8 @@ struct World {
   }
 
   std::vector<Record> records;
-  std::vector<std::set<size_t>> known;  // by replica: events
-  std::vector<Context> read;            // by replica: what a client last read there
+  std::vector<std::set<size_t>> known;  // per replica: indexes of the events that it knows
+  std::vector<Context> read;            // per replica: the context that a client last read there
   std::vector<Event> events;
 };
 
@@ -252,7 +252,7 @@ RC_GTEST_PROP(RecordProperty, TalliesAddUpToTheAmountsThatAReplicaHasHeardOf, ()
   }
 }
 
-// Row G5: the same updates, the same state.
+// Row G5: replicas that received the same updates have the same state.
 RC_GTEST_PROP(RecordProperty, ReplicasThatHeardEachOtherAreEqualWhateverTheOrder, ()) {
   const Steps history = *a_history();
   World world(history.replicas);
@@ -267,7 +267,7 @@ RC_GTEST_PROP(RecordProperty, ReplicasThatHeardEachOtherAreEqualWhateverTheOrder
 
 // ---- What the generators cover
 
-// As a search of 100 cases draws them: one of each size.
+// The 100 values that a property test would draw, one of each size.
 template <typename T>
 std::vector<T> cases_of(const rc::Gen<T>& generator) {
   std::vector<T> cases;
@@ -389,9 +389,9 @@ RC_GTEST_PROP(RecordCodec, RandomBytesAreRefusedOrHaveThisOneSpelling, ()) {
   if (Record::decode(bytes, read)) RC_ASSERT(read.encode() == bytes);
 }
 
-// ---- Encoded records, merged where they lie
+// ---- Merging encoded records without decoding them
 
-// Without counters and registers, as most are.
+// A record without counter or register, which is the usual case.
 Record siblings_alone() {
   Record record = *a_record();
   record.tallies.clear();
@@ -402,8 +402,9 @@ Record siblings_alone() {
 RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   const Record older = siblings_alone();
   Record newer = siblings_alone();
-  if (*rc::gen::arbitrary<bool>()) newer.context.add(older.context);  // else it has seldom seen all
-  if (*rc::gen::arbitrary<bool>()) newer.merge(older);                // else one dot often has two contents
+  // Otherwise `newer` would seldom have seen all of `older`.
+  if (*rc::gen::arbitrary<bool>()) newer.context.add(older.context);
+  if (*rc::gen::arbitrary<bool>()) newer.merge(older);  // otherwise one dot would often have two different contents
   const std::string older_bytes = older.encode(), newer_bytes = newer.encode();
   EncodedRecord a, b;
   RC_ASSERT(a.read(older_bytes) && b.read(newer_bytes));

@@ -1,4 +1,4 @@
-// Random states for properties: arbitrary ones, as far as the laws must hold for them, and those of legal histories.
+// Generators for property tests: arbitrary well-formed records, and histories of valid operations.
 #pragma once
 
 #include <rapidcheck.h>
@@ -12,7 +12,7 @@
 
 namespace node {
 
-// Mostly a few actors and small numbers, so that states meet; but a large state has dozens of actors.
+// Mostly one of a few actors, so that generated states overlap. Large states get dozens of actors.
 inline rc::Gen<Actor> an_actor() {
   const auto few =
       rc::gen::element(Actor::incarnation(1, 1), Actor::incarnation(1, 2), Actor::incarnation(~uint64_t{0}, 7),
@@ -58,7 +58,8 @@ inline rc::Gen<Content> some_content() {
       },
       some_bytes(), generators::any_number<int64_t>());
   rc::Gen<Content> line = rc::gen::map(a_line(), [](CartLine l) { return Content(std::move(l)); });
-  const auto usual = rc::gen::element<Content>(PlainValue{"same", 1}, CartLine{"same", 1});  // equal under several dots
+  // Gives equal contents under different dots.
+  const auto usual = rc::gen::element<Content>(PlainValue{"same", 1}, CartLine{"same", 1});
   rc::Gen<CartEntry> entry = rc::gen::apply(
       [](Dot tag, CartLine l) {
         return CartEntry{tag, std::move(l)};
@@ -122,20 +123,20 @@ inline rc::Gen<Record> a_record() {
       rc::gen::arbitrary<bool>(), a_linear());
 }
 
-// A step of a history: at a replica, someone writes or deletes with a context that some replica once gave, or adds to a
-// counter; or a replica hears all of another's state.
+// One step of a history at a replica: a write or deletion with a context read from some replica, a counter increment,
+// or a merge of another replica's state.
 struct Step {
   enum class Kind { kWrite, kDelete, kAdd, kHear };
   Kind kind;
   size_t replica;
-  size_t other;    // whom it hears; whose state the writer read
-  bool fresh;      // the writer read it now; else long ago
-  char value;      // that is written: one of so few that equal ones are common
-  int64_t amount;  // that is added; small enough that no total of a history overflows
+  size_t other;    // the replica whose state is merged, or was read by the writer
+  bool fresh;      // the writer read that state just now, not earlier
+  char value;      // the value written; there are few, so equal ones are common
+  int64_t amount;  // the increment; small enough that no total overflows
 };
 
 struct Steps {
-  size_t replicas = 0;  // each is an actor
+  size_t replicas = 0;  // each replica is one actor
   std::vector<Step> steps;
 };
 

@@ -1,7 +1,7 @@
-// What each way to reconcile costs, counted. Published: under last-write-wins a set that several clients change at once
-// loses 30 to 70 per cent of the acknowledged additions, also with R=W=N; with siblings that clients merge none (K.
-// Kingsbury, "Jepsen: Riak", 2013). Dynamo's union of carts loses no addition, but removed items come back (DeCandia et
-// al., SOSP 2007, section 4.4); an observed-remove cart does neither.
+// Measures what each way of reconciling loses, and compares that with published results. Under last-write-wins, a set
+// that several clients change at once loses 30 to 70 per cent of the acknowledged additions, even with R=W=N; when
+// clients merge siblings it loses none (K. Kingsbury, "Jepsen: Riak", 2013). Dynamo's union of carts loses no addition,
+// but removed items come back (DeCandia et al., SOSP 2007, section 4.4). An observed-remove cart has neither problem.
 #include <iomanip>
 #include <iostream>
 #include <optional>
@@ -28,13 +28,13 @@ std::string join(const Elements& elements) {
   return list;
 }
 
-// Adds elements to one set by reading it, adding to it, and writing it back: blindly (SET), so that the last write
-// wins, or with the context of what was read (VPUT), merging the siblings that it found.
+// A client that adds elements to one set by read-modify-write. It writes either blindly with SET, so that the last
+// write wins, or with VPUT and the context that it read, after merging the siblings.
 class SetClient {
  public:
   SetClient(Cluster& t, int node, bool siblings) : t_(t), node_(node), siblings_(siblings) {}
 
-  // Goes on where an answer has come. False once it has added all its elements.
+  // Takes the next step if the last request was answered. Returns false once all elements are added.
   bool go_on(int additions) {
     if (ticket_) {
       const Answer* answer = t_.answered(*ticket_);
@@ -82,7 +82,7 @@ class SetClient {
   std::string element_;
 };
 
-// Per cent of the acknowledged additions of five clients that are not in the set at the end.
+// The percentage of five clients' acknowledged additions that are missing from the final set.
 double lost_additions(bool siblings, int read_quorum, int write_quorum) {
   Cluster t({.nodes = 5, .seed = 3, .read_quorum = read_quorum, .write_quorum = write_quorum});
   std::vector<SetClient> clients;
@@ -105,7 +105,7 @@ double lost_additions(bool siblings, int read_quorum, int write_quorum) {
   return 100.0 * static_cast<double>(lost) / static_cast<double>(acknowledged);
 }
 
-// Rows G2 and K1: last-write-wins loses, and how many is counted.
+// Rows G2 and K1: counts the additions that last-write-wins loses.
 TEST(PublishedLosses, LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMergedSiblingsNone) {
   const double blind = lost_additions(false, 2, 2), blind_all = lost_additions(false, 3, 3);
   const double merged = lost_additions(true, 2, 2);
@@ -118,12 +118,12 @@ TEST(PublishedLosses, LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMer
   EXPECT_EQ(merged, 0);
 }
 
-// Both sides of a partition edit the same cart, six times each; then it heals.
+// The result of six edits of one cart on each side of a partition, after it heals.
 struct Edits {
   int kept = 0;     // items that nobody removed
-  int lost = 0;     // of these, not there at the end
+  int lost = 0;     // kept items that are missing at the end
   int removed = 0;  // items removed, and not added again
-  int back = 0;     // of these, there at the end
+  int back = 0;     // removed items that are present at the end
 };
 
 void edit_on_both_sides(Merge merge, uint64_t seed, Edits& edits) {

@@ -29,7 +29,7 @@ class PublishedStaleness : public testing::TestWithParam<Quorums> {};
 // Rows Q2 and S6: stale reads as PBS predicts, none at R+W > N.
 TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
   const Quorums q = GetParam();
-  constexpr int kWarmUp = 100;  // until a replica that was never drawn is out of the question
+  constexpr int kWarmUp = 100;  // enough writes for every replica to have been drawn
   constexpr int kReads = 20'000;
   constexpr int kMostVersions = 10;
   Cluster t({.nodes = q.n + 1,

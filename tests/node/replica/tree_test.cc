@@ -1,4 +1,4 @@
-// The Merkle tree against a plain map: whatever was put and erased, in whatever order.
+// Compares the Merkle tree with a plain map, after random sequences of puts and erases.
 #include "node/replica/tree.h"
 
 #include <gtest/gtest.h>
@@ -88,7 +88,7 @@ RC_GTEST_PROP(TreeProperty, HoldsWhatAMapHoldsAndItsDigestsAreTheXorOfWhatIsBelo
   }
 }
 
-// Row CH3: trees by slot do not depend on who owns what.
+// Row CH3: a slot's digest depends only on its contents.
 RC_GTEST_PROP(TreeProperty, EqualSetsHaveEqualDigestsHoweverTheyCameAbout, ()) {
   Tree grown, shrunk;
   for (int i = 0; i < 200; ++i) {
@@ -97,7 +97,7 @@ RC_GTEST_PROP(TreeProperty, EqualSetsHaveEqualDigestsHoweverTheyCameAbout, ()) {
     if (i < 20) grown.put(key, "x", digest_of(key, "x"), Instant{0});
   }
   for (int i = 20; i < 200; ++i)
-    shrunk.erase(storage_key(7, std::to_string(i)), Instant{0});  // split, and nearly empty
+    shrunk.erase(storage_key(7, std::to_string(i)), Instant{0});  // leaves the tree split but nearly empty
   const unsigned nibble = *generators::in_range(0u, 16u);
   const Region part = Region{7, 0, 0}.child(nibble);
   RC_ASSERT(grown.digest(Region{7, 0, 0}) == shrunk.digest(Region{7, 0, 0}));

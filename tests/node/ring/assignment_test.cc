@@ -1,4 +1,4 @@
-// Who gets which points: balance, weights, and how little moves when members come and go.
+// The assignment of points to members: balance, weights, and how little moves when members come and go.
 #include "node/ring/assignment.h"
 
 #include <gtest/gtest.h>
@@ -19,7 +19,7 @@ namespace {
 constexpr RingKind kEqual{RingKind::Cut::kEqual, RingKind::kPartitions};
 constexpr RingKind kTokens{RingKind::Cut::kTokens, 64};
 
-// Names decide where tokens lie: another prefix is another ring.
+// Tokens are derived from the members' names, so each prefix gives a different ring.
 RoutingTable cluster(const RingKind& kind, int members, std::vector<int> weights = {},
                      const std::string& prefix = "n") {
   Options options;
@@ -42,8 +42,9 @@ void leave(RoutingTable& table, size_t place) {
 }
 
 std::set<NodeIndex> homes(const Ring& ring, int slot, size_t replicas) {
-  const std::vector<NodeIndex>& walk = ring.walk(static_cast<Slot>(slot));
-  return {walk.begin(), walk.begin() + static_cast<std::ptrdiff_t>(std::min(replicas, walk.size()))};
+  const std::vector<NodeIndex>& preference_list = ring.preference_list(static_cast<Slot>(slot));
+  return {preference_list.begin(),
+          preference_list.begin() + static_cast<std::ptrdiff_t>(std::min(replicas, preference_list.size()))};
 }
 
 std::vector<NodeIndex> places(const RoutingTable& table, bool after) {
@@ -55,7 +56,7 @@ std::vector<NodeIndex> places(const RoutingTable& table, bool after) {
   return list;
 }
 
-// Copies of slots that somebody gets, by who gets them.
+// For each member, the number of slots that it newly keeps after the change.
 std::map<NodeIndex, int> copies_moved(const RoutingTable& table) {
   const Ring before(table.points, places(table, false)), after(table.next, places(table, true));
   std::map<NodeIndex, int> moved;
@@ -75,8 +76,7 @@ std::string sorted_and_distinct(const Points& points) {
   return points.empty() ? "no points" : "";
 }
 
-// Rows D1 and F9.
-// DynamoCS.md's rings placed replicas on the next N virtual nodes, often of one machine; here N homes are N machines.
+// Rows D1 and F9. The next N virtual nodes often belong to one machine, but the N homes must be N machines.
 TEST(Assignment, EveryKindGivesEverySlotNDistinctHomes) {
   for (const RingKind& kind : {kTokens, RingKind{RingKind::Cut::kTokens, 1}, kEqual}) {
     for (int members : {3, 4, 5, 10, 30}) {
@@ -88,8 +88,7 @@ TEST(Assignment, EveryKindGivesEverySlotNDistinctHomes) {
   }
 }
 
-// Row O3: a proportional share, to 15 %.
-// A machine twice as strong owns twice as much, to 15 %.
+// Row O3: a member of twice the weight owns twice as many slots, within 15 %.
 TEST(Assignment, SharesAreInProportionToWeights) {
   const std::vector<int> weights = {100, 50, 200, 100, 150, 100, 100, 300, 100, 100};
   for (const RingKind& kind : {RingKind{RingKind::Cut::kTokens, 1024}, RingKind{RingKind::Cut::kEqual, 1024}}) {
@@ -97,7 +96,8 @@ TEST(Assignment, SharesAreInProportionToWeights) {
     for (size_t i = 0; i < weights.size(); ++i) {
       EXPECT_NEAR(balance.first[i] / (1.0 * kSlots) * 1300 / weights[i], 1, 0.15)
           << kind.to_string() << " member " << i;
-      // With tokens the heaviest keep less than their share of the copies: of three of one slot they take one.
+      // With tokens, the heaviest members keep less than their share of the copies, since each keeps only one copy of a
+      // slot.
       if (kind.cut == RingKind::Cut::kEqual) {
         EXPECT_NEAR(balance.kept[i] / (3.0 * kSlots) * 1300 / weights[i], 1, 0.15) << " member " << i;
       }
@@ -105,7 +105,7 @@ TEST(Assignment, SharesAreInProportionToWeights) {
   }
 }
 
-// Row O3: with 64 tokens for an ordinary machine, as a mean of rings: that luck is larger than 15 %.
+// Row O3: with only 64 tokens per member a single ring can be off by more than 15 %, so this averages over many rings.
 TEST(Assignment, SharesOf64TokensAreInProportionToWeightsAsAMeanOfRings) {
   const std::vector<int> weights = {100, 50, 200, 100, 150};
   constexpr int kRings = 20;
@@ -117,12 +117,12 @@ TEST(Assignment, SharesOf64TokensAreInProportionToWeightsAsAMeanOfRings) {
   for (size_t i = 0; i < weights.size(); ++i) EXPECT_NEAR(shares[i] * 600 / weights[i], 1, 0.15) << "member " << i;
 }
 
-// Rows F1 (c) and CH2: 0.98 with equal partitions.
+// Rows F1 and CH2: equal partitions reach an efficiency of 0.98.
 TEST(Assignment, EqualPartitionsAreBalancedToTwoPercent) {
   for (int members : {5, 7, 10, 12}) EXPECT_GE(balance_of(cluster(kEqual, members)).efficiency, 0.98) << members;
 }
 
-// Rows F1 (c) and CH2: 0.9 with 64 tokens; more members, or fewer tokens, are less even. `bin/bench ring` has them all.
+// Rows F1 and CH2: 64 tokens reach an efficiency of 0.9. More members or fewer tokens give less (`bin/bench ring`).
 TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   constexpr int kRings = 20;
   const auto efficiency = [](const RingKind& kind, int members) {
@@ -139,8 +139,7 @@ TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   EXPECT_GE(balance_of(cluster(kEqual, 30)).efficiency, 0.94);
 }
 
-// Rows F6 and CH1: nothing else moves. (By the luck of 64 tokens the share varies more than on an equal ring.)
-// The whole of a newcomer's share moves to it, and nothing between the others.
+// Rows F6 and CH1: data moves only to the new member. Its share varies more than on an equal ring.
 TEST(Assignment, ANewTokenMemberTakesItsShareAndNothingElseMoves) {
   for (int members = 4; members <= 10; ++members) {
     RoutingTable table = cluster(kTokens, members);
@@ -152,7 +151,7 @@ TEST(Assignment, ANewTokenMemberTakesItsShareAndNothingElseMoves) {
   }
 }
 
-// Rows F6 and CH1: with 64 tokens, too, 1/(S+1) of the copies to 20 %, as a mean of rings.
+// Rows F6 and CH1: a node that joins S members gets 1/(S+1) of the copies, within 20 %, on average over many rings.
 TEST(Assignment, ANewTokenMemberTakesItsShareToAFifthAsAMeanOfRings) {
   constexpr int kRings = 10;
   for (int members = 4; members <= 10; members += 2) {
@@ -167,7 +166,7 @@ TEST(Assignment, ANewTokenMemberTakesItsShareToAFifthAsAMeanOfRings) {
   }
 }
 
-// Rows F6 and CH1: 1/(S+1) of the copies, to 20 %.
+// Rows F6 and CH1: a node that joins S members gets 1/(S+1) of the copies, within 20 %.
 TEST(Assignment, ANewMemberOfAnEqualRingStealsItsShareAndKeepsTheBalance) {
   for (int members = 4; members <= 12; ++members) {
     RoutingTable table = cluster(kEqual, members);
@@ -196,7 +195,7 @@ TEST(Assignment, WhoLeavesOwnsNothingAfterwardsAndTheOthersStayBalanced) {
   }
 }
 
-// Ten machines are added one by one, three go: what matters is where that leads.
+// Ten members join one by one and three leave, which must not let the balance drift.
 TEST(Assignment, AnEqualRingStaysBalancedThroughManyChanges) {
   RoutingTable table = cluster(kEqual, 3);
   for (int i = 0; i < 10; ++i) {
@@ -222,7 +221,7 @@ TEST(Assignment, WhoCameAndWentTakesNothingWithIt) {
   EXPECT_EQ(table.points, before.points);
 }
 
-// ---- Handing points over for their load
+// ---- Moving points to even out load
 
 TEST(Spread, MovesPointsOffAHotMember) {
   const RoutingTable table = cluster(kTokens, 5);
@@ -255,7 +254,7 @@ RC_GTEST_PROP(SpreadProperty, TheLoadsItKeepsInMindAreThoseOfItsPoints, ()) {
   for (NodeIndex member = 0; member < members; ++member) RC_ASSERT(spread.load(member) == afresh.load(member));
 }
 
-// Row F1 (d): the balance rises.
+// Row F1: rebalancing improves the balance.
 TEST(Rebalancing, EvensSlotsOutWhenNobodyIsBusy) {
   RoutingTable table = cluster(kTokens, 5);
   const double before = balance_of(table).efficiency;
@@ -265,7 +264,7 @@ TEST(Rebalancing, EvensSlotsOutWhenNobodyIsBusy) {
   EXPECT_GT(balance_of(table).efficiency, 0.98) << before << " before";
 }
 
-// Row F1 (d).
+// Row F1: rebalancing follows the load.
 TEST(Rebalancing, TakesFromTheBusiestAndMovesNoMoreThanAllowed) {
   for (const RingKind& kind : {kTokens, kEqual}) {
     RoutingTable table = cluster(kind, 8);

@@ -1,4 +1,4 @@
-// The ring and its walks, under any assignment of points.
+// The ring and its preference lists, for arbitrary points.
 #include "node/ring/ring.h"
 
 #include <gtest/gtest.h>
@@ -22,7 +22,7 @@ Places all_of(int members) {
   return places;
 }
 
-// `count` points, each of any member.
+// `count` points at random slots, each of a random member.
 Points any_points(int count, int members) {
   std::map<Slot, NodeIndex> points;
   while (static_cast<int>(points.size()) < count) {
@@ -34,11 +34,12 @@ Points any_points(int count, int members) {
   return list;
 }
 
-// The walk of a slot, point by point: the first at or behind it, then on, round the circle.
-Places walk_by_hand(const Points& points, const Places& members, Slot slot) {
-  Places walk;
+// A slot's preference list by brute force: visits the points clockwise, from the first one at or after the slot.
+Places list_by_hand(const Points& points, const Places& members, Slot slot) {
+  Places preference_list;
   auto meet = [&](NodeIndex member) {
-    if (std::find(walk.begin(), walk.end(), member) == walk.end()) walk.push_back(member);
+    if (std::find(preference_list.begin(), preference_list.end(), member) == preference_list.end())
+      preference_list.push_back(member);
   };
   for (const Point& point : points) {
     if (point.slot >= slot) meet(point.member);
@@ -47,12 +48,12 @@ Places walk_by_hand(const Points& points, const Places& members, Slot slot) {
     if (point.slot < slot) meet(point.member);
   }
   for (NodeIndex member : members) meet(member);
-  return walk;
+  return preference_list;
 }
 
-// Row RT2: the lower bound, against brute force.
-// With no point, one, or many; on a point and beside it; where the circle closes.
-RC_GTEST_PROP(RingProperty, EveryWalkIsTheOneDoneByHand, ()) {
+// Row RT2: a slot belongs to the next point. Covers rings with no, one and many points, slots on and next to a point,
+// and the wrap-around.
+RC_GTEST_PROP(RingProperty, EveryPreferenceListIsTheOneFoundByBruteForce, ()) {
   const int members = *generators::in_range(1, 9);
   const Points points = any_points(*generators::in_range(0, 100), members);
   const Ring ring(points, all_of(members));
@@ -60,23 +61,23 @@ RC_GTEST_PROP(RingProperty, EveryWalkIsTheOneDoneByHand, ()) {
   for (const Point& point : points) slots.insert(slots.end(), {point.slot - 1, point.slot, point.slot + 1});
   for (int slot : slots) {
     if (slot < 0 || slot >= kSlots) continue;
-    RC_ASSERT(ring.walk(static_cast<Slot>(slot)) == walk_by_hand(points, all_of(members), static_cast<Slot>(slot)));
+    RC_ASSERT(ring.preference_list(static_cast<Slot>(slot)) ==
+              list_by_hand(points, all_of(members), static_cast<Slot>(slot)));
   }
 }
 
-// Row D1: distinct hosts for every slot.
-// A walk has each machine once, also where it wraps, however its points cluster: N homes are N machines.
-RC_GTEST_PROP(RingProperty, EveryWalkMeetsEveryMemberOnce, ()) {
+// Row D1: a preference list names each member once, however its points cluster, so N homes are N machines.
+RC_GTEST_PROP(RingProperty, EveryPreferenceListNamesEveryMemberOnce, ()) {
   const int members = *generators::in_range(1, 9);
   const Ring ring(any_points(*generators::in_range(1, 40), members), all_of(members));
   for (int slot = kSlots - 1; slot >= 0; slot -= *generators::in_range(1, 100)) {
-    Places walk = ring.walk(static_cast<Slot>(slot));
-    std::sort(walk.begin(), walk.end());
-    RC_ASSERT(walk == all_of(members));
+    Places preference_list = ring.preference_list(static_cast<Slot>(slot));
+    std::sort(preference_list.begin(), preference_list.end());
+    RC_ASSERT(preference_list == all_of(members));
   }
 }
 
-// The others' walk is the old one without the leaver: fallbacks move up, in their order.
+// After a member leaves, each preference list is the old one without that member.
 RC_GTEST_PROP(RingProperty, AMemberThatLeavesChangesNobodyElsesOrder, ()) {
   const int members = *generators::in_range(2, 8);
   const Points points = any_points(*generators::in_range(1, 60), members);
@@ -88,22 +89,23 @@ RC_GTEST_PROP(RingProperty, AMemberThatLeavesChangesNobodyElsesOrder, ()) {
   Places rest = all_of(members);
   rest.erase(std::remove_if(rest.begin(), rest.end(), is_leaver), rest.end());
   const auto slot = static_cast<Slot>(*generators::in_range<int>(0, kSlots));
-  Places left = Ring(points, all_of(members)).walk(slot);
+  Places left = Ring(points, all_of(members)).preference_list(slot);
   left.erase(std::remove_if(left.begin(), left.end(), is_leaver), left.end());
-  if (!fewer.empty()) RC_ASSERT(Ring(fewer, rest).walk(slot) == left);
+  if (!fewer.empty()) RC_ASSERT(Ring(fewer, rest).preference_list(slot) == left);
 }
 
 TEST(Ring, OneMemberOwnsEverything) {
   const Ring ring({{77, 0}}, {0});
-  for (int slot : {0, 5, 77, 78, kSlots - 1}) EXPECT_EQ(ring.walk(static_cast<Slot>(slot)), Places{0}) << slot;
+  for (int slot : {0, 5, 77, 78, kSlots - 1})
+    EXPECT_EQ(ring.preference_list(static_cast<Slot>(slot)), Places{0}) << slot;
 }
 
 TEST(Ring, APointOwnsItsSlotAndThoseBeforeIt) {
   const Ring ring({{100, 0}, {16000, 1}}, {0, 1});
-  EXPECT_EQ(ring.walk(100).front(), 0);
-  EXPECT_EQ(ring.walk(101).front(), 1);
-  EXPECT_EQ(ring.walk(16000).front(), 1);
-  EXPECT_EQ(ring.walk(16001).front(), 0) << "round the circle";
+  EXPECT_EQ(ring.preference_list(100).front(), 0);
+  EXPECT_EQ(ring.preference_list(101).front(), 1);
+  EXPECT_EQ(ring.preference_list(16000).front(), 1);
+  EXPECT_EQ(ring.preference_list(16001).front(), 0) << "round the circle";
   EXPECT_EQ(ring.end(100), 101u);
   EXPECT_EQ(ring.end(101), 16001u);
   EXPECT_EQ(ring.end(16001), unsigned{kSlots});
@@ -114,8 +116,8 @@ TEST(Ring, APointOnEverySlotIsPossible) {
   for (int slot = 0; slot < kSlots; ++slot)
     points.push_back({static_cast<Slot>(slot), static_cast<NodeIndex>(slot % 3)});
   const Ring ring(points, {0, 1, 2});
-  EXPECT_EQ(ring.walk(kSlots - 1), (Places{0, 1, 2}));
-  EXPECT_EQ(ring.walk(1), (Places{1, 2, 0}));
+  EXPECT_EQ(ring.preference_list(kSlots - 1), (Places{0, 1, 2}));
+  EXPECT_EQ(ring.preference_list(1), (Places{1, 2, 0}));
 }
 
 // ---- Keys and slots, as in Redis Cluster

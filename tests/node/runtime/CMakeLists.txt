@@ -23,7 +23,7 @@ add_dependencies(node_runtime_test dynamo-node)
 # Row P2: the live node has threads, which ThreadSanitizer watches here (preset tsan).
 discover_tests(node_runtime_test PROPERTIES LABELS threads)
 
-# Its own pwrite() and fsync() stand before the C library's: a program by itself.
+# A separate program, because it overrides the C library's pwrite() and fsync().
 add_executable(node_power_test power_cut_test.cc)
 target_link_libraries(node_power_test PRIVATE node_runtime GTest::gtest_main)
 discover_tests(node_power_test)

@@ -1,5 +1,5 @@
-// Overload and admission control (row F4): how long those who are let in wait, and what it costs to refuse the others.
-// (Figures of real load: bin/bench node --overload.)
+// Admission control (row F4): how long admitted requests wait, and what refusing the others costs. `bin/bench node
+// --overload` measures real load.
 #include "node/runtime/admission_control.h"
 
 #include <gtest/gtest.h>
@@ -20,8 +20,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kLimit = 50ms;
 
-// One queue behind admission control, in virtual time: a turn every 5 ms serves as many as fit in it, then those come
-// who are due.
+// A model of a queue behind admission control, in virtual time. Every 5 ms it serves as many requests as its capacity
+// allows, and then new requests arrive.
 struct Queue {
   explicit Queue(double capacity) : capacity_per_ms(capacity / 1000) {}
 
@@ -32,7 +32,7 @@ struct Queue {
       due += rate / 1000 * ms;
       if (paused) continue;
       budget = std::min(budget, 0.0) + capacity_per_ms * ms;
-      // The core refuses those who waited for too long, for next to nothing.
+      // The core refuses requests that have waited too long, at almost no cost.
       for (; !waiting.empty() && now - waiting.front() > kLimit && !admission.admits(waiting.size());
            waiting.pop_front()) {
         ++refused;
@@ -59,7 +59,7 @@ struct Queue {
   static constexpr Duration kTurn = 5ms;
   AdmissionControl admission{kLimit};
   double capacity_per_ms;
-  bool paused = false;  // the process is
+  bool paused = false;  // the process is paused
   std::deque<Instant> waiting;
   std::vector<Duration> waits;
   size_t refused = 0;
@@ -68,10 +68,10 @@ struct Queue {
   double due = 0;
 };
 
-TEST(Door, HoweverMuchIsAskedForWhoIsLetInHasItsTurnInTimeAndTheNodeIsNeverIdle) {
+TEST(Admission, HoweverMuchIsAskedForWhoIsLetInHasItsTurnInTimeAndTheNodeIsNeverIdle) {
   for (const double times : {1.5, 3.0, 10.0, 100.0}) {
     Queue queue(20'000);
-    queue.run(1s, 20'000 * times);  // the queue that the node had before it knew
+    queue.run(1s, 20'000 * times);  // works off the queue that built up before overload was detected
     queue.forget();
     queue.run(10s, 20'000 * times);
     EXPECT_LT(queue.longest(), kLimit) << times;
@@ -80,7 +80,7 @@ TEST(Door, HoweverMuchIsAskedForWhoIsLetInHasItsTurnInTimeAndTheNodeIsNeverIdle)
   }
 }
 
-TEST(Door, ItsMeasureIsTheNodesPaceWhichMayChange) {
+TEST(Admission, ItsMeasureIsTheNodesPaceWhichMayChange) {
   Queue queue(20'000);
   queue.run(2s, 60'000);
   for (const double capacity : {5'000.0, 40'000.0, 1'000.0, 20'000.0}) {
@@ -93,7 +93,7 @@ TEST(Door, ItsMeasureIsTheNodesPaceWhichMayChange) {
   }
 }
 
-TEST(Door, NobodyIsRefusedForAPauseABurstOrWhatTheNodeCanDo) {
+TEST(Admission, NobodyIsRefusedForAPauseABurstOrWhatTheNodeCanDo) {
   Queue queue(20'000);
   queue.run(2s, 19'000);
   queue.paused = true;
@@ -105,9 +105,9 @@ TEST(Door, NobodyIsRefusedForAPauseABurstOrWhatTheNodeCanDo) {
   EXPECT_EQ(queue.refused, 0u);
 }
 
-// A closed loop: each client sends another request as soon as it has an answer, and they are as many as have their turn
-// within half of the limit.
-TEST(Door, ClientsWhoWaitForTheirAnswersAreNotRefusedBecauseTheNodeWasSlowForAWhile) {
+// A closed loop: each client sends its next request as soon as it has a reply. There are just as many clients as can be
+// served within half of the delay limit.
+TEST(Admission, ClientsWhoWaitForTheirAnswersAreNotRefusedBecauseTheNodeWasSlowForAWhile) {
   Queue queue(20'000);
   queue.run(2s, 60'000);
   queue.waiting.clear();
@@ -121,16 +121,16 @@ TEST(Door, ClientsWhoWaitForTheirAnswersAreNotRefusedBecauseTheNodeWasSlowForAWh
   EXPECT_GE(queue.waits.size(), 99u) << "and the node does what it can";
 }
 
-TEST(Door, OpensAgainAfterASecondInWhichNobodyHadToBeRefused) {
+TEST(Admission, LiftsItsCapAfterASecondWithoutRefusals) {
   Queue queue(20'000);
   queue.run(2s, 60'000);
   queue.run(1s + 100ms, 10'000);
   queue.forget();
-  queue.run(25ms, 60'000);  // a burst that would not have been let in under pressure
+  queue.run(25ms, 60'000);  // a burst that would have been refused during overload
   EXPECT_EQ(queue.refused, 0u);
 }
 
-TEST(Door, TurnsAreShortWhileMoreIsAskedForThanTheNodeCanDo) {
+TEST(Admission, TurnsAreShortWhileMoreIsAskedForThanTheNodeCanDo) {
   Queue queue(20'000);
   queue.run(2s, 19'000);
   EXPECT_EQ(queue.admission.turn(), AdmissionControl::kTurn);
@@ -140,9 +140,9 @@ TEST(Door, TurnsAreShortWhileMoreIsAskedForThanTheNodeCanDo) {
   EXPECT_EQ(queue.admission.turn(), AdmissionControl::kTurn);
 }
 
-// ---- Refused where it is read
+// ---- Refusing in the connection
 
-struct DoorOfAConnection : testing::Test {
+struct AdmissionInAConnection : testing::Test {
   LoopPtr loop = make_loop();
   Inbox inbox{{}, {}, AdmissionControl(kLimit)};
   std::vector<Connection*> to_flush;
@@ -171,12 +171,12 @@ struct DoorOfAConnection : testing::Test {
   }
 };
 
-TEST_F(DoorOfAConnection, WhatIsRefusedNeverReachesTheCoreAndIsAnsweredInItsPlace) {
+TEST_F(AdmissionInAConnection, WhatIsRefusedNeverReachesTheCoreAndIsAnsweredInItsPlace) {
   let_nobody_in();
   std::string bytes;
   const std::vector<Words> requests = {{"SET", "k", std::string(1000, 'x')}, {"get", "k"}, {"PING"}, {"CART.GET", "c"}};
   for (const Words& words : requests) resp::words(bytes, words);
-  client->send(bytes + "*2\r\n$3\r\nGE");  // and half of one more
+  client->send(bytes + "*2\r\n$3\r\nGE");  // plus the first half of another request
   turn();
   ASSERT_EQ(inbox.clients.size(), 6u) << "what costs nothing is let in";
   const auto& ping = std::get<ClientRequest>(inbox.clients.back());
@@ -198,7 +198,7 @@ TEST_F(DoorOfAConnection, WhatIsRefusedNeverReachesTheCoreAndIsAnsweredInItsPlac
   EXPECT_EQ(inbox.admission.turned(10s, 0, 0, 10s), 3u);
 }
 
-TEST_F(DoorOfAConnection, AClientWhoseOwnRequestsAreTheQueueIsSlowedDownAndNotRefused) {
+TEST_F(AdmissionInAConnection, AClientWhoseOwnRequestsAreTheQueueIsSlowedDownAndNotRefused) {
   let_nobody_in();
   inbox.clients.clear();
   std::string bytes;
@@ -219,7 +219,7 @@ TEST_F(DoorOfAConnection, AClientWhoseOwnRequestsAreTheQueueIsSlowedDownAndNotRe
   for (int i = 0; i < kRequests; ++i) ASSERT_EQ(client->read_reply(), "OK");
 }
 
-// ---- Whose queue it is
+// ---- Waiting behind a client's own requests
 
 TEST(InboxTest, ARequestBehindOthersOfItsOwnClientHasWaitedForOthersAsLongAsTheFirstOfThem) {
   Inbox inbox{{}, {}, AdmissionControl(kLimit)};
@@ -236,11 +236,11 @@ TEST(InboxTest, ARequestBehindOthersOfItsOwnClientHasWaitedForOthersAsLongAsTheF
   EXPECT_EQ(waited(2, 2200ms, 2900ms), 700ms) << "none of its own was before it";
 }
 
-TEST_F(DoorOfAConnection, OtherNodesPassIt) {
+TEST_F(AdmissionInAConnection, OtherNodesPassIt) {
   let_nobody_in();
   std::string bytes;
   resp::words(bytes, {"PEER", "n2", "life"});
-  resp::words(bytes, {"SET"});  // of bytes like any
+  resp::words(bytes, {"SET"});  // from a peer, this is just a packet
   client->send(bytes);
   turn();
   ASSERT_EQ(inbox.first.size(), 2u);

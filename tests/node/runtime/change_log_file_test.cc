@@ -1,4 +1,4 @@
-// The file of a node's change log: what was written stays, however the process ends.
+// The change log file keeps what was written, however the process ends.
 #include "node/runtime/change_log_file.h"
 
 #include <gtest/gtest.h>

@@ -141,7 +141,7 @@ int free_port() {
     try {
       listen_on_loopback(1, &port);
       return port;
-    } catch (const std::runtime_error&) {  // taken
+    } catch (const std::runtime_error&) {  // the port is taken: try the next
     }
   }
 }

@@ -1,4 +1,4 @@
-// A blocking client with a deadline, for tests: five seconds without the bytes that a test waits for fail it.
+// A blocking client for tests. The test fails if expected bytes do not arrive within five seconds.
 #pragma once
 
 #include <string>
@@ -20,11 +20,11 @@ class Client {
   void send_words(const std::vector<std::string>& words);
   void end_sending();
 
-  // The next reply as text: the status, "-…" of an error, the number, the bytes, "(nil)", "[a b]"; "(closed)" at the
-  // end.
+  // The next reply as text: a status, "-…" for an error, a number, the bytes, "(nil)" or "[a b]". Returns "(closed)" at
+  // the end of the stream.
   std::string read_reply();
   std::string ask(const std::vector<std::string>& words);
-  // Waits for the end of the stream; what came before it.
+  // Reads until the end of the stream, and returns what was read.
   std::string read_to_end();
 
   bool has_input();  // would read_reply() find something at once?
@@ -41,7 +41,7 @@ class Client {
 
 // A listening socket on 127.0.0.1, and its port. `port` 0: any free one.
 Fd listen_on_loopback(int backlog, int* port);
-// A port where nobody listens, from below those that the kernel gives to outgoing connections: it stays free.
+// An unused port below the kernel's ephemeral range, so that no outgoing connection takes it.
 int free_port();
 // Waits for the next connection.
 Fd accept_one(const Fd& listener);

@@ -32,7 +32,7 @@ class ConfigFile : public testing::Test {
     if (!result) throw std::runtime_error(result.error());
     return std::get<CommandLine>(*result);
   }
-  // Without the name of the file, which all refusals begin with.
+  // The error for this file's text, without the file name that every error begins with.
   std::string refusal(const std::string& text) {
     const auto result = parse(text);
     if (result) return "accepted";
@@ -40,7 +40,7 @@ class ConfigFile : public testing::Test {
     return result.error().rfind(file, 0) == 0 ? result.error().substr(file.size()) : "no file: " + result.error();
   }
 
-  // Its own: each test is a process, and several run at once.
+  // The path includes the process id, because several tests run at once.
   std::string path_ = testing::TempDir() + "config-file-test-" + std::to_string(getpid()) + ".toml";
 };
 
@@ -66,7 +66,7 @@ request-timeout = 3000
   EXPECT_EQ(line.options.request_timeout, std::chrono::milliseconds(2000));
 }
 
-// What is quoted is the value, whatever it holds: read otherwise, a node would come up empty in another directory.
+// A quoted value must be taken literally. Otherwise a node could start empty in the wrong directory.
 TEST_F(ConfigFile, AQuotedPathIsTakenWhole) {
   for (const char* path : {"/srv/node #1", "/srv/a,b", "/srv/a b", "/srv/a;b", "/srv/a=b", "/srv/[a]", "/srv/\u00fc"}) {
     const std::string expected = std::string(path) == "/srv/\u00fc" ? "/srv/\xc3\xbc" : path;
@@ -102,7 +102,7 @@ TEST_F(ConfigFile, ItMayComeFromWindows) {
   EXPECT_EQ(refusal(std::string("\xFF\xFEn\0a\0", 6)), "it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
 }
 
-// Before it was TOML the file was read as INI, and such files are about.
+// Earlier versions read the file as INI, and such files must keep working.
 TEST_F(ConfigFile, WordsMayStandWithoutQuotesIfAllIsIni) {
   const CommandLine line = parsed(R"([default]
 ; of a test
@@ -131,7 +131,7 @@ replicas = 02
   EXPECT_EQ(parsed("data = 2026-01-02\n").options.process.data, "2026-01-02");
 }
 
-// INI as older libraries read it ends at the '#', whatever the quotes.
+// Older INI parsers end a value at '#', even inside quotes.
 TEST_F(ConfigFile, AQuotedPathBesideWordsWithoutQuotesIsTakenWholeOrRefused) {
   const auto result = parse("data = '/srv/node #1'\nmode = strict\n");
   if (result) {
@@ -160,7 +160,7 @@ TEST_F(ConfigFile, WhatIsWrongInItIsNamedWithItsLine) {
   EXPECT_EQ(parse_command_line(3, directory).error(), "--config /: cannot be read: Is a directory");
 }
 
-// What a template leaves whose variable was not set.
+// An empty value typically comes from an unset variable in a template.
 TEST_F(ConfigFile, AnEmptyValueIsRefusedWhereverItStands) {
   const auto is_refused = [](const auto& result, const std::string& flag) {
     return !result && result.error().find(flag + ": the value is empty") != std::string::npos;
@@ -195,11 +195,11 @@ TEST_F(ConfigFile, TheExampleIsWhatANodePrints) {
   EXPECT_EQ(std::get<HelpAsked>(*parse_command_line(2, asked)).text, example_file());
 }
 
-// Each line of the example that is commented out names an option with its default; and no option is missing there.
+// The example file lists every option, commented out, with its default.
 TEST_F(ConfigFile, TheExampleShowsEveryOptionWithItsDefault) {
   std::ifstream example(EXAMPLE_CONFIG);
   ASSERT_TRUE(example) << EXAMPLE_CONFIG;
-  // What has no default that could be written there, or one that depends on others.
+  // These options have no default, or one that depends on other options.
   const std::set<std::string> examples = {"listen-fd", "peers", "replicas", "read-quorum", "write-quorum", "storage",
                                           "data",      "bug",   "join",     "replace",     "change-log"};
   std::set<std::string> named;

@@ -1,20 +1,21 @@
-// A core that a test can see through: a few commands over a map, each there to show one thing of the runtime.
+// A stand-in for the core, for testing the runtime. Each of its commands exercises one feature of the runtime:
 //
-//   PING                    PONG
-//   ECHO x                  x
-//   FILL n                  a bulk string of n bytes
-//   SET k v, GET k          answered when it is on disk; what is on disk or was loaded
-//   HOLD x                  x, but not before RELEASE
-//   RELEASE                 answers all that is held, latest first, then OK
-//   HELD                    how many are held
-//   LATER ms x              x, when the alarm has come
-//   TELL peer word…         OK, and sends the words there
-//   LINK name ip:port       OK, and from now on keeps this link and no other
-//   HEARD                   all messages of peers so far
-//   LINKS                   which links came up (+) and broke (-) so far
-//   GONE                    how many clients have gone
-//   REFUSED                 how many requests were refused at the door
-//   QUIT                    OK, and closes
+//   PING                    replies PONG
+//   ECHO x                  replies x
+//   FILL n                  replies a bulk string of n bytes
+//   SET k v                 replies once the value is on disk
+//   GET k                   replies the value that is on disk
+//   HOLD x                  replies x, but only after RELEASE
+//   RELEASE                 answers all held requests, latest first, then replies OK
+//   HELD                    replies the number of held requests
+//   LATER ms x              replies x after an alarm
+//   TELL peer word…         sends the words to the peer
+//   LINK name ip:port       keeps this link and no other
+//   HEARD                   replies all messages received from peers
+//   LINKS                   replies which links came up (+) and broke (-)
+//   GONE                    replies the number of closed client connections
+//   REFUSED                 replies the number of requests that admission control refused
+//   QUIT                    replies OK, and closes the connection
 #pragma once
 
 #include <map>
@@ -51,7 +52,7 @@ class FakeCore {
   void on(const Alarm& alarm);
   void answer(const Waiting& waiting);
 
-  Links links_;  // asked for at the start
+  Links links_;  // the links to request at start-up
   Instant now_{0};
   Effects effects_;
   std::map<std::string, std::string> data_;       // on disk

@@ -69,7 +69,7 @@ TEST(OutBuffer, OnlyWholePiecesAreDroppedAndNeverOneThatHasBegunToLeave) {
   out.append(std::string(20'000, 'c'));
   ASSERT_EQ(out.flush(pair.near.get()), OutBuffer::Flush::kBlocked);
   const size_t before = out.bytes();
-  EXPECT_EQ(out.drop_oldest(0), 1u);  // b: a has begun, c is the newest
+  EXPECT_EQ(out.drop_oldest(0), 1u);  // drops b: a is partly sent, and c is the newest
   EXPECT_EQ(out.bytes(), before - 20'000);
   std::string received;
   while (!out.empty()) {

@@ -1,5 +1,4 @@
-// Links between nodes over real sockets. Nodes that stand in for peers are plain listening sockets here, so that a test
-// can behave as badly as it likes.
+// Tests of links over real sockets. The peers are plain listening sockets, so that a test can misbehave freely.
 #include "node/runtime/peer_link.h"
 
 #include <gtest/gtest.h>
@@ -39,11 +38,11 @@ TEST(PeerLink, GreetsWithNameAndLifeAndThenSendsMessages) {
 TEST(PeerLink, ComesUpWithinItsRetryOnceThePeerListens) {
   int port = free_port();
   RunningNode node(of_n1(), link_to("n2", port));
-  EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "lost"}), "OK");  // nobody there: gone
+  EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "lost"}), "OK");  // nobody listens, so the message is dropped
   const Fd listener = listen_on_loopback(10, &port);
   const auto listening = steady_clock::now();
   Client peer(accept_one(listener));
-  EXPECT_LT(steady_clock::now() - listening, milliseconds(5000));  // 200, and what a busy machine adds
+  EXPECT_LT(steady_clock::now() - listening, milliseconds(5000));  // 200 ms, plus slack for a busy machine
   EXPECT_EQ(peer.read_reply(), kGreeting);
   EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "arrives"}), "OK");
   EXPECT_EQ(peer.read_reply(), "[arrives]");
@@ -93,7 +92,7 @@ TEST(PeerLink, IsGivenUpWhenThePeerTakesNothing) {
 TEST(PeerLink, AnAttemptThatNobodyAnswersIsGivenUpForANewOne) {
   int port = 0;
   const Fd listener = listen_on_loopback(0, &port);
-  // One waits to be accepted; the kernel drops the packets of all others, as a partition would.
+  // This connection fills the backlog, so the kernel drops further connection attempts, as a partition would.
   const Client filler(port);
   RunningNode node(of_n1(), link_to("n2", port));
   Client client(node.port());
@@ -101,7 +100,7 @@ TEST(PeerLink, AnAttemptThatNobodyAnswersIsGivenUpForANewOne) {
   const auto healed = steady_clock::now();
   accept_one(listener);
   Client peer(accept_one(listener));
-  // An attempt lasts 300 ms; TCP's own come every second, at best, so the next would be 950 ms away.
+  // The link retries every 300 ms. TCP's own next retry would be at least 950 ms away.
   EXPECT_LT(steady_clock::now() - healed, milliseconds(900));
   EXPECT_EQ(peer.read_reply(), kGreeting);
 }

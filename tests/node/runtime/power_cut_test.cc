@@ -1,10 +1,10 @@
-// Power fails, and what was written but not synced is gone, or only a part of it is there. kill -9 can't show that: the
-// kernel keeps what a dead process has written.
+// Simulates power cuts, which lose some or all unsynced writes. kill -9 cannot test that, because the kernel keeps what
+// a dead process has written.
 //
-// This program's own pwrite(), writev(), fdatasync(), fsync() and rename() stand before those of the C library, for
-// LMDB too. They note what is written and synced, in order. A power cut after any of these steps is then made from the
-// notes: what was synced is there, of the rest any part. Left out: names of files that were not synced with their
-// directory. The disk can also be full.
+// This program overrides pwrite(), writev(), fdatasync(), fsync() and rename(), also for LMDB, and records every write
+// and sync in order. From that record it reconstructs the files after a power cut at any step: synced data is intact,
+// and any part of the rest may be missing. It can also simulate a full disk. Unsynced directory entries are not
+// modelled.
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/statvfs.h>
@@ -33,11 +33,11 @@ struct DiskStep {
   size_t at = 0;
   std::string bytes = {};
   bool synced = false;    // a write that returns when it is on disk (O_DSYNC)
-  std::string name = {};  // renamed: to this one
-  int batch = 0;          // committed: this one
+  std::string name = {};  // for a rename: the new name
+  int batch = 0;          // for a commit: the batch's number
 };
 
-// Of the files in one directory.
+// Records the writes and syncs of the files in one directory.
 class Notes {
  public:
   void begin(const std::string& directory) {
@@ -49,7 +49,7 @@ class Notes {
     directory_.clear();
     return std::exchange(steps_, {});
   }
-  // The system call and its note are one step, whatever other threads write meanwhile.
+  // Makes the system call and records it under one lock, so that the order is exact with several threads.
   template <typename Call>
   ssize_t write(int fd, const iovec* parts, int count, off_t at, Call call) {
     const std::lock_guard lock(mutex_);
@@ -89,13 +89,13 @@ class Notes {
   }
 
   std::mutex mutex_;
-  std::string directory_;  // empty: nothing is noted
+  std::string directory_;  // empty: nothing is recorded
   std::vector<DiskStep> steps_;
 };
 Notes notes;
-std::atomic<ssize_t> room = -1;  // bytes that the disk has left; below 0: enough
+std::atomic<ssize_t> room = -1;  // free bytes on the simulated disk; negative: unlimited
 
-// What does not fit is cut short; nothing gets there, as nobody looks.
+// Returns a short count or an error, as a full disk does. It writes nothing, since no test reads that data.
 ssize_t write_to_full_disk(size_t size) {
   const ssize_t written = std::min(static_cast<ssize_t>(size), room.load());
   room -= written;
@@ -121,7 +121,7 @@ ssize_t writev(int fd, const iovec* parts, int count) {
   const off_t at = lseek(fd, 0, SEEK_CUR);
   return node::notes.write(fd, parts, count, at, [&] { return syscall(SYS_writev, fd, parts, count); });
 }
-// Nobody pulls the plug of this machine.
+// Only records the sync. The test needs no real one.
 int fdatasync(int fd) {
   node::notes.sync(fd);
   return 0;
@@ -147,7 +147,7 @@ namespace {
 
 using Items = std::map<std::pair<Table, std::string>, std::string>;
 
-// Small batches, some that fill a log, and some too large for it, which go beneath at once.
+// A mix of small batches, batches that soon fill a log, and batches so large that they bypass the log.
 std::vector<Persist> batch_of(int number) {
   const size_t size = number % 11 == 10 ? 2'200'000 : number % 3 == 2 ? 1'700'000 : 100;
   const std::string text = std::to_string(number);
@@ -165,10 +165,11 @@ void carry_out(const std::vector<Persist>& batch, Items& items) {
   }
 }
 
-// Files as a power cut leaves them.
+// Replays recorded steps, and produces the files that a power cut would leave.
 class Platter {
  public:
-  // `lies`: of the logs nothing is ever on disk because somebody asked for it. (LMDB does not survive that.)
+  // If `lies` is set, syncs of the log files have no effect. LMDB's file still syncs, because LMDB would not survive
+  // that.
   explicit Platter(bool lies) : lies_(lies) {}
   void take(const DiskStep& step) {
     if (step.kind == DiskStep::Kind::kRename) {
@@ -180,14 +181,14 @@ class Platter {
     if (step.kind == DiskStep::Kind::kWrite) file.waiting.push_back(&step);
     const bool sync = step.kind == DiskStep::Kind::kSync || step.synced;
     if (!sync || (lies_ && step.file.starts_with("log."))) return;
-    if (step.synced) {  // it alone
+    if (step.synced) {  // an O_DSYNC write syncs only itself
       file.waiting.pop_back();
       lay(step, step.bytes.size(), file.synced);
       return;
     }
     for (const DiskStep* write : std::exchange(file.waiting, {})) lay(*write, write->bytes.size(), file.synced);
   }
-  // As the kernel shows them while it runs.
+  // Writes the files as a running kernel shows them, including unsynced writes.
   void show_in(const std::filesystem::path& directory) const {
     for (const auto& [name, file] : files_) {
       std::string content = file.synced;
@@ -195,7 +196,7 @@ class Platter {
       std::ofstream(directory / name, std::ios::binary) << content;
     }
   }
-  // Of what waits to be synced each write is there, or is not, or its first sectors are.
+  // Writes the files after a power cut. Each unsynced write is complete, missing, or cut off after some sectors.
   void write_to(const std::filesystem::path& directory, std::mt19937& random) const {
     constexpr size_t kSector = 512;
     for (const auto& [name, file] : files_) {
@@ -233,7 +234,7 @@ class PowerCutTest : public testing::Test {
   }
   ~PowerCutTest() override { std::filesystem::remove_all(directory_); }
 
-  // What a storage does with all batches.
+  // Commits all batches to a real storage, and returns the recorded steps.
   std::vector<DiskStep> run() {
     const std::string home = directory_ / "run";
     std::filesystem::create_directory(home);
@@ -249,7 +250,7 @@ class PowerCutTest : public testing::Test {
     return notes.end();
   }
 
-  // Cuts the power after about every so many steps. How often something was wrong with what a restart found.
+  // Cuts the power after about every `every` steps. Returns how many restarts found wrong data.
   int cut(const std::vector<DiskStep>& steps, bool lies, size_t every) {
     std::mt19937 random(7);
     Platter platter(lies);
@@ -265,8 +266,8 @@ class PowerCutTest : public testing::Test {
     return wrong;
   }
 
-  // Kills the process between a write to a log and its sync, has another one read what is there, and then cuts the
-  // power. How often something is gone that was read.
+  // Kills the process between a write to a log and its sync, lets a new process read the data, and then cuts the power.
+  // Returns how often data that had been read was gone.
   int kill_and_cut(const std::vector<DiskStep>& steps) {
     std::mt19937 random(7);
     Platter platter(false);
@@ -307,7 +308,7 @@ class PowerCutTest : public testing::Test {
     return items;
   }
 
-  // What a restart finds; none: nothing that can be read.
+  // The items that a restart finds after a cut, or nullopt if the storage cannot be read.
   std::optional<Items> after_a_cut(const Platter& platter, std::mt19937& random) {
     const std::filesystem::path home = make("cut");
     platter.write_to(home, random);
@@ -315,7 +316,7 @@ class PowerCutTest : public testing::Test {
     return storage ? items_of(**storage) : std::nullopt;
   }
 
-  // All that was committed is there, and of the batch under way all or nothing.
+  // Whether all committed batches survive a cut, and the batch in progress survives completely or not at all.
   bool survives(const Platter& platter, int committed, std::mt19937& random) {
     const std::optional<Items> found = after_a_cut(platter, random);
     if (!found) return false;
@@ -344,7 +345,7 @@ TEST_F(PowerCutTest, FoldersThatAreMadeAreSyncedInThoseAboveThem) {
 }
 
 TEST_F(PowerCutTest, AFullDiskIsToldAsSuchWithItsPlace) {
-  for (const size_t size : {size_t{100}, size_t{3} << 20}) {  // to the log, and beneath it
+  for (const size_t size : {size_t{100}, size_t{3} << 20}) {  // one batch for the log, and one that bypasses it
     auto storage = open_lmdb_storage({.directory = directory_});
     ASSERT_TRUE(storage && load_all(**storage));
     room = 4096;
@@ -356,7 +357,7 @@ TEST_F(PowerCutTest, AFullDiskIsToldAsSuchWithItsPlace) {
   }
 }
 
-// So the first test could fail.
+// Shows that the power cut test can detect a loss.
 TEST_F(PowerCutTest, BeneathLogsThatAreNotSyncedLosesBatches) { EXPECT_GT(cut(run(), true, 20), 0); }
 
 }  // namespace

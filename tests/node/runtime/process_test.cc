@@ -1,4 +1,4 @@
-// The program itself: dynamo-node as an operating system sees it.
+// Tests of the dynamo-node program as a real process.
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/resource.h>
@@ -45,20 +45,21 @@ class Process {
   }
   ~Process() { end(SIGKILL); }
 
-  // The next line that it logs; empty when it has ended.
+  // The process's next log line; empty if it has ended.
   std::string line() {
     std::string text;
     for (char byte; read(stderr_.get(), &byte, 1) == 1 && byte != '\n';) text += byte;
     return text;
   }
-  // From "… n1 ready on 127.0.0.1:40123; …".
+  // Reads the port from the line "… n1 ready on 127.0.0.1:40123; …".
   int port() {
     const std::string ready = line();
     const size_t start = ready.find("127.0.0.1:");
     if (start == std::string::npos) throw std::runtime_error("not ready: " + ready);
     return std::stoi(ready.substr(start + 10));
   }
-  // Its exit code; 128 + n if signal n ended it. Signal 0: waits for it to end by itself.
+  // Sends the signal, unless it is 0, and waits for the process. Returns its exit code, or 128 + n if signal n ended
+  // it.
   int end(int signal) {
     if (pid_ <= 0) return -1;
     if (signal != 0) kill(pid_, signal);
@@ -121,8 +122,8 @@ TEST_F(ProcessTest, SigtermAndSigintEndItWithZero) {
   }
 }
 
-// Row P4. With such time-outs nothing but the broken connection can tell the node that is no home of the first one's
-// death, and an answer that waits for one of them fails the client, which waits for five seconds.
+// Row P4. The timeouts are so long that only the broken connection can tell the forwarding node that the first home has
+// died. A reply that waited for a timeout would exceed the client's five seconds.
 TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTimeOut) {
   std::vector<int> ports;
   std::string peers;
@@ -142,13 +143,13 @@ TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTim
     nodes[name]->port();
   }
   Client any(ports[0]);
-  // [n3 n1 n2 n4]: homes first.
-  const std::string walk = any.ask({"WHERE", "key"});
-  ASSERT_EQ(walk.size(), 13u) << walk;
-  const std::string first = walk.substr(1, 2);
-  Client client(ports[static_cast<size_t>(walk[11] - '1')]);
+  // The reply looks like [n3 n1 n2 n4], homes first.
+  const std::string preference_list = any.ask({"WHERE", "key"});
+  ASSERT_EQ(preference_list.size(), 13u) << preference_list;
+  const std::string first = preference_list.substr(1, 2);
+  Client client(ports[static_cast<size_t>(preference_list[11] - '1')]);
   std::string answer;
-  // Until all have heard from each other, and have filled what might be a lost disk.
+  // Wait until all nodes have met and finished their initial recovery.
   for (const int port : ports) {
     Client each(port);
     do answer = each.ask({"GET", "key", "R", "3", "TIMEOUT", "500"});
@@ -159,7 +160,7 @@ TEST_F(ProcessTest, AfterAKillWritesGoOnThroughANodeThatIsNoHomeLongBeforeAnyTim
   int unknown = 0;
   for (answer.clear(); answer != "OK";) {
     answer = client.ask({"SET", "key", "after", "TIMEOUT", "60000"});
-    // Only one can have been on its way.
+    // At most one write can have been in flight during the kill.
     ASSERT_TRUE(answer == "OK" || (answer.starts_with("-TIMEOUT") && ++unknown == 1)) << answer;
   }
   EXPECT_EQ(client.ask({"GET", "key"}), "after");
@@ -173,7 +174,7 @@ TEST_F(ProcessTest, BadArgumentsAreOneLineAnd254) {
 }
 
 TEST_F(ProcessTest, ADiskThatTakesNoMoreEndsItWith75) {
-  // As a full disk would, EFBIG makes the commit fail: no file may grow beyond 1 MiB.
+  // Limit files to 1 MiB, so that a commit fails with EFBIG, much as on a full disk.
   const rlimit one_mebibyte{1 << 20, 1 << 20};
   Process node({"--listen", "127.0.0.1:0", "--data", directory_}, &one_mebibyte);
   Client client(node.port());
@@ -203,9 +204,9 @@ TEST_F(ProcessTest, AValueOfOneMebibyteIsTakenAndOneByteMoreRefused) {
   EXPECT_EQ(client.ask({"GET", "k"}), largest);
 }
 
-// ---- The page of the ring
+// ---- The ring's page for browsers
 
-// Row L1: the page.
+// Row L1.
 TEST_F(ProcessTest, ABrowserIsShownTheRing) {
   Process node({"--listen", "127.0.0.1:0"});
   const int port = node.port();
@@ -224,14 +225,14 @@ TEST_F(ProcessTest, ABrowserIsShownTheRing) {
   ASSERT_EQ(client.ask({"DBSIZE"}), "7");
   const auto counted = [&get] { return get("GET /pie.json").find("\"keys\":7,") != std::string::npos; };
   for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
-       !counted();) {  // loads are told now and then
+       !counted();) {  // key counts are published periodically
     ASSERT_LT(std::chrono::steady_clock::now(), end) << get("GET /pie.json");
   }
   EXPECT_EQ(get("GET /secrets").find("HTTP/1.1 404"), 0u);
   EXPECT_EQ(get("POST /").find("HTTP/1.1 405"), 0u);
 }
 
-// A page on the web can have a browser send what it likes to 127.0.0.1.
+// Any web page can make a browser send arbitrary data to 127.0.0.1.
 TEST_F(ProcessTest, WhatABrowserSendsBehindItsFirstLineIsNoCommand) {
   Process node({"--listen", "127.0.0.1:0"});
   const int port = node.port();

@@ -1,4 +1,4 @@
-// A redis-server of a test's own, on a Unix socket in a directory that goes with it; ends with the object.
+// A private redis-server for one test, on a Unix socket in a temporary directory. The destructor removes both.
 #pragma once
 
 #include <sys/types.h>
@@ -19,12 +19,12 @@ class RedisServer {
 
   void start();
   void signal(int number) const;
-  void kill();  // and waits for its end
-  void wipe();  // all that it has on disk
+  void kill();  // also waits for the process to end
+  void wipe();  // deletes the server's files
 
   RedisAddress address() const;
   std::string url() const { return "redis+unix://" + directory_ + "/socket"; }
-  // One command by a connection of its own; waits until the server answers. Arrays as "[a b]".
+  // Sends one command over a new connection, waiting for the server to be up. Arrays are returned as "[a b]".
   std::string ask(const std::string& command) const;
 
  private:

@@ -37,7 +37,7 @@ TEST(RedisUrl, NamesAPlaceOrIsRefusedWithTheReason) {
 }
 
 std::unique_ptr<Storage> open(const RedisServer& server, milliseconds patience = milliseconds(10'000)) {
-  server.ask("PING");  // it may take longer to start than we have patience
+  server.ask("PING");  // wait for the server, which may take longer than `patience` to start
   auto storage = open_redis_storage({.address = server.address(), .name = "n1", .patience = patience});
   if (!storage) throw std::runtime_error(storage.error());
   if (auto image = load_all(**storage); !image) throw std::runtime_error(image.error());
@@ -76,7 +76,7 @@ TEST(RedisStorage, WhatRedisFoundOnItsDiskGivesWayToTheImage) {
   ASSERT_TRUE(storage->commit(item(1, "a", "old")));
   ASSERT_TRUE(storage->commit({{2, Table::kHints, "h", "x"}}));
   ASSERT_TRUE(storage->commit(item(3, "a", "new")));
-  // As if its last second had been lost with its memory.
+  // Simulate a Redis that loses its last second of writes in the crash.
   server.ask("HSET dynamo:records a old");
   server.ask("HSET dynamo:records never there");
   server.kill();
@@ -166,16 +166,16 @@ TEST(RedisStorage, ARedisThatComesBackWithSuchASettingIsWrittenNothing) {
   server.kill();
   server.start();
   server.ask("CONFIG SET no-appendfsync-on-rewrite yes");
-  storage->hurry();  // else it waits for its operator
+  storage->hurry();  // otherwise the commit would wait for an operator to fix the setting
   const auto result = storage->commit(item(1, "a", "1"));
   ASSERT_FALSE(result);
   EXPECT_NE(result.error().find("no-appendfsync-on-rewrite yes is refused"), std::string::npos) << result.error();
   EXPECT_EQ(server.ask("EXISTS dynamo:records"), "0");
 }
 
-// Redis answers with this error, again and again, until `end` is said to it.
+// Expects the storage to keep retrying while Redis answers with `error`, until the command `end` clears that state.
 void expect_patience(const RedisServer& server, StorageThread& thread, const std::string& error, const char* end) {
-  constexpr int kTries = 8;  // with their pauses longer than it has patience with a silent Redis
+  constexpr int kTries = 8;  // so many retries take longer than the patience for a silent Redis
   const auto refused = [&, label = "errorstat_" + error + ":count="] {
     const std::string errors = server.ask("INFO errorstats");
     const size_t at = errors.find(label);
@@ -203,7 +203,7 @@ TEST(RedisStorage, WaitsForADiskThatRedisCannotSaveTo) {
   const RedisServer server;
   StorageThread thread(open(server, milliseconds(100)), [] {});
   const std::filesystem::path socket = server.address().path;
-  std::filesystem::create_directory(socket.parent_path() / "dump.rdb");  // no file can take its place
+  std::filesystem::create_directory(socket.parent_path() / "dump.rdb");  // a directory in its place makes saving fail
   const std::unique_ptr<redisContext, void (*)(redisContext*)> context(redisConnectUnix(socket.c_str()), redisFree);
   freeReplyObject(redisCommand(context.get(), "CONFIG SET save %s", "3600 1"));
   server.ask("BGSAVE");
@@ -238,7 +238,7 @@ TEST(RedisStorage, WhatIsDeletedBeneathItComesBack) {
   EXPECT_EQ(server.ask("HLEN dynamo:records"), "2");
 }
 
-// A second image beside the first would not fit.
+// Redis may not have the memory for a second copy of the data.
 TEST(RedisStorage, ARestartedRedisThatHasAllIsWrittenNothing) {
   RedisServer server;
   const auto storage = open(server);
@@ -271,7 +271,7 @@ TEST(RedisStorage, APredecessorThatIsSilentIsTakenForDead) {
   EXPECT_EQ(reply, nullptr) << "its connection is closed: should it live after all, it hears of it";
 }
 
-// A write that nobody follows up must not stay in the node's memory alone.
+// If Redis loses data while the node is idle, the node must notice and write it back.
 TEST(RedisStorage, LooksAfterRedisWhileThereIsNothingToCommit) {
   RedisServer server("");
   StorageThread thread(open(server), [] {});

@@ -28,7 +28,7 @@ int RunningNode::stop() {
 
 int RunningNode::wait() {
   if (thread_.joinable()) thread_.join();
-  runtime_.reset();  // as at the end of the process: its port and its disk are free again
+  runtime_.reset();  // frees the port and the storage, as a process exit would
   return code_;
 }
 

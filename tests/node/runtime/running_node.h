@@ -1,4 +1,4 @@
-// A Runtime around a FakeCore on a thread of its own, listening on 127.0.0.1. Its end stops it.
+// Runs a Runtime with a FakeCore on its own thread, listening on 127.0.0.1. The destructor stops it.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,13 @@ namespace node {
 
 class RunningNode {
  public:
-  // Options as for a Runtime; where nothing is given: name n1, any free port, memory. `links`: what the core asks for.
+  // The defaults are the name n1, any free port and memory storage. The core requests `links` at start-up.
   explicit RunningNode(RuntimeOptions options = {}, Links links = {});
   ~RunningNode();
 
   int port() const { return port_; }
-  int stop();  // asks it to; the exit code
-  int wait();  // until it ends by itself; the exit code
+  int stop();  // stops the runtime, and returns its exit code
+  int wait();  // waits for the runtime to end by itself, and returns its exit code
 
  private:
   FakeCore core_;

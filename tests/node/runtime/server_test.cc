@@ -1,4 +1,4 @@
-// The client side of a node over real sockets.
+// Tests of a node's client connections over real sockets.
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
@@ -23,7 +23,7 @@ std::string encoded(const Words& words) {
 TEST(Server, RepliesLeaveInTheOrderOfTheRequestsWhateverTheOrderOfTheAnswers) {
   RunningNode node;
   Client client(node.port());
-  // The core answers three, then RELEASE makes it answer two, then one, then RELEASE itself.
+  // The core answers in the order "three", "two", "one", RELEASE, "four".
   client.send(encoded({"HOLD", "one"}) + encoded({"HOLD", "two"}) + encoded({"ECHO", "three"}) + encoded({"RELEASE"}) +
               encoded({"ECHO", "four"}));
   for (const char* expected : {"one", "two", "three", "OK", "four"}) EXPECT_EQ(client.read_reply(), expected);
@@ -45,7 +45,7 @@ TEST(Server, AlarmsComeAndOneClientsWaitHoldsNoOtherUp) {
   patient.send_words({"LATER", "80", "at last"});
   EXPECT_EQ(quick.ask({"PING"}), "PONG");
   EXPECT_EQ(patient.read_reply(), "at last");
-  // Less a tick of the kernel's coarse clock, which libevent reads.
+  // The bound allows for one tick of the coarse clock that libevent reads.
   EXPECT_GE(std::chrono::steady_clock::now() - began, std::chrono::milliseconds(70));
 }
 
@@ -182,7 +182,7 @@ TEST(Server, QuitIsAnsweredAndWhatFollowsItIsNot) {
   EXPECT_EQ(client.read_to_end(), "+OK\r\n");
 }
 
-// In the order of the requests, whenever the answers come; errors that the core knows nothing of included.
+// CLIENT REPLY applies in request order, however late a reply is produced, and also to errors that bypass the core.
 TEST(Server, AClientHearsWhatItAskedToHear) {
   RunningNode node;
   Client client(node.port());

@@ -21,7 +21,7 @@
 namespace node {
 namespace {
 
-// ---- A disk that does what a test tells it to
+// ---- A disk that the test controls
 
 struct Disk {
   std::mutex mutex;
@@ -73,8 +73,8 @@ TEST(StorageThread, WhatArrivesDuringACommitMakesOneBatch) {
   while (disk.commit_count() < 1) std::this_thread::yield();
   for (int i = 0; i < 10; ++i) client.send_words({"SET", "k" + std::to_string(i), "v"});
   Client other(node.port());
-  EXPECT_EQ(other.ask({"GET", "first"}), "(nil)");  // not on disk, and the loop does not wait for it
-  // The sets came in order: once the last is in the core (a hold behind it is), all are submitted.
+  EXPECT_EQ(other.ask({"GET", "first"}), "(nil)");  // the value is not on disk yet, and the loop is not blocked
+  // Requests are handled in order, so once this HOLD has reached the core, all SETs have been submitted.
   client.send_words({"HOLD", "end"});
   while (other.ask({"HELD"}) != "1") {
   }
@@ -123,7 +123,7 @@ TEST(StorageThread, AFailureWhileStoppingStillEndsWith75) {
   EXPECT_EQ(client.read_reply(), "-TIMEOUT disk");
 }
 
-// ---- What is there is read while the core takes it in
+// ---- Reading storage in parallel with loading
 
 class Numbers : public Storage {
  public:
@@ -201,15 +201,15 @@ TEST(MemoryStorage, PersistedComesInAStepOfItsOwn) {
   EXPECT_EQ(steps, (std::vector<std::string>{"start", "message", "persisted 2"}));
 }
 
-// ---- Every storage that keeps what it is given
+// ---- Tests for every durable storage
 
-// Where a storage has its data: open() is what a node's start does.
+// The place where a storage keeps its data. open() opens it as a starting node would.
 class Home {
  public:
   virtual ~Home() = default;
-  virtual void set_version(char digit) = 0;  // of the format
+  virtual void set_version(char digit) = 0;  // overwrites the stored format version
   virtual tl::expected<std::unique_ptr<Storage>, std::string> open() = 0;
-  virtual std::string in_use() const = 0;  // how a second node is refused
+  virtual std::string in_use() const = 0;  // the error that a second node gets
 };
 
 class LmdbHome : public Home {
@@ -226,7 +226,7 @@ class LmdbHome : public Home {
   void set_version(char digit) override {
     std::fstream file(directory_ + "/data.mdb", std::ios::in | std::ios::out | std::ios::binary);
     const std::string bytes((std::istreambuf_iterator<char>(file)), {});
-    const std::string label = "version";  // its value comes next
+    const std::string label = "version";  // the version's digit follows this key
     for (size_t at = bytes.find(label); at != std::string::npos; at = bytes.find(label, at + 1)) {
       file.clear();
       file.seekp(static_cast<std::streamoff>(at + label.size()));
@@ -302,7 +302,7 @@ TEST_P(DurableStorage, ServesOneNodeAtATime) {
   {
     auto first = home_->open();
     ASSERT_TRUE(first) << first.error();
-    const StorageThread living(std::move(*first), [] {});  // it says so all the time
+    const StorageThread living(std::move(*first), [] {});  // keeps the Redis connection active
     const auto second = home_->open();
     ASSERT_FALSE(second);
     EXPECT_EQ(second.error(), home_->in_use());
@@ -399,7 +399,7 @@ TEST_F(LmdbTest, MakesItsDirectoryAndRefusesAFile) {
   directory_ = std::filesystem::path(directory_).parent_path().parent_path().parent_path();
 }
 
-// ---- The log before LMDB
+// ---- The write-ahead log
 
 TEST_F(LmdbTest, ABatchThatACrashCutOffIsNotThereAndThoseBeforeItAre) {
   {
@@ -421,7 +421,7 @@ TEST_F(LmdbTest, ABatchThatACrashCutOffIsNotThereAndThoseBeforeItAre) {
 }
 
 TEST_F(LmdbTest, LogsFillAndGoBeneathInOrder) {
-  constexpr int kBatches = 400;  // of 100 KiB: each log is used several times
+  constexpr int kBatches = 400;  // 100 KB each, so both log files are reused several times
   const auto value = [](int i) { return std::to_string(i) + std::string(100'000, 'x'); };
   {
     auto storage = open();
@@ -448,9 +448,9 @@ TEST_F(LmdbTest, LogsFillAndGoBeneathInOrder) {
   EXPECT_LT(std::filesystem::file_size(directory_ + "/log.0"), size_t{9} << 20);
 }
 
-// Every key is in one of four states: beneath alone, in the log alone, in both, deleted by the log.
+// Covers four kinds of key: only in LMDB, only in the log, in both, and deleted by the log.
 TEST_F(LmdbTest, WhatTheLogHoldsIsLaidOverWhatIsBeneathInOneOrder) {
-  const std::string large(4 << 20, 'x');  // goes beneath at once, with all before it
+  const std::string large(4 << 20, 'x');  // goes straight to LMDB, together with the log so far
   {
     auto storage = open();
     ASSERT_TRUE(storage);

@@ -1,5 +1,5 @@
-// What the node of an earlier version has stored is read by this one, and shows the same. The files of tests/stored/
-// are written by tests/stored/store.sh.
+// This version must read data stored by earlier versions, with the same result. tests/stored/store.sh wrote the files
+// in tests/stored/.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 
@@ -19,23 +19,23 @@ namespace node {
 namespace {
 
 namespace fs = std::filesystem;
-using Lines = std::vector<std::string>;  // in byte order
+using Lines = std::vector<std::string>;  // sorted bytewise
 
-// A core by itself: what it writes is on disk at once, and what it sends to others is lost.
+// A single core without a world: its writes are on disk at once, and its messages are lost.
 class Core {
  public:
   explicit Core(const Options& options, std::vector<StoredItem> image = {}) : node_(options) {
     step(Start{{7, 7}, std::move(image), {"127.0.0.1:7001", ""}, false});
   }
 
-  // The reply, encoded; empty if it waits for others.
+  // The encoded reply, or an empty string if the request waits for other nodes.
   std::string ask(Words words) {
     reply_.clear();
     step(ClientRequest{.client = 1, .ticket = ++ticket_, .words = std::move(words)});
     return reply_;
   }
 
-  // All that it holds, as DEBUG DUMP tells it.
+  // All lines of DEBUG DUMP.
   Lines dump() {
     Lines lines;
     std::string cursor = "0";
@@ -137,7 +137,7 @@ TEST_P(Stored, ARedisShowsWhatItShowedThen) {
   EXPECT_EQ(Core(member("n2"), std::move(*image)).dump(), lines_of(folder_ / "redis.txt"));
 }
 
-// Into a node that stands alone.
+// The snapshot is restored into a cluster of one node.
 TEST_P(Stored, ASnapshotIsRestored) {
   const std::string requests = content_of(folder_ / "snapshot.resp");
   Options options;

@@ -1,4 +1,4 @@
-// The members agree on who is one: a majority of them, each by one disk.
+// Agreement on membership: a change needs a majority of the members, and each votes with one disk.
 #include "tests/node/sim/changing.h"
 
 namespace node::sim {
@@ -13,7 +13,7 @@ TEST(Agreement, AMinorityCannotChangeTheMembersAndAMajorityCan) {
   EXPECT_EQ(t.admin(2, {"LEAVE", "n5"}), "OK");
   t.heal();
   ASSERT_TRUE(t.calm());
-  // The wish that timed out may have come true after the heal; everybody agrees on that.
+  // The change that timed out may have happened after the heal. Either way, all nodes agree.
   for (int node = 0; node < 4; ++node) EXPECT_EQ(t.status(node)["members"], t.status(3)["members"]);
   EXPECT_NE(t.status(0)["members"].find("n5=left"), std::string::npos);
 }
@@ -70,9 +70,9 @@ TEST(Agreement, TheTableSurvivesARestartOfAllNodes) {
   }
 }
 
-// ---- Whose disk is lost is another voter
+// ---- A node that lost its disk is a different voter
 
-// Down, wiped, up again.
+// Crashes the nodes, wipes their disks, and starts them again.
 void lose_disks(Cluster& t, const Nodes& nodes) {
   for (int node : nodes) {
     t.crash(node);
@@ -91,7 +91,7 @@ TEST(Electorate, ALostDiskDoesNotVoteASecondTime) {
   lose_disks(t, {1, 2});
   t.heal();
   t.isolate(0);
-  t.run_for(5s);  // whole again, from n4 and n5, which have not heard
+  t.run_for(5s);  // they recover from n4 and n5, which have not heard of the change
   EXPECT_TRUE(t.admin(3, {"LEAVE", "n4"}).is("TIMEOUT")) << "it would be another table of the same epoch";
   EXPECT_EQ(t.status(3)["epoch"], "2");
   t.heal();
@@ -124,7 +124,7 @@ TEST(Electorate, ANewClusterRemovesAMemberThatNeverCame) {
   EXPECT_TRUE(t.get(0, "key", kStrict).error());
   EXPECT_EQ(t.admin(0, {"REMOVE", "n5"}), "OK");
   ASSERT_TRUE(t.calm());
-  EXPECT_TRUE(t.until([&] { return t.whole(); }, 5s));
+  EXPECT_TRUE(t.until([&] { return t.recovered(); }, 5s));
   EXPECT_EQ(t.set(1, "key", "v", kStrict), "OK");
   EXPECT_EQ(t.get(2, "key", kStrict), "v");
 }

@@ -1,5 +1,5 @@
-// Anti-entropy makes replicas equal that nobody reads and that nobody keeps hints for (Dynamo §4.7); read repair does
-// it for those that are read (§5).
+// Anti-entropy (Dynamo §4.7) makes replicas equal without reads or hints. Read repair (§5) does so for keys that are
+// read.
 #include <set>
 
 #include "node/wire/message.h"
@@ -40,7 +40,7 @@ TEST_F(AntiEntropyTest, ReplicasThatBothChangedBecomeEqual) {
   EXPECT_EQ(t.held(2, key).siblings, 2u);
 }
 
-// Rows T1 and C3: amnesia of one node.
+// Rows T1 and C3: one node loses its disk.
 TEST_F(AntiEntropyTest, ANodeThatLostItsDiskGetsEverythingBack) {
   const int kKeys = 300;
   for (int i = 0; i < kKeys; ++i) t.submit(i % t.size(), {"SET", "k" + std::to_string(i), "v"});
@@ -54,7 +54,7 @@ TEST_F(AntiEntropyTest, ANodeThatLostItsDiskGetsEverythingBack) {
   EXPECT_EQ(t.records(2), before);
 }
 
-// More than one exchange may carry: what is left out differs again in the next round.
+// The differences exceed the limits of one exchange, so later rounds must find the rest.
 TEST_F(AntiEntropyTest, MoreThanOneMessageCanCarryIsExchangedInSeveralRounds) {
   const int kKeys = 12'000;
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false});
@@ -77,7 +77,7 @@ TEST_F(AntiEntropyTest, OneExchangeBringsBothSidesUpToDate) {
   EXPECT_TRUE(one.vput(0, "both", "a").ok());
   EXPECT_TRUE(one.vput(1, "both", "b").ok());
   one.heal();
-  one.let_suspect();  // what has just changed is left out for a second
+  one.let_suspect();  // anti-entropy skips slots that changed in the last second
   EXPECT_EQ(one.differences().size(), 3u);
   one.deliver(1,
               encode(Message{"n1", {}, SyncGroups{true, std::vector<uint64_t>(128, 1), {}}, 2}));  // all groups differ
@@ -86,7 +86,7 @@ TEST_F(AntiEntropyTest, OneExchangeBringsBothSidesUpToDate) {
   EXPECT_EQ(one.held(1, "both").siblings, 2u);
 }
 
-// Row F11: a constant below 2 KiB a round and peer. Row C5: whom one shares nothing with, one does not ask.
+// Rows F11 and C5: a round without differences costs one small message, however much data there is.
 TEST_F(AntiEntropyTest, AnExchangeIsQuietWhenNothingDiffers) {
   for (int i = 0; i < 200; ++i) t.submit(i % t.size(), {"SET", "k" + std::to_string(i), std::string(1000, 'x')});
   ASSERT_TRUE(t.settle());
@@ -96,13 +96,13 @@ TEST_F(AntiEntropyTest, AnExchangeIsQuietWhenNothingDiffers) {
   for (const char* kind : {"SYNC.SLOTS", "SYNC.BRANCHES", "SYNC.LEAVES", "SYNC.WANT", "REPAIR"}) {
     EXPECT_EQ(after[kind].messages, before[kind].messages) << kind;
   }
-  // A round of each node every quarter of a second, and one digest of 8 bytes a round.
+  // Each node starts four rounds per second, and each round sends one digest of 8 bytes.
   uint64_t rounds = after["SYNC.GROUPS"].messages - before["SYNC.GROUPS"].messages;
   EXPECT_NEAR(static_cast<double>(rounds), 60 * 4 * t.size(), 10);
   EXPECT_LT(after["SYNC.GROUPS"].bytes - before["SYNC.GROUPS"].bytes, rounds * 32);
 }
 
-// Row C5: what an idle node tells a peer, all kinds of messages together.
+// Row C5: counts all messages that an idle node sends to a peer.
 TEST(IdleTraffic, IsBelowAKibibyteASecondAndPeer) {
   for (const int nodes : {2, 3, 5, 10}) {
     Cluster idle({.nodes = nodes, .replicas = std::min(nodes, 3), .read_quorum = 1, .write_quorum = 1});
@@ -117,8 +117,8 @@ TEST(IdleTraffic, IsBelowAKibibyteASecondAndPeer) {
   }
 }
 
-// Two nodes that hold `keys` equal keys of 16 bytes, and then find the `differing` ones that one of them lacks. Returns
-// the bytes that they told each other to find them, records not counted.
+// Two nodes share `keys` equal keys of 16 bytes, and one lacks `differing` more. Returns the bytes that anti-entropy
+// sends to find those, not counting the records themselves.
 uint64_t bytes_to_find(int keys, int differing) {
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   const auto name = [](int i) { return std::to_string(1'000'000'000 + i) + "......"; };
@@ -137,17 +137,17 @@ uint64_t bytes_to_find(int keys, int differing) {
     return bytes;
   };
   const uint64_t before = spent();
-  // As n1 would begin: it must not have its timer on, which would count in later rounds.
+  // Start one exchange by hand. The periodic timer is off, because its later rounds would be counted too.
   two.deliver(1, encode(Message{"n1", {}, SyncGroups{true, std::vector<uint64_t>(128, 1), {}}, 2}));
   two.run_for(500ms);
   EXPECT_EQ(two.stat(0, "records"), two.stat(1, "records")) << keys << " keys, " << differing << " differ";
   return spent() - before;
 }
 
-// Row F11: O(d log n) bytes. A level of the tree costs some hundred bytes a difference, and there are more levels only
-// where slots are large.
+// Row F11: d differences among n keys cost O(d log n) bytes. Each tree level costs some hundred bytes per difference,
+// and only large slots have more than one level.
 TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKeys) {
-  const uint64_t slots = bytes_to_find(1, 1);  // that n1 asks of all groups: every slot's digest comes once
+  const uint64_t slots = bytes_to_find(1, 1);  // the fixed cost of sending every slot's digest once
   const auto cost = [&](int keys, int differing) { return bytes_to_find(keys, differing) - slots; };
   const uint64_t one_of_many = cost(20'000, 1);
   EXPECT_LT(one_of_many, 2'000u);
@@ -157,8 +157,7 @@ TEST(AntiEntropyBytes, GrowWithTheNumberOfDifferencesAndHardlyWithTheNumberOfKey
   EXPECT_LT(hundred_of_many, 10 * hundred_of_few) << "ten times the keys";
 }
 
-// Row F11: also within a slot.
-// A slot of many keys: its branches are walked, and not listed.
+// Row F11: in a slot with many keys, the exchange descends the tree instead of listing all keys.
 TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   for (int i = 0; i < 20'000; ++i) two.submit(0, {"SET", "{one}" + std::to_string(i), "v"});
@@ -176,7 +175,7 @@ TEST(AntiEntropyBytes, OfALargeSlotAreThoseOfOnePathThroughItsTree) {
   EXPECT_LT(two.traffic().at("SYNC.BRANCHES").bytes + two.traffic().at("SYNC.LEAVES").bytes, 2'500u);
 }
 
-// Row K2: reconciled at once, not at the next timer.
+// Row K2: replicas are compared right after a heal, without waiting for the next timer.
 TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) {
   Cluster t({.hints = false});
   t.partition({0, 1}, {2, 3, 4});
@@ -196,7 +195,7 @@ TEST(AntiEntropyAfterAHeal, TenThousandDivergentKeysAreEqualWithinThreeSeconds) 
   EXPECT_EQ(synced(), 3u * kKeys);
 }
 
-// Row G5: two intervals of anti-entropy and one of handoff after the last heal all replicas are equal.
+// Row G5: after a heal, all replicas are equal within two anti-entropy intervals and one handoff interval.
 TEST(AntiEntropyAfterAHeal, ReplicasAreEqualAfterTwoRoundsAndOneOffOfHints) {
   const Options usual;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
@@ -250,7 +249,7 @@ TEST(ReadRepair, BringsAHomeUpToDateThatAReadFoundBehind) {
   EXPECT_EQ(t.stat(4, "repairs"), 1u);
 }
 
-// A write that reached one home and no other, and that a read finds there.
+// Makes a write that reaches only one home, and returns its key.
 std::string write_to_one_home(Cluster& t) {
   const std::string key = t.key_with_homes({0, 1, 2});
   t.set(0, key, "old", {"W", "3"});
@@ -263,23 +262,23 @@ std::string write_to_one_home(Cluster& t) {
   return key;
 }
 
-// Monotonic reads: what one read has shown, the next one finds, though the write itself failed.
+// Monotonic reads: once a read has returned a value, the next read finds it too, even though the write itself failed.
 TEST(ReadRepair, IsDoneBeforeTheAnswerAtThoseWhoAnsweredSoThatTheNextReadFindsNoLess) {
   int seen = 0;
   for (uint64_t seed = 1; seed <= 40; ++seed) {
     Cluster t({.seed = seed, .mode = Mode::kStrict, .hints = false, .anti_entropy = false});
     const std::string key = write_to_one_home(t);
-    t.set_network({.longest = 100ms, .in_order = false});  // who answers first is anybody's guess
+    t.set_network({.longest = 100ms, .in_order = false});  // any home may answer first
     if (t.get(3, key) != "new") continue;
     ++seen;
-    t.crash(0);  // at once: no repair after the answer counts
+    t.crash(0);  // crash at once, so that a repair after the reply cannot help
     t.set_network({});
     EXPECT_EQ(t.get(4, key), "new") << "seed " << seed;
   }
   EXPECT_GT(seen, 10);
 }
 
-// The value is on R homes as it is: a repair that takes long must not fail the read.
+// The read already has R answers, so a slow repair must not make it fail.
 TEST(ReadRepair, OfAHomeThatFallsSilentKeepsTheReaderWaitingNoLongerThanAHintWould) {
   Cluster t({.mode = Mode::kStrict, .hints = false, .anti_entropy = false});
   const std::string key = write_to_one_home(t);
@@ -324,14 +323,14 @@ TEST(ReadRepair, ComesAlsoForAReadThatWasAnsweredLate) {
   t.set(1, key, "v");
   t.heal();
   t.let_suspect();
-  t.set_network({.shortest = 100ms, .longest = 101ms});  // there and back: later than the patience with silent homes
+  t.set_network({.shortest = 100ms, .longest = 101ms});  // a round trip now takes longer than the hint timeout
   t.pause(2);
   EXPECT_EQ(t.get(4, key), "v");
   t.run_for(2s);
   EXPECT_EQ(t.held(0, key), t.held(1, key));
 }
 
-// ---- A replica changed behind everybody's back
+// ---- A replica that is silently corrupted
 
 TEST(Diverge, IsSeenInTheDumpAndStaysWithoutAntiEntropy) {
   Cluster t({.anti_entropy = false});
@@ -358,7 +357,7 @@ TEST(Diverge, ChangesACartAndACounterToo) {
   }
 }
 
-// Row F11: a key changed behind the node's back.
+// Row F11: one key is corrupted on one replica.
 TEST(Diverge, IsSettledByAntiEntropyInOneWayOrTheOther) {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
@@ -367,7 +366,7 @@ TEST(Diverge, IsSettledByAntiEntropyInOneWayOrTheOther) {
   EXPECT_TRUE(t.settle());
 }
 
-// Row F11: many keys, drawn at random, damaged behind either node's back or never heard of, in one round.
+// Row F11: one round repairs many random keys that are corrupted or missing on either node.
 TEST(Diverge, OfManyKeysIsSettledInOneRound) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster two({.nodes = 2,
@@ -393,7 +392,7 @@ TEST(Diverge, OfManyKeysIsSettledInOneRound) {
     for (int i = 0; i < 100; ++i) two.submit(i % 2, {"SET", "missed" + std::to_string(i), "v"});
     two.run_for(1s);
     two.heal();
-    two.let_suspect();  // what has just changed is left out for a second
+    two.let_suspect();  // anti-entropy skips slots that changed in the last second
     EXPECT_EQ(two.differences().size(), 200u);
     two.deliver(1, encode(Message{"n1", {}, SyncGroups{true, std::vector<uint64_t>(128, 1), {}}, 2}));
     two.run_for(500ms);

@@ -1,4 +1,4 @@
-// What goes on while something is broken: no node is needed, whichever it is, and none is waited for that is slow.
+// Availability during faults: the cluster needs no particular node, and does not wait for a slow one.
 #include <algorithm>
 #include <string_view>
 
@@ -16,7 +16,7 @@ Duration quantile(std::vector<Duration> times, double q) {
   return times.at(static_cast<size_t>(q * static_cast<double>(times.size() - 1)));
 }
 
-// ---- Row G3: there is no node with a role of its own
+// ---- Row G3: no node has a special role
 
 TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
   for (int away = 0; away < 5; ++away) {
@@ -36,9 +36,9 @@ TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
   }
 }
 
-// ---- Row G4: outside the time that it takes to notice, sloppy writes succeed
+// ---- Row G4: once a fault is detected, sloppy writes succeed
 
-// How many of 700 writes through these nodes do not. That none of them in each of 15 cases does is more than 99.99 %.
+// Sends 700 writes through these nodes, and returns how many fail. No failure in 15 such cases means over 99.99 %.
 int refused_of_700(Cluster& t, const Nodes& through, const Words& options = {}) {
   int refused = 0;
   for (int i = 0; i < 700; ++i) {
@@ -64,9 +64,9 @@ TEST(Availability, OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
   }
 }
 
-// Both sides that have W nodes; who is all alone has one, and takes what asks for one.
+// A side with at least W nodes accepts all writes. A single isolated node accepts writes with W=1.
 TEST(Availability, OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
-  for (unsigned side = 1; side < 1u << 4; ++side) {  // n5 is always on the other one
+  for (unsigned side = 1; side < 1u << 4; ++side) {  // n5 is always in `b`
     Nodes a, b;
     for (int node = 0; node < 5; ++node) (side >> node & 1 ? a : b).push_back(node);
     Cluster t;
@@ -93,7 +93,7 @@ TEST(Availability, OfATwoTwoOneSplitEverySideTakesWritesAndNoneIsLost) {
   EXPECT_EQ(t.vget(0, "key").values, (std::vector<std::string>{"first", "second", "third"}));
 }
 
-// ---- Row P4: the first operations after the primary's death, which nobody has missed yet
+// ---- Row P4: the first operations after the first home dies, before anybody suspects it
 
 TEST(Availability, OfAKeyWhoseFirstHomeHasJustDiedIsWholeThroughItsOtherHomesAndForReadersEverywhere) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
@@ -113,7 +113,7 @@ TEST(Availability, OfAKeyWhoseFirstHomeHasJustDiedIsWholeThroughItsOtherHomesAnd
   }
 }
 
-// A node that is no home forwards; that the connection to the dead one broke is all that it knows.
+// A node that is not a home forwards the write. Its only sign of the home's death is the broken connection.
 struct LostPrimary {
   explicit LostPrimary(uint64_t seed, Mode mode = Mode::kStrict) : t({.seed = seed, .mode = mode}) {
     key = t.key_with_homes({0, 1, 2});
@@ -122,7 +122,8 @@ struct LostPrimary {
   bool news_of_broken_links() {
     return t.await([&] { return news.count() == 4; }, 50ms);
   }
-  // Asks node 4, and lets the first home die when it has been handed the operation, and the other homes have not.
+  // Sends the request to n4, and crashes the first home after the request was forwarded to it, before other homes get
+  // it.
   Answer lost_under_way(Words words) {
     bool forwarded = false;
     t.watch([&](int, int to, const Packet& packet) { forwarded |= to == 0 && kind_of(packet) == "FORWARD"; });
@@ -146,7 +147,7 @@ TEST(Availability, OfAKeyWhoseFirstHomeHasJustDiedIsWholeForWritersEverywhereOnc
     for (uint64_t seed = 1; seed <= 20; ++seed) {
       LostPrimary lost(seed, mode);
       Cluster& t = lost.t;
-      t.become_whole();
+      t.await_recovery();
       ASSERT_EQ(t.set(3, lost.key, "v"), "OK");
       t.crash(0);
       ASSERT_TRUE(lost.news_of_broken_links());
@@ -182,7 +183,7 @@ TEST(Availability, AnIdentifiedWriteThatWasOnItsWayToAHomeThatDiesGoesToTheNext)
   }
 }
 
-// The dead one may have carried it out: that the others cannot be reached, so that nothing happens there, is no answer.
+// The dead home may have executed the write, so a refusal on the second attempt must become "outcome unknown".
 TEST(Availability, WhatASecondHomeRefusesMayHaveHappenedAtTheFirst) {
   LostPrimary lost(1);
   for (int home : {1, 2}) lost.t.partition({3}, {home});
@@ -192,7 +193,7 @@ TEST(Availability, WhatASecondHomeRefusesMayHaveHappenedAtTheFirst) {
   EXPECT_EQ(lost.t.set(3, lost.key, "w").text.substr(0, 7), "UNAVAIL") << "this one was handed to nobody";
 }
 
-// ---- Row F1 (b): a node that runs half of the time
+// ---- Row F1: a node that is paused half of the time
 
 TEST(Availability, OfReadsHardlySuffersFromANodeThatIsPausedHalfOfTheTime) {
   const auto p99 = [](bool slow) {

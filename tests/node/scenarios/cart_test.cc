@@ -1,4 +1,4 @@
-// Carts: the paper's own example of semantic reconciliation (Dynamo §4.4), in three ways.
+// Carts, the paper's example of semantic reconciliation (Dynamo §4.4), under the three merge rules.
 #include "node/replica/operations.h"
 #include "tests/node/sim/cluster.h"
 
@@ -33,7 +33,7 @@ struct Shop {
 
 struct CartTest : testing::Test, Shop {};
 
-// Rows S4 and K1: both sides of a partition are open to writers.
+// Rows S4 and K1: both sides of a partition accept writes.
 TEST_F(CartTest, AdditionsOnBothSidesOfAPartitionSurvive) {
   split();
   EXPECT_EQ(add(0, "milk", 2, {"ann", 1}), "ann:1");
@@ -42,7 +42,7 @@ TEST_F(CartTest, AdditionsOnBothSidesOfAPartitionSurvive) {
   EXPECT_EQ(cart(), (Items{{"milk", 2}, {"bread", 1}}));
 }
 
-// Row S1: clamped at 0 in a cart.
+// Row S1: a cart never shows a negative quantity.
 TEST_F(CartTest, QuantitiesOfOneItemAddUpAndAreNeverShownBelowZero) {
   add(0, "milk", 2, {"ann", 1});
   add(1, "milk", 3, {"bob", 1});
@@ -88,7 +88,7 @@ TEST_F(CartTest, ARemovalWithTagsRemovesExactlyThese) {
   EXPECT_EQ(cart(), (Items{{"milk", 1}}));
 }
 
-// Its coordinator has not seen the addition; R + W > N makes sure that one of those it reads has.
+// The coordinator has not seen the addition, but since R + W > N, one of the replicas that it reads has.
 TEST_F(CartTest, AStrictRemovalWithoutTagsNamesEveryAcknowledgedAddition) {
   Cluster cold({.mode = Mode::kStrict, .hints = false, .anti_entropy = false});
   cold.isolate(0);
@@ -104,7 +104,7 @@ TEST_F(CartTest, AStrictRemovalWithoutTagsNamesEveryAcknowledgedAddition) {
   EXPECT_EQ(cold.cart(1, key, {"R", "3"}), Items{});
 }
 
-// Row S5: unless somebody added it concurrently.
+// Row S5: a removed item stays removed, unless somebody added it concurrently.
 TEST_F(CartTest, AnAdditionConcurrentWithARemovalWins) {
   add(0, "milk", 2, {"ann", 1});
   t.settle();
@@ -148,7 +148,7 @@ TEST_F(CartTest, ARetryOnASideThatHasNotSeenTheRemovalStaysRemovedAfterTheHeal) 
   EXPECT_EQ(cart(), Items{});
 }
 
-// A removal can be faster than the addition that it names.
+// A removal can arrive before the addition that it names.
 TEST_F(CartTest, AnAdditionThatArrivesAfterItsRemovalStaysRemoved) {
   EXPECT_EQ(remove(0, "milk", {"ann:1"}).texts(), Tags{"ann:1"});
   add(1, "milk", 2, {"ann", 1});
@@ -169,7 +169,7 @@ TEST_F(CartTest, ARemovedItemDoesNotComeBackFromAReplicaThatMissedTheRemoval) {
   EXPECT_EQ(t.held(1, key).siblings, 0u);
 }
 
-// Row A3: the whole object is limited too.
+// Row A3: the size limit also applies to a whole cart.
 TEST_F(CartTest, ACartMayNotOutgrowTheLimitAndAFullOneCanBeEmptied) {
   const std::string item(1000, 'x');
   const size_t fits = Options::kMaxValueBytes / (item.size() + 32);
@@ -221,8 +221,7 @@ TEST(UnionCart, RemovesWhatNobodyChangesConcurrently) {
   EXPECT_EQ(shop.cart(), (Items{{"bread", 1}}));
 }
 
-// Row S7: a bad merge shows items that resurface.
-// "deleted items can resurface": §4.4.
+// Row S7: under union, "deleted items can resurface" (Dynamo §4.4).
 TEST(UnionCart, BringsARemovedItemBackFromTheOtherSide) {
   Shop shop(Merge::kUnion);
   shop.add(0, "milk", 2, {"ann", 1});

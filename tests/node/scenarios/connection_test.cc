@@ -1,5 +1,4 @@
-// What a client's connection remembers, and how a client is answered: HELLO and RESP3, CLIENT, MULTI, QUIT. Replies are
-// compared byte by byte, as they travel.
+// The state of a connection: HELLO and RESP3, CLIENT, MULTI, QUIT. Replies are compared byte by byte.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -207,7 +206,7 @@ TEST_F(ConnectionTest, AnErrorWhileQueueingDiscardsTheTransaction) {
   EXPECT_EQ(ask("GET k"), "$-1\r\n");
 }
 
-// One that is too large, or that a busy node had no room for, never comes to the core.
+// A command that is too large, or that admission control refuses, never reaches the core.
 TEST_F(ConnectionTest, ACommandThatWasRefusedOnTheWayDiscardsTheTransaction) {
   ask("MULTI");
   ask("SET k v");
@@ -226,7 +225,7 @@ TEST_F(ConnectionTest, MultiWatchAndDiscardAnswerAsInRedis) {
   ask("SET k v");
   EXPECT_EQ(ask("DISCARD"), "+OK\r\n");
   EXPECT_EQ(ask("GET k"), "$-1\r\n");
-  // Nobody could say whether the key has changed, so what depends on it is not done.
+  // The node cannot tell whether a watched key has changed, so it refuses the transaction.
   EXPECT_EQ(ask("WATCH k"), "+OK\r\n");
   ask("MULTI");
   ask("SET k v");
@@ -240,7 +239,7 @@ TEST_F(ConnectionTest, MultiWatchAndDiscardAnswerAsInRedis) {
 
 // ---- The rest
 
-// As Redis does: clients cut at the last colon.
+// Redis sends no brackets either; clients split the address at the last colon.
 TEST(Moved, HasNoBracketsAroundAnIPv6Address) {
   Options options = one_node();
   options.peers.push_back({"n2", "[::1]:7002"});
@@ -249,7 +248,7 @@ TEST(Moved, HasNoBracketsAroundAnIPv6Address) {
   Node second(options);
   first.step(1s, 0ms, Start{{1, 2}, {}, {"[::1]:7000", ""}});
   second.step(1s, 0ms, Start{{3, 4}, {}, {"[::1]:7002", ""}});
-  // Until the two have met.
+  // Exchange messages until the two nodes have met.
   std::function<void(Node&, Node&, Instant, Input)> step = [&](Node& node, Node& other, Instant now, Input input) {
     for (const Effect& effect : node.step(now, 0ms, std::move(input))) {
       if (const auto* send = std::get_if<Send>(&effect)) step(other, node, now, PeerMessage{send->packet});

@@ -1,4 +1,4 @@
-// Counters: identified increments count once however often they are tried; plain ones once for each attempt.
+// Counters: an increment with an ID counts once however often it is retried; one without counts once per attempt.
 #include <limits>
 
 #include "tests/node/sim/cluster.h"
@@ -16,7 +16,7 @@ struct CounterTest : testing::Test {
   }
 };
 
-// Row P3: exactly the distinct operations.
+// Row P3: the counter is the sum of the distinct operations.
 TEST_F(CounterTest, AnIdentifiedIncrementRetriedThroughEveryNodeCountsOnce) {
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(t.add_as(node, key, 5, {"ann", 1}, 5, 0).ok());
   EXPECT_EQ(t.count(3, key), 5);
@@ -49,7 +49,7 @@ TEST_F(CounterTest, ASessionThatMovesToASideThatMissedItsFirstIncrementLosesNoth
   EXPECT_EQ(t.count(0, key), 8);
 }
 
-// Rows P3 and S3: a plain one is in [acknowledged, acknowledged + unknown].
+// Rows P3 and S3: increments without an ID are not deduplicated.
 TEST_F(CounterTest, APlainIncrementCountsOnceForEachAttempt) {
   const Words all = {"W", "3"};  // the reply is what the coordinating replica holds, so it must hold everything
   EXPECT_EQ(t.call(0, {"INCR", key}, all), 1);
@@ -74,7 +74,7 @@ TEST_F(CounterTest, TakesAllOf64BitsAndRefusesWhatWouldOverflow) {
   }
 }
 
-// One node's totals go up and down for ever.
+// A node's totals of increments and decrements only grow, but must not overflow while the value stays small.
 TEST_F(CounterTest, WhatOneNodeAddsAndSubtractsNeverRunsOut) {
   for (int i = 0; i < 10; ++i) {
     EXPECT_EQ(t.call(0, {"INCRBY", key, "9000000000000000000"}), 9'000'000'000'000'000'000);
@@ -94,8 +94,8 @@ TEST_F(CounterTest, WhatBothSidesOfAPartitionAddedMayExceed64BitsAndIsToldAsText
   EXPECT_EQ(t.call(0, {"DECRBY", key, "9000000000000000000"}), 9'000'000'000'000'000'000);
 }
 
-// Row P3: whoever does not repeat what was not answered finds at least what was acknowledged, and at most what was not
-// answered besides.
+// Row P3: without retries, the final value is at least the sum of the acknowledged increments, and at most that plus
+// the increments with unknown outcome.
 TEST(PlainCounter, EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
   int unknown_in_all = 0, unknown_that_counted = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
@@ -129,7 +129,7 @@ TEST(PlainCounter, EndsBetweenWhatWasAcknowledgedAndThatWithAllThatIsUnknown) {
   EXPECT_LT(unknown_that_counted, unknown_in_all) << "some never happened";
 }
 
-// Row S1: + and - of one key, on both sides; below zero, too.
+// Row S1: increments and decrements of one key on both sides of a partition, also below zero.
 TEST_F(CounterTest, PlainIncrementsOfBothSidesAddUp) {
   t.partition({0, 3}, {1, 2, 4});
   t.let_suspect();
@@ -146,7 +146,7 @@ TEST_F(CounterTest, ConcurrentIncrementsThroughOneNodeAllCount) {
   EXPECT_EQ(t.count(1, key), 50);
 }
 
-// Its hints are delivered and gone; the fallback itself must remember what it has counted so far.
+// The fallback drops its hints after delivery, so it must remember its totals separately.
 TEST_F(CounterTest, AFallbackThatCoordinatesNeverReusesATotal) {
   for (int round = 1; round <= 3; ++round) {
     t.partition({0, 1, 2}, {3, 4});
@@ -192,7 +192,7 @@ TEST_F(CounterTest, TotalsBeyondTheLimitAreRefused) {
   EXPECT_EQ(t.count(0, key), 0);
 }
 
-// A network that doubles messages must not double what a forwarded request does.
+// A duplicated FORWARD message must not execute the request twice.
 TEST_F(CounterTest, AForwardThatTheNetworkDoubledIsCarriedOutOnce) {
   t.set_network({.longest = 50ms, .doubled_percent = 100, .in_order = false});
   for (int i = 0; i < 20; ++i) EXPECT_TRUE(t.add(3, key, 1).ok());

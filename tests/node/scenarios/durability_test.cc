@@ -1,4 +1,4 @@
-// Nothing is acknowledged, read or sent before it is on disk; what is on disk outlives any crash.
+// No state is acknowledged, read or sent before it is on disk, and what is on disk survives any crash.
 #include "node/replica/stored_key.h"
 #include "node/wire/message.h"
 #include "tests/node/sim/cluster.h"
@@ -10,7 +10,7 @@ struct DurabilityTest : testing::Test {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
 
-  // Whether any message so far held these bytes.
+  // From now on, sets `leaked` if any message contains these bytes.
   void watch_for(const std::string& bytes) {
     t.watch([this, bytes](int, int, const Packet& packet) { leaked |= packet.find(bytes) != std::string::npos; });
   }
@@ -176,10 +176,10 @@ TEST_F(DurabilityTest, ANodeDoesNothingBeforeItHasAllPagesOfItsImage) {
 
 // ---- The disk is lost
 
-// Row T1: amnesia loses no acknowledged write at N=3.
-// An actor that counted from one again would make its new writes look old (riak's kv679); a new life is a new actor.
+// Row T1: at N=3, losing one disk loses no acknowledged write. A node that counted its dots from 1 again would make its
+// new writes look old (Riak's bug kv679), so each incarnation is a new actor.
 TEST_F(DurabilityTest, ANodeThatLostItsDiskLosesNoWriteAndNoneOfItsNewOnesIsLost) {
-  Cluster cold({.anti_entropy = false});  // so that it writes before anybody could tell it of its past
+  Cluster cold({.anti_entropy = false});  // so that the node writes before it learns of its earlier dots
   EXPECT_TRUE(cold.vput(0, key, "before", "", {"W", "3"}).ok());
   cold.crash(0);
   cold.lose_disk(0);
@@ -189,7 +189,7 @@ TEST_F(DurabilityTest, ANodeThatLostItsDiskLosesNoWriteAndNoneOfItsNewOnesIsLost
   EXPECT_TRUE(cold.settle()) << "read repair";
 }
 
-// Row D5: any W-1 of the W nodes that have just acknowledged a write are killed, and keep their disks or lose them.
+// Row D5: any W-1 of the W nodes that have just acknowledged a write are killed, with or without losing their disks.
 TEST(Durability, AnAcknowledgedWriteSurvivesTheDeathOfAnyWMinusOneOfThoseThatAcknowledgedIt) {
   for (const bool lost : {false, true}) {
     for (const int w : {2, 3}) {
@@ -198,10 +198,10 @@ TEST(Durability, AnAcknowledgedWriteSurvivesTheDeathOfAnyWMinusOneOfThoseThatAck
           const auto which = testing::Message() << "W=" << w << ", survivor " << survivor << ", seed " << seed
                                                 << (lost ? ", disks lost" : ", disks kept");
           Cluster t({.seed = seed, .write_quorum = w, .mode = Mode::kStrict});
-          t.become_whole();
+          t.await_recovery();
           const Cluster::Told told = t.call_with_meta(static_cast<int>(seed % 5), {"SET", "key", "v"});
           ASSERT_EQ(told.answer, "OK") << which;
-          const std::string acks = told.meta.at("acks");  // n1,n2
+          const std::string acks = told.meta.at("acks");  // for example "n1,n2"
           Nodes dead;
           for (int i = 0; i < w; ++i) {
             const int acker = acks.at(static_cast<size_t>(i) * 3 + 1) - '1';
@@ -217,7 +217,7 @@ TEST(Durability, AnAcknowledgedWriteSurvivesTheDeathOfAnyWMinusOneOfThoseThatAck
           }
           for (int node : dead) t.restart(node);
           ASSERT_TRUE(t.settle()) << which;
-          t.become_whole();
+          t.await_recovery();
           for (int node : dead) EXPECT_EQ(t.get(node, "key"), "v") << which;
         }
       }
@@ -235,7 +235,7 @@ TEST_F(DurabilityTest, ACounterSurvivesTheLossOfItsCoordinatorsDisk) {
   EXPECT_EQ(t.count(1, key, {"R", "1"}), 11);
 }
 
-// ---- Former lives
+// ---- Messages for earlier incarnations
 
 RequestId cause_in(const Packet& packet) {
   Message message;
@@ -293,7 +293,7 @@ TEST_F(DurabilityTest, MessagesThatMakeNoSenseAreIgnored) {
   t.deliver(0, "rubbish");
   const Packet write = encode(Message{"n2", {}, WriteRequest{key, "", {}}, 2});
   t.deliver(0, write.substr(0, write.size() - 1));
-  t.deliver(0, "\x7f" + write.substr(1));  // no kind
+  t.deliver(0, "\x7f" + write.substr(1));  // an unknown kind
   t.deliver(0, encode(Message{"stranger", {}, Heartbeat{true}, 2}));
   t.deliver(0, encode(Message{"n2", {}, WriteRequest{std::string(501, 'k'), "", {}}, 2}));
   t.deliver(0, encode(Message{"n2", {}, SyncGroups{true, {1, 2, 3}, {}}, 2}));

@@ -1,4 +1,4 @@
-// A node as a client sees it: forwarding, what is refused and why, and the commands that look at a node.
+// A node from a client's point of view: forwarding, errors, and the commands that inspect a node.
 #include <algorithm>
 #include <cstdio>
 #include <nlohmann/json.hpp>
@@ -34,8 +34,8 @@ TEST_F(FrontTest, AWriteThroughANodeThatIsNoHomeIsCoordinatedByOne) {
 TEST_F(FrontTest, AForwardGoesToTheFirstHomeThatIsUp) {
   t.crash(0);
   t.let_suspect();
-  Nodes walk = t.walk(key);
-  EXPECT_EQ(t.call_with_meta(3, {"SET", key, "v"}).meta["coordinator"], World::name(walk[1]));
+  Nodes preference_list = t.preference_list(key);
+  EXPECT_EQ(t.call_with_meta(3, {"SET", key, "v"}).meta["coordinator"], World::name(preference_list[1]));
 }
 
 TEST_F(FrontTest, ErrorsTravelBackToTheNodeThatForwarded) {
@@ -43,7 +43,7 @@ TEST_F(FrontTest, ErrorsTravelBackToTheNodeThatForwarded) {
   EXPECT_TRUE(t.add(3, key, 1).is("WRONGTYPE"));
 }
 
-// ---- Refused, with the reason
+// ---- Errors
 
 TEST_F(FrontTest, UnknownCommandsAreRefusedByName) {
   EXPECT_EQ(error({"FROBNICATE", "k"}), "ERR unknown command 'FROBNICATE'");
@@ -68,7 +68,7 @@ TEST_F(FrontTest, TheWrongNumberOfArgumentsIsRefusedWithTheUsage) {
   EXPECT_EQ(error({"DEBUG"}).find("ERR DEBUG DUMP"), 0u);
 }
 
-// Rows A2 and O2: no operation spans several items; R and W within N.
+// Rows A2 and O2: no operation spans several items, and R and W may not exceed N.
 TEST_F(FrontTest, OptionsThatMakeNoSenseAreRefused) {
   EXPECT_EQ(error({"GET", "k", "R", "4"}), "ERR R is 1 to 3, the number of replicas");
   EXPECT_EQ(error({"SET", "k", "v", "W", "0"}), "ERR W is 1 to 3, the number of replicas");
@@ -136,7 +136,7 @@ TEST_F(FrontTest, KeysAndValuesAreBytes) {
   EXPECT_EQ(line["versions"].size(), 1u);
 }
 
-// ---- What needs no key
+// ---- Commands without a key
 
 TEST_F(FrontTest, AnswersWhatRedisClientsAskFirst) {
   EXPECT_EQ(t.call(0, {"PING"}), "PONG");
@@ -191,8 +191,8 @@ TEST_F(FrontTest, InfoHasSectionsAsInRedis) {
   EXPECT_NE(t.call(0, {"INFO", "SERVER"}).text.find("uptime_in_seconds:5\r\n"), std::string::npos);
 }
 
-// Rows G1 and G7: latencies by command. Those under load `bin/bench node` measures.
-// A link takes 40 ms; the coordinator waits for one other home, or for one to coordinate in its stead.
+// Rows G1 and G7: INFO reports latencies per command. Each link takes 40 ms here, and a request waits for one other
+// home, or for the home that it was forwarded to.
 TEST_F(FrontTest, InfoTellsHowLongEachCommandTook) {
   t.set_network({.shortest = 40ms, .longest = 40ms});
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(t.set(0, key, "v").ok());

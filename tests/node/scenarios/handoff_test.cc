@@ -1,4 +1,4 @@
-// Hinted handoff: what a fallback keeps for an absent home, until that home has it on disk (Dynamo §4.6).
+// Hinted handoff (Dynamo §4.6): a fallback keeps writes for an absent home until that home has them on disk.
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -44,7 +44,7 @@ TEST_F(HandoffTest, AHintIsKeptAsLongAsItsHomeHasNotStoredIt) {
   t.set(1, key, "v");
   t.run_for(50ms);
   t.heal();
-  t.hold_disk(0);  // it hears the delivery, and cannot store it
+  t.hold_disk(0);  // the home receives the hint, but cannot store it
   t.run_for(5s);
   EXPECT_EQ(t.hint_count(), 1u);
   EXPECT_EQ(t.held(0, key).versions, "");
@@ -66,9 +66,9 @@ TEST_F(HandoffTest, HintsSurviveARestartOfTheirKeeper) {
   EXPECT_EQ(t.held(0, key), t.held(1, key));
 }
 
-// Row H1: any home, the first one included; not only when fewer than W answered.
+// Row H1: any home that does not answer gets a hint, even if the write already has W acknowledgements.
 TEST_F(HandoffTest, AHomeThatIsUpButDoesNotAnswerGetsAHintToo) {
-  t.isolate(0);  // unnoticed
+  t.isolate(0);  // no node suspects it yet
   EXPECT_EQ(t.set(1, key, "v"), "OK");
   t.run_for(200ms);
   EXPECT_EQ(t.hint_count(), 1u);
@@ -78,10 +78,10 @@ TEST_F(HandoffTest, AHomeThatIsUpButDoesNotAnswerGetsAHintToo) {
 
 TEST_F(HandoffTest, AFallbackThatDiesBeforeItStoredTheHintIsReplaced) {
   lose_touch_with(0);
-  Nodes walk = t.walk(key);
-  t.isolate(walk[3]);  // the first fallback; unnoticed
+  Nodes preference_list = t.preference_list(key);
+  t.isolate(preference_list[3]);  // the first fallback; no node suspects it yet
   EXPECT_EQ(t.set(1, key, "v", {"W", "3"}), "OK");
-  EXPECT_EQ(t.hints(walk[4]).size(), 1u);
+  EXPECT_EQ(t.hints(preference_list[4]).size(), 1u);
 }
 
 TEST_F(HandoffTest, WithNoFallbackLeftTheCoordinatorKeepsTheHintItself) {
@@ -97,7 +97,7 @@ TEST_F(HandoffTest, WithNoFallbackLeftTheCoordinatorKeepsTheHintItself) {
 
 TEST_F(HandoffTest, ACopyAndAHintOnOneNodeCountOnce) {
   Cluster three({.nodes = 3, .anti_entropy = false});
-  three.isolate(0);  // unnoticed, so that W=3 does not seem out of reach
+  three.isolate(0);  // not suspected yet, so W=3 is not refused at once
   EXPECT_TRUE(three.set(1, "k", "v", {"W", "3"}).is("TIMEOUT"));
   EXPECT_EQ(three.hint_count(), 1u);
 }
@@ -111,13 +111,13 @@ TEST_F(HandoffTest, SeveralWritesToOneKeyAreOneHint) {
   EXPECT_EQ(t.get(0, key, {"R", "1"}), "9");
 }
 
-// The delivery of the hint is under way while the hint grows: what was added must not go with it.
+// A second write is merged into the hint during its delivery. The first acknowledgement must not drop that write.
 TEST_F(HandoffTest, AHintThatGrewDuringItsDeliveryIsDeliveredAgain) {
   lose_touch_with(0);
   t.vput(1, key, "first", "", {"W", "3"});
   int fallback = keeper();
   t.heal();
-  // The home has heard the delivery, but its disk is slow. The next write does not reach it directly.
+  // The home has received the hint, but its disk is slow. The next write does not reach the home directly.
   t.hold_disk(0);
   ASSERT_TRUE(t.await([&] { return t.stat(fallback, "hints_under_way") == 1; }, 2s));
   t.run_for(10ms);

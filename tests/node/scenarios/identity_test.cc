@@ -1,4 +1,4 @@
-// What a cluster agrees on besides its members: its name, where they are, how many must take part in a request.
+// What a cluster agrees on besides its members: its name, the members' addresses, and N, R and W.
 #include "tests/node/sim/changing.h"
 
 namespace node::sim {
@@ -63,7 +63,7 @@ TEST(Settings, OfTheFirstTableMustBeTheSame) {
   EXPECT_EQ(t.set(0, "key", "v"), "OK") << "two of three agree";
 }
 
-// Five nodes of which the last ones are started with other settings, and so serve no clients.
+// Restarts the cluster with changed settings on the nodes from `from` on, which therefore refuse clients.
 void misconfigure(Changing& t, int from, const std::function<void(Options&)>& change) {
   t.crash_all();
   Options options;
@@ -116,7 +116,7 @@ TEST(Quorums, AreChangedByACommandAndReadsFindWhatWasWrittenBefore) {
     Changing t(setup);
     t.isolate(4);
     t.let_suspect();
-    const std::vector<std::string> keys = t.write_keys(50, 4);  // one of the homes lacks many
+    const std::vector<std::string> keys = t.write_keys(50, 4);  // n5 misses these writes
     t.heal();
     t.let_meet();
     Words command = {"QUORUMS"};
@@ -159,7 +159,7 @@ TEST(Addresses, AreChangedByACommandAndByTheMemberItself) {
   EXPECT_NE(t.call(0, {"RING"}).elements.size(), 0u);
   const auto address = [&] { return t.call(0, {"RING"}).elements.at(2).texts().at(1); };
   EXPECT_EQ(address(), "10.0.0.9:7000");
-  t.restart(2);  // its own settings say where it is now
+  t.restart(2);  // the node announces the address from its own settings
   EXPECT_TRUE(t.until([&] { return address() == "10.0.0.3:7000"; }, 10s));
 }
 

@@ -1,4 +1,4 @@
-// MODE lin: what it takes, what it refuses, and the two orders of events that plain quorums get wrong.
+// MODE lin: which commands it accepts, and two orders of events that plain quorums get wrong.
 #include "node/replica/operations.h"
 #include "tests/node/sim/cluster.h"
 
@@ -86,9 +86,8 @@ TEST_F(LinearTest, OnlyHomesTakePartAndNobodyKeepsAHint) {
   EXPECT_EQ(t.hint_count(), 0u);
 }
 
-// Row Q1: reads write back before they answer.
-// One home alone has the new value, since the write was cut short. A reader meets it, and then one does not: it must
-// not go back in time.
+// Row Q1: reads write back before they reply. An interrupted write leaves the new value on one home only. One read
+// includes that home and a later read does not; the later read must not return the old value.
 TEST_F(LinearTest, AReadHasWhatItFoundOnAMajorityBeforeItAnswers) {
   Cluster cold({.hints = false, .anti_entropy = false});
   EXPECT_EQ(cold.set(0, key, "old", kLin), "OK");
@@ -103,7 +102,7 @@ TEST_F(LinearTest, AReadHasWhatItFoundOnAMajorityBeforeItAnswers) {
   cold.isolate(2);
   cold.run_for(100ms);  // n1 and n2 hear each other again
 
-  // Nobody is told of it as long as n2 has not got it.
+  // No read may return the new value until n2 has stored it too.
   cold.hold_disk(1);
   EXPECT_TRUE(cold.get(0, key, kLin).is("TIMEOUT"));
   cold.release_disk(1);
@@ -148,8 +147,8 @@ TEST_F(LinearTest, AnIdentifiedWriteNeedsTheHomeThatRemembersItsSession) {
   EXPECT_EQ(t.set(3, key, "b", kLin), "OK");
 }
 
-// Members come and go, and with them the home of a session. What a write was given by the home before stands on a
-// majority once it is acknowledged.
+// A membership change can give a session another home. An acknowledged write's tag is on a majority, so the new home
+// finds it.
 TEST(LinearWrite, KeepsTheTagThatAnotherHomeGaveIt) {
   Command retry;
   retry.kind = Command::Kind::kSet;
@@ -170,7 +169,7 @@ TEST(LinearWrite, KeepsTheTagThatAnotherHomeGaveIt) {
   EXPECT_GT(apply_linear(retry, Record{}, seen, by)->delta.linear.tag, later);
 }
 
-// A home of before may hand on late what it took, under a tag of its own.
+// A former home may deliver a write late, under a tag from the old table.
 TEST(LinearWrite, TakesATagAboveAllThatWereGivenUnderOlderTables) {
   Command write;
   write.kind = Command::Kind::kSet;

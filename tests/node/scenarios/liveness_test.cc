@@ -1,4 +1,4 @@
-// Who counts as reachable: each node's own opinion, of the peers that say that they hear it (Dynamo §4.8.3).
+// The failure detector: a node counts a peer as up if the peer recently said that it hears this node (Dynamo §4.8.3).
 #include "tests/node/sim/cluster.h"
 #include "tests/node/sim/link_news.h"
 
@@ -30,9 +30,9 @@ TEST_F(LivenessTest, ACrashedNodeIsDownSoonAndUpSoonAfterItsRestart) {
   EXPECT_TRUE(t.await([&] { return t.up(0, 2) && t.up(4, 2); }, 300ms));
 }
 
-// ---- A broken connection is a hint, and no more
+// ---- A broken connection alone does not mark a peer as down
 
-// How long until n1 takes n3 for down after this.
+// Runs until n1 considers n3 down, and returns how long that took.
 Duration until_missed(Cluster& t) {
   const Instant began = t.now();
   EXPECT_TRUE(t.await([&] { return !t.up(0, 2); }, 3s));
@@ -88,7 +88,7 @@ TEST_F(LivenessTest, AWriteGoesAroundAOneWayCut) {
 
 TEST_F(LivenessTest, ANodeThatWasPausedDoesNotSuspectTheOthersForItsOwnSilence) {
   t.pause(0);
-  t.isolate(0);  // so that no heartbeat waits in its sockets, to be read before it judges
+  t.isolate(0);  // so that no queued heartbeat tells it that the others are alive
   t.run_for(10s);
   t.heal();
   t.resume(0);
@@ -121,7 +121,7 @@ TEST_F(LivenessTest, AShortPauseIsNotNoticed) {
 
 // ---- Rows F3 and P1, over many seeds, in virtual time
 
-// How long until `node` is down (or up) for all others that run.
+// Runs until all other running nodes consider `node` up (or down), and returns how long that took.
 Duration until_all_agree(Cluster& t, int node, bool up) {
   const Instant began = t.now();
   const auto agree = [&] {
@@ -130,7 +130,7 @@ Duration until_all_agree(Cluster& t, int node, bool up) {
     }
     return true;
   };
-  while (!agree() && t.now() - began < 30s) t.run_for(100ms);  // RING is dear
+  while (!agree() && t.now() - began < 30s) t.run_for(100ms);  // poll seldom, because RING is expensive
   return t.now() - began;
 }
 
@@ -140,7 +140,7 @@ uint64_t suspicions(Cluster& t) {
   return count;
 }
 
-// Row F3: suspected, and up again, within 3 s.
+// Row F3: a fault is detected within 3 s, and so is its end.
 TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgottenWithinThreeInFiftyTrials) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     Cluster t({.seed = seed});
@@ -172,7 +172,7 @@ TEST(Suspicion, InTenIdleMinutesNobodyIsSuspectedWrongly) {
   EXPECT_EQ(suspicions(t), 0u);
 }
 
-// Row F3: nor under 200 ms of added delay.
+// Row F3: no false suspicion with 200 ms of added delay.
 TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster t({.seed = seed});
@@ -186,9 +186,8 @@ TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   }
 }
 
-// Row P1: an asymmetric partition evicts nobody.
-// A cannot hear B, and B hears A; all others hear both. B stays a member, keeps its keys, and for A it is not dead but
-// out of reach: others vouch for it.
+// Row P1: a one-way cut removes nobody. A cannot hear B, but all other links work. B stays a member and keeps its keys.
+// A reports B as cut off, not as down, because the others hear B.
 TEST(Suspicion, AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     Cluster t({.seed = seed});
@@ -209,11 +208,11 @@ TEST(Suspicion, AOneWayCutEvictsNobodyAndOthersVouchForThePeer) {
 
 // ---- Row F2: large clusters, in which nodes take turns
 
-// Bytes a second that a node without clients says.
+// The bytes per second that each node of an idle cluster sends.
 uint64_t idle_bytes(int nodes) {
   Cluster idle({.nodes = nodes});
   EXPECT_TRUE(idle.settle());
-  idle.run_for(60s);  // until they have told each other about their disks
+  idle.run_for(60s);  // until the initial Hello exchanges are over
   const uint64_t before = idle.bytes_sent();
   idle.run_for(20s);
   return (idle.bytes_sent() - before) / 20 / static_cast<uint64_t>(nodes);
@@ -256,7 +255,7 @@ TEST(LargeCluster, SuspectsNobodyForOneLostHeartbeatInFifty) {
   EXPECT_EQ(suspicions(t), before);
 }
 
-// A peer that was down before the pause is not up because of it.
+// Making up for a pause must not revive a peer that was down before it.
 TEST_F(LivenessTest, APauseDoesNotMakeTheDeadLookAlive) {
   t.crash(3);
   t.let_suspect();

@@ -1,5 +1,4 @@
-// Nodes that join, leave, die for good and are replaced, while clients go on (PROMISES: an ok strict read misses no
-// acknowledged write).
+// Nodes join, leave, die and are replaced while clients keep working. No strict read may miss an acknowledged write.
 #include <algorithm>
 #include <functional>
 
@@ -8,7 +7,8 @@
 namespace node::sim {
 namespace {
 
-// Rows G3, F9, IM1-2 and IM4: PING before any table names it; then exactly N nodes hold each key, itself its share.
+// Rows G3, F9, IM1-2 and IM4: a joining node answers PING at once. Afterwards exactly N nodes hold each key, and the
+// new node holds its share.
 TEST(Membership, ANodeThatJoinsThroughAnyNodeBecomesAnOwnerOfItsShareWithItsData) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(300, 5);
@@ -20,7 +20,7 @@ TEST(Membership, ANodeThatJoinsThroughAnyNodeBecomesAnOwnerOfItsShareWithItsData
   t.expect_placed(keys);
   for (int i = 0; i < 300; ++i) EXPECT_EQ(t.get(5, keys[static_cast<size_t>(i)]), "value" + std::to_string(i));
   const double share = static_cast<double>(t.records(5).size()) / (300 * 3);
-  EXPECT_NEAR(share, 1.0 / 6, 0.2 / 6 + 0.05);  // of all copies
+  EXPECT_NEAR(share, 1.0 / 6, 0.2 / 6 + 0.05);  // its share of all copies
 }
 
 TEST(Membership, TwoNodesThatJoinAtOnceBothBecomeMembersOneAfterTheOther) {
@@ -49,7 +49,7 @@ TEST(Membership, ANodeThatLeavesHandsItsDataOverFirst) {
   t.expect_placed(keys);
 }
 
-// A paused node hears it so late, or a slow link brings it.
+// A join request can arrive very late, through a paused node or a slow link.
 TEST(Membership, AWishToJoinThatComesAfterTheLeavingIsOneOfBefore) {
   Changing t(with_spares(4, 1));
   Packet wish;
@@ -73,12 +73,12 @@ TEST(Membership, AWishToJoinThatComesAfterTheLeavingIsOneOfBefore) {
   EXPECT_TRUE(t.until([&] { return state("n5=member"); }, 10s));
 }
 
-// Row O4: ADMIN REMOVE, a human's command and never a time-out.
+// Row O4: only ADMIN REMOVE removes a member, never a timeout.
 TEST(Membership, ADeadNodeIsRemovedByCommandAndItsShareIsFetchedFromTheOthers) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
   ASSERT_TRUE(t.settle());
-  EXPECT_TRUE(t.admin(0, {"REMOVE", "n3"}).is("ERR"));  // it is up
+  EXPECT_TRUE(t.admin(0, {"REMOVE", "n3"}).is("ERR"));  // n3 is still up
   t.crash(2);
   t.run_for(20s);
   EXPECT_EQ(t.status(0)["epoch"], "2");  // no time-out removes anybody
@@ -108,7 +108,7 @@ TEST(Membership, ADeadNodeIsReplacedInOneStep) {
   ASSERT_TRUE(t.settle());
   t.crash(1);
   t.let_suspect();
-  EXPECT_TRUE(t.admin(0, {"REMOVE", "n2"}).is("ERR"));  // two would be left
+  EXPECT_TRUE(t.admin(0, {"REMOVE", "n2"}).is("ERR"));  // only two members would be left
   t.join_through(3, 2, 1);
   ASSERT_TRUE(t.until([&] { return t.status(3)["epoch"] == "4"; }, 20s));
   ASSERT_TRUE(t.calm());
@@ -116,8 +116,7 @@ TEST(Membership, ADeadNodeIsReplacedInOneStep) {
   t.expect_placed(keys);
 }
 
-// Rows IM3 and L1: the node that was asked knows of the newcomer at once, the others, and whoever looks at their pie,
-// within 2 s.
+// Rows IM3 and L1: the contacted node knows of the new member at once; all others show it within 2 s.
 TEST(Membership, AJoinIsSeenByTheNodeThatWasAskedAndSoonByAll) {
   for (int contact = 0; contact < 5; ++contact) {
     Changing t(with_spares(5, 1));
@@ -132,7 +131,7 @@ TEST(Membership, AJoinIsSeenByTheNodeThatWasAskedAndSoonByAll) {
   }
 }
 
-// Who is asked may be down, or no member any more, and say nothing.
+// A contact may be down or no longer a member, and then does not answer.
 TEST(Membership, ANodeJoinsThroughAnyOfItsContacts) {
   for (const bool left : {false, true}) {
     Changing t(with_spares(5, 1));
@@ -147,7 +146,7 @@ TEST(Membership, ANodeJoinsThroughAnyOfItsContacts) {
   }
 }
 
-// Row K4: what is held for others only goes on to the new homes.
+// Row K4: hints for a former home are readdressed to the new homes.
 TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
   auto setup = with_spares(5, 1);
   setup.mode = Mode::kSloppy;
@@ -163,21 +162,22 @@ TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
   for (const std::string& key : keys) EXPECT_TRUE(t.homes_equal(key)) << key;
 }
 
-// A home that goes takes no hint any more: it forgets all that it has, and the heir may have asked for it before.
+// A leaving home must not be the only receiver of a hint: the new owner may already have fetched its data.
 TEST(Membership, AHintForANodeThatGoesIsNotForgottenWithIt) {
   auto setup = with_spares(5, 0);
   setup.mode = Mode::kSloppy;
   setup.replicas = setup.read_quorum = setup.write_quorum = 1;
   Changing t(setup);
   const std::string key = t.key_with_homes({4});
-  const Nodes walk = t.walk(key);
-  const int heir = walk[1], keeper = walk[2], slow = walk[3], last = walk[4];
+  const Nodes preference_list = t.preference_list(key);
+  const int heir = preference_list[1], keeper = preference_list[2], slow = preference_list[3],
+            last = preference_list[4];
   t.partition({keeper, slow, last}, {4, heir});
   t.let_suspect();
   ASSERT_EQ(t.set(keeper, key, "v"), "OK");
   ASSERT_EQ(t.hints(keeper).size(), 1u);
   t.heal();
-  t.partition({keeper, slow}, {4});  // the slow one takes part of n5's share: the change does not end
+  t.partition({keeper, slow}, {4});  // the slow node cannot fetch its part of n5's slots, so the change stays open
   t.let_suspect();
   ASSERT_EQ(t.admin(last, {"LEAVE", "n5"}), "OK");
   ASSERT_TRUE(t.until([&] { return t.status(heir)["done"] == "yes"; }, 10s));
@@ -203,7 +203,7 @@ TEST(Membership, ALeavingNodeDeliversItsHintsBeforeItGoes) {
   ASSERT_LT(keeper, 5);
   EXPECT_EQ(t.admin(keeper, {"LEAVE"}), "OK");
   t.run_for(5s);
-  EXPECT_EQ(t.status(keeper)["epoch"], "3");  // it waits for the home to come back
+  EXPECT_EQ(t.status(keeper)["epoch"], "3");  // the leaving node waits for the hint's home to come back
   t.restart(2);
   ASSERT_TRUE(t.calm());
   EXPECT_EQ(t.hint_count(), 0u);
@@ -213,7 +213,7 @@ TEST(Membership, ALeavingNodeDeliversItsHintsBeforeItGoes) {
 TEST(Membership, RebalancingEvensTheSlotsOutWhenNobodyIsBusy) {
   Changing t(with_spares(5, 0));
   const std::vector<std::string> keys = t.write_keys(300, 5);
-  t.run_for(20s);  // until the writes are forgotten
+  t.run_for(20s);  // until the measured load has decayed to 0
   const auto largest = [&] {
     double most = 0;
     for (const Answer& line : t.call(0, {"RING"}).elements) most = std::max(most, std::stod(line.elements.at(4).text));
@@ -231,11 +231,11 @@ TEST(Membership, RebalancingEvensTheSlotsOutWhenNobodyIsBusy) {
   EXPECT_TRUE(t.admin(3, {"REBALANCE", "0"}).is("ERR"));
 }
 
-// Row F1 (d): ranges move off the hottest node.
+// Row F1: ranges move off the busiest node.
 TEST(Membership, RebalancingMovesRangesOffABusyMemberWithTheirData) {
   Changing t(with_spares(6, 0));
   const std::vector<std::string> keys = t.write_keys(200, 6);
-  // n1 is asked all the time, the others only for its sake.
+  // All clients' requests go to n1; the other nodes only serve as its replicas.
   for (int i = 0; i < 2000; ++i) {
     t.submit(0, {"GET", keys[static_cast<size_t>(i) % keys.size()]});
     t.run_for(3ms);

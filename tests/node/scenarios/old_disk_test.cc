@@ -1,11 +1,11 @@
-// A backup of a node's disk is put back: the node has forgotten what it acknowledged and how it voted since.
+// A node's disk is restored from a backup, so the node has forgotten its later acknowledgements and votes.
 #include "tests/node/sim/changing.h"
 
 namespace node::sim {
 namespace {
 
 struct OldDisk : testing::Test {
-  // Nothing but reads and the filling of a disk brings replicas together.
+  // Only read repair and recovery can update replicas here.
   Cluster t{{.hints = false, .anti_entropy = false}};
   std::string key = t.key_with_homes({0, 1, 2});
 
@@ -23,9 +23,9 @@ TEST_F(OldDisk, IsFilledAgainBeforeItsNodeAnswersStrictReads) {
   ASSERT_EQ(t.set(0, key, "new"), "OK");
   t.run_for(2s);
   put_back(0);
-  EXPECT_FALSE(t.whole(0));
+  EXPECT_FALSE(t.recovered(0));
   EXPECT_EQ(t.get(3, key, kStrict), "new");
-  t.become_whole();
+  t.await_recovery();
   EXPECT_EQ(t.held(0, key), t.held(1, key));
 }
 
@@ -41,7 +41,7 @@ TEST_F(OldDisk, DoesNotCountForAQuorumWhileNobodyCanTellItsAge) {
   EXPECT_TRUE(t.get(0, key, meets_every_write).is("TIMEOUT"));
   EXPECT_EQ(t.get(0, key, {"MODE", "strict", "R", "1"}), "old") << "R+W = N promises nothing";
   t.heal();
-  t.become_whole();
+  t.await_recovery();
   EXPECT_EQ(t.get(0, key, meets_every_write), "new");
 }
 
@@ -53,7 +53,7 @@ TEST_F(OldDisk, ThatIsTheLatestOneIsNoneAsLongAsNothingWasWritten) {
   t.run_for(10s);
   t.put_back_disk(0);
   t.restart(0);
-  EXPECT_TRUE(t.whole(0));
+  EXPECT_TRUE(t.recovered(0));
   EXPECT_EQ(t.status(0)["votes"], "yes");
 }
 
@@ -67,7 +67,7 @@ TEST_F(OldDisk, BringsBackWhatAllOthersHaveLost) {
   for (int node = 1; node < t.size(); ++node) t.lose_disk(node);
   t.put_back_disk(0);
   t.restart_all();
-  t.become_whole();
+  t.await_recovery();
   EXPECT_TRUE(t.await([&] { return t.get(3, key, kStrict) == "v"; }, 10s));
 }
 
@@ -87,7 +87,7 @@ void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
   t.run_for(3s);
   EXPECT_TRUE(t.get(1, key).null());
   t.release_disk(0);
-  t.become_whole();
+  t.await_recovery();
   t.run_for(10s);
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(t.held(node, key).versions.empty()) << t.name(node);
   EXPECT_EQ(t.get(0, "stays", kStrict), "v");
@@ -99,8 +99,8 @@ void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
 TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten_deletion_holds(false); }
 TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
-// The image has a key, as a record or as a hint, whose deletion all have forgotten. Its node starts while it is cut
-// off, so that its greetings are lost, and its next ones are slow. `then` happens once it hears the others.
+// The old image holds a key, as a record or a hint, whose tombstone has been erased everywhere. Its node starts while
+// cut off, so its first Hellos are lost and the next come late. `then` runs once it hears the other nodes.
 void expect_that_nothing_spreads_before_a_greeting(int old,
                                                    const std::function<void(Cluster&, const std::string&)>& then) {
   Cluster t({.max_hint_age = 2s, .reap_after = 5s});

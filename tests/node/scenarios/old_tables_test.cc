@@ -1,4 +1,4 @@
-// Old tables while members come and go: what they cost a client.
+// What outdated routing tables cost a client during membership changes.
 #include <algorithm>
 
 #include "tests/node/sim/changing.h"
@@ -7,8 +7,8 @@
 namespace node::sim {
 namespace {
 
-// Follows redirections, as a client with an old table does, and asks again, up to three times, where it is told that
-// nobody can be reached (row RT5). How many redirections there were until the answer.
+// Reads the key like a client with an old table: follows redirections, and retries up to three times after -UNAVAIL
+// (row RT5). Returns the number of redirections.
 int redirects(Changing& t, int node, const std::string& key) {
   int retries = 0;
   for (int count = 0; count < 10;) {
@@ -47,9 +47,9 @@ TEST(OldTables, CostAClientOneHopAfterAJoin) {
   EXPECT_GT(moved, 0);
 }
 
-// Rows RT4 and RT6: a client walks the route: its first node is dead, the second has an older table than the client has
-// seen, and says so; a node that knows better answers. The second one has the newer table soon after.
-TEST(OldTables, AreNoHindranceToAClientThatWalksTheRoute) {
+// Rows RT4 and RT6: a client tries the nodes of a route in order. The first is dead, the second answers -STALE because
+// its table is older than the client's, and the third answers. The second then fetches the newer table.
+TEST(OldTables, AreNoHindranceToAClientThatFollowsTheRoute) {
   auto setup = with_spares(5, 1);
   setup.mode = Mode::kSloppy;
   Changing t(setup);
@@ -58,11 +58,11 @@ TEST(OldTables, AreNoHindranceToAClientThatWalksTheRoute) {
   t.let_suspect();
   t.join_through(5, kContact);
   ASSERT_TRUE(t.until([&] { return t.stat(kContact, "epoch") == 4; }, 30s));
-  std::string key, quiet;  // one whose route begins with those two, and one whose route begins with a node that answers
+  std::string key, quiet;  // `key`'s route starts with the dead and the stale node, `quiet`'s with a healthy one
   for (int i = 0; key.empty() || quiet.empty(); ++i) {
     ASSERT_LT(i, 10'000);
     const std::string candidate = "key" + std::to_string(i);
-    const Nodes nodes = t.walk(candidate);
+    const Nodes nodes = t.preference_list(candidate);
     if (nodes[0] == kDead && nodes[1] == kStale) key = candidate;
     if (nodes[0] == kContact) quiet = candidate;
   }
@@ -78,12 +78,12 @@ TEST(OldTables, AreNoHindranceToAClientThatWalksTheRoute) {
   EXPECT_EQ(client.attempts()[1], (RouteClient::Attempt{kStale, "STALE"}));
   EXPECT_EQ(client.attempts()[2].outcome, "answered");
 
-  t.run_for(300ms);  // it asks for tables once a heartbeat at most
+  t.run_for(300ms);  // a node asks for a newer table at most once per heartbeat interval
   t.heal();
   EXPECT_EQ(client.ask({"GET", key}), "new");
   EXPECT_TRUE(t.await([&] { return t.stat(kStale, "epoch") == 4; }, 20ms)) << "at once, for the client's sake";
 
-  // A route is good for ten seconds, unless something went otherwise than it said.
+  // The client caches a route for ten seconds, unless an attempt fails.
   client.ask({"GET", quiet});
   const int asked = client.routes_asked();
   client.ask({"GET", quiet});
@@ -93,8 +93,8 @@ TEST(OldTables, AreNoHindranceToAClientThatWalksTheRoute) {
   EXPECT_EQ(client.routes_asked(), asked + 1);
 }
 
-// Row K0: a node that was cut off while one member joined and another left has a table that contradicts the others'.
-// They do not send a client to and fro.
+// Row K0: a node was cut off while one member joined and another left, so its table contradicts the others'. Clients
+// must not be redirected in a circle.
 TEST(OldTables, ThatContradictEachOtherCostAClientNoMoreThanThreeRedirections) {
   int crossed = 0, most = 0;
   for (int away = 0; away < 5; ++away) {

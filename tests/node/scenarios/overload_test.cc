@@ -1,5 +1,5 @@
-// Overload (row F4): what cannot be done in time is refused at once and costs nothing further; background work gives
-// way to clients. (Figures of real load: bin/bench node --overload.)
+// Overload (row F4): requests that cannot be served in time are refused at once and cheaply, and background work yields
+// to clients. `bin/bench node --overload` measures real load.
 #include <gtest/gtest.h>
 
 #include "node/replica/background.h"
@@ -9,7 +9,7 @@
 namespace node::sim {
 namespace {
 
-// One core of a cluster of two, without a world: its other home never answers.
+// One core of a two-node cluster, without a simulated world. The other node never answers.
 struct OverloadTest : testing::Test {
   size_t open_requests = 1000;
   Options options() {
@@ -27,14 +27,14 @@ struct OverloadTest : testing::Test {
 
   void SetUp() override { step(Start{{1, 2}, {}}); }
   Effects step(Input input) { return node->step(now, WallTime{0}, std::move(input)); }
-  // The reply that the step gave at once; "" if none.
+  // Sends a request, and returns the reply if the same step produced one; otherwise "".
   std::string ask(Words words, Instant arrived = Instant{0}) {
     for (const Effect& effect : step(ClientRequest{++client, ++ticket, std::move(words), 0, arrived})) {
       if (const auto* reply = std::get_if<Reply>(&effect)) return reply->resp;
     }
     return "";
   }
-  // A key whose one home is this node, or the other.
+  // A key whose only home is the named node.
   std::string key_of(const std::string& home) {
     for (int i = 0;; ++i) {
       std::string key = "k" + std::to_string(i);
@@ -43,8 +43,7 @@ struct OverloadTest : testing::Test {
   }
 };
 
-// Row F4: BUSY at once, not a time-out. How much is done under three times what the nodes can do, and how long that
-// takes, `bin/bench node --overload` measures.
+// Row F4: an overloaded node answers -BUSY at once, instead of timing out.
 TEST_F(OverloadTest, ARequestThatWaitedTooLongInAStandingQueueIsBusyAndHasNoEffect) {
   const std::string key = key_of("n1");
   const auto busy = [&](Duration waited) {
@@ -69,7 +68,7 @@ TEST_F(OverloadTest, ARequestThatWaitedTooLongInAStandingQueueIsBusyAndHasNoEffe
   EXPECT_FALSE(busy(60ms));
 }
 
-// MULTI itself still waits for its turn when the node refuses a command behind it.
+// The node refuses a command of the transaction while MULTI itself is still queued.
 TEST_F(OverloadTest, ATransactionThatLostACommandIsNotCarriedOut) {
   open_requests = 1;
   node = std::make_unique<Node>(options());
@@ -130,7 +129,7 @@ TEST_F(OverloadTest, ARequestWhoseDeadlinePassedBeforeItsTurnIsNotCarriedOutForA
 
 // ---- Background work
 
-// Row F4: what is not urgent gives way, and catches up.
+// Row F4: background work yields to clients, and speeds up again afterwards.
 TEST(BackgroundTest, HalvesWhileOneRequestInAHundredIsSlowAndGrowsAgain) {
   Background background;
   Instant now{0};
@@ -155,7 +154,7 @@ TEST(BackgroundTest, SpendsNoMoreThanItsRateAndSavesNothingUp) {
   Background background;
   size_t spent = 0;
   for (Instant now{0}; now < 1s; now += 1ms) {
-    background.served(1s);  // pressed
+    background.served(1s);  // a slow request keeps the rate at its floor
     while (background.may(now, 10'000)) spent += 10'000;
   }
   const size_t before = spent;
@@ -166,7 +165,7 @@ TEST(BackgroundTest, SpendsNoMoreThanItsRateAndSavesNothingUp) {
   EXPECT_NEAR(static_cast<double>(spent - before), 10.0 * Background::kFloor, 0.1 * 10 * Background::kFloor);
   const size_t then = spent;
   background.served(1s);
-  while (background.may(100s, 10'000)) spent += 10'000;  // after a long rest
+  while (background.may(100s, 10'000)) spent += 10'000;  // after a long idle time
   EXPECT_LT(spent - then, Background::kFloor / 5);
 }
 
@@ -196,8 +195,8 @@ TEST(BackgroundTest, HintsTrickleWhileClientsWaitAndFlowWhenTheyDoNot) {
   EXPECT_EQ(t.stat(keeper, "background_rate"), Background::kCeiling);
 }
 
-// Two homes, and one acknowledgement is enough: writes that are answered wait for the other home until they have no
-// more time. They must not keep others out.
+// With N=2 and W=1, an answered write stays open until its deadline, waiting for the other home. Such writes must not
+// keep new requests out.
 TEST_F(OverloadTest, RequestsThatOnlyWaitForStragglersGiveWay) {
   open_requests = 8;
   Options few = options();
@@ -205,7 +204,7 @@ TEST_F(OverloadTest, RequestsThatOnlyWaitForStragglersGiveWay) {
   few.hints = false;
   node = std::make_unique<Node>(few);
   SetUp();
-  step(Persisted{1000});  // the disk is ahead
+  step(Persisted{1000});  // marks all coming writes as on disk
   for (int i = 0; i < 20; ++i) EXPECT_EQ(ask({"SET", "k" + std::to_string(i), "v"}), "+OK\r\n");
 }
 

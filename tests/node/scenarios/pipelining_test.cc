@@ -1,4 +1,4 @@
-// What a client relies on who sends requests ahead, without waiting for answers (client/pipelines.h).
+// The guarantees for clients that pipeline their requests (client/pipelines.h).
 #include <algorithm>
 
 #include "tests/node/sim/cluster.h"
@@ -9,11 +9,11 @@ namespace {
 struct PipeliningTest : testing::Test {
   Cluster t;
   const std::string key = t.key_with_homes({0, 1, 2});
-  // Another of the same homes.
+  // Another key in the same slot, and so with the same homes.
   std::string like(const std::string& name) const { return name + "{" + key + "}"; }
   static constexpr ClientId kClient = 7;
 
-  // Sends all in one write; the answers.
+  // Sends all requests at once over one connection, and returns their answers.
   std::vector<Answer> ask(int node, const std::vector<Words>& requests) {
     std::vector<World::Ticket> tickets;
     for (const Words& words : requests) tickets.push_back(t.submit(node, words, kClient));
@@ -109,7 +109,7 @@ TEST_F(PipeliningTest, WhatNoClientCanTellFromTurnsGoesOnAtOnce) {
     different.push_back({"SREM", like(std::to_string(i)), "ann"});
     alternating.push_back({i % 2 == 0 ? "INCR" : "GET", like("n")});
   }
-  const Duration one = 10ms;  // that one of them takes at most
+  const Duration one = 10ms;  // upper bound for a single request
   EXPECT_LT(time_of(0, reads), one);
   EXPECT_LT(time_of(4, reads), one);
   EXPECT_LT(time_of(0, writes), one);

@@ -1,4 +1,4 @@
-// Each planted bug breaks its promise where the clean node, on the same events, keeps it.
+// Each function here checks one promise. It must return true for the clean node, and false with its planted bug.
 #include <algorithm>
 
 #include "tests/node/sim/cluster.h"
@@ -21,7 +21,7 @@ bool acknowledged_is_read(Bug bug) {
   return t.get(1, key) == promised;
 }
 
-// Reading loses nothing.
+// Read repair never replaces a newer value with an older one.
 bool reading_keeps_the_newest(Bug bug) {
   Cluster t({.hints = false, .anti_entropy = false, .bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -56,7 +56,7 @@ bool retries_count_once(Bug bug) {
   return t.count(2, "n") == 5;
 }
 
-// All homes are cut off; the fallbacks that took the write are killed and come back.
+// All homes are cut off, and the fallbacks that took the write are killed and restarted.
 bool hints_survive(Bug bug) {
   Cluster t({.bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -81,7 +81,7 @@ bool acknowledged_is_on_disk(Bug bug) {
 }
 
 bool a_lost_disk_loses_no_write(Bug bug) {
-  Cluster t({.anti_entropy = false, .bug = bug});  // so that it writes before anybody could tell it of its past
+  Cluster t({.anti_entropy = false, .bug = bug});  // so that the node writes before it learns of its earlier dots
   std::string key = t.key_with_homes({0, 1, 2});
   EXPECT_TRUE(t.vput(0, key, "before", "", {"W", "3"}).ok());
   t.crash(0);
@@ -91,14 +91,14 @@ bool a_lost_disk_loses_no_write(Bug bug) {
   return t.vget(1, key, {"R", "3"}).values == Values{"after", "before"};
 }
 
-// What a paused node answers to a former life of n1 is no answer to this one's questions.
+// A paused node's late answer to an earlier incarnation of n1 must not count for a request of the current one.
 bool late_answers_do_not_count(Bug bug) {
   Cluster t({.bug = bug});
   std::string asked = t.key_with_homes({0, 1, 2});
   std::string asked_before = t.key_with_homes({1, 0, 2});
   EXPECT_EQ(t.set(1, asked, "own", {"W", "3"}), "OK");
   EXPECT_EQ(t.set(2, asked_before, "of another key", {"W", "3"}), "OK");
-  t.become_whole();
+  t.await_recovery();
   for (const std::string& key : {asked_before, asked}) {
     t.crash(0);
     t.restart(0);
@@ -111,7 +111,7 @@ bool late_answers_do_not_count(Bug bug) {
   return t.get(2, asked, {"R", "3"}) == "own";
 }
 
-// Who has read a value finds it again, though all disks stand still and all nodes are killed.
+// A value that was read must survive, even if all disks stall and all nodes are killed.
 bool what_was_read_is_on_disk(Bug bug) {
   Cluster t({.bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -144,7 +144,7 @@ bool deleted_stays_deleted(Bug bug) {
   t.isolate(2);
   t.let_suspect();
   EXPECT_EQ(t.del(0, key), 1);
-  t.run_for(10s);  // a look at all slots
+  t.run_for(10s);  // long enough for the reaper to scan all slots
   t.heal();
   t.run_for(5s);
   return t.held(0, key).siblings == 0;
@@ -181,8 +181,7 @@ Setup where_nothing_repairs(Bug bug, int spares) {
   return setup;
 }
 
-// An acknowledged write stays on W of its homes while the homes change: here the two that held it first are not those
-// that are left.
+// An acknowledged write must stay on W homes while the homes change. Here both of its first holders stop being homes.
 bool two_joins_lose_nothing(Bug bug) {
   Cluster t(where_nothing_repairs(bug, 2));
   t.isolate(0);
@@ -192,7 +191,7 @@ bool two_joins_lose_nothing(Bug bug) {
     keys.push_back("key" + std::to_string(i));
     EXPECT_EQ(t.set(1 + i % 4, keys.back(), std::string(2000, 'v')), "OK");
   }
-  t.run_for(2s);  // no request is left that would still reach it
+  t.run_for(2s);  // until no open request can still reach the isolated node
   t.heal();
   t.join_through(5, 1);
   t.join_through(6, 1);
@@ -205,8 +204,8 @@ bool two_joins_lose_nothing(Bug bug) {
   });
 }
 
-// A node that was cut off while the owners of a key changed coordinates a write of it; a strict read that asks the
-// others must see it.
+// A node that was cut off while a key's owners changed coordinates a write of that key. A strict read through the other
+// nodes must see the write.
 bool stale_tables_are_refused(Bug bug) {
   Cluster t(where_nothing_repairs(bug, 1));
   std::map<std::string, Nodes> before;
@@ -236,7 +235,7 @@ bool stale_tables_are_refused(Bug bug) {
   return false;
 }
 
-// A client that sends ahead removes what it has just added.
+// A client pipelines an addition and its removal.
 bool requests_take_their_turns(Bug bug) {
   Cluster t({.bug = bug});
   constexpr ClientId kClient = 7;
@@ -258,7 +257,7 @@ bool hints_of_one_node_count_once(Bug bug) {
   return !acknowledged;
 }
 
-// The home that coordinates has done it, its answer is lost, and it dies.
+// The coordinating home executes a forwarded increment, its answer is lost, and it dies.
 bool an_increment_counts_once(Bug bug) {
   Cluster t({.bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -273,7 +272,7 @@ bool an_increment_counts_once(Bug bug) {
   return t.count(2, key) == 1;
 }
 
-// Two counters whose records are the same.
+// Two counters in one slot have identical records, which must not cancel out in the slot's digest.
 bool equal_records_are_compared(Bug bug) {
   Cluster t({.hints = false, .bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -287,7 +286,7 @@ bool equal_records_are_compared(Bug bug) {
   return t.homes_equal(one) && t.homes_equal(two);
 }
 
-// Two writes that wait for the disk together.
+// The second write is made while the first still waits for the disk.
 bool writes_build_on_each_other(Bug bug) {
   Cluster t({.bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -300,8 +299,8 @@ bool writes_build_on_each_other(Bug bug) {
   return t.vget(1, key).values == Values{"one", "two"};
 }
 
-// One of the two nodes that hold a write gets an older image of its disk back; a strict read asks it, and the one that
-// never had the write.
+// One of the two nodes that hold a write is restored from an older disk image. A strict read then asks that node and
+// the one that never had the write.
 bool old_disks_are_noticed(Bug bug) {
   Cluster t({.hints = false, .anti_entropy = false, .bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -319,7 +318,7 @@ bool old_disks_are_noticed(Bug bug) {
   return !t.get(3, key, kStrict).null();
 }
 
-// Killed while they write, nodes find it after their restart all the same: from then on it stays.
+// Nodes are killed before a sync, and find the write after their restart. From then on it must not disappear.
 bool what_a_restart_finds_stays(Bug bug) {
   for (uint64_t seed = 1; seed <= 8; ++seed) {
     Cluster t({.nodes = 3,
@@ -362,7 +361,7 @@ void PrintTo(const Shown& shown, std::ostream* out) { *out << name_of(shown.bug)
 
 class PlantedBugs : public testing::TestWithParam<Shown> {};
 
-// Row X1: each anomaly, made on purpose, is seen.
+// Row X1: every planted bug is detected.
 TEST_P(PlantedBugs, ThePromiseIsKeptByTheCleanNodeAndBrokenByTheBug) {
   EXPECT_TRUE(GetParam().promise(Bug::kNone));
   EXPECT_FALSE(GetParam().promise(GetParam().bug));
@@ -401,7 +400,7 @@ std::string test_name(const testing::TestParamInfo<Shown>& info) {
 
 INSTANTIATE_TEST_SUITE_P(Each, PlantedBugs, testing::ValuesIn(kShown), test_name);
 
-// Those of storage in a Redis: tests/harness/sim/redis_host_test.cc.
+// The bugs of the Redis storage are tested in tests/harness/sim/redis_host_test.cc.
 TEST(PlantedBugsTable, EveryBugHasAScenarioThatShowsIt) {
   const auto of_core = [](const BugName& bug) { return !needs_redis(bug.bug) && bug.bug != Bug::kSkipSync; };
   EXPECT_EQ(std::ssize(kShown), std::count_if(all_bugs().begin(), all_bugs().end(), of_core));

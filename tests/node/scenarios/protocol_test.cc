@@ -1,4 +1,4 @@
-// The examples of node/commands.md, carried out.
+// Runs the examples of node/commands.md.
 #include <fstream>
 #include <set>
 #include <sstream>
@@ -17,7 +17,7 @@ struct Example {
   std::string reply;
 };
 
-// Lines "    n1> SET k v", each followed by one with the reply.
+// Parses the examples: a line like "    n1> SET k v", followed by a line with the reply.
 std::vector<Example> examples() {
   std::ifstream file(SOURCE_ROOT "/node/commands.md");
   std::vector<Example> list;
@@ -31,9 +31,9 @@ std::vector<Example> examples() {
   return list;
 }
 
-constexpr const char* kAnything = "\u2026";  // …
+constexpr const char* kAnything = "\u2026";  // the ellipsis
 
-// Every part between the ellipses occurs, in order; what is before the first begins the text.
+// Whether the text matches the pattern, in which an ellipsis stands for any text.
 bool fits(const std::string& pattern, const std::string& text) {
   size_t from = 0;
   for (size_t at = 0; at <= pattern.size();) {
@@ -61,7 +61,7 @@ Words words_of(const std::string& request) {
 // Row O1: every command as a client types it.
 TEST(Protocol, ItsExamplesAreTrue) {
   Cluster t({.nodes = 3});
-  std::string token;  // of the last reply that began with one: what "CTX …" stands for
+  std::string token;  // the last context token received; replaces the ellipsis in "CTX …"
   for (const Example& example : examples()) {
     Words words = words_of(example.request);
     if (words.back() == kAnything) words.back() = token;
@@ -80,7 +80,7 @@ TEST(Protocol, EveryCommandHasAnExample) {
   ASSERT_GT(all.elements.size(), 30u);
   for (const Answer& command : all.elements) {
     const std::string name = to_upper(command.elements.at(0).text);
-    if (name == "READWRITE") continue;  // as READONLY
+    if (name == "READWRITE") continue;  // documented together with READONLY
     EXPECT_EQ(shown.count(name), 1u) << name;
   }
 }

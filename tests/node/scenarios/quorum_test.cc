@@ -10,7 +10,7 @@ namespace {
 
 const Words kSloppy = {"MODE", "sloppy"};
 
-// Homes on one side are two, on the other one; n4 and n5 are fallbacks on the greater side.
+// The key's homes are n1, n2 and n3. split_homes() separates n1 from the other homes and the fallbacks n4 and n5.
 struct QuorumTest : testing::Test {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
@@ -40,7 +40,7 @@ TEST_F(QuorumTest, AStrictWriteSucceedsWhereWHomesAreAndIsRefusedElsewhere) {
   EXPECT_TRUE(t.set(0, key, "minority", kStrict).is("UNAVAIL"));
 }
 
-// Row F9: any one home of three is enough to have kept a write, and N-W may be away from the next.
+// Row F9: a write reaches all three homes, so any one of them is enough to keep it.
 TEST_F(QuorumTest, AWriteSurvivesTheLossOfAnyTwoHomes) {
   ASSERT_EQ(t.set(0, key, "v", {"MODE", "strict"}), "OK");
   ASSERT_TRUE(t.settle());
@@ -59,7 +59,7 @@ TEST_F(QuorumTest, AWriteSurvivesTheLossOfAnyTwoHomes) {
   }
 }
 
-// Row H2: R counts any homes; for R=1 one will do.
+// Row H2: any R homes can serve a read.
 TEST_F(QuorumTest, AStrictReadSucceedsWhereRHomesAreAndIsRefusedElsewhere) {
   t.set(0, key, "v");
   t.settle();
@@ -70,7 +70,7 @@ TEST_F(QuorumTest, AStrictReadSucceedsWhereRHomesAreAndIsRefusedElsewhere) {
   EXPECT_EQ(t.get(0, key, {"MODE", "strict", "R", "1"}), "v");
 }
 
-// Row K1: writes on every side; after the heal siblings, none lost.
+// Row K1: both sides accept writes. After the heal the values are siblings, and none is lost.
 TEST_F(QuorumTest, ASloppyWriteSucceedsOnBothSidesOfAPartition) {
   t.partition({0, 3}, {1, 2, 4});
   t.let_suspect();
@@ -83,7 +83,7 @@ TEST_F(QuorumTest, ASloppyWriteSucceedsOnBothSidesOfAPartition) {
   EXPECT_EQ(t.vget(2, key).values, (std::vector<std::string>{"left", "right"}));
 }
 
-// Row K3: the first N healthy nodes of the walk.
+// Row K3: a sloppy quorum uses the first N healthy nodes of the preference list.
 TEST_F(QuorumTest, FallbacksAloneTakeASloppyWriteAndRefuseAStrictOne) {
   t.partition({0, 1, 2}, {3, 4});
   t.let_suspect();
@@ -104,7 +104,7 @@ TEST_F(QuorumTest, ANodeAloneCannotReachTwoEvenInSloppyMode) {
   EXPECT_EQ(t.get(3, key, {"R", "1"}), "v");
 }
 
-// Row K3: a hint names its owner, counts to W in sloppy mode only, and the reply can say how many there were.
+// Row K3: a hint names its home, counts towards W only in sloppy mode, and is listed in the reply's metadata.
 TEST_F(QuorumTest, AHintCountsTowardsWInSloppyModeOnly) {
   split_homes();
   EXPECT_TRUE(t.set(1, key, "v", {"MODE", "strict", "W", "3"}).is("UNAVAIL"));
@@ -115,8 +115,8 @@ TEST_F(QuorumTest, AHintCountsTowardsWInSloppyModeOnly) {
   EXPECT_TRUE(told.meta["hints"] == "n4>n1" || told.meta["hints"] == "n5>n1") << told.meta["hints"];
 }
 
-// Before its silence is noticed, the strict write waits for a home in vain. The hint that a fallback keeps for it
-// meanwhile must not answer in its stead.
+// The home is not suspected yet, so the strict write waits for it. The hint that a fallback takes meanwhile must not
+// count towards W.
 TEST_F(QuorumTest, AStrictWriteThatIsOnlyHintedTimesOut) {
   t.isolate(0);
   EXPECT_TRUE(t.set(1, key, "v", {"MODE", "strict", "W", "3"}).is("TIMEOUT"));
@@ -124,7 +124,7 @@ TEST_F(QuorumTest, AStrictWriteThatIsOnlyHintedTimesOut) {
   EXPECT_EQ(t.set(1, key, "w", {"MODE", "sloppy", "W", "3"}), "OK");
 }
 
-// Row D4: the answer comes with W, the other N-W after it.
+// Row D4: the reply comes after W acknowledgements, and the other homes get the write later.
 TEST_F(QuorumTest, AReplicaDelayedByHalfASecondDelaysNoAnswerAndHasTheWriteWithinASecond) {
   const Nodes homes = t.homes(key);
   t.pause(homes[2]);
@@ -148,9 +148,8 @@ TEST_F(QuorumTest, MetaNamesTheCoordinatorAndWhoAnswered) {
   EXPECT_EQ(read.meta["acks"].size(), std::string("n1,n2,n3").size());
 }
 
-// Row F2: messages an operation do not depend on the number of nodes.
-// Row D3: reads ask the homes that the table names, and nobody else; writes too. Heartbeats and their like are no
-// operation's.
+// Rows F2 and D3: a request contacts only the key's homes, so its messages do not depend on the size of the cluster.
+// Background messages are not counted.
 TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   uint64_t messages = 0;
   t.watch([&](int, int, const Packet& packet) {
@@ -171,7 +170,7 @@ TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   }
 }
 
-// Row Q4: sloppy quorums need not meet, R+W > N or not. The strict ones of the same moment do.
+// Row Q4: sloppy quorums need not overlap, even with R+W > N. Strict quorums in the same situation do.
 TEST_F(QuorumTest, ASloppyReadCanMissAnAcknowledgedSloppyWrite) {
   t.set(0, key, "old", {"W", "3"});
   t.partition({0, 1, 2}, {3, 4});
@@ -183,9 +182,9 @@ TEST_F(QuorumTest, ASloppyReadCanMissAnAcknowledgedSloppyWrite) {
   EXPECT_TRUE(t.settle());
 }
 
-// ---- Refused is refused, unknown is unknown
+// ---- Definite failures and unknown outcomes
 
-// Row RT5: refused means surely not applied.
+// Row RT5: -UNAVAIL means that the write was not applied anywhere.
 TEST_F(QuorumTest, UnavailableMeansThatNobodyWasHandedTheWrite) {
   split_homes();
   EXPECT_TRUE(t.set(0, key, "refused", kStrict).is("UNAVAIL"));
@@ -193,7 +192,7 @@ TEST_F(QuorumTest, UnavailableMeansThatNobodyWasHandedTheWrite) {
   EXPECT_EQ(t.hint_count(), 0u);
 }
 
-// Row RT5: unknown means that some replica may hold it.
+// Row RT5: -TIMEOUT means that some replica may hold the write.
 TEST_F(QuorumTest, AWriteThatReachedTooFewIsATimeoutBecauseItMayStillHappen) {
   t.isolate(0);  // nobody has noticed yet
   EXPECT_TRUE(t.set(0, key, "late", kStrict).is("TIMEOUT"));
@@ -209,12 +208,12 @@ TEST_F(QuorumTest, AForwardThatGetsNoAnswerIsATimeout) {
 }
 
 TEST_F(QuorumTest, AnIncrementThatWasRefusedNeverCountsLater) {
-  // The fallback's store of hints is full, so it refuses; its next increments must not carry the refused one.
+  // The fallback refuses an increment because its hint store is full. Its later totals must not include that increment.
   Cluster full({.max_hint_bytes = 0});
   full.partition({0, 1, 2}, {3, 4});
   full.let_suspect();
   std::string counter = full.key_with_homes({0, 1, 2});
-  EXPECT_EQ(full.add(3, counter, 1, {"W", "1"}), 1);  // fills it
+  EXPECT_EQ(full.add(3, counter, 1, {"W", "1"}), 1);  // fills the hint store
   EXPECT_TRUE(full.add(3, counter, 100, {"W", "1"}).is("UNAVAIL"));
   full.heal();
   ASSERT_TRUE(full.settle());
@@ -231,8 +230,8 @@ TEST_F(QuorumTest, AHintThatWasRefusedIsNotCounted) {
   std::string one = full.key_with_homes({0, 1, 2});
   full.isolate(0);
   full.let_suspect();
-  // The first hint fits into an empty store. Each of the next two finds one of the fallbacks' stores full, and moves
-  // on.
+  // With a limit of 0 bytes, each fallback accepts exactly one hint. The first two writes use up both fallbacks, so the
+  // third cannot reach W.
   EXPECT_EQ(full.set(1, one, "1", {"W", "3"}), "OK");
   EXPECT_EQ(full.set(1, full.key_with_homes({1, 0, 2}), "2", {"W", "3"}), "OK");
   EXPECT_EQ(full.hint_count(), 2u);
@@ -248,7 +247,7 @@ TEST_F(QuorumTest, ARequestChoosesItsOwnDeadline) {
   EXPECT_EQ(t.now() - before, Duration(70ms));
 }
 
-// Row O2: R and W by request.
+// Row O2: R and W can be set per request.
 TEST_F(QuorumTest, ASessionChoosesForItsRequestsAndARequestForItself) {
   split_homes();
   EXPECT_EQ(t.call(0, {"SESSION", "R", "1"}), "OK");
@@ -289,7 +288,7 @@ TEST_F(QuorumTest, AWriteAcknowledgedDuringAPartitionIsReadableAfterHealing) {
   }
 }
 
-// Rows G6, Q2 and Q3: any R homes meet any W homes.
+// Rows G6, Q2 and Q3: any R homes overlap any W homes.
 TEST_F(QuorumTest, AStrictReadSeesAnAcknowledgedStrictWriteWhicheverHomesAreCutOff) {
   for (int away = 0; away < 3; ++away) {
     std::string value = "without " + World::name(away);
@@ -313,11 +312,11 @@ Nodes members_of(unsigned set, int nodes, bool in_it) {
   return members;
 }
 
-// Row Q3: for all sets of W homes that a write can reach, and of R that a read can: it is seen exactly where the sets
-// meet, and all of them do if and only if R+W > N. Nothing else tells the others of it.
+// Row Q3: tries every set of W homes for the write against every set of R homes for the read. The read sees the write
+// exactly if the sets overlap, and they always do if and only if R+W > N. Hints and anti-entropy are off.
 TEST(Quorums, EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {
   for (int n = 1; n <= 4; ++n) {
-    std::map<std::pair<size_t, size_t>, int> missed;  // by R and W
+    std::map<std::pair<size_t, size_t>, int> missed;  // missed reads per (R, W)
     for (unsigned written = 1; written < 1u << n; ++written) {
       for (unsigned read = 1; read < 1u << n; ++read) {
         Cluster t({.nodes = n,
@@ -327,7 +326,7 @@ TEST(Quorums, EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {
                    .mode = Mode::kStrict,
                    .hints = false,
                    .anti_entropy = false});
-        t.become_whole();
+        t.await_recovery();
         const auto only = [&](unsigned set) {
           t.heal();
           t.partition(members_of(set, n, true), members_of(set, n, false));

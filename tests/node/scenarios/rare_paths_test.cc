@@ -1,4 +1,4 @@
-// Rare paths made common break no promise, and are common.
+// With a seed for rare paths, these paths are really taken, and no promise is broken.
 #include "node/test_hooks.h"
 
 #include <set>
@@ -59,7 +59,7 @@ TEST(RarePaths, EachPointIsAliveUnderSomeNumbersAndThenHappensNowAndThen) {
   }
 }
 
-// How long a write to three homes takes, over all numbers: later than under none, where it waits for the disk alone.
+// With some seeds a write takes longer than without rare paths, where it only waits for the disk.
 TEST(RarePaths, SomeWritesAreAcknowledgedLate) {
   const auto slowest = [](uint64_t number) {
     Cluster t({.rare_paths = number});
@@ -84,7 +84,7 @@ TEST(RarePaths, NothingIsLostByThem) {
     t.let_suspect();
     std::vector<std::string> acknowledged;
     for (int i = 0; i < 40; ++i) {
-      // In one slot: trees split, and answers are cut short.
+      // All keys share one slot, so that tree leaves split and sync answers are cut short.
       const std::string key = "{one}" + std::to_string(i);
       if (t.set(i % 2, key, "v").ok()) acknowledged.push_back(key);
     }

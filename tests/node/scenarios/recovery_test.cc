@@ -1,5 +1,5 @@
-// A node that has lost its disk, or replaces one, answers no strict read before it has pulled its slots from N-W+1
-// homes that have theirs (row D5: W-1 lost disks lose nothing, and hide nothing).
+// A node that has lost its disk answers no strict read until it has pulled its slots from N-W+1 complete homes. So the
+// loss of W-1 disks neither loses nor hides a write (row D5).
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -10,13 +10,13 @@ struct RecoveryTest : testing::Test {
   Cluster t{{.hints = false, .anti_entropy = false}};
   std::string key = t.key_with_homes({0, 1, 2});
 
-  // Down, wiped, up again.
+  // Crashes the node, wipes its disk, and starts it again.
   void lose_disk(int node) {
     t.crash(node);
     t.lose_disk(node);
     t.start(node);
   }
-  // n2 and n3 have it, n1 does not.
+  // Writes the value to n2 and n3, but not to n1.
   void write_to_two_of_three(const std::string& value) {
     t.cut(1, 0);
     t.cut(2, 0);
@@ -32,14 +32,14 @@ TEST_F(RecoveryTest, TheReadOfANodeThatLostItsDiskWouldHaveMissedAnAcknowledgedW
   write_to_two_of_three("v");
   lose_disk(1);
   t.let_meet();
-  t.isolate(2);  // the last one that knows
+  t.isolate(2);  // the only node that still has the write
   EXPECT_TRUE(t.get(1, key, kStrict).error()) << "n1 never had it, n2 has lost it";
   EXPECT_TRUE(t.get(0, key, kStrict).error());
   EXPECT_TRUE(t.get(0, key, {"MODE", "sloppy"}).ok()) << "sloppy reads promise nothing";
   t.run_for(10s);
-  EXPECT_FALSE(t.whole(1)) << "n1 alone is fewer than N-W+1 = 2";
+  EXPECT_FALSE(t.recovered(1)) << "n1 alone is fewer than N-W+1 = 2";
   t.heal();
-  EXPECT_TRUE(t.await([&] { return t.whole(1); }, 2s));
+  EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 2s));
   EXPECT_EQ(t.get(0, key, kStrict), "v");
   t.isolate(2);
   EXPECT_EQ(t.get(0, key, kStrict), "v");
@@ -50,8 +50,8 @@ TEST_F(RecoveryTest, ItBeginsOneRequestDeadlineAfterTheStart) {
   lose_disk(1);
   t.run_for(950ms);
   EXPECT_EQ(t.traffic().count("SYNC.PULL") > 0 && !t.held(1, key).versions.empty(), false);
-  EXPECT_FALSE(t.whole(1));
-  EXPECT_TRUE(t.await([&] { return t.whole(1); }, 500ms));
+  EXPECT_FALSE(t.recovered(1));
+  EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 500ms));
   EXPECT_EQ(t.held(1, key), t.held(2, key));
 }
 
@@ -63,10 +63,10 @@ TEST_F(RecoveryTest, TwoThatLostTheirDisksDoNotFillEachOther) {
   lose_disk(1);
   t.start(0);
   t.run_for(10s);
-  EXPECT_FALSE(t.whole(0) || t.whole(1)) << "n3 may know more";
+  EXPECT_FALSE(t.recovered(0) || t.recovered(1)) << "n3 may know more";
   EXPECT_TRUE(t.get(0, key, kStrict).error());
   t.heal();
-  EXPECT_TRUE(t.await([&] { return t.whole(); }, 3s));
+  EXPECT_TRUE(t.await([&] { return t.recovered(); }, 3s));
   EXPECT_EQ(t.get(0, key, kStrict), "v");
 }
 
@@ -75,7 +75,7 @@ TEST_F(RecoveryTest, WhenAllHaveLostTheirDisksTheyBeginAnew) {
   t.crash_all();
   for (int node = 0; node < t.size(); ++node) t.lose_disk(node);
   t.restart_all();
-  t.become_whole();
+  t.await_recovery();
   EXPECT_TRUE(t.get(0, key, kStrict).null());
   EXPECT_EQ(t.set(0, key, "w", kStrict), "OK");
 }
@@ -83,7 +83,7 @@ TEST_F(RecoveryTest, WhenAllHaveLostTheirDisksTheyBeginAnew) {
 TEST_F(RecoveryTest, ANodeThatKeptItsDiskIsWholeAtOnce) {
   t.crash(1);
   t.start(1);
-  EXPECT_TRUE(t.whole(1));
+  EXPECT_TRUE(t.recovered(1));
 }
 
 TEST_F(RecoveryTest, ACrashHalfWayMeansToBeginAgain) {
@@ -92,11 +92,11 @@ TEST_F(RecoveryTest, ACrashHalfWayMeansToBeginAgain) {
   const size_t before = t.records(1).size();
   lose_disk(1);
   EXPECT_TRUE(t.await([&] { return t.stat(1, "records") > before / 4; }, 3s));
-  ASSERT_FALSE(t.whole(1));
+  ASSERT_FALSE(t.recovered(1));
   t.crash(1);
   t.start(1);
-  EXPECT_FALSE(t.whole(1)) << "its disk holds something, and not all";
-  EXPECT_TRUE(t.await([&] { return t.whole(1); }, 5s));
+  EXPECT_FALSE(t.recovered(1)) << "its disk holds something, and not all";
+  EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 5s));
   EXPECT_EQ(t.records(1).size(), before);
 }
 
@@ -106,7 +106,7 @@ TEST_F(RecoveryTest, ItWorksOverANetworkThatLosesDoublesAndReorders) {
   t.run_for(3s);
   const size_t before = t.records(1).size();
   lose_disk(1);
-  EXPECT_TRUE(t.await([&] { return t.whole(1); }, 30s));
+  EXPECT_TRUE(t.await([&] { return t.recovered(1); }, 30s));
   EXPECT_GE(t.records(1).size(), before);
 }
 
@@ -119,14 +119,14 @@ TEST_F(RecoveryTest, InModeLinARetryDoesNotBecomeAnotherWriteBecauseItsCoordinat
   lose_disk(home);
   t.let_meet();
   EXPECT_TRUE(t.set(3, key, "a", first).is("UNAVAIL"));
-  t.become_whole();
+  t.await_recovery();
   EXPECT_EQ(t.set(3, key, "a", first), "OK") << "it has happened, long ago";
   EXPECT_EQ(t.get(4, key, {"MODE", "lin"}), "b");
 }
 
 TEST_F(RecoveryTest, OneNodeAloneHasNobodyToAskAndIsWholeAtOnce) {
   Cluster alone({.nodes = 1, .replicas = 1, .read_quorum = 1, .write_quorum = 1});
-  EXPECT_TRUE(alone.whole(0));
+  EXPECT_TRUE(alone.recovered(0));
   EXPECT_EQ(alone.set(0, "k", "v", kStrict), "OK");
   EXPECT_EQ(alone.get(0, "k", kStrict), "v");
 }

@@ -1,4 +1,4 @@
-// How clients find the nodes that keep a key: the routing table, redirections, loads, and the words of Redis Cluster.
+// How clients find a key's nodes: the routing table, redirections, loads, and the commands of Redis Cluster.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -19,7 +19,7 @@ struct RoutingTest : testing::Test {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
 
-  // What a flat array of names and values says of one node.
+  // One field of node `of` in the reply to RING LOAD at node `at`.
   std::string load_of(int at, const std::string& of, const std::string& field) {
     for (const Answer& line : t.call(at, {"RING", "LOAD"}).elements) {
       const std::vector<std::string> flat = line.texts();
@@ -33,7 +33,7 @@ struct RoutingTest : testing::Test {
 
 // ---- The table
 
-// Rows V1, RT1 and O3: the fields of an entry; no gap, no overlap; 64 virtual nodes each.
+// Rows V1, RT1 and O3: every entry has all its fields, ranges have no gap or overlap, and each member has 64 points.
 TEST_F(RoutingTest, TheRangesOfTheTableCoverEverySlotOnce) {
   const Answer table = t.call(0, {"RING", "TABLE"});
   int next = 0;
@@ -59,8 +59,8 @@ TEST_F(RoutingTest, TheRangesOfTheTableCoverEverySlotOnce) {
   EXPECT_EQ(virtual_nodes.size(), 5u * 64);
 }
 
-// Row RT1: no gap, no overlap, whoever is a member and however the ring is cut; what is behind the last point belongs
-// to the first one.
+// Row RT1: the ranges have no gap or overlap, for any members and any kind of ring. The slots after the last point
+// belong to the first point.
 RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   Options options;
   options.ring = *rc::gen::element(RingKind{RingKind::Cut::kTokens, *generators::in_range(1, 100)},
@@ -79,7 +79,7 @@ RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   };
   const Answer table = ask({"RING", "TABLE"});
   int next = 0;
-  std::vector<std::string> owners;  // of each slot
+  std::vector<std::string> owners;  // indexed by slot
   for (size_t i = 1; i < table.elements.size(); ++i) {
     const std::vector<std::string> range = table.elements[i].texts();
     RC_ASSERT(std::stoi(range.at(0)) == next);
@@ -94,7 +94,7 @@ RC_GTEST_PROP(RoutingTableProperty, ItsRangesAreAPartitionOfTheSlots, ()) {
   }
 }
 
-// Row RT1: start of range to ip, v_id, version, load, end_of_range.
+// Row RT1: the JSON maps the start of each range to ip, v_id, version, load and end_of_range.
 TEST_F(RoutingTest, TheTableAsJsonHasTheDictionaryOfTheDocument) {
   t.set(0, key, "v");
   t.run_for(3s);
@@ -110,7 +110,7 @@ TEST_F(RoutingTest, TheTableAsJsonHasTheDictionaryOfTheDocument) {
   EXPECT_EQ(covered, kSlots);
 }
 
-// Row V1: all nodes equal when quiet.
+// Row V1: in an idle cluster all nodes show the same table.
 TEST_F(RoutingTest, QuietNodesShowTheSameTable) {
   for (int i = 0; i < 50; ++i) t.submit(i % 5, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());
@@ -119,9 +119,9 @@ TEST_F(RoutingTest, QuietNodesShowTheSameTable) {
   for (int node = 1; node < t.size(); ++node) EXPECT_EQ(t.call(node, {"RING", "TABLE"}), first) << "n" << node + 1;
 }
 
-// Row C1: an up table and a down table; the ranges of who is down do not move.
+// Row C1: RING UP and RING DOWN list the members, and a node that is down keeps its ranges.
 TEST_F(RoutingTest, ANodeThatIsDownStandsInTheOtherTableAndKeepsItsRanges) {
-  const Nodes before = t.walk(key);
+  const Nodes before = t.preference_list(key);
   t.crash(2);
   t.let_suspect();
   EXPECT_EQ(t.call(0, {"RING", "UP"}).elements.size(), 4u);
@@ -137,7 +137,7 @@ TEST_F(RoutingTest, ANodeThatIsDownStandsInTheOtherTableAndKeepsItsRanges) {
 TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUpWithinTwoSeconds) {
   const auto owned = [&] { return t.call(0, {"RING"}).elements.at(2).elements.at(4).text; };
   const std::string before = owned();
-  const Nodes walk = t.walk(key);
+  const Nodes preference_list = t.preference_list(key);
   const auto seen_by_all = [&](const char* table, size_t nodes) {
     for (int node : {0, 1, 3, 4}) {
       if (t.call(node, {"RING", table}).elements.size() != nodes) return false;
@@ -149,7 +149,7 @@ TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUp
   EXPECT_TRUE(seen_by_all("DOWN", 1));
   EXPECT_EQ(t.call(0, {"RING", "DOWN"}).elements.at(0).texts().at(0), "n3");
   EXPECT_EQ(owned(), before);
-  EXPECT_EQ(t.walk(key), walk);
+  EXPECT_EQ(t.preference_list(key), preference_list);
   EXPECT_EQ(t.status(0)["epoch"], "2");
   t.resume(2);
   t.run_for(1900ms);
@@ -168,13 +168,13 @@ TEST_F(RoutingTest, ARouteNamesDistinctNodesTheFirstHomeFirstWithTheTablesEpoch)
   EXPECT_EQ(route.elements[1].texts().at(1), "10.0.0.1:7000");
 }
 
-// Row RT3: 3·max(R, W) of them.
+// Row RT3: a route has at most 3·max(R, W) nodes.
 TEST(Routing, ARouteIsNoLongerThanThreeQuorums) {
   Cluster t({.nodes = 9, .replicas = 3, .read_quorum = 1, .write_quorum = 2});
   EXPECT_EQ(t.call(0, {"ROUTE", "k"}).elements.size(), 1u + 6);
 }
 
-// ---- Responsibility is shared alike
+// ---- Load is shared evenly
 
 // Row F5: what each node keeps, coordinates and sends is within 15 % of the mean.
 TEST(EqualRing, NodesKeepAndCoordinateAlike) {
@@ -203,7 +203,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
   };
   expect_alike("keys", [&](int node) { return t.stat(node, "records"); });
   expect_alike("bytes kept", [&](int node) { return t.stat(node, "record_bytes"); });
-  // Its clients' writes that it is a home of, and those that were forwarded to it.
+  // A node coordinates its own clients' writes unless it forwards them, and the writes forwarded to it.
   expect_alike("writes coordinated", [&](int node) { return t.stat(node, "writes") - t.stat(node, "forwards"); });
   expect_alike("reads coordinated", [&](int node) { return t.stat(node, "reads"); });
   expect_alike("messages",
@@ -212,7 +212,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
                [&](int node) { return t.stat(node, "message_bytes_sent") - bytes[static_cast<size_t>(node)]; });
 }
 
-// Row CH2: equal segments, as tokens, lose nothing.
+// Row CH2: a ring of equal partitions loses no write, like a ring of tokens.
 TEST(EqualRing, KeepsWhatItAcknowledgedThroughAPartition) {
   Cluster t({.ring = {RingKind::Cut::kEqual, 256}});
   t.partition({0, 1}, {2, 3, 4});
@@ -247,15 +247,15 @@ TEST_F(RoutingTest, NodesSendClientsOnOnlyWhenAsked) {
   EXPECT_TRUE(t.get(3, key).is("MOVED"));
   t.crash(0);
   t.let_suspect();
-  EXPECT_EQ(t.get(3, key).text,
-            "MOVED " + std::to_string(slot_of(key)) + " 10.0.0." + std::to_string(t.walk(key)[1] + 1) + ":7000")
+  EXPECT_EQ(t.get(3, key).text, "MOVED " + std::to_string(slot_of(key)) + " 10.0.0." +
+                                    std::to_string(t.preference_list(key)[1] + 1) + ":7000")
       << "to a home that is up";
   EXPECT_EQ(t.call(3, {"SESSION", "REDIRECT", "OFF"}), "OK");
   EXPECT_EQ(t.get(3, key), "v");
 }
 
-// Row K0: the loop guard.
-// Two nodes that take each other for a home of the key, because their tables differ, must not play ball with a request.
+// Row K0: two nodes with different tables may each take the other for the key's home. They must not forward a request
+// back and forth.
 TEST_F(RoutingTest, ARequestIsPassedOnOnceAtMost) {
   int forwards = 0;
   t.watch([&](int, int, const Packet& packet) { forwards += kind_of(packet) == "FORWARD" ? 1 : 0; });
@@ -268,7 +268,7 @@ TEST_F(RoutingTest, ARequestIsPassedOnOnceAtMost) {
 
 // ---- Loads
 
-// Row F1 (a): RING LOAD is within 10 % of the truth 5 s after a step.
+// Row F1: RING LOAD is within 10 % of the true load 5 s after the load changes.
 TEST_F(RoutingTest, EveryNodeKnowsTheLoadOfEveryOtherToATenthFiveSecondsAfterAStep) {
   const auto ask_every = [&](Duration interval, Duration time) {
     for (const Instant end = t.now() + time; t.now() < end;) {
@@ -284,7 +284,7 @@ TEST_F(RoutingTest, EveryNodeKnowsTheLoadOfEveryOtherToATenthFiveSecondsAfterASt
   EXPECT_GT(std::stoi(load_of(0, "n1", "served")), 300) << "n1 answers what n2 asks";
 }
 
-// Row L1: the keys of the pie are those of DBSIZE.
+// Row L1: the key counts in the pie chart equal DBSIZE.
 TEST_F(RoutingTest, KeysAndBytesAreTold) {
   for (int i = 0; i < 100; ++i) t.submit(0, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());
@@ -295,8 +295,7 @@ TEST_F(RoutingTest, KeysAndBytesAreTold) {
   }
 }
 
-// Row F1 (b): coordinators and clients choose others.
-// n1 is woken late: what is sent to it waits.
+// Row F1: forwarding and ROUTE avoid a slow home. Here n1 is paused repeatedly, so it reports a long queueing delay.
 TEST_F(RoutingTest, AForwardAndARoutePassOverAHomeThatIsSlow) {
   for (int i = 0; i < 20; ++i) {
     t.pause(0);
@@ -306,10 +305,10 @@ TEST_F(RoutingTest, AForwardAndARoutePassOverAHomeThatIsSlow) {
   }
   EXPECT_GT(std::stoi(load_of(3, "n1", "delay_us")), 10'000);
   const std::string coordinator = t.call_with_meta(3, {"SET", key, "v"}).meta["coordinator"];
-  EXPECT_EQ(coordinator, World::name(t.walk(key)[1]));
+  EXPECT_EQ(coordinator, World::name(t.preference_list(key)[1]));
   const auto nth_of_route = [&](size_t n) { return t.call(3, {"ROUTE", key}).elements.at(n).texts().at(0); };
-  EXPECT_EQ(nth_of_route(1), World::name(t.walk(key)[1]));
-  EXPECT_EQ(nth_of_route(2), World::name(t.walk(key)[2]));
+  EXPECT_EQ(nth_of_route(1), World::name(t.preference_list(key)[1]));
+  EXPECT_EQ(nth_of_route(2), World::name(t.preference_list(key)[2]));
   EXPECT_EQ(nth_of_route(3), "n1") << "behind the other homes, before all others";
   t.run_for(20s);
   EXPECT_EQ(nth_of_route(1), "n1");
@@ -323,7 +322,7 @@ TEST_F(RoutingTest, ThePieOfATerminalHasASliceForEachNode) {
   EXPECT_NE(pie.elements[0].text.find('#'), std::string::npos);
 }
 
-// ---- In the words of Redis Cluster
+// ---- The commands of Redis Cluster
 
 TEST_F(RoutingTest, ClusterSlotsCoverTheCircleWithTheHomesOfEachSlot) {
   int next = 0;
@@ -385,22 +384,22 @@ TEST_F(RoutingTest, AClientSeesTheAddressesOfTheNetworkThatItCameFrom) {
   options.replicas = options.read_quorum = options.write_quorum = 1;
   Node node(options);
   node.step(0ns, 1ms, Start{{}, {}, {"10.0.0.1:7000", "127.0.0.1:40001"}});
-  const auto first_address = [&](int door) {
-    Effects effects = node.step(1ns, 0ms, ClientRequest{1, 1, {"ROUTE", "k"}, door});
+  const auto first_address = [&](int listener) {
+    Effects effects = node.step(1ns, 0ms, ClientRequest{1, 1, {"ROUTE", "k"}, listener});
     return parse_answer(std::get<Reply>(effects.at(0)).resp).elements.at(1).texts().at(1);
   };
   EXPECT_EQ(first_address(0), "10.0.0.1:7000");
   EXPECT_EQ(first_address(1), "127.0.0.1:40001");
 }
 
-// ---- The page of the ring
+// ---- The ring's page for browsers
 
 std::string body_of(const Effects& effects) {
   const std::string& response = std::get<Reply>(effects.at(0)).resp;
   return response.substr(response.find("\r\n\r\n") + 4);
 }
 
-// Row L1: shares sum to 1 to 1e-9, and are the table's.
+// Row L1: the shares match the table, and sum to 1 within 1e-9.
 TEST(RingPage, SharesSumToOneAndAreThoseOfTheTable) {
   Options options;
   options.name = "n1";
@@ -422,7 +421,7 @@ TEST(RingPage, SharesSumToOneAndAreThoseOfTheTable) {
 
 // ---- Snapshots
 
-// All pages of what a node holds of the slots: requests, one after the other.
+// Fetches all pages of a node's SNAPSHOT of the slots, and returns the RESTORE requests in them.
 std::vector<Words> snapshot(Cluster& t, int node, int first, int last) {
   std::vector<Words> requests;
   std::string cursor = "0";
@@ -466,7 +465,7 @@ TEST_F(SnapshotTest, WhatAClusterHeldComesBackInAnother) {
   EXPECT_EQ(other.get(0, "big49").text.size(), 100'000u);
 }
 
-// Row CH3: by slots.
+// Row CH3: a snapshot can cover a range of slots.
 TEST_F(SnapshotTest, HasOnlyTheSlotsAskedFor) {
   for (int i = 0; i < 200; ++i) t.submit(0, {"SET", "k" + std::to_string(i), "v"});
   ASSERT_TRUE(t.settle());
@@ -482,7 +481,7 @@ TEST_F(SnapshotTest, HasOnlyTheSlotsAskedFor) {
   EXPECT_EQ(low + high, all);
 }
 
-// It is merged: what happened since then stays.
+// RESTORE merges, so changes made after the snapshot remain.
 TEST_F(SnapshotTest, ARestoreUndoesNeitherLaterWritesNorDeletions) {
   t.set(0, "written", "old");
   t.set(0, "deleted", "old");

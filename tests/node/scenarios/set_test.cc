@@ -1,4 +1,4 @@
-// Sets: the carts' dotted set under the commands of Redis.
+// Sets: Redis's set commands, implemented like carts.
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -27,7 +27,7 @@ struct Club {
     return t.call(node, {"SREM", key, member}, options);
   }
   Members members(int node = 4) { return t.call(node, {"SMEMBERS", key}).texts(); }
-  // Of the only member.
+  // The tags of the set's only member.
   Members tags(int node = 4) {
     return t.call(node, {"SMEMBERS", key, "WITHTAGS"}).elements.at(0).elements.at(1).texts();
   }
@@ -36,7 +36,7 @@ struct Club {
 struct SetTest : testing::Test, Club {};
 
 TEST_F(SetTest, AnswersAsRedisDoes) {
-  const Words all = {"W", "3"};  // the replies tell what the coordinating replica holds
+  const Words all = {"W", "3"};  // a reply reflects only the coordinator's replica, so write to all
   EXPECT_EQ(add(0, "bob", all), 1);
   EXPECT_EQ(add(1, "ann", all), 1);
   EXPECT_EQ(add(2, "bob", all), 0);
@@ -67,7 +67,7 @@ TEST_F(SetTest, AdditionsAndRemovalsOnBothSidesOfAPartitionSurvive) {
   EXPECT_EQ(members(), (Members{"kept", "left", "right"}));
 }
 
-// Row S3: a like as a member of a set; a retry is harmless.
+// Row S3: with an ID, a retried SADD is harmless.
 TEST_F(SetTest, ARetryThroughAnyNodeIsTheSameAdditionEvenAfterItsRemoval) {
   const Words id = {"ID", "ann", "1"};
   for (int node = 0; node < t.size(); ++node) EXPECT_TRUE(add(node, "x", id).ok());
@@ -136,7 +136,7 @@ TEST_F(SetTest, ACartIsNoSet) {
   EXPECT_EQ(t.get(0, key).text, "WRONGTYPE the key holds a set, not a plain value");
 }
 
-// The type check of each side cannot know of the other.
+// The type checks on the two sides of the partition cannot see each other's writes.
 TEST_F(SetTest, ACartAndASetThatMeetWhenAPartitionHealsAreEachSeenByTheirOwnCommands) {
   split();
   EXPECT_TRUE(t.cart_add(0, key, "milk", 2, {"ann", 1}).ok());
@@ -169,8 +169,8 @@ TEST(LastWriteWinsSet, LosesTheMembersOfTheSideThatWroteFirst) {
   EXPECT_EQ(club.members(), Members{"y"});
 }
 
-// Found by fuzzing (tests/schedules/set-retried-additions-supersede-each-other.txt): each retry went to the node that
-// held the other's addition.
+// Found by fuzzing (tests/schedules/set-retried-additions-supersede-each-other.txt): each of two additions is retried
+// at the node that holds the other one.
 TEST(Set, TwoAdditionsThatAreRetriedWhereTheOtherIsHeldLeaveTheMemberThere) {
   Cluster t({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   t.cut(0, 1);

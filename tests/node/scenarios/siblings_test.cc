@@ -1,5 +1,6 @@
 // Plain values and their versions: what supersedes what (Dynamo §4.4).
 #include "node/causality/context.h"
+#include "node/causality/record.h"
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -22,7 +23,7 @@ struct SiblingsTest : testing::Test {
   }
 };
 
-// A version vector with one entry a node cannot name two concurrent writes of one node; dots can.
+// A version vector with one entry per node cannot represent two concurrent writes through one node. Dots can.
 TEST_F(SiblingsTest, TwoClientsWritingThroughOneNodeBecomeTwoSiblings) {
   std::string nothing = t.vget(0, key).context;
   EXPECT_TRUE(t.vput(0, key, "ann", nothing).ok());
@@ -31,12 +32,12 @@ TEST_F(SiblingsTest, TwoClientsWritingThroughOneNodeBecomeTwoSiblings) {
   EXPECT_TRUE(t.settle());
 }
 
-// Rows F10, S7 and O1: dominated versions go; a client merges what it read.
+// Rows F10, S7 and O1: superseded versions disappear, and a client merges the versions that it read.
 TEST_F(SiblingsTest, AVputSupersedesExactlyWhatItsContextCovers) {
   t.vput(0, key, "a");
   t.vput(0, key, "b");
   std::string both = t.vget(1, key).context;
-  t.vput(1, key, "c");  // whom the reader of `both` has not seen
+  t.vput(1, key, "c");  // a write that the context `both` does not cover
   EXPECT_TRUE(t.vput(2, key, "merged", both).ok());
   EXPECT_EQ(t.vget(0, key).values, (Values{"c", "merged"}));
 }
@@ -75,8 +76,7 @@ TEST_F(SiblingsTest, OrderedWritesOnBothSidesOfAHealLeaveOneVersion) {
   EXPECT_EQ(t.vget(2, key).values, Values{"after"});
 }
 
-// Row F8: dots, not server ids.
-// Two clients who each know only their own last write: with dots, each supersedes its own and leaves the other's.
+// Row F8: two clients each know only their own last write. With dots, each write supersedes only its own predecessor.
 TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundred) {
   std::string contexts[2];
   for (int i = 0; i < 200; ++i) {
@@ -89,7 +89,7 @@ TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundr
   EXPECT_EQ(t.held(2, key).siblings, 2u);
 }
 
-// Row A3: counted from 25 on, refused above 100.
+// Row A3: from 25 siblings on INFO counts the writes, and above 100 they are refused.
 TEST_F(SiblingsTest, AClientMayNotMakeMoreThanAHundredSiblings) {
   const Words all = {"W", "3"};
   for (int i = 0; i < 100; ++i) ASSERT_TRUE(t.vput(i % t.size(), key, std::to_string(i), "", all).ok());
@@ -124,7 +124,7 @@ TEST_F(SiblingsTest, GetShowsTheSiblingWithTheLatestWallClock) {
   EXPECT_EQ(t.vget(2, key).values.size(), 2u);
 }
 
-// The skew of a wall clock orders nothing else: causality does.
+// Causality, not the wall clock, decides which write supersedes which.
 TEST_F(SiblingsTest, AClockThatRunsBehindCannotLoseAWriteThatCameLater) {
   t.set_wall_skew(0, 60'000ms);
   t.set_wall_skew(1, -60'000ms);
@@ -175,7 +175,7 @@ TEST_F(SiblingsTest, AWriteConcurrentWithADeletionSurvivesIt) {
   EXPECT_EQ(t.vget(0, key).values, Values{"new"});
 }
 
-// ---- Tokens that nobody gave
+// ---- Forged tokens
 
 TEST_F(SiblingsTest, ATokenThatNamesUpdatesBeyondAllReasonIsRefused) {
   Context context;
@@ -185,7 +185,7 @@ TEST_F(SiblingsTest, ATokenThatNamesUpdatesBeyondAllReasonIsRefused) {
   EXPECT_TRUE(t.vput(0, key, "v", "00ff").is("ERR"));
 }
 
-// The greatest that a client may name leaves the node's own counting room: the record can still be read back.
+// Even after the largest dot that a client may name, the node can count on, and the record stays readable.
 TEST_F(SiblingsTest, AForgedTokenCannotMakeARecordUnreadable) {
   Answer own = t.vput(0, key, "v");
   Context forged;
@@ -196,6 +196,22 @@ TEST_F(SiblingsTest, AForgedTokenCannotMakeARecordUnreadable) {
   ASSERT_TRUE(t.settle());
   t.crash_all();
   t.restart_all();
+  EXPECT_EQ(t.get(3, key), "after");
+}
+
+// With such numbers, the node's next dot, tally or tag would overflow.
+TEST_F(SiblingsTest, ARestoredRecordThatLeavesNoRoomToCountOnIsRefused) {
+  Context own;
+  ASSERT_TRUE(Context::from_token(t.vput(0, key, "v").text, own));
+  const Actor actor = own.runs().front().actor;
+  Record dots, tallies, tag;
+  dots.context.add(Dot{actor, UINT64_MAX - 1});
+  tallies.put(Tally{actor, UINT64_MAX, 1, 0});
+  tag.linear.tag = {UINT64_MAX, actor};
+  for (const Record& forged : {dots, tallies, tag}) {
+    EXPECT_TRUE(t.call(0, {"RESTORE", key, forged.encode()}).is("ERR"));
+  }
+  EXPECT_EQ(t.set(0, key, "after"), "OK");
   EXPECT_EQ(t.get(3, key), "after");
 }
 

@@ -1,5 +1,5 @@
-// What is left of a deleted key is forgotten when all homes hold the same and nobody keeps a hint, and not before
-// (PROMISES: durability; the recipes for losing data are Riak's kv679 and its doomstones).
+// A tombstone is erased only when all homes hold the same one and no node keeps a hint for its key. The scenarios
+// follow Riak's known bugs with deletion: kv679 and "doomstones".
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
@@ -16,7 +16,7 @@ struct TombstoneTest : testing::Test {
     }
     return count;
   }
-  static constexpr Duration kAfterwards = 20s;  // age, a look at all slots, a round
+  static constexpr Duration kAfterwards = 20s;  // enough for reap_after, a scan of all slots and one round
 };
 
 TEST_F(TombstoneTest, OfADeletedValueIsForgottenByAllHomesAndStaysForgotten) {
@@ -70,8 +70,8 @@ TEST_F(TombstoneTest, IsKeptWhileAMemberIsDownThoughItBeNoHome) {
   EXPECT_EQ(holders(), 0u);
 }
 
-// The keeper can't reach the home that the hint is for. Everything else would let the tombstone go: all homes hold the
-// same, and the first of them, which asks, hears every member.
+// The node with the hint cannot reach the hint's home. Nothing else prevents reaping: all homes hold the same
+// tombstone, and the first home hears every member.
 TEST_F(TombstoneTest, IsKeptWhileAnybodyKeepsAHintForTheKey) {
   key = t.key_with_homes({1, 0, 2});
   t.isolate(0);
@@ -97,13 +97,13 @@ TEST_F(TombstoneTest, IsKeptWhileAnybodyKeepsAHintForTheKey) {
   EXPECT_TRUE(t.get(2, key, {"R", "3"}).null()) << "the hint came, and brought nothing back";
 }
 
-// kv679: the key is created anew, and its first update must not be taken for one that is long superseded.
+// Riak's kv679: the first write to a re-created key must not be mistaken for an old, superseded one.
 TEST_F(TombstoneTest, AKeyCreatedAnewIsNotHiddenByATombstoneThatOneHomeStillHolds) {
   for (int i = 0; i < 5; ++i) t.set(0, key, std::to_string(i));
   t.del(0, key);
   ASSERT_TRUE(t.settle());
   t.watch([&](int, int to, const Packet& packet) {
-    if (kind_of(packet) == "REAP" && to == 1) t.cut(0, 1);  // n2 does not hear that it may forget
+    if (kind_of(packet) == "REAP" && to == 1) t.cut(0, 1);  // n2 misses the order to erase the tombstone
   });
   ASSERT_TRUE(t.await([&] { return t.held(0, key).context.empty(); }, kAfterwards));
   t.watch(nullptr);

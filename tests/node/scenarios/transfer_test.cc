@@ -1,4 +1,4 @@
-// New owners fetch their data, and what goes wrong half-way.
+// The transfer of data to new owners, and faults in the middle of it.
 #include <algorithm>
 #include <set>
 
@@ -7,7 +7,7 @@
 namespace node::sim {
 namespace {
 
-// ---- What goes wrong half-way. The transfer is slowed down so that there is a half-way.
+// ---- Faults during a transfer, which is slowed down to make time for them
 
 Setup slowly(int nodes, int spares, uint64_t seed = 1) {
   auto setup = with_spares(nodes, spares, seed);
@@ -28,7 +28,7 @@ bool half_way(Changing& t, int joiner) {
   return t.until([&] { return t.status(joiner)["epoch"] == "3" && t.stat(joiner, "fetched") > 0; }, 10s);
 }
 
-// Row K4: the target is killed half-way.
+// Row K4: the new owner is killed during the transfer.
 TEST(Transfer, GoesOnWhereItWasAfterTheNewOwnerWasKilled) {
   Changing t(slowly(5, 1));
   const std::vector<std::string> keys = write_big_values(t, 150, 5);
@@ -36,17 +36,17 @@ TEST(Transfer, GoesOnWhereItWasAfterTheNewOwnerWasKilled) {
   ASSERT_TRUE(half_way(t, 5));
   t.crash(5);
   t.run_for(3s);
-  EXPECT_EQ(t.status(0)["epoch"], "3");  // the old owners own
+  EXPECT_EQ(t.status(0)["epoch"], "3");  // the change is still in progress
   t.start(5);
   const size_t kept = t.records(5).size();
   EXPECT_GT(kept, 0u);
   ASSERT_TRUE(t.until([&] { return t.status(5)["epoch"] == "4"; }, 60s));
   ASSERT_TRUE(t.calm());
   t.expect_placed(keys);
-  EXPECT_EQ(t.stat(5, "fetched") + kept, t.records(5).size());  // nothing came twice
+  EXPECT_EQ(t.stat(5, "fetched") + kept, t.records(5).size());  // no record was fetched twice
 }
 
-// Row K4: a source is killed or cut off half-way.
+// Row K4: an old owner is killed or cut off during the transfer.
 TEST(Transfer, GoesOnWithOtherOwnersWhenOneIsKilledOrCutOff) {
   for (bool killed : {true, false}) {
     Changing t(slowly(5, 1));
@@ -63,7 +63,7 @@ TEST(Transfer, GoesOnWithOtherOwnersWhenOneIsKilledOrCutOff) {
   }
 }
 
-// Row IM1-2: who dies while joining never becomes an owner.
+// Row IM1-2: a node that dies while joining never becomes an owner.
 TEST(Transfer, ANodeThatDiesWhileItJoinsNeverBecomesAnOwnerAndIsTakenBackByCommand) {
   Changing t(slowly(4, 1));
   const std::vector<std::string> keys = write_big_values(t, 100, 4);
@@ -92,7 +92,7 @@ TEST(Transfer, AMemberThatDiesForGoodMeanwhileIsRemovedInTheSameChange) {
   t.expect_placed(keys);
 }
 
-// Rows C4 and IM4: complete although a home, of some keys the first, is down.
+// Rows C4 and IM4: the transfer completes although one old owner is down.
 TEST(Transfer, CompletesWithOneNodeDownAndThatOneCatchesUpLater) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
@@ -125,8 +125,7 @@ TEST(Transfer, DuringAJoinNoRequestFailsAndOnlyTheNewcomerFetches) {
   for (int node = 0; node < 5; ++node) EXPECT_EQ(t.stat(node, "fetched"), 0u) << node;
 }
 
-// Row K4: who owns a range no longer drops what it holds of it only once all that do own it have it. Here one of them
-// cannot tell.
+// Row K4: a former owner drops a range only once all current owners have it. Here one of them cannot confirm that.
 TEST(Transfer, AFormerOwnerKeepsWhatItHoldsUntilAllTheNewOnesHaveIt) {
   constexpr int kFormer = 0, kMute = 1;
   Changing t(with_spares(5, 1));
@@ -158,8 +157,7 @@ TEST(Transfer, AFormerOwnerKeepsWhatItHoldsUntilAllTheNewOnesHaveIt) {
   t.expect_placed(keys);
 }
 
-// Row CH3: nothing is hashed again when nodes come and go. Each node hashes what it gets, and what it has stays as it
-// is.
+// Row CH3: a membership change rehashes no records. Each node hashes only the records that it receives.
 TEST(Transfer, NoRecordIsHashedAgainWhenANodeJoinsAndWhenOneLeaves) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(300, 5);
@@ -210,7 +208,7 @@ void lose_the_disk_of_a_new_owner(bool crash_as_a_member) {
   t.join_through(4, 0);
   ASSERT_TRUE(t.await([&] { return is("n5=joining"); }, 5s));
   t.run_for(50ms);
-  for (int node = 0; node < 4; ++node) t.hold_disk(node);  // the vote that ends the change
+  for (int node = 0; node < 4; ++node) t.hold_disk(node);  // delays the vote that ends the change
   t.run_for(3s);
   t.crash(4);
   t.lose_disk(4);
@@ -222,8 +220,8 @@ void lose_the_disk_of_a_new_owner(bool crash_as_a_member) {
     t.crash(4);
     t.start(4);
   }
-  EXPECT_FALSE(t.whole(4));
-  t.become_whole();
+  EXPECT_FALSE(t.recovered(4));
+  t.await_recovery();
   ASSERT_TRUE(t.calm());
   t.expect_placed(keys);
 }

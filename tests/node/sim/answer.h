@@ -1,4 +1,4 @@
-// A node's reply to a client, taken apart, or the lack of one.
+// A node's parsed reply to a client, or the absence of a reply.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ struct Answer {
   // kNone: the connection broke or the time was up before a reply came.
   enum class Kind { kNone, kStatus, kError, kInteger, kBulk, kNull, kArray };
   Kind kind = Kind::kNone;
-  std::string text;  // status, error, bulk
+  std::string text;  // the text of a status, error or bulk reply
   int64_t number = 0;
   std::vector<Answer> elements;
 
@@ -21,11 +21,11 @@ struct Answer {
   bool error() const { return kind == Kind::kError; }
   bool ok() const { return !none() && !error(); }
   bool null() const { return kind == Kind::kNull; }
-  // An error with this prefix: "UNAVAIL".
+  // Whether this is an error with the given prefix, such as "UNAVAIL".
   bool is(std::string_view prefix) const;
-  // Nobody can say whether it happened.
+  // Whether the outcome of the request is unknown.
   bool unknown() const { return none() || is("TIMEOUT"); }
-  // Of an array: the texts of its elements from `first` on.
+  // The texts of an array's elements, from index `first` on.
   std::vector<std::string> texts(size_t first = 0) const;
 
   friend bool operator==(const Answer&, const Answer&) = default;
@@ -39,7 +39,7 @@ struct Answer {
 
 // The text must be exactly one RESP reply; anything else is an Answer of kind kNone.
 Answer parse_answer(std::string_view resp);
-// As redis-cli prints it.
+// Prints the answer as redis-cli does.
 std::ostream& operator<<(std::ostream& out, const Answer& answer);
 
 }  // namespace node::sim

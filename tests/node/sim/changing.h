@@ -1,4 +1,4 @@
-// A cluster whose members change: scenarios of nodes that come and go.
+// A Cluster with helpers for scenarios in which members join and leave.
 #pragma once
 
 #include <functional>
@@ -14,12 +14,11 @@ class Changing : public Cluster {
   explicit Changing(Setup setup) : Cluster(setup) {}
 
   Answer admin(int node, Words words);
-  // Looks now and then: a look is dear.
+  // Runs until the condition holds or the limit has passed. Checks only at intervals, because conditions are expensive.
   bool until(const std::function<bool()>& condition, Duration limit);
-  // All nodes that run, and that the table counts as members, have the same table, no change is under way, and nobody
-  // holds what is not its own.
+  // Runs until all running members have the same table, no change is in progress, and no node has misplaced records.
   testing::AssertionResult calm(Duration limit = std::chrono::seconds(30));
-  // Every key is at its homes, the same at each, and nowhere else.
+  // Expects every key to be equal on all its homes, and absent from all other nodes.
   void expect_placed(const std::vector<std::string>& keys);
   std::vector<std::string> write_keys(int count, int nodes);
 };

@@ -87,7 +87,7 @@ Cluster::Cluster(const Setup& setup)
       ring_(ring_of(members_, setup.ring)) {
   for (int node = 0; node < size(); ++node) start(node);
   let_meet();
-  become_whole();
+  await_recovery();
 }
 
 Cluster::~Cluster() {
@@ -97,7 +97,7 @@ Cluster::~Cluster() {
 // ---- Clients
 
 World::Ticket Cluster::submit(int node, Words words, ClientId client) {
-  // World gives tickets in this order; the reply may come before it returns.
+  // The reply may arrive before World returns the ticket, so the callback must handle both orders.
   const auto answer = std::make_shared<std::optional<Answer>>();
   const auto ticket = std::make_shared<std::optional<Ticket>>();
   const auto keep = [this, node, answer, ticket](const std::string* reply) {
@@ -275,7 +275,8 @@ testing::AssertionResult Cluster::settle(Duration limit) {
       busy += stat(node, "hints") + stat(node, "open_requests");
       if (setup().spares == 0) continue;
       std::map<std::string, std::string> members = status(node);
-      if (members["members"].find(name(node) + "=left") != std::string::npos) continue;  // nobody tells it any more
+      // A former member gets no newer tables.
+      if (members["members"].find(name(node) + "=left") != std::string::npos) continue;
       busy += stat(node, "slots_to_drop") + !members["change"].empty();
       epochs.insert(members["epoch"]);
     }
@@ -294,9 +295,9 @@ testing::AssertionResult Cluster::settle(Duration limit) {
   }
 }
 
-// ---- Looking
+// ---- Inspection
 
-Nodes Cluster::walk(const std::string& key) {
+Nodes Cluster::preference_list(const std::string& key) {
   Nodes nodes;
   if (setup().spares > 0) {
     if (newest_at_ != now() || !running(newest_)) {
@@ -312,12 +313,12 @@ Nodes Cluster::walk(const std::string& key) {
     for (const std::string& home : ask_now(newest_, {"WHERE", key}).texts()) nodes.push_back(number_of(home));
     return nodes;
   }
-  for (NodeIndex node : ring_.walk(slot_of(key))) nodes.push_back(number_of(members_[node]));
+  for (NodeIndex node : ring_.preference_list(slot_of(key))) nodes.push_back(number_of(members_[node]));
   return nodes;
 }
 
 Nodes Cluster::homes(const std::string& key) {
-  Nodes nodes = walk(key);
+  Nodes nodes = preference_list(key);
   nodes.resize(std::min(nodes.size(), static_cast<size_t>(setup().replicas)));
   return nodes;
 }
@@ -398,15 +399,15 @@ std::vector<std::string> Cluster::differences() {
   return found;
 }
 
-void Cluster::become_whole() {
-  for (Duration waited{0}; waited < 5s && !whole(); waited += 50ms) run_for(50ms);
+void Cluster::await_recovery() {
+  for (Duration waited{0}; waited < 5s && !recovered(); waited += 50ms) run_for(50ms);
 }
 
-bool Cluster::whole(int node) { return stat(node, "recovering") == 0; }
+bool Cluster::recovered(int node) { return stat(node, "recovering") == 0; }
 
-bool Cluster::whole() {
+bool Cluster::recovered() {
   for (int node = 0; node < size(); ++node) {
-    if (running(node) && !whole(node)) return false;
+    if (running(node) && !recovered(node)) return false;
   }
   return true;
 }

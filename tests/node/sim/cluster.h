@@ -1,5 +1,5 @@
-// The language of scenarios: a World with words for what clients, faults and observers do. Nodes are numbered from 0
-// and named n1, n2, …
+// The interface for writing scenarios: a simulated World with methods for clients, faults and inspection. Nodes are
+// numbered from 0, and named n1, n2, …
 //
 //   Cluster t({.nodes = 5});
 //   t.partition({0, 1}, {2, 3, 4});
@@ -29,12 +29,12 @@ using harness::sim::Random;
 using harness::sim::World;
 using Nodes = std::vector<int>;
 
-// Tokens, or what the environment variable DYNAMO_RING says: so every scenario can be played on every kind of ring.
+// The kind of ring in the environment variable DYNAMO_RING, by default tokens. So every scenario can run on both kinds.
 RingKind usual_ring();
 
 struct Setup {
   int nodes = 5;
-  int spares = 0;  // further nodes, numbered from there on: nothing runs on them until join_through()
+  int spares = 0;  // extra nodes, numbered after the others, which start only at join_through()
   uint64_t seed = 1;
   int replicas = 3;
   int read_quorum = 2;
@@ -68,7 +68,7 @@ struct Held {
   std::string key;
   std::string versions;  // JSON
   std::string context;
-  std::string home;  // of a hint: for whom
+  std::string home;  // for a hint: its home
   size_t siblings = 0;
   friend bool operator==(const Held& a, const Held& b) { return a.versions == b.versions && a.context == b.context; }
 };
@@ -77,21 +77,22 @@ inline const Words kStrict = {"MODE", "strict"};  // options of a request
 
 class Cluster : public World {
  public:
-  explicit Cluster(const Setup& setup = {});  // all nodes run and have heard from each other
-  ~Cluster() override;                        // the core's contract was kept throughout
+  explicit Cluster(const Setup& setup = {});  // returns once all nodes run and have met
+  ~Cluster() override;                        // checks that no core broke the simulator's rules
 
   const Setup& setup() const { return setup_; }
 
   // ---- Clients
-  // The ticket's answer appears once the node has replied, or its connection has broken. Requests of one client are
-  // those of one connection, sent ahead; 0: a connection of its own.
+  // Sends a request without waiting. answered() returns its answer once the node has replied or the connection has
+  // broken. Requests with the same `client` are pipelined on one connection; client 0 gets a new connection.
   Ticket submit(int node, Words words, ClientId client = 0);
   const Answer* answered(Ticket ticket) const;
   // Carries out a command that answers at once, such as DEBUG DUMP.
   Answer ask_now(int node, Words words);
-  // Each of these waits for the answer, at most kPatience of virtual time. `options`: {"W", "3", "MODE", "strict"}
+  // These methods wait for the answer, for at most kPatience of virtual time. `options` are appended to the request,
+  // for example {"W", "3", "MODE", "strict"}.
   Answer call(int node, Words words, const Words& options = {});
-  // The same over a connection with SESSION META ON: the answer, and what the coordinator says about it.
+  // The result of call_with_meta(), which uses SESSION META ON: the answer, and the coordinator's metadata.
   struct Told {
     Answer answer;
     std::map<std::string, std::string> meta;
@@ -102,10 +103,10 @@ class Cluster : public World {
   Answer del(int node, const std::string& key, const Words& options = {});
   struct Versions {
     std::string context;
-    std::vector<std::string> values;  // in byte order
+    std::vector<std::string> values;  // sorted bytewise
   };
   Versions vget(int node, const std::string& key, const Words& options = {});
-  // `context` empty: none. Returns the new context.
+  // Sends no CTX if `context` is empty. The answer is the new context.
   Answer vput(int node, const std::string& key, const std::string& value, const std::string& context = "",
               const Words& options = {});
   Answer add(int node, const std::string& key, int64_t delta, const Words& options = {});
@@ -113,18 +114,18 @@ class Cluster : public World {
   Answer add_as(int node, const std::string& key, int64_t delta, const Id& id, uint64_t plus, uint64_t minus);
   Answer count(int node, const std::string& key, const Words& options = {});
   Answer cart_add(int node, const std::string& key, const std::string& item, int64_t quantity, const Id& id);
-  // `tags` empty: the node reads first.
+  // Without `tags`, the node first reads the item's tags from R replicas.
   Answer cart_remove(int node, const std::string& key, const std::string& item,
                      const std::vector<std::string>& tags = {});
   std::map<std::string, int64_t> cart(int node, const std::string& key, const Words& options = {});
   std::vector<std::string> cart_tags(int node, const std::string& key, const std::string& item);
 
   // ---- Traffic
-  // By all nodes so far, each message with 16 bytes of framing.
+  // The bytes sent by all nodes so far, with 16 bytes of framing per message.
   uint64_t bytes_sent() const;
 
   // ---- Members
-  // Starts a spare node, which joins through that one, in place of a dead one if so said.
+  // Starts a spare node, which joins through `contacts`, optionally in place of the dead node `replaces`.
   void join_through(int node, const Nodes& contacts, int replaces = -1);
   void join_through(int node, int contact, int replaces = -1) { join_through(node, Nodes{contact}, replaces); }
 
@@ -132,45 +133,43 @@ class Cluster : public World {
   void partition(const Nodes& a, const Nodes& b);
   void isolate(int node);
   void crash_all();
-  // Starts it and lets it hear from its peers: until then it counts on nobody.
+  // Starts the node, and runs until it has heard from its peers.
   void restart(int node);
   void restart_all();
 
   // ---- Time
-  // Until nothing is under way any more: no open request, no hint, no change of members, all homes of all keys equal.
-  // Says what is left if
-  // that takes longer than the limit. Nodes that do not run take no part.
+  // Runs until the cluster is quiet: no open request, no hint, no membership change, and all homes of every key equal.
+  // After `limit` it fails, and says what is left. Stopped nodes are ignored.
   testing::AssertionResult settle(Duration limit = 30s);
-  // A few heartbeats.
+  // Runs for a few heartbeat intervals.
   void let_meet() { run_for(250ms); }
-  // Until nodes that began without data (all do) have filled themselves from each other and answer strict reads.
-  void become_whole();
-  // Long enough for silence to be noticed, at both ends.
+  // Runs until all nodes have finished the recovery that follows a start with an empty disk, and answer strict reads.
+  void await_recovery();
+  // Runs long enough for both ends of a cut to suspect each other.
   void let_suspect() { run_for(1500ms); }
 
-  // ---- Looking, without side effects
-  // All nodes in the key's order, homes, then fallbacks: as the nodes began or, where nodes may come and go, as the
-  // newest routing table has it.
-  Nodes walk(const std::string& key);
+  // ---- Inspection, without side effects
+  // The key's homes and then its fallbacks. In a cluster with spare nodes, this uses the newest routing table.
+  Nodes preference_list(const std::string& key);
   Nodes homes(const std::string& key);
-  // A key whose homes are these, the first of them its first.
+  // A key with exactly these homes, whose first home is homes[0].
   std::string key_with_homes(const Nodes& homes);
   std::vector<Held> records(int node);
   std::vector<Held> hints(int node);
   size_t hint_count();  // on all running nodes
   // What the node holds under the key; versions are empty if nothing.
   Held held(int node, const std::string& key);
-  // The versions of a key are the same at all its running homes, and there are some.
+  // Whether all running homes of the key hold the same versions, and at least one.
   bool homes_equal(const std::string& key);
   // Keys whose homes differ, with what each holds.
   std::vector<std::string> differences();
-  // ADMIN STATUS.
+  // The fields of ADMIN STATUS.
   std::map<std::string, std::string> status(int node);
   uint64_t stat(int node, const std::string& field);
-  std::string opinion(int node, int peer);  // of the node, in RING: up, cut, down, recovering
+  std::string opinion(int node, int peer);  // the peer's state in the node's RING: up, cut, down or recovering
   bool up(int node, int peer);
-  bool whole(int node);  // it does not have to fill a lost disk any more
-  bool whole();          // all that run
+  bool recovered(int node);  // the node has finished recovery
+  bool recovered();          // all running nodes have
 
   static constexpr Duration kPatience = 30s;
 
@@ -181,8 +180,8 @@ class Cluster : public World {
 
   const Setup setup_;
   std::vector<std::string> members_;  // in the order of the table
-  int newest_ = 0;                    // node with the newest routing table …
-  Instant newest_at_{-1};             // … at this time
+  int newest_ = 0;                    // the node with the newest routing table
+  Instant newest_at_{-1};             // when newest_ was determined
   Ring ring_;
   std::map<Ticket, Answer> answers_;
   ClientId next_client_ = 1'000'000;

@@ -5,7 +5,7 @@
 
 namespace node::sim {
 
-// Fails the test if it is not one of a dump's lines.
+// Parses one line of a dump, and fails the test if it is malformed.
 Held parse_held(const std::string& json);
 
 }  // namespace node::sim

@@ -8,17 +8,17 @@ namespace node::sim {
 
 namespace {
 
-// Depth first through the orders in which the operations may have happened, remembering where it has been.
+// A depth-first search over the possible orders of the operations, which skips states that it has already visited.
 class Search {
  public:
   explicit Search(const std::vector<RegisterOperation>& history) : history_(history), done_(history.size(), false) {}
 
   bool from(const std::string& value) {
-    uint64_t bound = UINT64_MAX;  // what begins after the end of an operation that is still to come, comes after it
+    uint64_t bound = UINT64_MAX;  // the earliest end of a remaining operation; the next one must begin before it
     for (size_t i = 0; i < history_.size(); ++i) {
       if (!done_[i]) bound = std::min(bound, history_[i].ended);
     }
-    if (bound == UINT64_MAX) return true;  // what is left may never have happened
+    if (bound == UINT64_MAX) return true;  // only unanswered writes remain, which need not have happened
     if (!visited_.emplace(done_, value).second) return false;
     for (size_t i = 0; i < history_.size(); ++i) {
       const RegisterOperation& next = history_[i];

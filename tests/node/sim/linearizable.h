@@ -1,5 +1,5 @@
-// Is a history of one register linearizable (Herlihy, Wing 1990)? Brute force, for histories of some dozens of
-// operations; shares nothing with the judge's checker, or with the node.
+// Checks by brute force whether a history of one register is linearizable (Herlihy, Wing 1990). It handles some dozens
+// of operations, and shares no code with checkers/ or the node.
 #pragma once
 
 #include <cstdint>
@@ -10,12 +10,12 @@ namespace node::sim {
 
 struct RegisterOperation {
   bool write = false;
-  std::string value;  // written, or read; "" is nothing: deleted, or never written
+  std::string value;  // the value written or read; "" means deleted or never written
   uint64_t began = 0;
   uint64_t ended = UINT64_MAX;  // a write without an answer may take effect at any later time, or never
 };
 
-// In this order of time: `began` and `ended` of all operations are distinct.
+// All `began` and `ended` times in the history must be distinct.
 bool linearizable(const std::vector<RegisterOperation>& history);
 
 }  // namespace node::sim

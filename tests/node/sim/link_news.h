@@ -1,4 +1,4 @@
-// Counts how often nodes have been told that a connection broke, or is there again.
+// Counts the LinkChanged inputs that the nodes have received.
 #pragma once
 
 #include <cstdint>

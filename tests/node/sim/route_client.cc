@@ -10,7 +10,7 @@ const RouteClient::Route* RouteClient::route_of(const std::string& key) {
   }
   for (int contact : contacts_) {
     const Answer answer = cluster_.call(contact, {"ROUTE", key});
-    // An older table than one that it has seen is no use.
+    // Ignore routes from a table older than the newest one seen.
     if (answer.elements.empty() || static_cast<uint64_t>(answer.elements[0].number) < epoch_) continue;
     ++routes_asked_;
     epoch_ = static_cast<uint64_t>(answer.elements[0].number);
@@ -23,8 +23,8 @@ const RouteClient::Route* RouteClient::route_of(const std::string& key) {
   return nullptr;
 }
 
-// True: some node took the request.
-bool RouteClient::walk(const Route& route, const Words& words, Answer& answer) {
+// Tries the route's nodes in order. Returns true if one accepted the request.
+bool RouteClient::try_route(const Route& route, const Words& words, Answer& answer) {
   for (int node : route.nodes) {
     answer = cluster_.call(node, words, {"TABLE", std::to_string(epoch_)});
     const std::string word = answer.none()    ? "unreachable"
@@ -32,7 +32,7 @@ bool RouteClient::walk(const Route& route, const Words& words, Answer& answer) {
                                               : "answered";
     attempts_.push_back({node, word});
     if (word == "unreachable" || word == "STALE" || word == "UNAVAIL" || word == "BUSY") continue;
-    return word != "MOVED";  // the route is an old one
+    return word != "MOVED";  // MOVED means that the route is outdated
   }
   return false;
 }
@@ -45,8 +45,8 @@ Answer RouteClient::ask(const Words& words) {
     if (round > 0) cluster_.run_for(std::chrono::milliseconds(50 << round));
     const Route* route = route_of(key);
     if (route == nullptr) continue;
-    const bool taken = walk(*route, words, answer);
-    // Whatever did not go as the table said is a reason to look at a newer one.
+    const bool taken = try_route(*route, words, answer);
+    // After any failed attempt, fetch a fresh route next time.
     if (attempts_.size() > 1 || !taken) routes_.erase(key);
     if (taken) return answer;
   }

@@ -1,6 +1,6 @@
-// A client that routes by itself, as DynamoCS.md has it: it asks any node for the ROUTE of a key, walks that list,
-// passes over nodes that cannot be reached and those with an older table than its own, and keeps what it learnt for
-// some seconds. A client library that goes by node/commands.md alone would look like this.
+// A client that routes its own requests, using only what node/commands.md documents. It asks any node for a key's ROUTE
+// and tries the listed nodes in order, skipping those that are unreachable or have an older table. It caches routes for
+// some seconds.
 #pragma once
 
 #include <map>
@@ -13,19 +13,19 @@ namespace node::sim {
 
 class RouteClient {
  public:
-  // Nodes that it may ask for routes, in this order.
+  // `contacts` are the nodes to ask for routes, in this order.
   RouteClient(Cluster& cluster, Nodes contacts) : cluster_(cluster), contacts_(std::move(contacts)) {}
 
-  // One attempt at a node, in the order in which they were made.
+  // One attempt to send the request to a node.
   struct Attempt {
     int node;
-    std::string outcome;  // unreachable, or the first word of an error, or answered
+    std::string outcome;  // "unreachable", "answered", or the first word of an error
     friend bool operator==(const Attempt&, const Attempt&) = default;
   };
-  // `words`: a command on one key. Nothing: nobody on the list took it, kRetries times.
+  // Sends a command on one key along the key's route. If no node accepts it, retries up to kRetries times.
   Answer ask(const Words& words);
-  const std::vector<Attempt>& attempts() const { return attempts_; }  // of the last ask()
-  uint64_t epoch() const { return epoch_; }                           // the newest that a route told
+  const std::vector<Attempt>& attempts() const { return attempts_; }  // those of the last ask(), in order
+  uint64_t epoch() const { return epoch_; }                           // the newest epoch seen in a route
   int routes_asked() const { return routes_asked_; }
 
   static constexpr Duration kKept{std::chrono::seconds(10)};
@@ -36,8 +36,8 @@ class RouteClient {
     Nodes nodes;
     Instant until;
   };
-  const Route* route_of(const std::string& key);  // null: nobody told one
-  bool walk(const Route& route, const Words& words, Answer& answer);
+  const Route* route_of(const std::string& key);  // null if no contact supplied a route
+  bool try_route(const Route& route, const Words& words, Answer& answer);
 
   Cluster& cluster_;
   Nodes contacts_;

@@ -1,4 +1,4 @@
-// The simulator's own promises: a scenario is worth no more than the world that it plays in.
+// Tests of the simulator itself, on which all scenarios rely.
 #include "node/wire/message.h"
 #include "tests/node/sim/cluster.h"
 #include "tests/node/sim/link_news.h"
@@ -106,7 +106,7 @@ TEST(SimNetwork, LosesDoublesCutsAndSlowsAsTold) {
   EXPECT_FALSE(network.is_cut(1, 0)) << "cuts are directed";
 }
 
-// What is drawn for a message is its own: a smaller scenario keeps the rest of its course.
+// Each message's delay and loss are drawn independently, so removing one message does not change the others.
 TEST(SimNetwork, DrawsForEachMessageByItself) {
   Network busy = two_nodes({.longest = 100ms, .lost_percent = 20, .in_order = false});
   Network quiet = two_nodes({.longest = 100ms, .lost_percent = 20, .in_order = false});

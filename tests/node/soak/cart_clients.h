@@ -20,8 +20,8 @@ struct CartLedger {
   struct Cart {
     std::map<std::string, Addition> additions;  // by tag
     std::set<std::string> removed;              // tags that a removal named
-    std::set<std::string> perhaps_removed;      // tags that an unknown removal carried
-    std::set<std::string> perhaps_emptied;      // items that an unknown removal without tags was for
+    std::set<std::string> perhaps_removed;      // tags named by a removal with unknown outcome
+    std::set<std::string> perhaps_emptied;      // items of a removal without tags, with unknown outcome
   };
   std::map<std::string, Cart> carts;
 
@@ -52,9 +52,9 @@ class Shopper : public Client {
   std::map<std::string, std::map<std::string, std::vector<std::string>>> seen_;  // key → item → tags, when last read
 
   Doing doing_ = Doing::kNothing;
-  bool retried_ = false;  // an earlier attempt is unknown
-  Words words_;           // of the open operation
-  std::string tag_;       // of the addition
+  bool retried_ = false;  // an earlier attempt had an unknown outcome
+  Words words_;           // the open operation's request
+  std::string tag_;       // the open addition's tag
   std::vector<std::string> carried_;
 };
 

@@ -1,5 +1,5 @@
-// Clients of a soak: each has one operation open at a time, retries what is unknown or gives it up, and writes down
-// what it was told, so that the end can be judged by the promises made to it.
+// The clients of a soak test. Each has one open operation at a time, and retries or abandons it if the outcome is
+// unknown. It records all replies, so that the final state can be checked against them.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace node::sim {
 
-// Collects broken promises rather than fail the test: a soak of a planted bug wants them.
+// Collects broken promises instead of failing the test, because a soak with a planted bug expects some.
 class Complaints {
  public:
   void expect(bool kept, const std::string& complaint) {
@@ -29,7 +29,7 @@ class Client {
   // The next request; any node may get it.
   virtual Words request(Random& random) = 0;
   virtual void told(const Answer& answer, Random& random) = 0;
-  // After everything has settled: is what this client was told still true?
+  // Called after the cluster has settled: checks the final state against the replies that this client received.
   virtual void judge(Cluster& t) = 0;
 
  protected:

@@ -3,7 +3,7 @@
 namespace node::sim {
 
 Counter::Session& Counter::session() {
-  // A session whose last operation is unknown is given up: the next one counts from zero under its own name.
+  // Abandon a session whose last operation has an unknown outcome. The next session has a new name and starts at 0.
   if (sessions_.empty() || sessions_.back().unresolved) {
     sessions_.push_back({name_ + "." + std::to_string(sessions_.size()), {}, {}, false});
   }
@@ -36,9 +36,9 @@ void Counter::told(const Answer& answer, Random& random) {
     now.unresolved = false;
   } else if (answer.unknown() || now.unresolved) {
     now.unresolved = true;
-    if (random.chance(80)) return;  // again, identically
+    if (random.chance(80)) return;  // retry the same request
   }
-  // Refused at the first attempt: it is taken out of the totals, and its seq is free.
+  // The operation is over. If it was refused at the first attempt, the totals exclude it, and its seq is used again.
   delta_ = 0;
 }
 

@@ -1,4 +1,4 @@
-// Clients who count.
+// Soak clients that increment counters.
 #pragma once
 
 #include <vector>
@@ -26,8 +26,8 @@ class Counter : public Client {
   struct Session {
     std::string name;
     Totals sure;
-    Totals open;              // with the operation that is under way, or was given up
-    bool unresolved = false;  // whether it happened is not known
+    Totals open;              // the totals including the open or abandoned operation
+    bool unresolved = false;  // the outcome of the last operation is unknown
   };
   static std::string json(const Session& session, const Totals& totals);
   Session& session();
@@ -38,7 +38,7 @@ class Counter : public Client {
   int64_t delta_ = 0;
 };
 
-// Plain increments by one: once for each attempt.
+// Increments by one without an ID, so every attempt may count.
 class PlainCounter : public Client {
  public:
   PlainCounter(Complaints& complaints, std::string key) : Client(complaints), key_(std::move(key)) {}

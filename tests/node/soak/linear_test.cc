@@ -1,7 +1,7 @@
-// MODE lin under random faults: what clients saw is linearizable. The same clients with plain quorums, R+W > N, see
-// what is not: why the mode exists.
+// Under random faults, the history of clients in MODE lin is linearizable. With plain quorums and R+W > N it is not,
+// which is why the mode exists.
 //
-// DYNAMOCS_SEEDS=n tries n seeds; DYNAMOCS_SEED=s only that one.
+// DYNAMOCS_SEEDS=n tries n seeds; DYNAMOCS_SEED=s tries only seed s.
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -33,7 +33,7 @@ Setup draw_setup(uint64_t seed, Mode mode) {
   return setup;
 }
 
-// Clients of two registers who write down what they did.
+// Runs clients on two registers, and records their histories.
 class Recording {
  public:
   Recording(uint64_t seed, Mode mode)
@@ -43,7 +43,7 @@ class Recording {
         clients_(4),
         identified_(mode == Mode::kLin) {}
 
-  // False: what they saw has no order.
+  // Runs the clients under faults, and returns whether both histories are linearizable.
   bool is_linearizable() {
     for (int round = 0; round < 200; ++round) {
       serve(true);
@@ -63,15 +63,15 @@ class Recording {
   struct Client {
     std::optional<World::Ticket> open;
     std::string key;
-    size_t operation = 0;  // in the history of the key
+    size_t operation = 0;  // index into the key's history
     Words words;
     bool retries = false;
     uint64_t session = 0;
     std::map<std::string, uint64_t> seqs;
   };
 
-  // A write without an answer whose value nobody read may as well not have happened; leaving it out keeps the search
-  // short.
+  // Removes unanswered writes whose value nobody read. They need not have happened, and the search is faster without
+  // them.
   static std::vector<RegisterOperation> without_unseen(const std::vector<RegisterOperation>& all) {
     std::vector<RegisterOperation> kept;
     for (const RegisterOperation& one : all) {
@@ -120,14 +120,14 @@ class Recording {
         submit(client);
         return;
       }
-      ++client.session;  // gives up, and its session with it
+      ++client.session;  // abandon the write, and start a new session
       client.seqs.clear();
     } else if (answer.ok()) {
       operation.ended = ++clock_;
       if (!operation.write) operation.value = answer.null() ? "" : answer.text;
       answered_reads_ += operation.write ? 0 : 1;
     }
-    // A refusal did not happen, unless an earlier attempt did: leaving it open allows both.
+    // A refused write stays open in the history, because an earlier attempt may have taken effect.
     client.open.reset();
   }
 
@@ -167,9 +167,8 @@ TEST(LinearSoak, ModeLinIsLinearizableUnderRandomFaults) {
   EXPECT_GT(repeated, 0u);
 }
 
-// Row Q1: R+W > N is not.
-// R+W > N lets a read see a write that is under way, and the next read miss it (and a plain write can fail at its home
-// and come back later).
+// Row Q1: R+W > N alone is not linearizable. One read can see a write in progress that the next read misses, and a
+// failed write can take effect later.
 TEST(LinearSoak, PlainQuorumsAreNotLinearizable) {
   uint64_t seed = 1;
   while (seed <= 100 && Recording(seed, Mode::kStrict).is_linearizable()) ++seed;

@@ -1,4 +1,4 @@
-// Clients who read a value with its siblings and write it anew.
+// Soak clients that read a value with its siblings, and write a new value over them.
 #pragma once
 
 #include <map>
@@ -13,17 +13,17 @@ namespace node::sim {
 // Every write to the registers, and which writes its author had seen.
 struct RegisterLedger {
   struct Write {
-    std::set<std::string> ancestors;  // values that its context covered, and theirs
+    std::set<std::string> ancestors;  // the values that its context covered, transitively
     bool refused = false;
   };
   struct Register {
     std::map<std::string, Write> writes;    // by value
     std::vector<std::string> acknowledged;  // values, in the order of their replies
   };
-  bool strict = false;  // R + W > N throughout: then each read is judged
+  bool strict = false;  // all requests use strict quorums, so every read is checked
   std::map<std::string, Register> registers;
 
-  // Of the first `count` acknowledged writes, each must be among the values, or have been seen by an author of one.
+  // Expects each of the first `count` acknowledged writes to be among `values`, or an ancestor of one of them.
   void expect_reflected(const std::string& key, size_t count, const std::vector<std::string>& values,
                         Complaints& complaints) const;
   void judge(Cluster& t, Complaints& complaints) const;
@@ -45,9 +45,9 @@ class Author : public Client {
   uint64_t written_ = 0;
 
   std::string key_;
-  std::optional<std::string> writing_;  // else reading
-  size_t acknowledged_before_ = 0;      // the read began
-  std::string context_;                 // of the last read of key_; empty: none
+  std::optional<std::string> writing_;  // the value being written; nullopt during a read
+  size_t acknowledged_before_ = 0;      // the number of writes acknowledged before the read began
+  std::string context_;                 // the context of the last read of key_; empty: none
   std::vector<std::string> values_;
 };
 

@@ -1,4 +1,5 @@
-// Which seeds a soak tries: DYNAMOCS_SEED=s only that one, DYNAMOCS_SEEDS=n so many.
+// Reads a number from the environment. Soaks use DYNAMOCS_SEED=s to try only seed s, and DYNAMOCS_SEEDS=n to try n
+// seeds.
 #pragma once
 
 #include <cstdint>

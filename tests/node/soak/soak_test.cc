@@ -1,7 +1,7 @@
-// Random operations under random faults, judged by the promises: after the storm all replicas are equal within a limit,
-// nothing acknowledged is lost, nothing refused has happened, identified operations count once.
+// Random operations under random faults. Afterwards all replicas must become equal within a time limit, no acknowledged
+// write may be lost, no refused write may have happened, and operations with an ID must count once.
 //
-// DYNAMOCS_SEEDS=n tries n seeds; DYNAMOCS_SEED=s only that one.
+// DYNAMOCS_SEEDS=n tries n seeds; DYNAMOCS_SEED=s tries only seed s.
 #include <memory>
 
 #include "tests/node/soak/cart_clients.h"
@@ -110,18 +110,17 @@ TEST(Soak, KeepsItsPromisesUnderRandomFaults) {
   }
 }
 
-// Its storms hardly ever cut off all homes and then kill the fallbacks (forget-hints), restart a node at once and wake
-// another one (reuse-request-ids), read in MODE lin (show-early), last as long as a look at all slots (reap-early), or
-// have two nodes join while a third copy is missing (join-loses-range). The fuzzer's do, or scenarios of their own. So
-// it is with what came after these, from begin-early on. Under stale-table some nodes never hear of the cluster's first
-// agreement, and cannot be asked in the end.
+// The bugs that the soak is not expected to find; the fuzzer or a scenario covers each. The soak hardly ever cuts off
+// all homes and then kills the fallbacks (forget-hints), restarts a node while another is paused (reuse-request-ids),
+// reads in MODE lin (show-early), lasts for a scan of all slots (reap-early), or joins two nodes while a copy is
+// missing (join-loses-range). The same goes for the bugs from begin-early on. Under stale-table some nodes never learn
+// the cluster's first agreed table, so the final reads fail.
 bool is_for_the_fuzzer(Bug bug) {
   return bug >= Bug::kBeginEarly || bug == Bug::kForgetHints || bug == Bug::kReuseRequestIds ||
          bug == Bug::kShowEarly || bug == Bug::kReapEarly || bug == Bug::kJoinLosesRange || bug == Bug::kStaleTable;
 }
 
-// Row X1.
-// What would the soak be worth if it let these pass?
+// Row X1: shows that the soak can fail.
 TEST(Soak, FindsPlantedBugs) {
   constexpr uint64_t kSeeds = 100;
   for (const BugName& bug : all_bugs()) {

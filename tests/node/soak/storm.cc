@@ -69,8 +69,7 @@ void Storm::blow() {
   }
 }
 
-// Node 0 stays: others join through it, and the clients read through it in the end. A node that is removed counts as a
-// lost disk.
+// Node 0 always stays, because the final reads go through it. Removing a node counts as losing a disk.
 void Storm::change_members() {
   const int contact = any_node();
   const int node = 1 + static_cast<int>(random_.below(static_cast<uint64_t>(t_.size() - 1)));

@@ -1,5 +1,5 @@
-// Faults at random: partitions of all shapes, crashes of one node or all, pauses, clocks, a bad network; and nodes that
-// join and leave meanwhile. Which kinds a seed has is drawn first: without some of them, others come further.
+// Injects random faults: partitions, crashes of one or all nodes, pauses, clock skew, a bad network, and membership
+// changes. Each seed enables a random subset of these kinds, because some bugs show only when other faults are absent.
 #pragma once
 
 #include "harness/base/random.h"
@@ -11,7 +11,7 @@ class Storm {
  public:
   Storm(Cluster& t, uint64_t seed);
 
-  void blow();  // now and then, something
+  void blow();  // sometimes injects a fault; call it repeatedly
   void end();   // everything is healed, restarted and resumed
 
  private:
@@ -22,10 +22,10 @@ class Storm {
   Cluster& t_;
   Random random_;
   bool cuts_, crashes_, pauses_, clocks_, disks_, changes_;
-  // An acknowledged write survives the loss of W-1 disks. In strict mode none is lost: what a read may miss while the
-  // node gets its data back is another promise.
+  // How many more disks may be lost. An acknowledged write survives W-1 losses. It is 0 in strict mode, because reads
+  // during recovery are tested elsewhere.
   int disks_to_lose_;
-  int may_leave_;  // so many more
+  int may_leave_;  // how many more nodes may leave
 };
 
 }  // namespace node::sim

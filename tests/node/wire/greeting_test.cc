@@ -1,4 +1,4 @@
-// Who is let in by its first words.
+// Which greetings a node accepts.
 #include "node/wire/greeting.h"
 
 #include <gtest/gtest.h>
@@ -10,9 +10,9 @@ const Actor kOurs = Actor::incarnation(1, 1), kTheirs = Actor::incarnation(2, 2)
 const Actor kFirstDisk = Actor::incarnation(3, 3), kSecondDisk = Actor::incarnation(4, 4);
 
 // n1 of a cluster of three.
-const Acquaintances kMember{{kOurs, kFirstDisk, "10.0.0.1:7000"}, {{"n2", "10.0.0.2:7000"}, {"n3", "10.0.0.3:7000"}}};
+const KnownPeers kMember{{kOurs, kFirstDisk, "10.0.0.1:7000"}, {{"n2", "10.0.0.2:7000"}, {"n3", "10.0.0.3:7000"}}};
 
-bool refuses(const Acquaintances& known, std::string_view name, const std::optional<Origin>& origin,
+bool refuses(const KnownPeers& known, std::string_view name, const std::optional<Origin>& origin,
              std::string_view word) {
   return refusal(known, "n1", name, origin).starts_with(word);
 }
@@ -24,7 +24,7 @@ TEST(Greeting, MeansTheSameAgain) {
   EXPECT_EQ(Origin::decode("00000000000000070000000000000009"), std::nullopt) << "commit db89b7f says no more";
 }
 
-TEST(Greeting, OfAMemberOpensTheDoor) {
+TEST(Greeting, OfAMemberIsAccepted) {
   EXPECT_EQ(refusal(kMember, "n1", "n2", Origin{kOurs, kSecondDisk, "10.0.0.2:7000"}), "");
   EXPECT_EQ(refusal(kMember, "n1", "n9", Origin{kOurs, kSecondDisk, "10.0.0.9:7000"}), "") << "it joined a moment ago";
   EXPECT_EQ(refusal(kMember, "n1", "n2", Origin{{}, kSecondDisk, "10.0.0.2:7000"}), "") << "it has lost its disk";
@@ -40,7 +40,7 @@ TEST(Greeting, OfStrangersDoesNot) {
 }
 
 TEST(Greeting, TellsANewNodeItsClusterOnlyFromWhereItWasToldOf) {
-  Acquaintances fresh = kMember;
+  KnownPeers fresh = kMember;
   fresh.self.cluster = {};
   EXPECT_EQ(refusal(fresh, "n1", "n2", Origin{kOurs, kSecondDisk, "10.0.0.2:7000"}), "");
   EXPECT_TRUE(refuses(fresh, "n2", Origin{kTheirs, kSecondDisk, "10.9.0.2:7000"}, kStranger));

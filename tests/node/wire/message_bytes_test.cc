@@ -1,5 +1,5 @@
-// The bytes of one message of each kind, as released versions send them. Nodes of two versions talk to each other while
-// a cluster is upgraded: what changes here separates them.
+// The bytes of one message of each kind, as released versions send them. During an upgrade two versions talk to each
+// other, so these bytes must not change.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -29,7 +29,7 @@ const Region kRegion{16383, 2, 0xab00000000000000};
 struct Sample {
   Body body;
   const char* kind;
-  const char* hex;  // of the body alone
+  const char* hex;  // the encoded body, without the header
 };
 
 const std::vector<Sample>& samples() {
@@ -95,7 +95,7 @@ const std::vector<Sample>& samples() {
   return kSamples;
 }
 
-// Kind (one byte so far), cause 0, epoch 300, sender.
+// The header after the kind: request number 0, epoch 300, sender "n1".
 constexpr const char* kHead = "00ac02026e31";
 
 TEST(MessageBytes, StayAsTheyAre) {

@@ -17,7 +17,7 @@ using Result = resp::RespReader::Result;
 constexpr resp::RespReader::Limits kSmall{
     .max_words = 4, .max_word_bytes = 20, .max_request_bytes = 40, .max_inline_bytes = 60};
 
-// What a reader made of some bytes: one entry a result.
+// One result of the reader.
 struct Event {
   Result result;
   Words words;
@@ -86,7 +86,7 @@ TEST(RespReader, EmptyArraysAndLinesAreSkipped) {
   EXPECT_EQ(only("\r\n*0\r\n*-1\r\n\n  \nPING\r\n"), request({"PING"}));
 }
 
-// Row A3: before the body is buffered.
+// Row A3: an oversized request is discarded without being buffered.
 TEST(RespReader, WhatExceedsALimitIsThrownAwayAndTheNextRequestIsRead) {
   const std::string ping = "*1\r\n$4\r\nPING\r\n";
   const std::string long_word = "*2\r\n$3\r\nGET\r\n$21\r\n" + std::string(21, 'x') + "\r\n";
@@ -146,7 +146,7 @@ TEST(RespReader, NewLimitsHoldFromTheNextRequestOn) {
 
 // ---- Properties
 
-// Pieces that are mostly right, so that streams of them get far, and wrong in every way that matters.
+// Fragments of input that are mostly valid, so that parsing gets far, and sometimes malformed in each relevant way.
 rc::Gen<std::string> any_piece() {
   const auto word = rc::gen::map(rc::gen::container<std::string>(generators::any_bits<char>()),
                                  [](std::string bytes) { return bytes.substr(0, 25); });
@@ -212,7 +212,7 @@ RC_GTEST_PROP(RespReaderProperty, WhatIsPassedOverLeavesTheRestAsItIs, ()) {
     }
   };
   reader.feed(std::string_view(bytes).substr(0, cut));
-  take();  // the one that is cut in two is taken apart
+  take();  // a request that is cut in two is parsed, not skipped
   reader.feed(std::string_view(bytes).substr(cut));
   take();
   RC_ASSERT(found == left);

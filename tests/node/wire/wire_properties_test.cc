@@ -1,4 +1,4 @@
-// What nodes and clients send: round trips, and no bytes that end or fool the reader.
+// Property tests of the wire formats: round trips, and arbitrary bytes that must not crash or mislead the reader.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -93,10 +93,10 @@ std::vector<std::pair<Slot, uint64_t>> some_digests() {
   return digests;
 }
 
-Tombs some_tombs() {
-  Tombs tombs;
-  for (std::string& key : some_strings()) tombs.emplace_back(key, any());
-  return tombs;
+Tombstones some_tombs() {
+  Tombstones tombstones;
+  for (std::string& key : some_strings()) tombstones.emplace_back(key, any());
+  return tombstones;
 }
 
 std::vector<Region> some_regions() {
