@@ -26,6 +26,17 @@ std::string as_xml(std::string_view text) {
   return escaped;
 }
 
+// The type and, if they are short, the values: "sold 3".
+std::string label_of(const checkers::Value& body) {
+  constexpr size_t kLongest = 24;
+  const std::string type = checkers::excerpt(body["type"].string());
+  std::string label = type;
+  for (const auto& [name, value] : body.map()) {
+    if (name != "type" && name != "msg_id" && name != "in_reply_to") label += " " + checkers::to_json(value);
+  }
+  return label.size() <= kLongest ? label : type;
+}
+
 size_t x_of_line(size_t line) { return line * kColumnWidth + kColumnWidth / 2; }
 size_t y_of_row(size_t row) { return kTopMargin + row * kRowHeight; }
 
@@ -44,6 +55,7 @@ void MessagePicture::add(std::string_view type, std::string_view line) {
   const bool full = arrows_.size() >= kMostMessages;
   checkers::Value message;
   if ((full && ++passed_over_ > kMostPassedOver) || !checkers::JsonReader(line).read(message)) return;
+  if (message["src"].string() == "clock" || message["dest"].string() == "clock") return;  // timers would crowd it
   const int64_t id = message["id"].integer();
   if (const auto sent = arrows_.find(id); sent != arrows_.end()) {
     if (!sent->second.received) sent->second.received = rows_++;
@@ -53,7 +65,7 @@ void MessagePicture::add(std::string_view type, std::string_view line) {
     arrow.to = line_of(message["dest"].string());
     arrow.sent = rows_++;
     if (type == "receive" || arrow.to >= nodes_) arrow.received = arrow.sent;
-    arrow.type = checkers::excerpt(message["body"]["type"].string());
+    arrow.label = label_of(message["body"]);
     arrow.body = checkers::excerpt(checkers::to_json(message["body"]));
   }
 }
@@ -72,16 +84,16 @@ std::string MessagePicture::svg() const {
   }
   for (const auto& [id, arrow] : arrows_) {
     const size_t from = x_of_line(arrow.from), to = x_of_line(arrow.to), top = y_of_row(arrow.sent);
-    const char* colour = arrow.type == "error" || !arrow.received  ? "#c00"
-                         : std::max(arrow.from, arrow.to) < nodes_ ? "#000"
-                                                                   : "#36c";
+    const char* colour = arrow.label.starts_with("error") || !arrow.received ? "#c00"
+                         : std::max(arrow.from, arrow.to) < nodes_           ? "#000"
+                                                                             : "#36c";
     const size_t end_x = arrow.received ? to : (from + to) / 2, end_y = y_of_row(arrow.received.value_or(arrow.sent));
     const size_t label_x = to > from ? from + kColumnWidth / 4 : from - kColumnWidth / 4;
     svg += fmt::format(
         "<g><title>{}</title><path d='M{} {}L{} {}' stroke='{}' {}/><text x='{}' y='{}' fill='{}'>{}</text></g>\n",
         as_xml(arrow.body), from, top, end_x, end_y, colour,
         arrow.received ? "marker-end='url(#tip)'" : "stroke-dasharray='3'", label_x, top - 2, colour,
-        as_xml(arrow.type));
+        as_xml(arrow.label));
   }
   return svg + "</svg>\n";
 }

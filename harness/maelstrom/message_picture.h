@@ -27,7 +27,7 @@ class MessagePicture {
     size_t from = 0, to = 0;  // in lines_
     size_t sent = 0;          // the row
     std::optional<size_t> received;
-    std::string type, body;
+    std::string label, body;
   };
   size_t line_of(const std::string& name);
 

@@ -15,7 +15,7 @@ namespace harness {
 
 // What results.json says of the run itself, beside the judgement.
 struct RunFacts {
-  std::string command;  // that repeats it
+  std::string command;  // the command that repeats the run
   uint64_t seed = 0;
   std::filesystem::path directory;
   std::string hosts;                        // Hosts::describe
@@ -23,23 +23,23 @@ struct RunFacts {
   bool complete = false;                    // every phase was gone through
   std::string interrupted_by;               // a signal, or empty
   std::chrono::nanoseconds set_up{0};       // from the start of the process to the first operation
-  SteadyClock::time_point first_operation;  // for whoever started the process and has the same clock
-  SteadyClock::time_point clock_zero;       // when the history's clock was 0, by the clock that nodes have too
+  SteadyClock::time_point first_operation;  // benchmarks compare it with the time at which they started us
+  SteadyClock::time_point clock_zero;       // the nodes' time at which the history's clock was 0
   std::chrono::nanoseconds main_length{0};
   int64_t operations = 0;  // completed within the main phase
   int64_t events = 0;
   std::chrono::nanoseconds lateness{0};
   std::string trace_hash;  // of a simulated run
-  int64_t messages = 0;    // that the harness carried for nodes on their standard streams; 0: it carries none
+  int64_t messages = 0;    // of Maelstrom's nodes; 0 for other stores
 };
 checkers::Value to_value(const RunFacts& facts);
 
-// What was done when: the operations as they were sent, and the lines of the schedule of faults that were begun.
-// Without results, so that any subset of its lines is a schedule again (docs/files.md).
+// The operations that were sent and the faults that were begun, with their times. It holds no results, so any subset of
+// its lines is a schedule again (docs/files.md).
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed);
 
-// All of them. The error names the file and the reason.
+// Writes all these files. An error names the file and the reason.
 tl::expected<void, std::string> write_artifacts(const std::filesystem::path& directory, const RunSettings& settings,
                                                 const checkers::History& history,
                                                 const std::vector<nemesis::FaultEvent>& executed,

@@ -1,4 +1,4 @@
-// What the report of a run tells beside its history and verdict: how to see it again, its faults, where keys are kept.
+// Collects what a run's report shows besides the history and the verdict: the command, the faults and the ring.
 #pragma once
 
 #include <vector>

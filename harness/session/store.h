@@ -16,8 +16,8 @@ std::string run_name(const std::string& workload, const std::vector<std::string>
 // "20261122T151033.042Z": sorts as time passes, and needs no quotes.
 std::string timestamp(std::chrono::system_clock::time_point when);
 
-// Makes the directory of a run, and points `latest` to it. Never one that was there before. Absolute path; the error
-// names the directory and the reason.
+// Makes a new directory for a run, points `latest` to it, and returns its absolute path. An error names the directory
+// and the reason.
 tl::expected<std::filesystem::path, std::string> create_run_directory(const std::filesystem::path& store,
                                                                       const std::string& name,
                                                                       std::chrono::system_clock::time_point when);

@@ -9,7 +9,7 @@ import { sideNumber, sideLook } from "sides";
 /** @typedef {import("live_cluster").NodeState} NodeState */
 
 // Only the built-in store reports them.
-const FIGURES = page.inspected ? ["share", "items", "hints", "requests/s", "routing table"] : [];
+const FIGURES = page.inspected ? ["share", "items", "hints", "requests/s", "epoch"] : [];
 
 /**
  * @param {State} state

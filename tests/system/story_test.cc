@@ -148,6 +148,18 @@ TEST_F(Story, TellsOfRealNodesToo) {
   EXPECT_TRUE(has(story, "its homes are n"));
 }
 
+TEST_F(Story, OfABroadcastShowsTheMessagesAndFindsTheElement) {
+  const std::string schedule = workshop.path() / "bridge.txt";
+  std::ofstream(schedule) << "# workload=broadcast target=maelstrom nodes=3 time-limit=2s convergence-limit=1s seed=1\n"
+                             "@0.050s partition bridge n2|n1|n3 n2>n3 n3>n2\n"
+                             "@0.100s p0 set.add broadcast 5 via n2\n";
+  const std::string node = std::string(EXAMPLES) + "/maelstrom/broadcast.py";
+  const std::string story = told({"--sim", "--schedule", schedule, "--bin", node}, 0, {"--key", "broadcast"});
+  EXPECT_TRUE(has(story, "the network is cut: n2 | n3, with n1 as a bridge"));
+  EXPECT_TRUE(has(story, "to n3, and it never arrives"));
+  EXPECT_TRUE(has(story, "through n3, and finds 5"));
+}
+
 TEST_F(Story, OfAHistoryFromElsewhereTellsWhatClientsSaw) {
   std::ofstream(workshop.path() / "lost.edn") << "{:type :invoke, :process 0, :f :write, :value 3, :time 1}\n"
                                                  "{:type :ok, :process 0, :f :write, :value 3, :time 2}\n"

@@ -32,6 +32,13 @@ std::string text_of_cut(const Value& cut) {
   if (cuts.size() == 1 && cuts[0].list().size() == 2)
     return fmt::format("{} does not hear {}", cuts[0].list()[1].string(), cuts[0].list()[0].string());
   if (sides.size() < 2) return "each node hears only some of the others";
+  const auto is_cut_off = [&cuts](const Value& node) {
+    return std::any_of(cuts.begin(), cuts.end(),
+                       [&](const Value& each) { return !each.list().empty() && each.list()[0] == node; });
+  };
+  const checkers::List& middle = cut["sides"].list()[1].list();
+  if (sides.size() == 3 && std::none_of(middle.begin(), middle.end(), is_cut_off))
+    return fmt::format("{} | {}, with {} as a bridge", sides[0], sides[2], sides[1]);
   const auto has = [&](const Value& from, const Value& to) {
     return std::find(cuts.begin(), cuts.end(), Value(checkers::List{from, to})) != cuts.end();
   };

@@ -20,9 +20,10 @@ bool alive(const Value& version, const std::string& tag) {
   return std::any_of(entries.begin(), entries.end(), [&](const Value& entry) { return entry["tag"].string() == tag; });
 }
 
-// In a cart the tags are the keys of a map; in a set they are a list.
-bool shows(const Value& element, const std::string& tag) {
+// In a cart the tags are the keys of a map, and in a set they are a list. Other stores return members without tags.
+bool shows(const Value& element, const std::string& tag, const std::string& item) {
   const Value& tags = element["tags"];
+  if (tags.is_null()) return element["member"].is_string() && element["member"].string() == item;
   if (tags.is_list()) {
     return std::any_of(tags.list().begin(), tags.list().end(), [&](const Value& each) { return each.string() == tag; });
   }
@@ -84,7 +85,8 @@ bool Trace::in(const node::Record& record, const checkers::Versions& versions) c
 bool Trace::in(const Operation& read) const {
   const checkers::List& found = read.result().list();
   if (tags_.empty()) return std::find(found.begin(), found.end(), value_) != found.end();
-  return std::any_of(found.begin(), found.end(), [&](const Value& element) { return shows(element, tags_.front()); });
+  return std::any_of(found.begin(), found.end(),
+                     [&](const Value& element) { return shows(element, tags_.front(), item_of(*write_)); });
 }
 
 }  // namespace harness

@@ -30,11 +30,12 @@ TEST(MessagePicture, HasAnArrowForEachMessageAndHalfOfOneThatIsLost) {
   MessagePicture picture({"n0", "n1"});
   picture.add("receive", R"({"id":0,"src":"c7","dest":"n0","body":{"type":"<a>"}})");
   picture.add("send", R"({"id":1,"src":"n0","dest":"n1","body":{"type":"lost"}})");
-  picture.add("send", R"({"id":2,"src":"n0","dest":"n1","body":{"type":"kept"}})");
+  picture.add("send", R"({"id":2,"src":"n0","dest":"n1","body":{"type":"kept","delta":3}})");
+  picture.add("send", R"({"id":3,"src":"n0","dest":"clock","body":{"type":"sleep"}})");
   picture.add("receive", R"({"id":2,"src":"n0","dest":"n1","body":{"type":"kept"}})");
   const std::string svg = picture.svg();
-  for (const char* part :
-       {">clients<", ">&#60;a&#62;<", "M425 40L85 40", "M85 54L170 54' stroke='#c00' stroke-dash", "M85 68L255 82"}) {
+  for (const char* part : {">clients<", ">kept 3<", ">&#60;a&#62;<", "M425 40L85 40",
+                           "M85 54L170 54' stroke='#c00' stroke-dash", "M85 68L255 82"}) {
     EXPECT_NE(svg.find(part), std::string::npos) << part << "\n" << svg;
   }
 }
