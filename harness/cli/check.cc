@@ -179,7 +179,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   }
   if (flags.json) print_json(checkers::to_value(judgement));
   if (!junit.empty()) {
-    const auto written = write_file(junit, junit_xml({{name, checkers::to_value(judgement)}}));
+    const auto written = write_file(junit, junit_xml({{name, checkers::to_value(judgement), history.test}}));
     if (!written) exit_code = complain(kHarnessFailed, "--junit: " + written.error());
   }
   if (flags.explain) {

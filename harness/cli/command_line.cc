@@ -135,6 +135,9 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   } catch (const CLI::ParseError& error) {
     if (app.get_subcommands().empty()) return complain(kBadArguments, unknown_command(app, first));
     if (const std::string unknown = leftover_argument(app); !unknown.empty()) return complain(kBadArguments, unknown);
+    if (first == "test" && error.get_name() == "RequiredError")
+      return complain(kBadArguments,
+                      "--bin is required: harness test is Maelstrom's command; Jepsen's test is harness run");
     return complain(kBadArguments,
                     fmt::format("{} ({} --help shows the flags)", error.what(), full_name(typed_command(app))));
   }

@@ -9,9 +9,12 @@
 #include <csignal>
 #include <fstream>
 #include <random>
+#include <sstream>
+#include <utility>
 
 #include "checkers/explain.h"
 #include "checkers/formats/json.h"
+#include "checkers/history_file.h"
 #include "harness/base/scratch.h"
 #include "harness/base/signals.h"
 #include "harness/base/subprocess.h"
@@ -67,11 +70,22 @@ EndedRun run_in_copy(const TypedFlags& flags) {
   return {.exit_code = end.code, .results = recorded_results(scratch.path())};
 }
 
+// The first record of the run's history.
+checkers::TestInfo test_record_of(const EndedRun& run) {
+  std::ifstream file(run.results["run"]["directory"].string() + "/history.jsonl");
+  std::string line;
+  std::getline(file, line);
+  std::istringstream first(line);
+  const auto history = checkers::read_history(first);
+  return history ? history->test : checkers::TestInfo{};
+}
+
 // "seed 8 (cart, convergence)": with the checkers whose verdict is that of the run.
 std::string seed_and_checkers(const EndedRun& run) {
   std::vector<std::string> names;
   for (const Value& result : run.results["results"].list()) {
-    if (result["verdict"] == run.results["verdict"]) names.push_back(result["checker"].string());
+    if (result["verdict"] == run.results["verdict"])
+      names.push_back(shown_name(result["checker"].string(), test_record_of(run)));
   }
   return fmt::format("seed {}{}", run.seed, names.empty() ? "" : " (" + checkers::join(names) + ")");
 }
@@ -128,8 +142,8 @@ std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const Typed
     std::string name = std::filesystem::path(run.results["run"]["directory"].string()).parent_path().filename();
     if (name.empty()) name = flags.contains("workload") ? flags.at("workload") : "run";
     if (!suites.empty()) name += fmt::format("-{}", suites.size() + 1);
-    suites.push_back(
-        {name, run.results, fmt::format("the run ended with exit code {}; its output says why", run.exit_code)});
+    suites.push_back({name, run.results, test_record_of(run),
+                      fmt::format("the run ended with exit code {}; its output says why", run.exit_code)});
   }
   return suites;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "harness/base/printable.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -36,7 +37,8 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
   if (suite.results.is_null()) return {{"run", "unknown", suite.error}};
   std::vector<JunitCase> cases;
   for (const Value& result : suite.results["results"].list()) {
-    JunitCase each{result["checker"].string(), result["verdict"].string(), result["summary"].string()};
+    JunitCase each{shown_name(result["checker"].string(), suite.test), result["verdict"].string(),
+                   result["summary"].string()};
     for (const Value& witness : result["witnesses"].list())
       each.proof += fmt::format("{}: {}\n\n", witness["anomaly"].string(), witness["explanation"].string());
     cases.push_back(std::move(each));

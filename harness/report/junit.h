@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history.h"
 #include "checkers/value.h"
 
 namespace harness {
@@ -11,7 +12,8 @@ namespace harness {
 struct JunitSuite {
   std::string name;         // "cart-partition"
   checkers::Value results;  // as in results.json; null if the run gave no verdict
-  std::string error = {};   // why it gave none
+  checkers::TestInfo test = {};
+  std::string error = {};  // why there was no verdict
 };
 
 // An invalid result is a <failure>, an unknown one an <error>, and one that is only reported is <skipped>. So the file

@@ -126,6 +126,11 @@ class Terminal(unittest.TestCase):
         shown = self.harness(f"{SHORT} --seed 1 --nemesis kill --nemesis pause,kill")
         self.assertIn("--nemesis kill,pause ", shown.fact("again"))
         self.assertIn("✓ valid no violation", self.harness("analyze").text)
+        self.assertIn("Jepsen's test is harness run", self.harness("test --nemesis partition", 254).text)
+
+    def test_another_store_is_not_described_in_the_words_of_dynamo(self) -> None:
+        shown = self.harness("run --target redis --workload register --time-limit 500ms -v --junit out.xml")
+        self.assertNotRegex(shown.text + (self.folder / "out.xml").read_text("utf-8"), r"sibling|sloppy|\b[NRW] ?[=+-]")
 
     def test_a_remark_may_stand_above_the_header_of_a_schedule(self) -> None:
         lines = "\n@0.100s p0 counter.add c 1 via n1\n"
