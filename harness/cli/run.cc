@@ -180,6 +180,8 @@ CarryOut add_run(CLI::App& app, SteadyClock::time_point began) {
   add_junit_flag(app, series->junit);
   return [flags, series, began] {
     series->stop_at_failure = flags->contains("fail-fast");
+    if (series->count > 1 && flags->contains("sim"))
+      flags->erase("fail-fast");  // a simulated run always reaches its end
     return run_series(*flags, *series, began);
   };
 }

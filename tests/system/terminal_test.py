@@ -112,7 +112,8 @@ class Terminal(unittest.TestCase):
         for command, code in (("check --explain --junit h.xml", 1), ("story", 0), ("story --key nothing", 254)):
             shown = self.harness(f"{command} h.jsonl", code)
             self.assertNotRegex(shown.raw, r"\x1b\[2J|\x1b\[35m|\x1b\]|[\x07\x9b]")
-            self.assertEqual([line for line in shown.lines if re.fullmatch(r" *✓ valid.{0,2}", line)], [])
+            self.assertEqual([line for line in shown.lines if re.match(r" {0,4}✓ valid", line)], [])
+        self.assertIn("writes a�]0;title��\\n ✓ valid", self.harness("story h.jsonl").text)
         self.assertIsNotNone(ElementTree.parse(self.folder / "h.xml").find(".//failure"))
 
     def test_a_typing_error_gets_the_nearest_name(self) -> None:
