@@ -220,7 +220,8 @@ struct Forgotten {
 class Coordinator : public testing::TestWithParam<Forgotten> {};
 
 TEST_P(Coordinator, IsCondemnedForWhatItForgetsAlone) {
-  const auto& [workload, operation, checker] = GetParam();
+  const auto& [name, operation, checker] = GetParam();
+  const std::string workload = name;  // clang 14 cannot capture a structured binding
   const Workshop workshop;
   const auto run = [&](const std::string& more) {
     const std::string file = example_with(workshop, "\"{data}\"", "\"{data}\"" + more, "coordinator/coordinator");

@@ -44,7 +44,8 @@ TEST_F(RunsTest, AreListedNewestFirstWithWhatCameOfThem) {
   ASSERT_THAT(runs_.list(), testing::ElementsAre("set-none/20261123T000000.000Z", "cart-kill/20261122T151033.042Z"));
   EXPECT_EQ(to_json(runs_.about("cart-kill/20261122T151033.042Z")),
             R"({"run":"cart-kill/20261122T151033.042Z","workload":"cart","nemesis":"kill, pause",)"
-            R"("seed":"9223372036854775808","system":"dynamo","bug":"","nodes":2,"verdict":"invalid",)"
+            R"("seed":"9223372036854775808","system":"dynamo","mode":"","world":"",)"
+            R"("bug":"","nodes":2,"verdict":"invalid",)"
             R"("operations":"12","report":false})");
 }
 
