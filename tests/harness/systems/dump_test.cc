@@ -2,6 +2,7 @@
 
 #include "harness/systems/all.h"
 #include "harness/systems/dump_json.h"
+#include "harness/systems/dumps.h"
 #include "harness/systems/system.h"
 #include "tests/harness/systems/replies.h"
 
@@ -61,16 +62,17 @@ TEST(Dump, AnElementThatIsNoRecordIsNamed) {
 
 TEST(Dump, PagesAddUpAndHintsGoToTheirOwnList) {
   const auto system = dynamo();
-  EXPECT_EQ(system->dump_request("0"), (Request{"DEBUG", "DUMP", "0"}));
+  EXPECT_EQ(system->traits().dumps->page_request("0"), (Request{"DEBUG", "DUMP", "0"}));
   DumpReader reader;
   checkers::Dump dump;
-  auto cursor = system->read_dump_page(
+  auto cursor = system->traits().dumps->read_page(
       array({text("17"), text(R"({"unsynced":3,"strays":2})"), text(R"({"key":"a","versions":[],"context":""})"),
              text(R"({"key":"b","versions":[],"context":"","home":"n3"})")}),
       reader, dump);
   ASSERT_TRUE(cursor) << cursor.error();
   EXPECT_EQ(*cursor, "17");
-  cursor = system->read_dump_page(array({integer(0), text(R"({"key":"c","versions":[],"context":""})")}), reader, dump);
+  cursor = system->traits().dumps->read_page(array({integer(0), text(R"({"key":"c","versions":[],"context":""})")}),
+                                             reader, dump);
   ASSERT_TRUE(cursor) << cursor.error();
   EXPECT_EQ(*cursor, "0");
   ASSERT_EQ(dump.records.size(), 2U);
@@ -109,7 +111,7 @@ TEST(Dump, ARefusedPageIsAnError) {
   DumpReader reader;
   checkers::Dump dump;
   for (const Reply& reply : {error("ERR unknown command 'DEBUG'"), array({}), array({text("0"), null()})}) {
-    EXPECT_FALSE(dynamo()->read_dump_page(reply, reader, dump));
+    EXPECT_FALSE(dynamo()->traits().dumps->read_page(reply, reader, dump));
   }
 }
 
