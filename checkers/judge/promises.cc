@@ -22,7 +22,7 @@ bool has_faults(const TestInfo& test) {
   return std::any_of(test.nemesis.begin(), test.nemesis.end(), [](const std::string& name) { return name != "none"; });
 }
 
-double seconds(Nanos time) { return std::chrono::duration<double>(time).count(); }
+double in_seconds(Nanos time) { return std::chrono::duration<double>(time).count(); }
 
 Promise convergence_row(const TestInfo& test, const Terms& terms) {
   if (!terms.dumps && test.nodes.size() <= 1) {
@@ -45,7 +45,7 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
   return {"convergence", Status::kPromised,
           fmt::format("{:.3g} s after the last fault every acknowledged key has {} equal holders, read or not, and no "
                       "other copy or hint holds an update that they lack",
-                      seconds(test.convergence_limit), terms.replicas)};
+                      in_seconds(test.convergence_limit), terms.replicas)};
 }
 
 Promise power_cycle_row(const TestInfo& test, const Terms& terms) {

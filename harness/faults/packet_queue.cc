@@ -115,6 +115,7 @@ void PacketQueue::receive() {
 }
 
 void PacketQueue::take(uint32_t id, std::string_view packet) {
+  if (queue_ == nullptr) return;  // nfq_destroy_queue() passes on packets that arrive while it waits for the kernel
   const uint32_t source = header_of(packet).saddr;
   const Clock::time_point now = Clock::now();
   Link& link = links_[source];
