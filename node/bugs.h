@@ -31,7 +31,7 @@ enum class Bug {
   kBuildOnDisk,
   kTrustOldDisk,
   kServeUnsynced,
-  kSkipSync,  // in runtime/write_ahead_log.cc, so only real nodes have it
+  kSkipSync,  // implemented in runtime/write_ahead_log.cc, so only real nodes have this bug
   // Bugs of the Redis storage (runtime/redis_keeper.h).
   kTrustAnyRedis,
   kNoWriteBack,

@@ -276,7 +276,8 @@ bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch, bool sender
 void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   const bool was_complete = replica.guard.complete;
   membership.introductions.on_hello(turn, from, epoch, hello);
-  if (was_complete && !replica.guard.complete) coordinator.begin_epoch(turn);  // restart reads that used the old image
+  // If the Hello revealed that our disk is an old image, restart the reads that may have used it.
+  if (was_complete && !replica.guard.complete) coordinator.begin_epoch(turn);
   coordinator.on_witness(turn, from);
 }
 
@@ -403,7 +404,8 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  // This rare path applies only to strict reads. A sloppy read would turn to fallbacks, and get their empty answers.
+  // The rare path late-answer is taken only for strict reads. A sloppy read would turn to fallbacks, and get their
+  // empty answers.
   if (!read.hints && replica.hooks.rare_path("late-answer", id.n)) {
     to_answer_late[++late_answers] = {from, id, read};
     replica.timers.add(turn.now + TestHooks::kWhile * (5 + id.n % 32), {Timer::Kind::kLateAnswer, late_answers});
@@ -564,7 +566,8 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   turn.effects.reserve(kFewEffects);
   if (auto* start = std::get_if<Start>(&input)) {
     core_ = std::make_unique<Core>(options_, Actor::incarnation(start->incarnation[0], start->incarnation[1]), now);
-    core_->replica.guard.complete = false;  // until load() finds the mark of Recovery
+    // The node counts as incomplete until load() finds the mark that Recovery stores when it ends.
+    core_->replica.guard.complete = false;
     core_->second_address = start->addresses[1];
     core_->client_api.set_addresses(start->addresses);
     core_->load(turn, start->image, start->more);

@@ -20,7 +20,7 @@ struct Plug;
 
 namespace node {
 
-// How concurrent versions of a cart are reconciled (semantic reconciliation, which follows syntactic reconciliation).
+// How concurrent versions of a cart are combined into one. The Dynamo paper calls this semantic reconciliation.
 enum class Merge {
   kObservedRemove,  // additions and removals both survive; a concurrent addition wins
   kUnion,           // Dynamo's own cart: additions survive, removed items can come back
@@ -74,7 +74,7 @@ struct Process {
   std::string listen = "127.0.0.1:7000";
   int listen_fd = -1;  // an inherited listening socket to serve as well; -1: none
   size_t max_clients = 10'000;
-  std::string storage = "memory";  // or lmdb, or the URL of a Redis
+  std::string storage = "memory";  // "memory", "lmdb", or the URL of a Redis
   std::string data;                // the directory of LMDB
   std::string config;              // path of the --config file
   std::string change_log;          // path of the change log (change_log.h); empty: none
@@ -97,11 +97,11 @@ struct Options {
   std::string address;
   std::string replaces;
   RingKind ring;
-  int replicas = 3;      // N
-  int read_quorum = 2;   // R
-  int write_quorum = 2;  // W
-  // The cluster's routing table overrides these values, except that a higher R or W applies to the requests that this
-  // node coordinates.
+  int replicas = 3;      // N: how many homes each key has
+  int read_quorum = 2;   // R: how many answers a read waits for
+  int write_quorum = 2;  // W: how many acknowledgements a write waits for
+  // The N, R, W and ring that the operator gave explicitly. The cluster's routing table overrides them, except that a
+  // higher R or W applies to the requests that this node coordinates.
   Asked asked;
   Mode mode = Mode::kSloppy;
   Merge merge = Merge::kObservedRemove;

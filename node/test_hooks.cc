@@ -24,7 +24,8 @@ Options with_rare_paths(Options options) {
   const auto one_of_three = [seed](std::string_view what) { return hash64(what, seed) % 3 == 0; };
   const auto one_of_six = [seed](std::string_view what) { return hash64(what, seed) % 6 == 0; };
   Limits& limits = options.limits;
-  // These limits allow a few records at a time. Few runs have more than some hundred, so all get through in the end.
+  // These limits let only a few records through at a time. Few runs have more than some hundred records, so all records
+  // get through in the end.
   if (one_of_three("leaf-items")) limits.leaf_items = 2;
   if (one_of_three("sync-branches")) limits.sync_branches = 2;
   if (one_of_three("sync-items")) limits.sync_items = 16;
@@ -38,7 +39,8 @@ Options with_rare_paths(Options options) {
   // With so long a hint timeout, a home almost never times out.
   if (one_of_six("patient")) options.hint_timeout = options.request_timeout * 9 / 10;
   if (one_of_six("suspicious")) options.suspect_after = options.heartbeat_interval * 5 / 2;
-  // Drawn without the node's name, because all nodes must have the same fanout to know how long a peer may be silent.
+  // This choice does not depend on the node's name, because all nodes must have the same fanout to know how long a peer
+  // may be silent.
   if (hash64("taking-turns", options.rare_paths) % 6 == 0) options.heartbeat_fanout = 1;
   if (one_of_six("often-offered")) options.handoff_interval /= 8;
   if (one_of_six("often-compared")) options.anti_entropy_interval /= 8;

@@ -13,12 +13,13 @@ namespace {
 
 constexpr size_t kGroups = 128;
 constexpr size_t kSlotsPerGroup = kSlots / kGroups;
-// A slot that changed within kQuiet is skipped, because a write in flight looks like a difference. So that slots under
-// constant writes are compared too, each round includes one in kTurns of them.
+// A slot that changed within the last kQuiet is skipped, because a write in flight looks like a difference. But a slot
+// under constant writes must be compared too, so each round includes 1/kTurns of the recently changed slots.
 constexpr Duration kQuiet = std::chrono::seconds(1);
 constexpr Slot kTurns = 64;
 constexpr Duration kPause = std::chrono::milliseconds(100);
-constexpr unsigned kSkippedFrom = kSlots / 4 * 3;  // Bug::kSkipRange
+// Under Bug::kSkipRange, the slots from this one on are never compared.
+constexpr unsigned kSkippedFrom = kSlots / 4 * 3;
 
 uint64_t digest_of_all(const std::vector<uint64_t>& digests) {
   return std::accumulate(digests.begin(), digests.end(), uint64_t{0}, std::bit_xor<>());

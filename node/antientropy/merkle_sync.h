@@ -29,8 +29,8 @@ class MerkleSync {
 
   // Begins an exchange with the next peer that is up. Called every anti_entropy_interval.
   void begin(Turn& turn);
-  // Begins an exchange with `peer`: of all slots if the peer has just come back, or of the rest if the last exchange
-  // was cut short.
+  // Begins an exchange with `peer`. If the peer has just come back, it covers all slots. If the last exchange was cut
+  // short, it covers the slots that were left over.
   void begin_with(Turn& turn, NodeIndex peer);
 
   void on_groups(Turn& turn, NodeIndex from, const SyncGroups& message);
@@ -45,7 +45,7 @@ class MerkleSync {
  private:
   struct Answer;
   void begin_round(Turn& turn, NodeIndex peer, bool all);
-  unsigned compared_until() const;  // kSlots, except under Bug::kSkipRange
+  unsigned compared_until() const;  // The first slot that is not compared. It is kSlots, except under Bug::kSkipRange.
   bool compared(Slot slot) const;
   bool shares(NodeIndex peer, Slot slot) const;
   bool busy(Slot slot, Instant now) const;
@@ -68,7 +68,7 @@ class MerkleSync {
   std::vector<bool> follow_up_due_;        // per peer: a follow-up exchange is scheduled
   std::vector<Slot> resume_;               // per peer: the slot at which the last exchange was cut short
   std::vector<std::vector<Slot>> shared_;  // per peer: the result of shared()
-  // These are updated incrementally, so comparing unchanged data costs nothing.
+  // groups_ and counted_ are updated incrementally, so comparing unchanged data costs nothing.
   std::vector<std::vector<uint64_t>> groups_;  // per peer and group: the digest of the shared slots
   std::vector<uint64_t> counted_;              // per slot: the digest that groups_ currently includes
   std::vector<Slot> busy_;                     // recently changed slots, sorted; updated by catch_up()

@@ -12,7 +12,8 @@ constexpr unsigned kTicks = 16;  // a scan of all slots takes this many ticks
 }  // namespace
 
 bool is_tombstone(std::string_view bytes) {
-  // Quick test: a tombstone ends in three zero counts. A set can end that way too, so a match is decoded.
+  // A quick test before decoding: an encoded tombstone ends in three zero bytes. An encoded set can end that way too,
+  // so a record that passes the test is decoded to make sure.
   if (bytes.size() < 4 || bytes.compare(bytes.size() - 3, 3, std::string(3, '\0')) != 0) return false;
   Record record;
   return Record::decode(bytes, record) && record.siblings.empty() && record.tallies.empty() && record.linear.empty();

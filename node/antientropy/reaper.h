@@ -21,7 +21,7 @@
 
 namespace node {
 
-bool is_tombstone(std::string_view bytes);  // takes an encoded record
+bool is_tombstone(std::string_view bytes);  // whether the encoded record is a tombstone
 
 class Reaper {
  public:

@@ -148,7 +148,8 @@ bool Recovery::enough(bool only_complete) const {
     const std::vector<NodeIndex>& owners = placement.owners.front();
     if (std::find(owners.begin(), owners.end(), replica_.self()) == owners.end()) continue;
     const size_t n = owners.size();
-    const size_t needed = n - std::min(w, n / 2 + 1) + 1;  // MODE lin writes to majorities, whatever W is
+    // W is capped at a majority, because MODE lin writes to a majority however large W is.
+    const size_t needed = n - std::min(w, n / 2 + 1) + 1;
     const auto count = [&](bool complete) {
       return static_cast<size_t>(
           std::count_if(owners.begin(), owners.end(), [&](NodeIndex owner) { return pulled(owner, complete); }));

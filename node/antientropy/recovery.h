@@ -46,14 +46,14 @@ class Recovery {
   struct Source {
     std::string next;   // first key that was not pulled yet
     Instant asked{-1};  // when the outstanding page was requested; -1: none is
-    Actor incarnation;  // the source's; if it changes, the pull starts again
+    Actor incarnation;  // the source's incarnation; if it changes, the pull starts again
     bool finished = false;
     bool complete = false;  // the source was complete for every page so far
   };
   void ask(Turn& turn, NodeIndex peer, Source& source);
   void end(Turn& turn);
-  // Whether enough homes have been pulled from, for every slot. With `only_complete`, only N-W+1 complete homes
-  // suffice. Without it, all other homes suffice too.
+  // Whether this node has pulled every slot from enough homes. N-W+1 complete homes are always enough. If
+  // `only_complete` is false, having pulled from all other homes is enough too.
   bool enough(bool only_complete = false) const;
   bool pulled(NodeIndex peer, bool complete) const;
 

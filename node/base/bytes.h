@@ -27,7 +27,8 @@ class Writer {
       long_u64(value);
     }
   }
-  void i64(int64_t value) { u64((static_cast<uint64_t>(value) << 1) ^ static_cast<uint64_t>(value >> 63)); }  // zig-zag
+  // Writes a signed number as a zig-zag varint.
+  void i64(int64_t value) { u64((static_cast<uint64_t>(value) << 1) ^ static_cast<uint64_t>(value >> 63)); }
   void fixed64(uint64_t value) {  // 8 bytes, big-endian, so that the bytes sort like the number
     const uint64_t bytes = big_endian(value);
     out_.append(reinterpret_cast<const char*>(&bytes), sizeof bytes);

@@ -6,7 +6,7 @@
 namespace node {
 
 using Duration = std::chrono::nanoseconds;
-// Monotonic, since an arbitrary start; drives every timer.
+// Time since an arbitrary start. It never goes back, and all timers use it.
 using Instant = std::chrono::nanoseconds;
 // Time since 1970. It may jump, so it orders writes only under last-write-wins.
 using WallTime = std::chrono::milliseconds;

@@ -82,8 +82,8 @@ bool Context::add(const Context& other) {
   return true;
 }
 
-// Fast path of add() for the common case that both contexts have the same runs, and only their ends differ. Otherwise
-// returns false and changes nothing.
+// The fast path of add(), for the common case that the runs of both contexts differ only in where they end. In any
+// other case it returns false and changes nothing.
 bool Context::lengthen(const Context& other) {
   for (size_t i = 0; i < runs_.size(); ++i) {
     const bool same = runs_[i].actor == other.runs_[i].actor && runs_[i].first == other.runs_[i].first;
@@ -110,7 +110,8 @@ Context Context::decode(Reader& r) {
 }
 
 void Context::read(Reader& r) {
-  constexpr uint64_t kTrusted = 16;  // reserve no more than this on the word of the input
+  // The count comes from untrusted input, so memory is reserved for at most this many runs.
+  constexpr uint64_t kTrusted = 16;
   const uint64_t count = r.count();
   runs_.clear();
   runs_.reserve(std::min(count, kTrusted));

@@ -26,7 +26,8 @@ class Actor {
   bool is_incarnation() const { return high_ >> 63; }
   // The session's name, or 32 hex digits of an incarnation.
   std::string to_string() const;
-  static Actor parse(std::string_view text);  // returns the null actor if the text is neither
+  // Parses a session's name or an incarnation's 32 hex digits. Returns the null actor for any other text.
+  static Actor parse(std::string_view text);
 
   void encode(Writer& w) const {
     w.fixed64(high_);

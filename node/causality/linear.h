@@ -13,7 +13,7 @@ namespace node {
 
 // Tags order all writes of one register. No two writes have the same tag.
 struct Tag {
-  uint64_t counter = 0;  // 0: no write
+  uint64_t counter = 0;  // 0: the register was never written
   Actor actor;           // the incarnation that coordinated the write
   friend bool operator==(const Tag&, const Tag&) = default;
   friend auto operator<=>(const Tag&, const Tag&) = default;

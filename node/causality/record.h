@@ -80,7 +80,7 @@ struct Record {
   Context context;
   std::vector<Sibling> siblings;  // sorted by dot; each dot is in the context
   std::vector<Tally> tallies;     // sorted by actor
-  Linear linear;                  // MODE lin
+  Linear linear;                  // the register, if the key is written in MODE lin
 
   bool empty() const { return context.empty() && tallies.empty() && linear.empty(); }
   const Sibling* find(const Dot& dot) const;

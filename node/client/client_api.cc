@@ -116,7 +116,8 @@ void ClientApi::begin(Turn& turn, const ClientRequest& request, std::optional<Du
   const Words& command = only ? *only : words;
   if (!is_data_command(name)) return run_local_command(turn, asker, session, request.listener, command);
   if (waited) {
-    asker.waited = *waited;  // waiting behind its own connection is no sign of overload
+    // Time spent behind requests of the same connection is no sign of overload, so refuse() is skipped.
+    asker.waited = *waited;
   } else if (const std::string* refusal = refuse(turn, request)) {
     return answer(*refusal);
   }
@@ -166,9 +167,9 @@ void ClientApi::run_local_command(Turn& turn, Asker asker, Session& session, int
   turn.effects.push_back(std::move(reply));
 }
 
-// Sheds load before the request is parsed, so that refusing costs little. A single long wait is not overload, since a
-// pause or burst causes a short-lived queue. Overload is a standing queue: no request had a short wait during kStanding
-// (Nichols, Jacobson: "Controlling queue delay", 2012).
+// Refuses a request under overload. It does so before the request is parsed, so that refusing costs little. One long
+// wait is not overload, because a pause or a burst also causes a queue for a moment. The node is overloaded only if
+// every request during kStanding had a long wait (Nichols, Jacobson: "Controlling queue delay", 2012).
 const std::string* ClientApi::refuse(Turn& turn, const ClientRequest& request) {
   const Options& options = replica_.options();
   const Duration waited = request.arrived > Instant{0} ? turn.now - request.arrived : Duration{0};

@@ -71,7 +71,8 @@ class ClientApi {
   // The two -BUSY replies, encoded in advance so that refusing is cheap.
   const std::string too_late_;
   const std::string too_many_;
-  Instant queue_since_{-1};  // since when all requests have had long queueing delays; -1: the last one had not
+  // The time since which every request has had a long queueing delay; -1 if the latest request had a short one.
+  Instant queue_since_{-1};
 };
 
 }  // namespace node

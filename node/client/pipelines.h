@@ -38,7 +38,9 @@ class Pipelines {
 
   struct Next {
     ClientRequest request;
-    Duration waited{0};  // time since the last progress of the requests before it; request.arrived is set to match
+    // How long the request has waited since it arrived, or since an earlier request for its key last made progress,
+    // whichever is later. request.arrived is set to the start of that wait.
+    Duration waited{0};
   };
   // Records a reply, and appends the requests that may now start to `next`, in order. `progressed` is false if the
   // reply was -TIMEOUT or -BUSY. Returns true if this was the last open request of a closed connection.
@@ -59,9 +61,12 @@ class Pipelines {
   };
   using KeyQueues = std::unordered_map<uint64_t, KeyQueue>;  // by key hash; a collision only causes needless waiting
   struct Connection {
-    std::map<uint64_t, KeyQueues::value_type*> open;  // by ticket; null for a request about the node, which runs alone
+    // The open requests by ticket, each with its key's queue. The queue is null for a request about the node, which
+    // runs alone.
+    std::map<uint64_t, KeyQueues::value_type*> open;
     KeyQueues queues;
-    std::list<ClientRequest> behind;  // requests held up by a request about the node, or that request itself
+    // The requests that wait because of a request about the node: that request until it can start, and all later ones.
+    std::list<ClientRequest> behind;
     bool gone = false;
 
     bool node_is_asked() const { return !open.empty() && open.begin()->second == nullptr; }

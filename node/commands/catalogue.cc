@@ -79,7 +79,7 @@ struct Entry {
   std::string name;
   std::string usage;
   std::string what;
-  int arity = -1;  // as Redis counts: words, the name included; negative: that many or more
+  int arity = -1;  // The number of words, including the command's name. As in Redis, -n means n or more.
   bool is_write = false;
   bool has_key = false;
 };

@@ -183,7 +183,7 @@ std::string cluster_command(const RingView& view, const Words& words) {
 std::string moved(const RingView& view, const std::string& key) {
   const Homes homes = homes_of(view, slot_of(key));
   if (homes.empty() || !view.up(homes.front())) return "";
-  // Without brackets around an IPv6 address: clients look for the last colon.
+  // An IPv6 address gets no brackets here, because clients find the port by looking for the last colon.
   const Endpoint endpoint = endpoint_of(view.address(homes.front()));
   return "MOVED " + std::to_string(slot_of(key)) + " " + endpoint.ip + ":" + endpoint.port;
 }

@@ -21,12 +21,13 @@ std::string server(const Replica& replica, const std::string& address, Instant n
          line("uptime_in_days", static_cast<uint64_t>(up.count() / 86'400));
 }
 
-// Counts only records and hints, which are nearly all of a node's memory.
+// The memory section of INFO. It counts only records and hints, which are nearly all of a node's memory.
 std::string memory(const Replica& replica) {
   return line("used_memory", replica.records.bytes() + replica.hints.bytes()) + line("maxmemory", 0);
 }
 
-// Constant: the node has no background saves or log rewrites, and answers only after it has loaded its data.
+// The persistence section of INFO. It is constant, because the node has no background saves or log rewrites, and
+// answers only after it has loaded its data.
 std::string persistence() {
   return line("loading", 0) + line("rdb_bgsave_in_progress", 0) + line("aof_enabled", 0) +
          line("aof_rewrite_in_progress", 0);

@@ -13,7 +13,8 @@ namespace {
 constexpr double kCentre = 210;
 constexpr double kFullTurn = 6.283185307179586;
 
-// Hues a golden angle apart: neighbours in the list never look alike, however many there are.
+// The colour for the member at this place in the list. Successive hues are a golden angle apart, so neighbours never
+// look alike, however many members there are.
 std::string colour(size_t place) {
   return "hsl(" + std::to_string((place * 13751 / 100 + 215) % 360) + ",62%," + (place % 2 == 0 ? "52%" : "42%") + ")";
 }
@@ -136,7 +137,7 @@ std::string json(const RingView& view) {
   bool comma = false;
   for (const RingView::Node& node : view.members()) {
     const Load& load = node.profile.load;
-    // With 14 digits, any multiple of 1/16384 is exact.
+    // The share is printed with 14 decimals, which show any multiple of 1/16384 exactly.
     text += std::string(comma ? "," : "") + "{\"node\":\"" + node.name + "\",\"address\":\"" + node.address +
             "\",\"status\":\"" + (node.up ? "up" : "down") + "\",\"ranges\":" + std::to_string(node.points) +
             ",\"share\":" + decimal(static_cast<double>(node.first_slots) / kSlots, 14) +

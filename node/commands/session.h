@@ -15,12 +15,12 @@ namespace node {
 
 // The details that CLIENT LIST shows.
 struct Caller {
-  std::string address;  // the client's ip:port; both addresses are empty in simulations
+  std::string address;  // the client's ip:port; this and local_address are empty in simulations
   std::string local_address;
   Instant since{0};
   Instant last{0};           // the time of the latest request
   std::string_view command;  // the name of the latest command
-  std::string library;       // CLIENT SETINFO
+  std::string library;       // the client library's name, set by CLIENT SETINFO
   std::string library_version;
   bool has_quit = false;  // requests after QUIT are not executed
 };

@@ -149,7 +149,8 @@ bool Coordinator::keeps_hints(const Request& request) const {
 }
 
 void Coordinator::start_hint_timeout(Turn& turn, Request& request) {
-  // This rare path skips reads: a sloppy read that asked fallbacks at once would get their empty answers.
+  // The rare path no-patience is not taken for reads: a sloppy read would ask fallbacks at once, and get their empty
+  // answers.
   const bool none = request.state != State::kReading && replica_.hooks.rare_path("no-patience", request.id.n);
   request.hint_deadline = none ? turn.now : turn.now + replica_.options().hint_timeout;
   replica_.timers.add(request.hint_deadline, {Timer::Kind::kHintTimeout, request.id.n});
@@ -168,7 +169,8 @@ NodeIndex Coordinator::free_fallback(const Request& request, Instant now) const 
 // ---- The routing table changes
 
 void Coordinator::begin_epoch(Turn& turn) {
-  if (replica_.hooks.non_expanding()) return;  // the experiment contacts only the homes that it drew
+  // In the experiment with non-expanding quorums, a request contacts only the homes that were drawn for it.
+  if (replica_.hooks.non_expanding()) return;
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);
     if (request == nullptr) continue;
@@ -182,8 +184,8 @@ void Coordinator::begin_epoch(Turn& turn) {
   }
 }
 
-// Whether this is an identified write in MODE lin that another home must coordinate under the new table. That home
-// receives the retries, and could give the write a second tag.
+// Whether the request is a write with an ID in MODE lin, and the new routing table gives it to another home to
+// coordinate. That home receives the client's retries, and could give the write a second tag.
 bool Coordinator::coordinator_changed(const Request& request) const {
   const bool open = request.state != State::kForwarded && request.state != State::kAnswered;
   return open && has_one_home(request) && !may_coordinate(request, replica_.self());
@@ -283,7 +285,8 @@ void Coordinator::on_deadline(Turn& turn, uint64_t n) {
       if (request->command.is_read()) return close_read(turn, *request);
       break;
   }
-  // Keep a local hint for each home for which neither the home nor a fallback has acknowledged the write.
+  // Keep a hint here for each home that has not acknowledged the write, unless a fallback has acknowledged in its
+  // place.
   if (keeps_hints(*request) && !request->command.is_read()) {
     uint64_t number = 0;
     turn.cause = {Cause::Kind::kWrite};

@@ -136,8 +136,8 @@ class Coordinator {
   Requests requests_;
   std::deque<uint64_t> answered_;  // numbers of answered requests, oldest first; some have ended since
 
-  // This incarnation's updates to keys that it is not a home of. The hints disappear once delivered, but dots must
-  // never be reused, and totals must never go back.
+  // What this incarnation has written to a key that it is not a home of. Its hints for the key disappear once they are
+  // delivered, but it must never reuse a dot or lower a counter's totals.
   struct OwnPast {
     uint64_t last_n = 0;
     uint64_t own_count = 0;  // for Bug::kReuseActor, which trusts its own count instead of the key's history

@@ -9,7 +9,7 @@
 
 namespace node {
 
-// Whether only one particular home may coordinate the request. That holds for identified writes in MODE lin: a retry
+// Whether only one particular home may coordinate the request. That holds for a write with an ID in MODE lin: a retry
 // must reach the node that remembers the first attempt's tag, or it would get a second tag and become a second write.
 bool Coordinator::has_one_home(const Request& request) const {
   return request.quorum.mode == Mode::kLin && request.command.identified();
@@ -19,10 +19,11 @@ bool Coordinator::coordinates(Slot slot) const {
   return contains(replica_.layout().at(slot).owners.front(), replica_.self());
 }
 
-// Whether `node` may coordinate this write. Any home may, but for an identified write in MODE lin only the home that
-// the session's name hashes to.
+// Whether `node` may coordinate this write. Usually any home may. A write with an ID in MODE lin must go to the one
+// home that the session's name hashes to.
 bool Coordinator::may_coordinate(const Request& request, NodeIndex node) const {
-  if (replica_.hooks.non_expanding()) return true;  // in the experiment every node coordinates
+  // In the experiment with non-expanding quorums, any node may coordinate.
+  if (replica_.hooks.non_expanding()) return true;
   // Only current owners qualify: a joining home may still lack the state that the write builds on.
   const std::vector<NodeIndex>& owners = placement_of(request).owners.front();
   if (std::find(owners.begin(), owners.end(), node) == owners.end()) return false;

@@ -26,7 +26,7 @@ class OnceOnly {
   static constexpr uint64_t kWidth = 1 << 14;  // how many request numbers are tracked per sender
   struct Window {
     uint64_t newest = 0;
-    std::set<uint64_t> seen;  // those within kWidth of the newest
+    std::set<uint64_t> seen;  // the request numbers seen so far that are within kWidth of the newest
   };
   std::map<Actor, Window> windows_;  // by the sender's incarnation
 };

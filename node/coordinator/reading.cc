@@ -131,8 +131,8 @@ bool Coordinator::repairs(const Request& request) const {
 std::string Coordinator::repair_record(const Request& request) const {
   Record repaired = request.merged;
   if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return repaired.encode();
-  // The planted bug keeps the merged context, so that the first reply supersedes the others. Without that context it
-  // would do no harm.
+  // The planted bug sends only the first answer's siblings. It keeps the merged context, so that these siblings
+  // supersede those of the other answers. Without the merged context the bug would do no harm.
   Record chosen;
   Record::decode(request.answers.front().record, chosen);
   repaired.siblings = chosen.siblings;

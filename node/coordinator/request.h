@@ -70,7 +70,7 @@ struct Request {
   NodeIndex coordinator = Ring::kNobody;  // the home that the write was forwarded to
   Words words;                            // the forwarded command, kept for another attempt
   std::vector<NodeIndex> unfit_homes;     // homes that refused to coordinate the write
-  bool may_have_happened = false;         // it was forwarded before, with unknown outcome
+  bool may_have_happened = false;         // the write was forwarded before, with unknown outcome
 
   std::vector<NodeIndex> asked;  // the nodes that a read was sent to
   std::vector<Answer> answers;
@@ -84,7 +84,8 @@ struct Request {
   bool asked_node(NodeIndex node) const;
   bool answered_by(NodeIndex node) const;
   bool has_copy_for(NodeIndex home) const;
-  bool has_acknowledged(NodeIndex home) const;  // by the home itself, or by a fallback for it
+  // Whether the write was acknowledged by `home` itself, or by a fallback in its place.
+  bool has_acknowledged(NodeIndex home) const;
   std::vector<NodeIndex> unacknowledged_homes() const;
   bool holds_copy(NodeIndex node) const;
   bool all_acknowledged() const;  // whether every copy that was sent is acknowledged
@@ -92,9 +93,9 @@ struct Request {
   bool plain_read() const { return command.is_read() && quorum.mode != Mode::kLin; }
   // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
-  bool counts_copies = false;  // Bug::kCountCopies
-  // Whether every set of owners has its quorum. A fallback's answer counts for every set, and its acknowledgement for
-  // the sets of the home that it replaces.
+  bool counts_copies = false;  // set under Bug::kCountCopies
+  // Whether every set of owners has its quorum. A fallback's answer to a read counts for every set. A fallback's
+  // acknowledgement of a write counts only for the sets that contain the home it stands in for.
   bool enough_answers(const Placement& placement) const;
   bool enough_acknowledgements(const Placement& placement, size_t needed) const;
   // Adds a node's answer; each node may answer only once. Returns false, adding nothing, if the record is malformed.

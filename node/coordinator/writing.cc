@@ -14,7 +14,8 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
   const Placement& placement = placement_of(request);
   const bool ours = request.asker.peer == Ring::kNobody;
   const bool lin = request.quorum.mode == Mode::kLin;
-  // The sessions' claims were lost with the disk, so a retry would get a new tag and become a second write.
+  // This node has lost its disk, and with it the tags that it gave to sessions' writes. A retry would get a new tag and
+  // become a second write, so refuse the write until recovery has ended.
   if (has_one_home(request) && !replica_.guard.complete) {
     fail(turn, request, {Error::Kind::kUnavailable, "this node is filling its lost disk again"});
     done(request);
@@ -73,7 +74,8 @@ void Coordinator::remember(const std::string& key, const Record& delta) {
   OwnPast& past = own_past_[key];
   ++past.own_count;
   past.last_n = std::max(past.last_n, delta.context.last(replica_.incarnation()));
-  // Take the maximum: a misplaced record may be dropped after this node has written newer totals as a fallback.
+  // Keep the larger tally. `delta` may be a misplaced record that is being dropped, and this node may since have
+  // written newer totals as a fallback.
   if (const Tally* tally = delta.find(replica_.incarnation())) past.tally = std::max(past.tally, *tally);
 }
 
@@ -118,7 +120,8 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
       done(request);
       return;
     }
-    remember(key, delta);  // only now, or a refused increment would be included in a later total
+    // Remember the write only after its hint was kept. Otherwise a refused increment would be part of a later total.
+    remember(key, delta);
   }
 }
 
@@ -185,7 +188,9 @@ void Coordinator::keep_few(const Turn& turn, const Request& request, size_t enou
     return replica_.up(home, turn.now) && (home != replica_.self() || replica_.guard.complete);
   };
   const bool all_answer = !homes.empty() && std::all_of(homes.begin(), homes.end(), answers);
-  if (!all_answer || placement_of(request).changes_hands()) return;  // the request could then fail with so few
+  // Keep all homes if one of them may not answer, or if the slot is changing owners. With fewer, the request could
+  // fail.
+  if (!all_answer || placement_of(request).changes_hands()) return;
   const size_t there = request.acknowledgements();
   std::rotate(homes.begin(), homes.begin() + static_cast<std::ptrdiff_t>(request.id.n % homes.size()), homes.end());
   homes.resize(std::min(homes.size(), enough - std::min(enough, there)));

@@ -8,7 +8,8 @@ namespace {
 constexpr uint64_t kWindowUs = 1'000'000;
 }
 
-// average += (sample - average) × passed / window, in integers: the same on every machine.
+// Computes average += (sample - average) × passed / window. It uses integers, so that the result is the same on every
+// machine.
 void LoadMeter::smooth(uint64_t& average, uint64_t sample, uint64_t passed_us) {
   const uint64_t share = std::min(passed_us, kWindowUs);
   average = (average * (kWindowUs - share) + sample * share + kWindowUs / 2) / kWindowUs;

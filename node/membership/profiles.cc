@@ -85,8 +85,8 @@ uint64_t Profiles::digest() const {
 void Profiles::take(const std::vector<Profile>& told) {
   for (const Profile& profile : told) {
     if (profile.name == name_) {
-      // An earlier incarnation of this node had a clock that ran ahead. Overtake its generation, or peers would ignore
-      // our profile.
+      // If this profile of ours looks newer than our own, an earlier incarnation had a clock that ran ahead. Take a
+      // higher generation than it had, or peers would ignore our profile.
       Profile& me = all_[name_];
       if (newer(profile, me)) me.generation = profile.generation + 1;
       continue;

@@ -68,7 +68,7 @@ class MendedPart : private mend::Node {
   std::deque<mend::Action> reads_;  // deferred on_read calls, since the part calls back into the coordinator
   std::deque<std::pair<uint64_t, mend::Action>> waiting_;  // when_stored callbacks, with their journal numbers
   uint64_t last_change_ = 0;                               // the last journal number reported to the part
-  std::vector<Continuation> promised_;                     // the actions that the part has released
+  std::vector<Continuation> promised_;                     // actions for which the part has called `tell`
   std::unique_ptr<mend::Part> part_;
 };
 

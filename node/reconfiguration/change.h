@@ -18,13 +18,13 @@ struct Change {
   };
   Kind kind = Kind::kJoin;
   std::string name;
-  std::string address;   // kJoin
+  std::string address;   // kJoin: the node's address
   std::string replaces;  // kJoin: a dead member that is removed in the same step; or empty
   Points points = {};    // kMove: the new points, computed for the table of `epoch`
   uint64_t epoch = 0;
   Actor disk = {};       // kRenew, kJoin: the node's disk; null: unknown
   bool moved = false;    // kJoin: the node is an existing member at a new address
-  Quorums quorums = {};  // kQuorums
+  Quorums quorums = {};  // kQuorums: the new N, R and W
   friend bool operator==(const Change&, const Change&) = default;
 };
 
@@ -54,7 +54,7 @@ RoutingTable finished(const RoutingTable& table);
 // The table that gives the cluster its name.
 RoutingTable named(const RoutingTable& table, const Actor& name);
 
-// "n6 joins, n3 is removed"; empty when no change is under way.
+// Describes the change that is under way, such as "n6 joins, n3 is removed". Empty if there is none.
 std::string describe_change(const RoutingTable& table);
 std::string describe(const Change& change);
 

@@ -59,7 +59,8 @@ void Introductions::begin(Turn& turn) {
     replica_.guard.silent_witnesses = replica_.others();
     old_image_.begin(turn);
   }
-  grow(turn);  // so that an image from before this incarnation's votes is detected too
+  // Raise the disk's age at every start, so that an image made before this incarnation voted is detected as old.
+  grow(turn);
 }
 
 void Introductions::begin_epoch(Turn&) {
@@ -141,7 +142,8 @@ void Introductions::settle(Turn& turn) {
     being_written_ = 0;
     age_on_disk_ = age_;
     for (Other& one : others_) one.knows_us = false;
-    const size_t few = replica_.options().heartbeat_fanout;  // the remaining peers are told by tick()
+    // Only this many peers are told the new age at once. tick() tells the others.
+    const size_t few = replica_.options().heartbeat_fanout;
     for (size_t i = 0; i < std::min(few, replica_.others().size()); ++i) {
       if (replica_.liveness.hears(replica_.others()[i], turn.now)) tell(turn, replica_.others()[i]);
     }
@@ -191,8 +193,9 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   const bool outdated = same_disk ? hello.mine.life != one.disk.life && hello.found_age < one.disk.age
                                   : !one.disk.disk.is_null() && hello.found_age > 0;
   if (outdated) return meet(turn, from);  // our Hello tells the peer that its disk is an old image
-  // Do not remember the name of a peer's first disk until the peer has stored it. After an earlier crash the peer would
-  // pick a new name, be mistaken for an old image, and lose its vote.
+  // Do not remember the name of a peer's first disk until the peer has stored that name. If the peer crashed before
+  // storing it, the peer would pick a new name. We would then take its disk for an old image, and it would lose its
+  // vote.
   DiskAge theirs = hello.mine;
   if (theirs.age == 0 && one.disk.disk.is_null()) theirs.disk = {};
   if (theirs == one.disk || (same_disk && theirs.age < one.disk.age)) return;
@@ -224,8 +227,8 @@ void Introductions::compare(Turn& turn, NodeIndex from, uint64_t epoch, const He
   if (epoch == 1 && others >= same) alone_ = theirs + ", this node with " + settings_;
 }
 
-// Only two refusals stop this node from serving: its name is taken, or it is not a member. A refusal because the peer
-// belongs to another cluster does not.
+// Handles a peer's rejection of our greeting. This node stops serving if its name is taken, or if it is not a member
+// and knows no cluster name yet. Other rejections, such as one from a peer in another cluster, are ignored.
 void Introductions::on_refusal(const std::string& why, Instant now) {
   const bool taken = why.starts_with(kNameTaken);
   if (!taken && !(why.starts_with(kNoMember) && replica_.table().cluster.is_null())) return;

@@ -42,8 +42,9 @@ class Introductions {
   void settle(Turn& turn);       // called after every step, to advance and announce the disk's age
 
   void meet(Turn& turn, NodeIndex other);  // sends a Hello to a peer that is new or was silent
-  // Whether the peer has sent a Hello since this process started. Until then this node must not answer it from its
-  // disk, because the peer may know that the disk is an old image. If not, sends it a Hello.
+  // Whether the peer has sent a Hello since this process started. If it has not, this function sends it a Hello. Until
+  // the peer's Hello arrives, this node must not answer the peer from its disk, because the peer may know that the disk
+  // is an old image.
   bool met(Turn& turn, NodeIndex other);
   // Whether a peer at this epoch may run an old version that never sends Hello. That is impossible once the cluster has
   // a name. A peer with a newer table may know a name that this node has not learnt yet.
@@ -71,7 +72,8 @@ class Introductions {
   };
   Other& other(NodeIndex node);
   void tell(Turn& turn, NodeIndex to);
-  uint64_t found_age() const { return voters_.disk() == found_disk_ ? found_age_ : 0; }  // a renamed disk counts as new
+  // The disk's age at start-up, or 0 if the disk has been renamed since: a renamed disk counts as new.
+  uint64_t found_age() const { return voters_.disk() == found_disk_ ? found_age_ : 0; }
   void grow(Turn& turn);
   void remember(Turn& turn, NodeIndex node, const DiskAge& disk);
   void compare(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
@@ -90,11 +92,12 @@ class Introductions {
   std::map<std::string, DiskAge> loaded_;  // the peers' disk ages read from storage, by node name
   std::deque<Other> others_;               // indexed by node; a deque, so that references survive growth
   uint64_t digest_ = 0;                    // digest of our routing table
-  std::string alone_;                      // if our first table differs from most others: how
-  std::string refused_;                    // why a peer last rejected this node's greeting
-  Instant refused_at_ = kNever;            // when that happened
-  bool name_taken_ = false;                // the reason was kNameTaken, which counts only while no peer is up
-  std::string settings_;                   // in epoch 1: the settings from which the table was derived
+  std::string alone_;    // How our first routing table differs from that of most other members; empty if it does not.
+  std::string refused_;  // why a peer last rejected this node's greeting
+  Instant refused_at_ = kNever;  // when a peer last rejected our greeting
+  // The last rejection said that our name is taken. Such a rejection is ignored while any peer is up.
+  bool name_taken_ = false;
+  std::string settings_;  // in epoch 1: the settings from which the table was derived
 };
 
 }  // namespace node

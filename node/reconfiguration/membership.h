@@ -73,7 +73,7 @@ class Membership {
     Instant until{0};
   };
   bool may_finish(Instant now) const;
-  bool takes_part(const Member& member) const;  // the member has data to fetch or to hand over
+  bool takes_part(const Member& member) const;  // whether the member has data to fetch or to hand over
   bool is_done(NodeIndex node, Instant now) const;
   bool proposes_for_all(Instant now) const;  // whether this node is the one that ends changes and names the cluster
   void advance_changes(Turn& turn);
@@ -99,7 +99,7 @@ class Membership {
   std::map<NodeIndex, Instant> spoken_;  // per peer: when may_speak_to() last returned true
   std::optional<Links> links_;
   struct Place {
-    bool as_asked = true;  // true: the address from --peers is being tried; false: that from the table
+    bool as_asked = true;  // true: the address from --peers is being tried; false: the address from the table
     Instant since{0};
   };
   std::map<std::string, Place> places_;  // for members whose address in --peers differs from the table

@@ -67,7 +67,8 @@ void MisplacedRecords::tick(Turn& turn) {
     return true;
   });
   if (none && moving_.empty()) none_at_ = tree().filled();
-  if (replica_.hooks.planted(Bug::kJoinLosesRange)) {  // drops without waiting for the homes
+  // This planted bug drops the slots without waiting until the homes have them.
+  if (replica_.hooks.planted(Bug::kJoinLosesRange)) {
     for (const auto& entry : std::map<Slot, Moving>(moving_)) drop(turn, entry.first);
     return;
   }
@@ -168,12 +169,13 @@ void MisplacedRecords::look_at(Turn& turn, Slot slot) {
 void MisplacedRecords::drop(Turn& turn, Slot slot) {
   assert(!replica_.is_home(slot, replica_.self()) && "a home never drops its slot");
   moving_.erase(slot);
-  // This node may own the slot again under the table being written. It would then rely on records that are still
-  // visible but already being erased.
+  // Drop nothing while a new routing table is being written. Under that table this node may own the slot again, and
+  // would then rely on records that are still visible but already being erased.
   if (replica_.awaits_table()) return;
   std::vector<std::string> keys;
   tree().each({slot, 0, 0}, [&](const Tree::Item& item) {
-    // Keep records with a staged write, which the digest did not cover.
+    // Keep a record that has a write on its way to the disk, because the digest that the homes confirmed did not cover
+    // that write.
     std::string key(item.key);
     if (replica_.records.unchanged_since(key, item.digest)) keys.push_back(std::move(key));
     return true;

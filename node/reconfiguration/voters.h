@@ -52,7 +52,7 @@ class Voters {
  private:
   struct Other {
     Actor disk;           // the peer's disk, as seen while this node had no vote; null: none
-    bool met_us = false;  // the peer saw our disk while it had no vote
+    bool met_us = false;  // the peer saw our disk before the peer had a vote
     bool votes = false;
     bool votes_without = false;  // the peer already had a vote before it saw our disk
   };

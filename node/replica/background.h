@@ -1,7 +1,7 @@
 // Limits the bandwidth of anti-entropy, handoff and transfer, so that they yield to clients' requests (Dynamo §6.5).
 //
-// It is a token bucket of bytes. The fill rate halves, down to kFloor, after every window in which more than 1 % of the
-// requests were slow. After any other window it grows by half, up to kCeiling.
+// It is a token bucket of bytes. After every time window in which more than 1 % of the requests were slow, the fill
+// rate is halved, down to kFloor. After any other window the rate grows by half, up to kCeiling.
 #pragma once
 
 #include <algorithm>

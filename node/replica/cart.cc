@@ -93,7 +93,8 @@ Dot tag_of(const Command& command, const Coordinating& by) {
   return command.identified() ? Dot{command.session, command.seq} : Dot{by.actor, by.next_n};
 }
 
-// Which of the additions `held` a new addition of the same set member supersedes. For a cart, none.
+// Returns those of the additions in `held` that a new addition of the same set member supersedes. An addition to a cart
+// supersedes none.
 std::vector<Dot> superseded(const Command& command, const Dot& tag, std::vector<Dot> held) {
   const auto stays = [&tag](const Dot& earlier) { return earlier.actor != tag.actor || earlier.n >= tag.n; };
   if (!command.of_set()) return {};

@@ -47,7 +47,7 @@ class Journal {
  public:
   explicit Journal(const TestHooks& hooks) : hooks_(hooks) {}
 
-  // Emits a Persist effect and returns its number. For `news`, see Persist.
+  // Emits a Persist effect and returns its number. `news` is the delta that produced `value`, for the change log.
   uint64_t write(Turn& turn, Timers& timers, Table table, const std::string& key, std::optional<std::string> value,
                  std::string_view news = {});
   // Queues `then`, which take_due() returns once write `number` is on disk. For any one key, the numbers must not

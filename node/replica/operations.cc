@@ -103,7 +103,7 @@ size_t siblings_of(const Record& record) {
 // Refuses a client's write that would grow a record beyond the limits. Merges between replicas are never refused,
 // because they carry writes that were already acknowledged.
 Result<void> check_limits(const Command& command, const Record& local, Applied& applied) {
-  // These replace all siblings.
+  // SET and DEL replace all siblings, so they need no check.
   if (command.kind == Command::Kind::kSet || command.kind == Command::Kind::kDel) return {};
   const bool few = siblings_of(local) + siblings_of(applied.delta) < Options::kManySiblings;
   const bool small = bytes_of(local) + bytes_of(applied.delta) <= Options::kMaxValueBytes;

@@ -36,8 +36,9 @@ struct ReadGuard {
     size_t witnesses = 0;
   };
 
-  // Quorums with R+W > N promise fresh reads although W-1 disks are lost or old. So among W homes, one remembers the
-  // true age of this node's disk. Smaller quorums promise nothing, and need no witnesses.
+  // How many homes must vouch for this node's disk before it answers a read. With R+W > N, reads must be fresh even if
+  // W-1 disks are lost or old. So W homes must vouch, because at least one of them remembers the disk's true age.
+  // Smaller quorums promise nothing, and need no witnesses.
   static size_t witnesses_for(size_t r, size_t w, size_t n) { return r + w > n ? w : 0; }
 
   // Whether the node answers reads of this kind at all. If not, it counts as unavailable for them.

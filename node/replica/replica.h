@@ -84,7 +84,7 @@ class Replica {
   bool leaving() const;  // this node is leaving or has left, so it takes no more hints
   bool lost(NodeIndex node) const { return lost_.count(node) > 0; }  // the node is dead and being removed
   bool awaits_table() const { return adopted_ > table_.epoch; }      // a newer table is being written to disk
-  // The node is a member after the current change.
+  // Whether `node` is still a member after the current change.
   bool stays(NodeIndex node) const { return staying_.count(node) > 0; }
   const std::vector<NodeIndex>& others() const { return others_; }  // all other members, also joining and leaving ones
   const std::vector<NodeIndex>& contacts() const { return contacts_; }  // the addresses given with --join
@@ -160,8 +160,8 @@ class Replica {
   Counters counters;
   Background background;
   ReadGuard guard;
-  // After a start with an empty disk: the time when all requests that an earlier incarnation acknowledged have ended.
-  // From then on, every acknowledged write can be fetched from the other replicas.
+  // Set when the node starts with an empty disk. By this time, every request that the node's earlier incarnation
+  // acknowledged has ended, so every acknowledged write can be fetched from the other replicas.
   Instant former_life_over{0};
   // Tombstones made up to this wall clock time, in ms, may have been erased on all members (antientropy/reaper.h). An
   // older copy of a record could therefore resurrect a deleted key.

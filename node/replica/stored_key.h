@@ -16,11 +16,12 @@ std::string key_of_storage_key(std::string_view storage_key);
 
 struct StoredKey {
   StoredKey() = default;
-  StoredKey(std::string storage_key);  // implicit on purpose: both types denote the same key
+  StoredKey(std::string storage_key);  // implicit on purpose: the string and the StoredKey denote the same key
   static StoredKey of(const std::string& key) { return StoredKey(storage_key(slot_of(key), key)); }
   void assign(std::string_view key);  // like of(), but reuses this object's buffer
 
-  // Masked, because the key of a hint begins with a hash.
+  // The slot in the key's first two bytes. The value is masked to the range of slots, because a hint's key has a hash
+  // there.
   Slot slot() const { return slot_of_storage_key(bytes) & (kSlots - 1); }
 
   std::string bytes;

@@ -30,7 +30,7 @@ class RecordTable {
   // The newest state, staged or visible. The next write builds on it.
   std::string_view latest_bytes(const StoredKey& key) const;
   Record latest(const StoredKey& key) const;
-  // The visible state has this digest, and none is staged.
+  // Whether the key's visible state has this digest, and the key has no staged state.
   bool unchanged_since(const StoredKey& key, uint64_t digest) const;
   // Merges an encoded record into the latest state. Returns the journal number to wait for before acknowledging it:
   // that of a new write, of a staged write that already contains the delta, or 0 if the disk already has it. Returns

@@ -44,7 +44,7 @@ class Tree {
   size_t size() const { return size_; }
   size_t bytes() const { return bytes_; }  // total size of keys and values
   uint64_t digest(Slot slot) const { return digests_[slot]; }
-  // Counts how often an empty slot received an item. While the count stays the same, no further slot has items.
+  // How often an empty slot has received an item. While this count stays the same, every empty slot stays empty.
   uint64_t filled() const { return filled_; }
   bool empty(Slot slot) const { return slots_[slot] == nullptr || slots_[slot]->count == 0; }
   // The first non-empty slot at or after `slot`, or kSlots if there is none.

@@ -49,9 +49,9 @@ bool Placement::is_home(NodeIndex node) const {
   return std::find(preference_list.begin(), fallbacks, node) != fallbacks;
 }
 
-// While N changes, requests carry the quorums of the larger set. For the smaller set, R and W together are reduced by
-// the difference in size, so reads and writes still overlap. The result is never below the set's own quorum, unless the
-// request asked for less.
+// While N changes, the old and the new set of owners differ in size, and `asked` is meant for the larger set. For the
+// smaller set, the sum of R and W is reduced by the difference in size, so reads and writes still overlap. The result
+// is never below the set's own quorum, unless the request asked for less.
 size_t Placement::needed(size_t set, size_t asked, bool writes) const {
   const size_t size = owners[set].size();
   if (quorums.empty()) return std::min(asked, size);

@@ -19,7 +19,9 @@ struct Member {
   std::string address;
   State state = State::kMember;
   int weight = kOrdinary;  // its share of the slots, in percent of an ordinary member's
-  Actor disk = {};         // the disk that holds its vote (reconfiguration/voters.h); null: the disk of a founder
+  // The disk that holds the member's vote (reconfiguration/voters.h). If it is null, the member votes with the disk
+  // that it had when the cluster was founded.
+  Actor disk = {};
 
   static constexpr int kOrdinary = 100;
   static constexpr int kHeaviest = 10'000;

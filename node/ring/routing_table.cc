@@ -8,8 +8,9 @@ namespace node {
 
 namespace {
 
-// The version of the optional fields after the points. Tables written by commit db89b7f end after the points. The
-// decoder can tell, because a table always comes last in a message or stored item.
+// The format version of the optional fields that follow the points in an encoded table. Tables written by commit
+// db89b7f lack these fields. The decoder notices that because the input ends: a table always comes last in a message or
+// stored item.
 constexpr uint64_t kFormat = 2;
 
 void put(Writer& w, const Points& points) {

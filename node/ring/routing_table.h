@@ -19,7 +19,7 @@
 namespace node {
 
 struct Quorums {
-  int n = 0;  // replicas
+  int n = 0;  // the number of replicas
   int r = 0;
   int w = 0;
   friend bool operator==(const Quorums&, const Quorums&) = default;
@@ -27,7 +27,7 @@ struct Quorums {
 
 struct RoutingTable {
   uint64_t epoch = 0;  // 0: this node knows of no cluster yet
-  int replicas = 0;    // N, R, W
+  int replicas = 0;    // N; the next two fields are R and W
   int read_quorum = 0;
   int write_quorum = 0;
   RingKind ring;

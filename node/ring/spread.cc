@@ -26,7 +26,7 @@ Spread::Spread(Points points, std::vector<int> weights, size_t replicas, std::ve
 
 void Spread::add(int64_t& load, int64_t more, NodeIndex member, int64_t& cost) const {
   constexpr int64_t kPrecision = 100 * Member::kHeaviest;
-  // A member of weight 0 gets the highest price.
+  // A member of weight 0 is priced like one of weight 1, which is the highest price.
   const int64_t price = kPrecision / std::max(weights_[member], 1);
   cost -= load * load * price;
   load += more;

@@ -26,7 +26,8 @@ class Spread {
   int64_t load(NodeIndex member) const { return kept_[member]; }
 
  private:
-  // Compared by the cost of all kept ranges. The cost of the ranges kept as first home breaks ties.
+  // How uneven the loads are. Two costs are compared by `kept`, the cost of all ranges that members keep. Ties are
+  // broken by `first`, the cost of the ranges that they keep as first home.
   struct Cost {
     int64_t kept = 0;
     int64_t first = 0;
@@ -47,7 +48,7 @@ class Spread {
   std::vector<int64_t> kept_;   // per member: the load of the ranges that it keeps
   std::vector<int64_t> first_;  // per member: the load of the ranges that it is the first home of
   Cost cost_;
-  std::vector<int64_t> kept_before_;  // these five are scratch buffers, kept to avoid allocations
+  std::vector<int64_t> kept_before_;  // This field and the next four are scratch buffers, kept to avoid allocations.
   std::vector<int64_t> first_before_;
   std::vector<NodeIndex> met_;
   std::vector<NodeIndex> between_;

@@ -231,7 +231,8 @@ std::string one_line(std::string text) {
 
 tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
                                                                                    const Environment& environment) {
-  for (int i = 1; i < argc; ++i) {  // after "--data=" the parser would take the next flag for the value
+  // Reject a flag with an empty value, such as "--data=": the parser would take the next flag as its value.
+  for (int i = 1; i < argc; ++i) {
     const std::string_view word = argv[i];
     if (!word.starts_with("--") || word.find('=') != word.size() - 1) continue;
     return Wrong(fmt::format("{}: {}", word.substr(0, word.size() - 1), kEmptyValue));

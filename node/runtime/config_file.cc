@@ -19,7 +19,7 @@ namespace {
 
 struct Entry {
   std::string name;
-  std::vector<std::string> values;  // as on the command line
+  std::vector<std::string> values;  // written as they would be on the command line
   size_t line = 0;
 };
 using Entries = std::vector<Entry>;

@@ -27,7 +27,7 @@ namespace node {
 struct Greeting {
   std::string name;
   std::string life;              // the sender's incarnation
-  std::optional<Origin> origin;  // nodes of commit db89b7f send none
+  std::optional<Origin> origin;  // missing if the sender runs the old version of commit db89b7f
 };
 
 // Bounds of one connection.
@@ -83,7 +83,7 @@ class Connection {
   struct Slot {
     std::optional<std::string> reply;
     bool close = false;
-    bool refused = false;  // refused by admission control; its shared reply is sent
+    bool refused = false;  // admission control refused the request, so its -BUSY reply is sent
     Answers answers = Answers::kAsBefore;
     bool ready() const { return refused || reply; }
   };
@@ -99,7 +99,8 @@ class Connection {
   void emit_ready_replies();
   // Applies CLIENT REPLY to the next reply in order, and returns whether to send that reply.
   bool should_send(Answers from_here_on);
-  bool over_limits(size_t share) const;  // checks against the limits divided by `share`
+  // Whether the open requests or unsent bytes have reached their limits divided by `share`.
+  bool over_limits(size_t share) const;
   void finish();
   void want_flush();
 

@@ -19,7 +19,8 @@ struct Inbox {
   bool empty() const { return first.empty() && clients.empty(); }
 
   // The time from which a request's queueing delay is counted. Waiting behind the same client's pipelined requests is
-  // no sign of overload, so a request that directly follows one is charged at most that one's delay.
+  // no sign of overload. So if a request directly follows another from the same client, its delay counts as no longer
+  // than the earlier request's.
   Instant came(Instant now, const ClientRequest& request) const {
     const bool behind_its_own = request.client == last_client && request.arrived <= last_turn;
     return behind_its_own ? std::max(request.arrived, now - last_waited) : request.arrived;

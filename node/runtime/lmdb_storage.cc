@@ -165,8 +165,9 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
     Environment env(raw);
     mdb_env_set_maxdbs(raw, kTables.size());
     mdb_env_set_mapsize(raw, map_bytes);
-    // NOLOCK: our own lock keeps other processes out, and only one thread at a time calls. LMDB's lock file would
-    // identify processes by a pid, and nodes may live in pid namespaces where all have the same.
+    // MDB_NOLOCK is safe, because our own lock keeps other processes out, and only one thread at a time calls LMDB.
+    // LMDB's lock file would identify processes by their pid, and nodes in separate pid namespaces may all have the
+    // same pid.
     const int rc = mdb_env_open(raw, file.c_str(), MDB_NOSUBDIR | MDB_NOTLS | MDB_NOLOCK, 0644);
     if (rc == 0) return Opened{std::move(env), map_bytes};
     if (rc != ENOMEM) return trouble(directory, fmt::format("cannot open data.mdb: {}", reason(directory, rc)));
@@ -178,8 +179,8 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
   }
 }
 
-// Checks the directory's format version, or stores it if there is none. It also covers the logs. It is kept in LMDB's
-// main database beside the table names, where older versions do not look.
+// Checks the directory's format version, or stores it if there is none. The version also applies to the write-ahead
+// logs. It is kept in LMDB's main database beside the table names, where older programs do not look.
 tl::expected<void, std::string> note_version(const std::string& directory, MDB_txn* txn) {
   static const std::string kName = "version", kCurrent = std::to_string(kStorageVersion);
   MDB_dbi names = 0;

@@ -18,7 +18,7 @@ class OutBuffer {
     kFailed,   // errno says why; the connection is lost
   };
 
-  // A small piece is copied and `piece` keeps its memory for the next one; a large piece is moved from.
+  // Appends a piece. A small piece is copied, so the caller can reuse the string's memory. A large piece is moved.
   void append(std::string&& piece);
   void copy(std::initializer_list<std::string_view> parts);  // appends the concatenated parts as one piece
   // Inserts bytes at the front; they do not count as a piece. Allowed only before anything has been sent.

@@ -75,7 +75,7 @@ void PeerLink::connect() {
   set_option(fd_, IPPROTO_TCP, TCP_NODELAY, 1);
   set_option(fd_, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(options_.user_timeout.count()));
   if (ends_.from) {
-    // The port is chosen at connect(): the same one may serve connections to different peers.
+    // Delay the choice of the local port until connect(), so that connections to different peers can share a port.
     set_option(fd_, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
     const Address from = ends_.from->with_port(0);
     if (bind(fd_.get(), from.get(), from.length()) != 0) return fail(strerror(errno));

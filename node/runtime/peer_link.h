@@ -45,7 +45,8 @@ class PeerLink {
   PeerLink(event_base* base, Ends ends, PeerLinkOptions options, Tell tell);  // begins to connect at once
 
   const std::string& peer() const { return ends_.peer; }
-  void set_greeting(const std::string& greeting) { ends_.greeting = greeting; }  // from the next connection on
+  // Sets the greeting for future connections.
+  void set_greeting(const std::string& greeting) { ends_.greeting = greeting; }
   const Address& to() const { return ends_.to; }
   bool up() const { return state_ == State::kUp; }
   uint64_t dropped() const { return dropped_; }  // messages dropped since the start

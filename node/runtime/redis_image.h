@@ -16,7 +16,7 @@
 
 namespace node {
 
-// In the order of kTables.
+// The name of the Redis hash for each table, in the order of kTables.
 inline constexpr std::array<std::string_view, 3> kRedisHashes = {"dynamo:records", "dynamo:hints", "dynamo:state"};
 
 // Every call may be repeated after a failure, since writing the same data twice does no harm.
@@ -28,7 +28,7 @@ class RedisImage {
 
   RedisResult<void> read();
   bool is_read() const { return read_; }
-  // Also writes back what Redis turns out to have lost. The batch may be empty.
+  // Commits the batch, which may be empty. If Redis turns out to have lost data, also writes that data back.
   RedisResult<void> commit(const std::vector<Persist>& batch);
   // Compares Redis's contents with the image, and corrects all differences atomically.
   RedisResult<void> write_back();

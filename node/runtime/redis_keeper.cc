@@ -109,9 +109,9 @@ RedisResult<void> RedisKeeper::connect() {
   return {};
 }
 
-// Checks that no other node uses this Redis. A named connection serves as the lock. It ends when its process dies, but
-// not when its host loses power, so live nodes send commands constantly, and an idle connection is closed. `since` is
-// the time of the first attempt.
+// Checks that no other node uses this Redis. A named connection serves as the lock. The connection ends when its
+// process dies, but not when its host loses power. So a live node sends commands constantly, and another node's idle
+// connection is closed. `since` is the time of the first attempt.
 RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   const auto self = link_.ask({"CLIENT", "ID"});
   if (!self) return tl::unexpected(self.error());

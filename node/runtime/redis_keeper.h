@@ -35,7 +35,8 @@ class RedisKeeper {
 
   const RedisImage& image() const { return image_; }
   const std::string& durability() const { return durability_; }  // describes what this Redis keeps after a crash
-  // For shutdown, from any thread: gives up on a refusing Redis as early as on a silent one.
+  // Makes the keeper give up on a Redis that answers with errors as early as on a silent one. It is called at shutdown,
+  // from any thread.
   void hurry() { hurried_ = true; }
 
  private:

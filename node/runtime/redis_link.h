@@ -15,7 +15,7 @@ namespace node {
 struct RedisReply {
   enum class Kind { kNil, kText, kNumber, kList, kError };
   Kind kind = Kind::kNil;
-  std::string text = {};  // also the text of an error
+  std::string text = {};  // the value for kText, or the message for kError
   int64_t number = 0;
   std::vector<RedisReply> list = {};
 };

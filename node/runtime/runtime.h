@@ -35,10 +35,10 @@ namespace node {
 struct RuntimeOptions {
   std::string name;       // this node's name
   Address listen;         // peer links also use this IP address as their source, unless it is a wildcard
-  int inherited_fd = -1;  // see ServerOptions
+  int inherited_fd = -1;  // an inherited listening socket to serve as well; -1: none
   size_t max_clients = 10'000;
   Duration max_queue_delay{0};            // limit for clients' requests (AdmissionControl); 0: none
-  std::array<uint64_t, 2> incarnation{};  // see Start
+  std::array<uint64_t, 2> incarnation{};  // 128 random bits, passed to the core in Start
   std::unique_ptr<Storage> storage;
   std::string remark;  // text for the end of the "ready" log line
   ConnectionLimits limits;
@@ -91,8 +91,8 @@ class Runtime {
   size_t served_ = 0;  // clients' requests served, not refused, in this turn
   std::vector<Persist> batch_;
   uint64_t last_persist_ = 0;     // for memory storage: the number of the batch's last Persist; 0: none
-  std::optional<Instant> alarm_;  // asked for by the core
-  std::optional<Instant> armed_;  // what alarm_event_ waits for
+  std::optional<Instant> alarm_;  // the time at which the core wants its next Alarm
+  std::optional<Instant> armed_;  // the time for which alarm_event_ is set
   std::optional<Halt> halt_;
   bool ready_ = false;  // the "ready" line has been logged
   std::atomic<bool> stop_asked_ = false;

@@ -16,10 +16,11 @@ namespace node {
 
 namespace {
 
-constexpr size_t kHeadBytes = 24;  // number, length, checksum
+constexpr size_t kHeadBytes = 24;  // a frame's header: log number, length, checksum
 constexpr size_t kStep = size_t{1} << 20;
 constexpr size_t kMaxKeyBytes = 511;
-constexpr const char* kLogsKept = "logs kept";  // in Table::kState: the number of the last log committed beneath
+// The key, in Table::kState, of the number of the last log that the storage beneath contains.
+constexpr const char* kLogsKept = "logs kept";
 
 // Repeats pread or pwrite until all bytes are transferred. On failure returns false, with errno set.
 template <typename Call, typename Byte>
@@ -185,7 +186,7 @@ tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
   up_to(nullptr);
   if (!items_.empty()) {
     commit_in_background(unkept->last);
-    if (unkept->both) {  // neither file can be reused until this commit ends
+    if (unkept->both) {  // If both files held uncommitted logs, neither can be reused until this commit ends.
       if (done = await_commit(); !done) return done;
     }
   }
@@ -234,8 +235,9 @@ tl::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>
     if (Done done = change_logs(); !done) return done;
     frame = log().frame(batch);
   }
-  // Back-pressure: if this log filled up before the other is committed, all writes would stall for longer than clients
-  // wait. So once it is half full, each batch waits a little, at most one second per MiB.
+  // Slow writes down once the active log is half full and the other log is still being committed. Each batch then waits
+  // a little, at most one second per MiB. If the active log filled up first, all writes would stall for longer than
+  // clients wait.
   if (commit_.valid() && !log().fits(LogFile::kBytes / 2)) commit_.wait_for(std::chrono::microseconds(frame.size()));
   if (Done done = log().append(frame); !done) return done;
   gather(batch);

@@ -92,8 +92,8 @@ class WriteAheadLog : public Storage {
   WriteAheadLog(std::array<LogFile, 2> logs, std::unique_ptr<Storage> beneath)
       : logs_(std::move(logs)), beneath_(std::move(beneath)) {}
   LogFile& log() { return logs_[active_]; }
-  // gather_unkept() loads the logs numbered above `kept` into items_. `last` is the highest log number so far, and
-  // `both` says whether both files had such a log.
+  // The result of gather_unkept(), which loads the logs numbered above `kept` into items_. `last` is the highest log
+  // number so far. `both` is true if both files held a log numbered above `kept`.
   struct Unkept {
     uint64_t last = 0;
     bool both = false;

@@ -15,10 +15,10 @@ using Kind = Command::Kind;
 struct Shape {
   std::string_view name;
   Kind kind;
-  size_t arguments;  // the number after the name; the first is the key
+  size_t arguments;  // the number of arguments after the name; the first is the key
   const char* usage;
   const char* what;
-  int64_t unit = 0;  // the amount of INCR and DECR; -1 for DECRBY, which negates its argument
+  int64_t unit = 0;  // 1 for INCR, -1 for DECR; also -1 for DECRBY, which negates its argument
 };
 
 constexpr std::array kShapes = {
@@ -68,7 +68,7 @@ tl::unexpected<Error> too_big(std::string text) { return tl::unexpected(Error{Er
 
 // Parses the quantity of CART.ADD, or the delta of a counter command.
 Result<int64_t> parse_amount(const Words& words, const Shape& shape) {
-  if (shape.arguments == 1) return shape.unit;  // INCR, DECR
+  if (shape.arguments == 1) return shape.unit;  // INCR and DECR take no amount
   const std::string& text = words[shape.arguments];
   const std::optional<int64_t> amount = parse_integer(text);
   const int64_t most = shape.kind == Kind::kCartAdd ? kMaxQuantity : std::numeric_limits<int64_t>::max();
@@ -151,7 +151,7 @@ class OptionParser {
     }
     if (name == "ID") return identity();
     if (name == "CTX") return context();
-    // Already checked by check_snapshot.
+    // Skip the VERSION option, which check_snapshot has already checked.
     if (name == "VERSION" && command_.kind == Kind::kRestore && number()) return {};
     if (name == "WITHTAGS" && command_.kind == Kind::kSmembers) {
       command_.with_tags = true;
@@ -306,7 +306,7 @@ bool is_data_command(const std::string& name) {
          std::find(kSeveralItems.begin(), kSeveralItems.end(), name) != kSeveralItems.end();
 }
 
-// Optimal string alignment distance, row by row.
+// Computes the edit distance (optimal string alignment) row by row.
 bool is_near(std::string_view a, std::string_view b) {
   const size_t allowed = std::min(a.size(), b.size()) / 3;
   if (a.size() > b.size() + allowed || b.size() > a.size() + allowed) return false;

@@ -40,11 +40,11 @@ struct Command {
   std::string_view name;  // as in the table of commands: "INCR"
   std::string key;
   std::string value;                     // the value of SET or VPUT; the encoded record of RESTORE
-  std::string item;                      // CART.ADD, CART.REMOVE; the member of SADD, SREM, SISMEMBER
+  std::string item;                      // the item of CART.ADD or CART.REMOVE; the member of SADD, SREM or SISMEMBER
   int64_t amount = 0;                    // the quantity of CART.ADD, or the delta of an increment
-  bool with_tags = false;                // SMEMBERS
-  std::optional<Context> context;        // CTX of VPUT, VDEL
-  std::optional<std::vector<Dot>> tags;  // CTX of CART.REMOVE, SREM
+  bool with_tags = false;                // SMEMBERS was given the option WITHTAGS
+  std::optional<Context> context;        // the CTX option of VPUT or VDEL
+  std::optional<std::vector<Dot>> tags;  // the CTX option of CART.REMOVE or SREM
   Actor session;                         // from the option ID; null if the command has no identity
   uint64_t seq = 0;
   uint64_t plus = 0;  // the session's running totals, from the ID of COUNTER.INCR
@@ -80,7 +80,7 @@ struct CommandForm {
   const char* name;
   const char* usage;
   const char* what;
-  size_t arguments;  // the minimum number after the name; the first is the key
+  size_t arguments;  // the minimum number of arguments after the name; the first is the key
   bool is_write;
 };
 std::vector<CommandForm> data_commands();

@@ -40,7 +40,7 @@ struct Heartbeat {
   bool done = false;  // the sender has finished its part of the current change (reconfiguration/membership.h)
   // The remaining fields decide who may vote on changes (reconfiguration/voters.h).
   Actor disk = {};     // the sender's disk
-  Actor met = {};      // the receiver's disk, if the sender saw it before it had a vote itself; otherwise null
+  Actor met = {};      // The receiver's disk, if the sender saw that disk before the sender had a vote; otherwise null.
   bool votes = false;  // the sender has a vote
   std::vector<std::string> given_up = {};  // members that an operator has declared dead to the sender
   static void fields(auto& wire, auto& m) {
@@ -144,7 +144,7 @@ struct SyncPull {
 };
 struct SyncPage {
   static constexpr std::string_view kKind = "SYNC.PAGE";
-  Actor incarnation;                                         // the sender's
+  Actor incarnation;                                         // the sender's incarnation
   bool complete = false;                                     // the sender holds everything that it ever acknowledged
   std::string asked;                                         // the `next` of the SyncPull being answered
   std::string next;                                          // where the next pull should begin; empty: no more records
@@ -333,7 +333,7 @@ using Body = std::variant<Heartbeat, WriteRequest, WriteReply, ReadRequest, Read
                           MisplacedHeld, MisplacedKnown, Hello, PartMessage>;
 struct Message {
   std::string from;
-  RequestId id;  // the client's request that caused it
+  RequestId id;  // the client's request that caused this message
   Body body;
   uint64_t epoch = 0;  // the epoch of the sender's routing table
 };

@@ -130,7 +130,7 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
-  // The whole reply is this string.
+  // If `out` is empty, this string is probably the whole reply, so allocate its memory in one step.
   if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());
   bulk_head(out, bytes.size());
   out += bytes;

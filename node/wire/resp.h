@@ -1,4 +1,5 @@
-// RESP2, the protocol of Redis: replies are written here, requests are read by RespReader. Pure: bytes in, words out.
+// RESP2, the protocol of Redis. The functions here encode replies, and RespReader parses requests. None of them does
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +12,7 @@ namespace node::resp {
 
 inline constexpr std::string_view kLineEnd = "\r\n";
 
-// Each appends one encoded reply.
+// Each of these functions appends one encoded reply to `out`.
 void status(std::string& out, std::string_view text);  // +text; line breaks become spaces
 void error(std::string& out, std::string_view text);   // -text; line breaks become spaces
 void integer(std::string& out, int64_t value);         // :value
@@ -56,7 +57,7 @@ class RespReader {
 
  private:
   enum class State { kStart, kLength, kBody, kBroken };
-  enum class Step { kGoOn, kStop };  // kStop: result_ is what next() returns
+  enum class Step { kGoOn, kStop };  // after kStop, next() returns result_
 
   Step read_start();
   Step read_inline();
@@ -64,7 +65,7 @@ class RespReader {
   Step read_body();
   // Appends the part of `bytes` that belongs to the current word to that word. Returns the number of bytes used.
   size_t take_body(std::string_view bytes);
-  // The number between the type byte and the line's end.
+  // Reads the number in a header line, between the type byte and the end of the line.
   Step read_header(const char* what, int64_t& number);
   Step finish_request();
   Step stop(Result result);
