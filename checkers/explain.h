@@ -9,10 +9,10 @@
 
 namespace checkers {
 
-std::string seconds(Nanos time);   // "1.304 s", since the start of the run
-std::string duration(Nanos time);  // "12.5 ms": three digits and a fitting unit
+std::string seconds(Nanos time);   // formats a time since the start of the run, as in "1.304 s"
+std::string duration(Nanos time);  // formats with three digits and a fitting unit, as in "12.5 ms"
 std::string percent(int64_t part, int64_t whole);
-std::string count(int64_t n, std::string_view noun);  // "1 read", "2 reads"
+std::string count(int64_t n, std::string_view noun);  // returns, for example, "1 read" or "2 reads"
 // For example "2 of 340 additions that had to be there at the end are lost".
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun);
 std::string join(const std::vector<std::string>& words, std::string_view separator = ", ");
@@ -21,12 +21,13 @@ inline constexpr size_t kListed = 100;
 // Cuts `text` to at most 200 characters.
 std::string excerpt(std::string text);
 
-// For example `process 3's add of {"item":"milk",…} to "cart:17" (events 12 and 15, 1.204 s to 1.310 s)`.
+// Describes an operation, for example `process 3's add of {"item":"milk",…} to "cart:17" (events 12 and 15, 1.204 s to
+// 1.310 s)`.
 std::string describe(const Operation& operation);
 // Like describe(), followed by the outcome: `…, acknowledged by n1, n2`, `…, which returned [..]` or `…, outcome
 // unknown`.
 std::string describe_with_end(const Operation& operation);
-// `A returned at event 15 and B began at event 20`: why one operation happened before another.
+// Says why one operation happened before another, for example `A returned at event 15 and B began at event 20`.
 std::string before(std::string_view a, const Operation& first, std::string_view b, const Operation& second);
 
 Witness make_witness(std::string anomaly, const std::vector<const Operation*>& operations, std::string explanation);

@@ -41,8 +41,9 @@ struct Event {
   Value fields;
 };
 
-// One row of the promise table: what this run promises (a violation is `invalid`), expects to see (counted and
-// described), or does not judge. Derived from the settings alone, before the run.
+// One row of the promise table. A row says that the run promises something (a violation makes the run `invalid`),
+// expects an anomaly (which is counted and described), or does not judge something. The rows are derived from the
+// settings alone, before the run.
 struct Promise {
   std::string checker;
   enum class Status { kPromised, kExpected, kNotJudged } status = Status::kPromised;
@@ -63,18 +64,18 @@ struct TestInfo {
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;
-  std::string mode = "sloppy";            // or "strict", "lin"
-  std::string merge = "observed-remove";  // or "union", "last-write-wins"
+  std::string mode = "sloppy";            // "sloppy", "strict" or "lin"
+  std::string merge = "observed-remove";  // "observed-remove", "union" or "last-write-wins"
   bool segregated_carts = false;          // each item of a cart was under a key of its own
   bool client_driven = false;    // clients sent each operation to a home node of its key, instead of to a fixed node
-  std::string storage = "lmdb";  // or "memory", "redis", "redis-everysec"
+  std::string storage = "lmdb";  // "lmdb", "memory", "redis" or "redis-everysec"
   std::string isolation;  // the promised isolation level, such as "snapshot-isolation"; empty without transactions
   bool hints = true;
   bool anti_entropy = true;
   std::string
       // Empty, or "non-expanding": each request goes to R or W home nodes chosen at random, and never to the others.
       experiment;
-  std::vector<std::string> capabilities;  // dump, siblings, contexts, … (docs/files.md)
+  std::vector<std::string> capabilities;  // what the store supports, such as dump, siblings, contexts (docs/files.md)
   std::string bug;                        // the planted bug, or empty
   std::optional<double> require_availability;
   Nanos convergence_limit = std::chrono::seconds(30);
@@ -85,13 +86,13 @@ struct TestInfo {
 
 struct Phase {
   Nanos time{0};
-  std::string name;  // main, heal, final-reads, power-cycle, end
+  std::string name;  // main, heal, final-reads, power-cycle or end
 };
 
 struct Poll {
   Nanos time{0};
   int64_t differing = 0;
-  std::vector<std::string> keys;  // at most 1,000 of them
+  std::vector<std::string> keys;  // the keys whose replicas differed, at most 1,000 of them
 };
 
 // The live versions of a key. Copies share one list, because replicas hold the same versions in dump after dump. Two
@@ -119,7 +120,7 @@ class Versions {
   std::shared_ptr<const List> versions_;
 };
 
-// One key as one replica holds it. `versions` are compared as they are; `context` is opaque.
+// One key as one replica holds it. Checkers compare the `versions` unchanged, and do not interpret the `context`.
 struct Record {
   std::string key;
   Versions versions;
@@ -130,14 +131,14 @@ struct Record {
 struct Dump {
   Nanos time{0};
   std::string node;
-  std::string stage;  // before-reads, after-reads, after-power-cycle
+  std::string stage;  // when the dump was taken: before-reads, after-reads or after-power-cycle
   std::vector<Record> records;
   std::vector<Record> hints;
   std::string error;     // why the node could not be dumped, or empty
   int64_t unsynced = 0;  // writes that are missing from this dump because they were not on disk yet
   int64_t strays = 0;    // records in this dump that belong to other nodes and are being moved there
-  // One count per poll before this dump: for how many of the differing keys this node's copy was not what the majority
-  // of the key's holders have now.
+  // How far this node lagged behind, with one count for each poll before this dump. A count is the number of differing
+  // keys for which this node's copy was not the one that most of the key's holders have now.
   std::vector<int64_t> behind = {};
 };
 
@@ -146,7 +147,7 @@ struct NodeExit {
   std::string node;
   int code = 0;
   int signal = 0;
-  bool expected = false;  // the harness killed it
+  bool expected = false;  // whether the harness itself killed the node
   std::string report;     // the sanitizer report or failed assertion in the node's log, if any
 
   // A `report` with this prefix means that the node broke a rule of the simulator. The node has not exited.
@@ -169,8 +170,9 @@ struct History {
   std::map<std::string, Value> keys;
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
 
-  std::optional<Nanos> phase_time(std::string_view name) const;           // when the first such phase began
-  const Dump* dump(std::string_view node, std::string_view stage) const;  // the last one, or null
+  std::optional<Nanos> phase_time(std::string_view name) const;  // when the first phase of this name began
+  // The last dump of this node in this stage, or null.
+  const Dump* dump(std::string_view node, std::string_view stage) const;
 };
 
 }  // namespace checkers

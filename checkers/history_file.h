@@ -30,7 +30,7 @@ struct Reading {
   bool keyed = false;
   // Lets the reader parse parts of a large file in parallel (see Judging::for_each). If empty, it uses one thread.
   std::function<void(size_t count, const Judging::Work& work)> for_each = {};
-  // Polled regularly. If it returns true, reading ends with an error.
+  // The reader calls this regularly. If it returns true, reading ends with an error.
   std::function<bool()> stop = {};
   // Called regularly with the number of bytes read, and with the total if that is known.
   ProgressMeter::Progress progress = {};
@@ -61,6 +61,6 @@ std::string lateness_line(Nanos time, Nanos lateness);
 
 // One line of history.edn. It has `:value [key value]`, or the value alone if the key is "". `keys` is History::keys.
 std::string to_edn(const Event& event, const std::map<std::string, Value>& keys = {});
-std::string to_edn(const TestInfo& test);  // test.edn
+std::string to_edn(const TestInfo& test);  // returns the text of test.edn
 
 }  // namespace checkers

@@ -24,7 +24,7 @@ inline constexpr Nanos kStarved = std::chrono::seconds(1);
 // the end of the run.
 class LostDisks {
  public:
-  // `faults`: the events of the nemesis.
+  // `faults` are the events of the nemesis.
   LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas, bool kill_loses_disk);
 
   // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the
@@ -41,7 +41,8 @@ class LostDisks {
 };
 
 struct CheckerInput {
-  // If `packed` is given, `h` holds only a sample of the operations, and only `sweep` has all (see Checker::sweeps).
+  // If `packed` is given, `h` holds only a sample of the operations. All operations are then available only through
+  // `sweep` (see Checker::sweeps).
   explicit CheckerInput(const History& h, Judging how = {}, const PackedOperations* packed = nullptr)
       : history(h),
         judging(std::move(how)),

@@ -28,13 +28,14 @@ struct Quorums {
 };
 
 struct Judging {
-  std::vector<std::string> only = {};  // names of checkers; empty: those that fit the history
+  std::vector<std::string> only = {};  // the names of the checkers to run; if empty, all that fit the history
   // The data type of the keys: register, cas-register, multi-register, list-append, mutex, reentrant-mutex or kv. If
   // empty, it is inferred from the operations.
   std::string model = {};
   // The isolation level promised to transactions, such as "snapshot-isolation". If empty, strict-serializable.
   std::string isolation = {};
-  std::optional<Value> initial = {};    // value of a key before its first write; empty: that of the model
+  // The value of a key before its first write. If empty, the model's own initial value is used.
+  std::optional<Value> initial = {};
   std::optional<Quorums> quorums = {};  // if empty, no read quorum is assumed to overlap a write quorum
   bool negative_balances = false;       // accounts of a bank may be overdrawn
   // The budgets of one search, for all keys together. What is undecided when a budget runs out is unknown.

@@ -23,7 +23,7 @@ enum class Outcome : uint8_t { kOk, kFail, kInfo };
 // One client operation. Points into the History, which must outlive it.
 struct Operation {
   const Event* invocation = nullptr;
-  const Event* completion = nullptr;  // null if the history ends before it
+  const Event* completion = nullptr;  // null if the history ends before the operation completes
 
   int64_t invoked = 0;        // index of the invocation
   int64_t returned = kNever;  // index of an ok or fail completion; kNever if it may still take effect
@@ -43,7 +43,7 @@ struct Operation {
   const Value& argument() const { return invocation->value; }
   const Value& result() const;  // the returned value; null unless the outcome is ok
   List values_read() const;     // for a read of a register: all siblings, the one value, or none
-  // A field of the completion, else of the invocation; null if neither has it.
+  // Returns the named field of the completion or, if it is not there, of the invocation. Null if neither has it.
   const Value& field(std::string_view name) const;
   std::string session() const { return field("session").string(); }
   int64_t seq() const { return field("seq").integer(); }
@@ -81,7 +81,7 @@ class Operations {
  public:
   // If `judging` asks to stop, the result holds only the operations read so far.
   explicit Operations(const History& history, const Judging& judging = {});
-  Operations(const Operations&) = delete;  // by_key() points into all()
+  Operations(const Operations&) = delete;  // a copy's by_key() would point into the original
   Operations& operator=(const Operations&) = delete;
 
   const std::vector<Operation>& all() const { return all_; }             // in order of invocation

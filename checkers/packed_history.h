@@ -47,7 +47,7 @@ class PackedOperations {
  private:
   struct Texts {
     std::deque<std::string> all;
-    TextTable numbers;  // points into `all`
+    TextTable numbers;  // the number of each text; its keys point into `all`
 
     uint32_t number(const std::string& text);
   };
@@ -60,7 +60,7 @@ class PackedOperations {
 
   std::vector<std::unique_ptr<uint8_t[]>> chunks_;
   uint8_t *next_ = nullptr, *end_ = nullptr;  // the free part of the last chunk
-  std::deque<const uint8_t*> records_;        // by position
+  std::deque<const uint8_t*> records_;        // the start of each operation's record, by position
   std::deque<Value> values_;
   Texts names_, keys_;
 };

@@ -22,7 +22,7 @@ struct Terms {
   bool foreign = false;
   bool contexts = false;    // writes name the versions that they supersede; otherwise a write supersedes all
   bool by_clock = false;    // timestamps resolve conflicts of plain values, so a later write may lose to an earlier one
-  bool identified = false;  // a retry under the same identity counts once
+  bool identified = false;  // whether operations carry an id, so that a retried operation counts only once
   bool kill_loses_disk = false;
   // True if replicas catch up without being read (anti-entropy), or if no replica can have missed a write.
   bool mended = true;
@@ -37,18 +37,18 @@ struct Terms {
   Promise quorum_reads;
   Promise availability;
   Promise crashes;
-  Promise lost_additions;  // cart, set
-  Promise returned_items;  // cart, set
-  Promise honest_items;    // cart, set: no invented items, and correct quantities
-  Promise counter_total;   // counter: the final value
-  Promise counter_bounds;  // counter: the bounds of reads during the run
-  Promise lost_writes;     // register
-  Promise honest_values;   // register: no invented or superseded values
-  Promise elements_once;   // queue
-  Promise elements_kept;   // queue
-  Promise linearizable;    // register, lock
-  Promise isolation;       // append, txn-register
-  Promise sessions;        // register
+  Promise lost_additions;  // carts and sets: no acknowledged addition is lost
+  Promise returned_items;  // carts and sets: no removed item comes back
+  Promise honest_items;    // carts and sets: no item is invented, and quantities are correct
+  Promise counter_total;   // counters: the final value is right
+  Promise counter_bounds;  // counters: reads during the run stay within their bounds
+  Promise lost_writes;     // registers: no acknowledged write is lost
+  Promise honest_values;   // registers: reads show no invented or superseded values
+  Promise elements_once;   // queues: an element comes out no more often than it was put in
+  Promise elements_kept;   // queues: every acknowledged element comes out
+  Promise linearizable;    // registers and locks: the operations are linearizable
+  Promise isolation;       // transactions (append, txn-register): the isolation level holds
+  Promise sessions;        // registers: the session guarantees hold
 };
 
 }  // namespace checkers

@@ -36,7 +36,7 @@ struct Subject {
 // A history need not use all operations of its row. It has no subject if it has other operations, mixes two rows, or
 // has values that do not fit.
 Subject subject_of(const History& history, const std::string& model = {});
-// The same, for a caller that already has the distinct operation names (Operations::names()).
+// Infers the subject for a caller that already has the distinct operation names (Operations::names()).
 Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model);
 
 // Guards a checker for the data type `data` against misreading another type. Returns a sentence if the history is known

@@ -19,7 +19,8 @@
 namespace checkers {
 
 class Value;
-// Keeps the order of insertion; keys are unique. Lookup is linear: maps here have a handful of entries.
+// A map that keeps its entries in order of insertion. Keys are unique. Lookup is linear, because maps here have only a
+// handful of entries.
 using Map = std::vector<std::pair<std::string, Value>>;
 struct Notation;
 
@@ -200,7 +201,7 @@ class Value {
   // kinds once, so that checkers need not.
   bool boolean() const { return is_bool() && shown().plain_.held.integer != 0; }
   int64_t integer() const { return is_int() ? shown().plain_.held.integer : 0; }
-  double number() const;  // converts integers, too
+  double number() const;  // returns a double, or an integer converted to a double
   const std::string& string() const {
     const Value& value = shown();
     return value.plain_.kind == ValueKind::kText ? value.plain_.held.text->what : nothing<std::string>();
@@ -214,7 +215,8 @@ class Value {
     return value.plain_.kind == ValueKind::kMap ? value.plain_.held.map->what : nothing<Map>();
   }
 
-  // Field of a map, or null. `set` replaces or appends and turns null into a map.
+  // operator[] returns a field of a map, or null. set() replaces the field or appends it; a null value first becomes an
+  // empty map.
   const Value& operator[](std::string_view field) const;
   Value& set(std::string_view field, Value value);
 

@@ -13,9 +13,10 @@
 
 namespace checkers {
 
-// kValid: no violation found, and there was evidence that could have shown one.
-// kUnknown: nothing was learnt (no evidence, no final read, budget spent). kReported: looked at, but not judged,
-// because the promise table does not promise it; never changes the verdict of a run.
+// kValid: no violation was found, and there was evidence that could have shown one.
+// kUnknown: nothing was learnt, because there was no evidence or no final read, or a budget ran out.
+// kReported: the checker gives figures but no judgement, because the promise table makes no such promise. This never
+// changes the verdict of a run.
 enum class Verdict { kValid, kInvalid, kUnknown, kReported };
 std::string_view to_string(Verdict verdict);
 
@@ -45,7 +46,7 @@ struct Witness {
 struct Result {
   std::string checker;
   Verdict verdict = Verdict::kUnknown;
-  std::string promise;  // the row of the promise table that this cites
+  std::string promise;  // the row of the promise table that this result is about
   std::string summary;  // one line for people
   std::vector<Evidence> evidence;
   std::vector<Witness> witnesses;  // the first few; `violations` counts all
@@ -54,7 +55,8 @@ struct Result {
 };
 
 struct Judgement {
-  Verdict verdict = Verdict::kUnknown;  // invalid if any is; else unknown if any is; else valid
+  // Invalid if any result is invalid. Otherwise unknown if any result is unknown or none is valid. Otherwise valid.
+  Verdict verdict = Verdict::kUnknown;
   std::vector<Result> results;
   Subject subject;
 };
@@ -80,7 +82,7 @@ std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging
 // the replicas to converge; the convergence checker uses the same rule.
 std::vector<std::string> differing_keys(const History& history, const std::vector<Dump>& dumps);
 
-// results.json.
+// Returns the content of results.json.
 Value to_value(const Judgement& judgement);
 
 // Exit code of a verdict: 0 valid, 1 invalid, 2 unknown.

@@ -13,8 +13,9 @@ namespace checkers {
 namespace {
 
 constexpr size_t kChunk = size_t{64} << 10;
-constexpr size_t kLongestRecord = 512;  // ten numbers of 10 bytes at most, and four values of 47
-constexpr int kPairsDeep = 2;           // [key [old new]]
+// A record has at most ten numbers of up to 10 bytes each, and four values of up to 47 bytes each.
+constexpr size_t kLongestRecord = 512;
+constexpr int kPairsDeep = 2;  // pairs are packed if nested at most this deep, as in [key [old new]]
 
 // The first varint of a packed value. kAside + n refers to `values_[n]`, which is stored outside the records.
 enum PackedTag : uint64_t { kPackedNull, kPackedInteger, kPackedPair, kAside };
@@ -37,7 +38,7 @@ uint64_t next_varint(const uint8_t*& at) {
   }
 }
 
-// Copies from `aside` if that is const, else moves.
+// Values that are stored outside the records are copied from `aside` if it is const, and moved out of it otherwise.
 template <typename Values>
 Value next_packed_value(const uint8_t*& at, Values& aside) {
   const uint64_t tag = next_varint(at);
@@ -117,7 +118,8 @@ void PackedOperations::put(size_t position, EventPair& pair) {
 
 template <typename Self>
 PackedOperations::Numbers PackedOperations::read(Self& self, size_t position, EventPair& pair) {
-  constexpr size_t kAhead = 16;  // prefetch: records are stored in order of completion, but read in order of invocation
+  // How many records to prefetch ahead. They are stored in order of completion, but read in order of invocation.
+  constexpr size_t kAhead = 16;
   if (position + kAhead < self.size()) __builtin_prefetch(self.records_[position + kAhead]);
   const uint8_t* at = self.records_[position];
   assert(at != nullptr);
@@ -155,7 +157,7 @@ History unpack(PackedHistory packed) {
     if (at >= events.size()) events.resize(at + 1);
     return events[at];
   };
-  // Faults fill the positions that operations leave free, which are those with an empty f.
+  // The positions that no operation has filled still have an empty `f`. The faults go there.
   auto fault = packed.rest.events.begin();
   size_t filled = 0;
   const auto fill_until = [&](size_t end) {

@@ -31,7 +31,8 @@ size_t find_no_utf8(std::string_view text) {
   constexpr uint64_t kHighBits = 0x8080808080808080;
   size_t i = 0;
   while (i < text.size()) {
-    for (uint64_t eight = 0; i + sizeof eight <= text.size(); i += sizeof eight) {  // most text is ASCII
+    // Skip ASCII eight bytes at a time, because most text is ASCII.
+    for (uint64_t eight = 0; i + sizeof eight <= text.size(); i += sizeof eight) {
       std::memcpy(&eight, text.data() + i, sizeof eight);
       if ((eight & kHighBits) != 0) break;
     }

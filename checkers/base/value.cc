@@ -30,7 +30,8 @@ void append_double(std::string& out, double d) {
   const auto end = std::to_chars(buffer, buffer + sizeof buffer, d).ptr;
   const std::string_view digits(buffer, static_cast<size_t>(end - buffer));
   out += digits;
-  if (digits.find_first_of(".e") == std::string_view::npos) out += ".0";  // stays a double when read back
+  // Add ".0", so that the number is still a double when it is read back.
+  if (digits.find_first_of(".e") == std::string_view::npos) out += ".0";
 }
 
 // Writes a non-integer number. EDN numbers such as 1.5M keep their original digits.

@@ -22,8 +22,8 @@ struct Share {
 
 // Where a node is in the network.
 struct NetworkPlace {
-  std::string name;     // the key in the result's details: "halves: side of 2 of 5"
-  std::string subject;  // for sentences: "halves: the side with 2 of 5 nodes"
+  std::string name;     // The key of this place in the result's details, such as "halves: side of 2 of 5".
+  std::string subject;  // The wording of this place in sentences, such as "halves: the side with 2 of 5 nodes".
 
   bool operator<(const NetworkPlace& other) const { return name < other.name; }
 };
@@ -41,7 +41,8 @@ class Faults {
 
   void apply(const Event& event) {
     const std::vector<std::string> targets = strings(event.value["nodes"]);
-    // A node counts as paused from the command to pause until the resume is confirmed, which covers the time of doubt.
+    // A node counts as paused from the command to pause until the resume is confirmed, because it may be paused at any
+    // moment in between.
     const bool done = event.fields["done"].boolean();
     const Effect effect = effect_of(event);
     if (effect == Effect::kPaused) paused_.insert(targets.begin(), targets.end());
@@ -67,7 +68,8 @@ class Faults {
                     : fmt::format("{}: the side with {} of {} nodes", shape, members.size(), nodes_.size())};
       }
     }
-    std::set<std::string> apart;  // a cut in either direction keeps requests from being answered
+    // The nodes that are cut off from `node`. A cut in either direction keeps requests from being answered.
+    std::set<std::string> apart;
     for (const Value& cut : partition_["cuts"].list()) {
       const std::vector<std::string> ends = strings(cut);
       if (ends.size() == 2 && ends[0] == node) apart.insert(ends[1]);
@@ -110,7 +112,8 @@ class Seconds {
   }
 
  private:
-  static constexpr int64_t kMost = 24 * 3600;  // limits memory: imported histories may use any unit of time
+  // The most seconds that are counted. This limits memory, because imported histories may use any unit of time.
+  static constexpr int64_t kMost = 24 * 3600;
 
   Nanos first_{0};
   std::vector<Share> shares_;

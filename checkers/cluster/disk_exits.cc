@@ -6,7 +6,7 @@
 namespace checkers {
 namespace {
 
-// From a failed write until the process has ended and the harness has noticed.
+// The longest time from a failed disk write until the node's process has ended and the harness has noticed that.
 constexpr Nanos kTimeToEnd = std::chrono::seconds(5);
 
 bool names_node(const Event& fault, const std::string& node) {
@@ -27,7 +27,7 @@ bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>&
     if (fault->f == "fail-disk" || fault->f == "fill-disk") failing = true;
     if (fault->f == "good-disk" && fault->time + kTimeToEnd < exit.time) failing = false;
   }
-  return failing && exit.report.empty();  // a failed assertion is a bug all the same
+  return failing && exit.report.empty();  // a failed assertion is a bug even if the disk was failing
 }
 
 }  // namespace checkers

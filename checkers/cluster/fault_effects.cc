@@ -16,7 +16,8 @@ namespace {
 struct FaultMeasure {
   std::string_view field;
   std::string_view words;
-  // For a measurement in the record that ends a fault: the names of the records that can begin that fault.
+  // The names of the records that can begin the fault. Set only if the measurement is in the record that ends the
+  // fault.
   std::array<std::string_view, 5> begun_by = {};
 
   bool comes_at_the_end() const { return !begun_by.front().empty(); }
@@ -49,10 +50,10 @@ constexpr FaultMeasure kFaultMeasures[] = {
 struct FaultEffects {
   struct Idle {
     int64_t event = 0;  // index of the record with the measurement
-    std::string text;   // "pause of n2 at 1.204 s: no processes stopped"
+    std::string text;   // a description, such as "pause of n2 at 1.204 s: no processes stopped"
   };
   int64_t measured = 0;                           // faults with a measurement
-  int64_t unmeasured = 0;                         // faults without one
+  int64_t unmeasured = 0;                         // faults without a measurement
   std::vector<Idle> idle;                         // the measured faults that had no effect
   std::map<const FaultMeasure*, int64_t> totals;  // the sum of each measurement that occurs
 

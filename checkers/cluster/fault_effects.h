@@ -26,7 +26,8 @@ inline constexpr std::string_view kDelayedMessages = "delayed_messages";
 inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
 inline constexpr std::string_view kFailedTries = "failed_tries";
-// No record ends an eviction, so this measurement has a record of its own at the heal (common/looks.h).
+// An eviction has no ending record that could carry this measurement. So the measurement gets a record of its own when
+// the cluster is healed (common/looks.h).
 inline constexpr std::string_view kEvictions = "evictions";
 
 // A fault had an effect if its main measurement is above 0. For example, wiping an empty disk had no effect, although

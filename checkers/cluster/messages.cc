@@ -11,8 +11,8 @@
 namespace checkers {
 namespace {
 
-// If the harness delivers messages later than this, it causes latencies and retries itself, and the figures are
-// unreliable.
+// If the harness delivers messages with a longer delay than this, the harness itself causes latencies and retries, and
+// the measured figures are unreliable.
 constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
 
 const Event* record_of_messages(const CheckerInput& input) {

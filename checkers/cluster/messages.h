@@ -11,8 +11,8 @@ namespace checkers {
 struct CheckerInput;
 
 // The fields of the record kMessagesRecord (common/looks.h). The limits are present only if the run sets them.
-inline constexpr std::string_view kServerMessages = "servers";  // among nodes and services
-inline constexpr std::string_view kClientMessages = "clients";  // to and from clients
+inline constexpr std::string_view kServerMessages = "servers";  // messages among nodes and services
+inline constexpr std::string_view kClientMessages = "clients";  // messages to and from clients
 inline constexpr std::string_view kMostMessagesPerOperation = "require_msgs_per_op";
 inline constexpr std::string_view kMostMedianLatency = "require_median_latency_ms";
 inline constexpr std::string_view kMostLatency = "require_max_latency_ms";

@@ -15,8 +15,8 @@ namespace {
 
 struct OutcomeCounts {
   int64_t ok = 0, fail = 0, info = 0;
-  std::vector<int64_t> latencies;  // ns, of ok operations
-  uint32_t first = 0;              // the position of the first such operation
+  std::vector<int64_t> latencies;  // the latencies of the ok operations, in nanoseconds
+  uint32_t first = 0;              // the position of the first operation that is counted here
 
   int64_t all() const { return ok + fail + info; }
 };

@@ -19,7 +19,8 @@ class Accounts {
   }
 
   int64_t total() const { return total_; }
-  // The name of an account without a balance, and of one with a negative balance. Empty if there is none.
+  // empty() names an account that has no balance, and negative() one whose balance is negative. Each returns an empty
+  // string if there is no such account.
   const std::string& empty() const { return empty_; }
   const std::string& negative() const { return negative_; }
   const std::string& unfit() const { return unfit_; }  // why the value is not a set of accounts, or empty

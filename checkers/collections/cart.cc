@@ -66,7 +66,7 @@ class CartChecker {
   struct Shown {
     std::string_view item;
     int64_t sum = 0;
-    int64_t returned = kNever;  // when the read returned that the map was checked for
+    int64_t returned = kNever;  // the return of the read for which this map was checked
   };
   std::unordered_map<const Map*, Shown> in_order_;
 };
@@ -130,7 +130,7 @@ void CartChecker::check_contents(const CartHistory& cart, const Operation& read)
   for (const Value& entry : read.result().list()) {
     const std::string& item = item_of(entry).string();
     if (!items.insert(item).second) violation("doubled item", nullptr, fmt::format("A lists {} twice.", item));
-    if (entry["tags"].is_null()) {  // a target that shows no tags
+    if (entry["tags"].is_null()) {  // the store does not show tags
       if (cart.first_attempt(item) > read.returned) report_unexpected(item);
       continue;
     }
@@ -182,7 +182,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   }
   judged_ += judged;
   if (missed == nullptr) return;
-  // If the harness was starved, it may have read through some node before that node had caught up.
+  // A harness that was short of processor time may have read through a node before that node had caught up.
   if (without.size() < finals_.size() && input_.starved()) return;
   ++lost_;
   name(lost_names_, addition);
@@ -227,8 +227,8 @@ void CartChecker::check_returned(const Addition& addition) {
 // found the additions acknowledged before it began, if the store is linearizable or the same node acknowledged them.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
-    std::vector<const Operation*> additions;  // those that may have taken effect
-    std::vector<const Operation*> removals;   // acknowledged
+    std::vector<const Operation*> additions;  // the additions that may have taken effect
+    std::vector<const Operation*> removals;   // the acknowledged removals
   };
   std::map<std::string_view, Member> members;
   for (const Operation* operation : key.operations) {
@@ -300,7 +300,7 @@ Result CartChecker::check() {
   return std::move(result_);
 }
 
-// Names why an anomaly is expected in this run: the merge mode, or else replicas that are never repaired.
+// Names the reason why an anomaly is expected in this run: either the merge mode, or replicas that are never repaired.
 std::string CartChecker::expected_of(std::string_view merge) const {
   const std::string& used = input_.history.test.merge;
   return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";

@@ -26,7 +26,7 @@ void CartHistory::note_addition(const Operation& operation) {
     if (!operation.failed()) ++untagged_[{item, quantity}];
     return;
   }
-  // Sessions number their operations without gaps: the tag of an addition that failed may be used again.
+  // The tag of a failed addition may be used again, because sessions number their operations without gaps.
   const auto [found, fresh] = by_tag_.emplace(tag.string(), additions_.size());
   if (!fresh && additions_[found->second].operation->failed()) found->second = additions_.size();
   additions_.push_back({&operation, tag.string(), item, quantity});
@@ -55,9 +55,9 @@ void CartHistory::note_removal(const Operation& operation) {
     for (const Value& tag : observed.list()) hide(tag.string(), operation.invoked);
     return;
   }
-  // The removal had no context, so the node read the cart first. If it was acknowledged at its only attempt, its reply
-  // names all that it hid, provided that the reply has such a list. Otherwise some attempt may have hidden any addition
-  // that began before the removal returned.
+  // The removal had no context, so the node read the cart first and removed what it found. The reply lists everything
+  // that was hidden only if the removal was acknowledged, had one attempt, and the store sends such a list. In all
+  // other cases, the removal may have hidden any addition that began before it returned.
   const bool names = operation.result()["removed"].is_list();
   if (operation.ok() && !names) silent_removals_.push_back(&operation);
   if (operation.ok() && names && operation.attempts() <= 1) {
@@ -67,7 +67,8 @@ void CartHistory::note_removal(const Operation& operation) {
   blind_removals_[item].emplace_back(operation.returned, operation.invoked);
 }
 
-// A blind removal may hide every addition that began before it returned. `hidden_from` is the earliest such removal.
+// A removal is blind if it is not known which additions it found. It may hide every addition of its item that began
+// before it returned. This lowers each addition's `hidden_from` to the start of the earliest such removal.
 void CartHistory::hide_by_blind_removals() {
   for (auto& entry : blind_removals_) {
     auto& removals = entry.second;
@@ -85,9 +86,9 @@ void CartHistory::hide_by_blind_removals() {
   }
 }
 
-// A set keeps one addition per member. A new addition supersedes those that its coordinator holds, so removing it
-// removes them too. Hence an addition may be gone if a later addition of the same member may be gone, or an earlier one
-// that is linked to it by overlapping additions. `hidden_from` becomes the earliest removal of any of these.
+// A set keeps one addition per member. A new addition supersedes those that its coordinator holds, so removing the new
+// one removes them too. This function groups a member's additions into stretches that overlap in time. It then sets
+// each addition's `hidden_from` to the earliest one found in its own stretch or in a later stretch.
 void CartHistory::hide_with_those_that_superseded() {
   struct Member {
     std::vector<std::vector<Addition*>> stretches;  // groups of additions that overlap in time

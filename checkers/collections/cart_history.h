@@ -18,7 +18,7 @@ struct Addition {
   const Operation* operation = nullptr;
   std::string_view tag;
   std::string_view item;
-  int64_t quantity = 0;                   // 1 in a set
+  int64_t quantity = 0;                   // always 1 for the member of a set
   const Operation* removed_by = nullptr;  // the first acknowledged removal that named it
   int64_t hidden_from = kNever;           // the invocation of the first removal that may have hidden it
 
@@ -32,7 +32,7 @@ class CartHistory {
   Collection collection() const { return collection_; }
 
   const std::vector<Addition>& additions() const { return additions_; }  // in order of invocation
-  const std::vector<const Operation*>& reads() const { return reads_; }  // only those that were answered
+  const std::vector<const Operation*>& reads() const { return reads_; }  // the reads that were answered
   // Acknowledged removals without a context whose reply names all the additions that they removed.
   const std::vector<const Operation*>& looking_removals() const { return looking_removals_; }
   // Acknowledged removals without a context whose reply does not name what they removed.
@@ -41,10 +41,10 @@ class CartHistory {
   // then have been removed by the other one, which not every replica has seen yet.
   bool beside_another(const Operation& removal) const;
   int64_t acknowledged_removals() const { return acknowledged_removals_; }
-  int64_t removals_of(std::string_view item) const;  // counts those that may have taken effect
+  int64_t removals_of(std::string_view item) const;  // The number of removals of `item` that may have taken effect.
 
   const Addition* find(std::string_view tag) const;
-  // True if an addition of this item and quantity may have taken effect whose tag is not known.
+  // True if some addition of this item and quantity has no known tag and may have taken effect.
   bool has_untagged(std::string_view item, int64_t quantity) const;
   // The invocation of the item's first addition that may have taken effect, or kNever.
   int64_t first_attempt(std::string_view item) const;
@@ -62,7 +62,8 @@ class CartHistory {
   std::vector<const Operation*> reads_;
   std::vector<const Operation*> looking_removals_;
   std::vector<const Operation*> silent_removals_;
-  std::unordered_map<std::string_view, std::vector<const Operation*>> removals_;  // per item, those that did not fail
+  // The removals of each item, except those that failed.
+  std::unordered_map<std::string_view, std::vector<const Operation*>> removals_;
   std::unordered_map<std::string_view, int64_t> first_attempts_;
   // Per item, the "blind" removals, which may have hidden any addition that they found: (returned, invoked).
   std::unordered_map<std::string_view, std::vector<std::pair<int64_t, int64_t>>> blind_removals_;

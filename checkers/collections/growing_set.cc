@@ -49,7 +49,8 @@ void note_known(const GrowingSet& set, std::vector<Fate>& fates) {
 
 // Sets `last_present` and `last_absent`. It goes through the reads backwards, so the first match is the last read.
 void note_last(const GrowingSet& set, std::vector<Fate>& fates) {
-  Bitmap present(set.adds.size()), absent(set.adds.size());  // elements whose last such read has been found
+  // The elements whose `last_present`, and those whose `last_absent`, has been set already.
+  Bitmap present(set.adds.size()), absent(set.adds.size());
   for (size_t r = set.reads.size(); r-- > 0;) {
     const GrowingSet::Read& read = set.reads[r];
     const size_t begun = begun_before(set.adds, read.returned);
@@ -106,7 +107,7 @@ class Strong {
   // of the read's youngest element began (kOutOfOrder).
   void find_acknowledged_but_missing(NotStrong::Reason reason) {
     const bool out_of_order = reason == NotStrong::Reason::kOutOfOrder;
-    // (the read must show all that was acknowledged before this event, read).
+    // Pairs of an event and a read. The read must show every element that was acknowledged before that event.
     std::vector<std::pair<int64_t, size_t>> reads;
     for (size_t r = 0; r < set_.reads.size(); ++r) {
       const size_t last = out_of_order ? youngest(r) : 0;

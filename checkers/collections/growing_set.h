@@ -43,7 +43,9 @@ struct GrowingSet {
   struct Read {
     int64_t invoked = 0;
     int64_t returned = 0;
-    Bitmap shown;  // has adds.size() bits; omits elements whose addition began after the read returned
+    // The elements that the read showed, with one bit per entry of `adds`. Elements whose addition began after the read
+    // returned are left out.
+    Bitmap shown;
   };
   std::vector<Add> adds;    // in order of invocation
   std::vector<Read> reads;  // in order of invocation
@@ -73,7 +75,8 @@ struct NotStrong {
     kMissesKnown,   // `read` misses `element`, which was acknowledged before the read began
     kGoesBack,      // `read` misses `element`, which the earlier read `other` showed
     kIncomparable,  // only `read` shows `element`, and only `other` shows `other_element`
-    // `read` shows `other_element` but misses `element`, which was acknowledged before that addition began.
+    // `read` shows `other_element` but misses `element`, which was acknowledged before the addition of `other_element`
+    // began.
     kOutOfOrder,
   } reason;
   size_t read = 0;

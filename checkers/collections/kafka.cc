@@ -44,7 +44,8 @@ class LogJudge {
     const Operation* by = nullptr;
   };
 
-  // `explain` returns what follows "Let A = …, B = …. In the log KEY, ".
+  // Reports a violation. Its explanation begins with "Let A = …, B = …. In the log KEY, ", and `explain` returns the
+  // rest.
   template <typename Explain>
   void report(const char* anomaly, const std::vector<const Operation*>& operations, const Explain& explain) {
     findings_.add([&] {
@@ -111,8 +112,8 @@ class LogJudge {
     }
   }
 
-  // Checks that a poll neither goes back nor skips a message. A log may drop committed messages, so a poll from offset
-  // 0 may begin later; a poll that continues an earlier one may not.
+  // Checks that a poll neither goes back nor skips a message. A poll from offset 0 may begin at a later offset, because
+  // a log may drop committed messages. A poll that continues an earlier poll must leave no gap.
   void judge_order(const Operation& poll) {
     const int64_t from = poll.argument()[key_].integer();
     std::optional<int64_t> last;
@@ -139,8 +140,8 @@ class LogJudge {
   void judge_survival(const Operation& send) {
     if (!is_acknowledged(send)) return;
     const int64_t offset = send.result()["offset"].integer();
-    // Look for a final poll that had to show the message: one that began at or before its offset and did not end before
-    // it.
+    // Look for a final poll that had to show the message, because the range of offsets that it covered includes the
+    // message's offset.
     const auto passes = std::find_if(operations_.polls.begin(), operations_.polls.end(), [&](const Operation* poll) {
       if (!poll->final() || poll->argument()[key_].integer() > offset) return false;
       const List& shown = poll->result()[key_].list();
@@ -180,13 +181,13 @@ class LogJudge {
 
   const std::string& key_;
   const LogOperations& operations_;
-  const Nanos until_;  // later answers do not count
+  const Nanos until_;  // answers after this time are ignored
   Findings& findings_;
   std::map<int64_t, Placed> by_offset_;
   std::map<std::string, Placed> by_message_;
   std::set<std::pair<int64_t, std::string>> seen_;
-  std::map<std::string, const Operation*> sent_;  // by message
-  std::set<std::string> polled_;                  // messages
+  std::map<std::string, const Operation*> sent_;  // the operation that sent each message
+  std::set<std::string> polled_;                  // the messages that some poll returned
   int64_t had_to_be_polled_ = 0, lost_ = 0, unjudged_ = 0;
 };
 

@@ -15,8 +15,9 @@ namespace {
 
 struct Element {
   const Value* value = nullptr;
-  std::vector<const Operation*> in;   // enqueues that may have taken effect, in order of invocation
-  std::vector<const Operation*> out;  // dequeues and drains that returned it, once for each time
+  std::vector<const Operation*> in;  // enqueues that may have taken effect, in order of invocation
+  // The dequeues and drains that returned the element. An operation is listed once for each time that it returned it.
+  std::vector<const Operation*> out;
   const Operation* failed = nullptr;  // the first enqueue that did not take effect
   int64_t acknowledged = 0;
 };
@@ -67,7 +68,7 @@ void Queues::check(const KeyOperations& key) {
     if (id == elements.size()) elements.emplace_back().value = &value;
     return elements[id];
   };
-  int64_t open = 0;  // dequeues that may have taken something that nobody saw
+  int64_t open = 0;  // the number of dequeues that may have taken an element without reporting it
   // A user who names this checker thereby states that the queue was emptied.
   const auto& only = input_.judging.only;
   bool emptied = std::find(only.begin(), only.end(), result_.checker) != only.end();
@@ -108,7 +109,8 @@ void Queues::check(const KeyOperations& key) {
   judge_lost(lost, open, emptied || (last != nullptr && last->result().is_null()));
 }
 
-// The k-th dequeue of an element, in order of return, needs k enqueues that began before it returned.
+// Checks that the element never came out too early: when its k-th dequeue returns, at least k of its enqueues must have
+// begun.
 void Queues::judge(Element& element) {
   std::stable_sort(element.out.begin(), element.out.end(),
                    [](const Operation* a, const Operation* b) { return a->returned < b->returned; });

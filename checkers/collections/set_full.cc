@@ -62,7 +62,7 @@ class GrowingSets {
 
   // The state of the current key.
   ValueIds ids_;
-  std::vector<size_t> places_;  // id → position
+  std::vector<size_t> places_;  // per id, the element's position in `elements_`
   std::vector<Element> elements_;
   std::vector<const Operation*> reads_;
   GrowingSet set_;
@@ -74,7 +74,7 @@ class GrowingSets {
   std::vector<std::pair<std::string, List>> named_;
 };
 
-// Adds `value` to the list of that name in the details, unless the list is full.
+// Adds `value` to the list named `list` in the result's details, unless that list is full.
 void GrowingSets::name(std::string_view list, const Value& value) {
   auto found = std::find_if(named_.begin(), named_.end(), [&](const auto& entry) { return entry.first == list; });
   if (found == named_.end()) found = named_.insert(found, {std::string(list), {}});
@@ -82,7 +82,8 @@ void GrowingSets::name(std::string_view list, const Value& value) {
 }
 
 bool GrowingSets::fits(const KeyOperations& key) {
-  bool writes = false, lists = false;  // registers have writes too; only a read of a list shows that this is a set
+  // Registers have writes too, so only a read that returns a list shows that this is a set.
+  bool writes = false, lists = false;
   for (const Operation* operation : key.operations) {
     if (!adds(*operation) && operation->f() != "read") {
       unfit_ = fmt::format("operations \"{}\": only add (broadcast, write) and read are judged", operation->f());

@@ -41,7 +41,7 @@ class AcknowledgedWrites {
  private:
   struct Begun {
     const Operation* write = nullptr;
-    const Operation* first = nullptr;  // the first to return, among this write and all later ones
+    const Operation* first = nullptr;  // of this write and all that began later, the one that returned first
   };
   std::vector<Begun> begun_;
 };
@@ -64,7 +64,7 @@ class WritesOver {
  private:
   const AcknowledgedWrites& writes_;
   const std::vector<const Operation*> by_return_;
-  RunningCounts over_;  // by position in `writes_`
+  RunningCounts over_;  // counts the returned writes by their position in `writes_`
   size_t count_ = 0;
 };
 

@@ -32,7 +32,8 @@ Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   return paused || disk_bad ? Nanos::max() : done;
 }
 
-// Like surely_done(), for work that starts at the first fault with `effect` since `since`.
+// The time by which the node has surely finished work that needs `takes`. The work starts at the first completed fault
+// with `effect` at or after `since`. Returns Nanos::max() if there is no such fault.
 Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos takes) {
   for (const Event* fault : faults) {
     const bool begins = fault->time >= since && effect_of(*fault) == effect && fault->fields["done"].boolean();
@@ -89,9 +90,9 @@ std::optional<Nanos> LostDisks::beyond(int nodes) const {
   return std::nullopt;
 }
 
-// A write is excused once W of the nodes that acknowledged it have lost their disks. If some of them held it only as a
-// hint, it has since moved to an unknown home node, so any W lost disks excuse it. Any N lost disks excuse it too,
-// because they may have been those of all its home nodes.
+// The loss of a write is excused once W of the nodes that acknowledged it have lost their disks. If one of them held
+// the write only as a hint, the write may have moved to an unknown home node, so any W lost disks excuse its loss. Any
+// N lost disks always excuse it, because they may have belonged to all its home nodes.
 bool LostDisks::excuse(const Operation& write, Nanos until) const {
   if (losses_.empty()) return false;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };

@@ -12,7 +12,8 @@ namespace checkers {
 std::vector<std::string> members_at_end(const History& history);
 // The initial nodes, and every node that was ever told to join.
 std::vector<std::string> members_ever(const History& history);
-// Nodes that were told to join, without a confirmation. They may have joined anyway, and hold data that others dropped.
+// The nodes that were told to join but never confirmed it. They may have joined anyway, and may hold data that other
+// nodes have dropped.
 std::vector<std::string> members_in_doubt(const History& history);
 
 }  // namespace checkers

@@ -5,7 +5,8 @@
 
 namespace checkers {
 
-// A simulated run exceeded its budget of events or memory, and was ended. This follows NodeExit::kBrokenRule.
+// A simulated run exceeded its budget of events or memory, and was ended. In the report, this text comes right after
+// the prefix NodeExit::kBrokenRule.
 inline constexpr std::string_view kOverBudget = "the run passed its budget of ";
 // The harness ended a node that exceeded a limit.
 inline constexpr std::string_view kPassedLimit = "The harness ended this node: ";

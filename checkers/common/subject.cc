@@ -19,7 +19,8 @@ using Names = std::set<std::string_view>;
 struct Row {
   std::string_view subject;
   std::vector<std::string_view> operations;
-  std::vector<std::string_view> one_of = {};  // at least one of these must occur, unless the list is empty
+  // The history must have at least one of these operations, unless the list is empty.
+  std::vector<std::string_view> one_of = {};
 };
 
 const Row kRows[] = {
@@ -153,7 +154,8 @@ class Shapes {
   const Value& asked(std::string_view f) const { return first_value(history_, f, EventType::kInvoke); }
   const Value& answered(std::string_view f) const { return first_value(history_, f, EventType::kOk); }
 
-  // Uses only the first value of each operation, because judge_packed() supplies no others.
+  // Says why the values do not fit a register, or returns an empty string. It uses only the first value of each kind of
+  // operation, because judge_packed() supplies no others.
   std::string unlike_register(std::string_view read, std::string_view write) const {
     const Value &written = asked(write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
@@ -175,7 +177,8 @@ class Shapes {
   // In a plain lock, an operation's value is empty or is the name of the calling process.
   std::string unlike_mutex() const {
     constexpr std::string_view kHint = ": --model mutex judges it as a plain lock";
-    std::map<int64_t, const Value*> name_of;  // per process; after a crash, another process may take over the name
+    // The name that each process uses. After a process has crashed, another one may take over its name.
+    std::map<int64_t, const Value*> name_of;
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;
       for (const char* field : {"fence", "token", "permits"}) {
@@ -253,7 +256,8 @@ class Shapes {
 
  private:
   const Value* added_and_listed_twice(std::string_view add) const {
-    std::map<std::string_view, ValueIds> added, again;  // indexed by key
+    // Per key: the values that were added, and the values that were added more than once.
+    std::map<std::string_view, ValueIds> added, again;
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;
       if (event.f == add && (event.type == EventType::kOk || event.type == EventType::kInfo)) {

@@ -99,7 +99,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
         .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !input_.terms.dumps && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
-    if (in_dump) {  // separate sums of increments and decrements narrow down the cause
+    if (in_dump) {  // The dump has separate sums of increments and decrements, which narrow down the cause.
       const bool more_up = in_dump->up > must.up + may.up, more_down = in_dump->down < must.down + may.down;
       const bool less_up = in_dump->up<must.up, less_down = in_dump->down> must.down;
       fault.surplus = off > 0 ? more_up : more_down;
@@ -186,8 +186,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
 }
 
-// The sums of increments and of decrements in a replica's dump before the final reads, if some replica's total equals
-// the value of `read`.
+// Finds a replica whose total, in its dump before the final reads, equals the value of `read`. Returns that replica's
+// sum of increments and its sum of decrements, or nullopt if there is no such replica.
 std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   const auto dumped = dumped_.find(read.key());
   if (dumped == dumped_.end()) return {};
@@ -202,8 +202,8 @@ std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   return {};
 }
 
-// Returns an acknowledged increment (or decrement) that no dumped replica has counted, because its seq is beyond that
-// of its session in every dump. Null if there is none, or if the dumps cannot show it.
+// Returns an acknowledged increment (or decrement) that no dumped replica has counted: its sequence number is higher
+// than the one that any dump has for its session. Null if there is none, or if the dumps cannot tell.
 const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
   const auto dumped = dumped_.find(read.key());
   if (!input_.terms.identified || dumped == dumped_.end()) return nullptr;

@@ -26,7 +26,7 @@ struct CounterBlame {
   std::string words;                       // sentences about the suspects, each with a leading space; may be empty
 };
 
-// Takes O(adds).
+// Finds the possible causes of the wrong value that `fault` describes. Takes O(adds).
 CounterBlame blame(const CounterHistory& counter, const CounterFault& fault);
 
 }  // namespace checkers

@@ -1,5 +1,5 @@
-// The values that a counter may have at the end: the sum of all adds that must count, plus any subset of those that
-// may.
+// The values that a counter may have at the end: the sum of all adds that must count, plus any subset of the adds that
+// may or may not count.
 #pragma once
 
 #include <algorithm>

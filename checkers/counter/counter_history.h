@@ -16,8 +16,8 @@ namespace checkers {
 // Prefix sums of deltas over event indices. A query is a binary search.
 class RunningTotal {
  public:
-  void add(int64_t when, int64_t delta);  // in any order
-  void finish();                          // call once, before the first before()
+  void add(int64_t when, int64_t delta);  // calls may come in any order of `when`
+  void finish();                          // call once, after the last add() and before any query
   int64_t before(int64_t when) const;     // sum of what was added at indices < when
   bool empty() const { return points_.empty(); }
 
@@ -37,9 +37,10 @@ class CounterHistory {
   CounterHistory(const KeyOperations& key, bool identified, int64_t initial = 0);
 
   int64_t initial() const { return initial_; }
-  const std::vector<const Operation*>& adds() const { return adds_; }  // ok and info, in order of invocation
+  // The adds that did not fail, in order of invocation.
+  const std::vector<const Operation*>& adds() const { return adds_; }
   const std::vector<const Operation*>& failed() const { return failed_; }
-  const std::vector<const Operation*>& reads() const { return reads_; }  // only those that were answered
+  const std::vector<const Operation*>& reads() const { return reads_; }  // the reads that were answered
   // The largest total that `add` may have contributed, with the sign of its delta.
   int64_t most(const Operation& add) const;
 

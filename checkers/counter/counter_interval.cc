@@ -30,11 +30,11 @@ class Sweep {
   // What was known when a read began.
   struct Under {
     CounterSums must;                    // the adds acknowledged before the read began
-    std::vector<const Operation*> open;  // the adds that were open when the read began, if `few`
+    std::vector<const Operation*> open;  // the adds that were open when the read began; filled only if `few` is true
     bool few = true;
     size_t begun = 0;                    // the number of adds that began before the read
     const Operation* earlier = nullptr;  // the completed read that gives the highest lower bound
-    int64_t at_least = 0;                // that lower bound
+    int64_t at_least = 0;                // the lower bound that the read `earlier` gives
   };
 
   void begin(const Operation& operation);
@@ -53,9 +53,9 @@ class Sweep {
   std::vector<const Operation*> open_;   // open adds that will be acknowledged
   std::vector<const Operation*> never_;  // open adds that will never be acknowledged
   std::unordered_map<const Operation*, Under> under_way_;
-  // Completed reads that give lower bounds for later reads, oldest first. A newer read has the higher bound; an older
-  // one is kept only while open increments could still raise its bound above that. So there is at most one per client,
-  // plus one.
+  // A completed read, which gives a lower bound for later reads. `earlier_` lists these oldest first, with rising
+  // bounds. An older read is kept only while open increments could still lift its bound above that of a newer read. So
+  // the list has at most one read per client, plus one.
   struct Earlier {
     const Operation* read = nullptr;
     int64_t at_least = 0;  // the read's value, plus the acknowledged increments that began after it returned
@@ -119,7 +119,7 @@ void Sweep::measure_by(const Operation& read) {
   earlier_.push_back({&read, read.result().integer()});
   std::vector<Earlier> kept;
   for (const Earlier& next : earlier_) {
-    // The open increments that will raise the bound of `kept.back()`, but not that of `next`.
+    // Sums the open increments that will raise the bound of `kept.back()`, but not the bound of `next`.
     const auto still_to_come = [&] {
       int64_t sum = 0;
       for (const Operation* add : open_) {

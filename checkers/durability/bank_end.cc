@@ -51,7 +51,8 @@ std::optional<Balances> balances_of(const Operation& read) {
   return balances;
 }
 
-// The total changes of all subsets of `transfers`, after `part` has projected each change. Empty if there are too many.
+// For every subset of `transfers`, the total change that it makes to the balances. `part` is applied to each change
+// first, to select the accounts of interest. The result is empty if there are too many different totals.
 template <typename Part>
 std::set<Balances> combinations(const Transfers& transfers, Part part) {
   std::set<Balances> sums = {Balances{}};

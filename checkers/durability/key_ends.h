@@ -22,9 +22,9 @@ std::vector<KeyStep> steps_of(const Operation& operation);
 struct KeyEnd {
   struct Access {
     const Operation* operation = nullptr;
-    const Value* value = nullptr;  // written, or shown
+    const Value* value = nullptr;  // the value that was written, or that the read showed
   };
-  std::vector<Access> writes;  // in order of invocation and of steps, failed ones too
+  std::vector<Access> writes;  // all writes, also failed ones, in order of invocation and then of steps
   std::vector<Access> reads;   // the final reads that succeeded
 };
 // The writes and final reads of each key, for registers and transactions. Empty if the caller asks to stop.

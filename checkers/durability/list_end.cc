@@ -14,7 +14,7 @@ struct ListElement {
   int64_t may_show = 0;               // how many times the list may contain the element
   bool must_show = false;
   std::vector<const Operation*> missed;  // the final reads that lack the element
-  bool reported = false;                 // already reported as appearing too often
+  bool reported = false;                 // whether the element was already reported as appearing too often
 };
 
 void report_surplus(const std::string& key, const ListElement& element, int64_t times, const Operation& read,

@@ -47,7 +47,8 @@ class KeyRecovery {
     return holders_ == 0 && !in_doubt_ && !taken;
   }
 
-  // The last failed final read at each node. Empty unless every node failed one that began after `limit`.
+  // Returns the last failed final read at each node, but only if every node failed a final read that began after
+  // `limit`. Otherwise the result is empty.
   std::vector<const Operation*> failures(const std::vector<std::string>& nodes, Nanos limit) const {
     std::vector<const Operation*> found;
     for (const std::string& node : nodes) {
@@ -64,7 +65,7 @@ class KeyRecovery {
  private:
   std::vector<const Operation*> finals_;
   bool written_ = false;
-  // For locks only.
+  // The following members are used only if the key is a lock.
   int holders_ = 0;
   bool in_doubt_ = false;
   const Operation* last_release_ = nullptr;

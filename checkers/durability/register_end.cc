@@ -1,4 +1,4 @@
-// Durability for registers: the final value must come from a write that no acknowledged write began after.
+// Durability for registers: the final value must come from a write that was not followed by an acknowledged write.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,7 +10,8 @@ namespace {
 
 using Access = KeyEnd::Access;
 
-// Last-write-wins timestamps are often in milliseconds, so two nodes may give the same timestamp to writes this close.
+// Last-write-wins timestamps are often in milliseconds. So two nodes may give the same timestamp to writes that are at
+// most this far apart.
 constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
 // The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
@@ -24,7 +25,8 @@ const Value* value_shown(const Access& read) {
 bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
   if (&later == &earlier) return &last != &write;  // a transaction that wrote the key twice
-  // An unanswered attempt of a retried write may arrive at any later time. A write excused by lost disks may reappear.
+  // A retried write need not be overwritten, because one of its unanswered attempts may arrive at any later time. A
+  // write that lost disks excuse may reappear later, too.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
   const bool same_time =
       tally.input.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;

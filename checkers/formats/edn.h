@@ -73,8 +73,8 @@ class EdnReader {
   size_t line_start_ = 0;
   Repeats* repeats_;
   int depth_ = 0;  // the nesting depth, counting discarded forms too
-  // The offset of the last `#_` whose form is malformed, and its error. Caching them keeps each peek() from parsing it
-  // again.
+  // The offset of the last `#_` whose form is malformed, and the error in that form. They are cached so that peek()
+  // does not parse the form again at every call.
   size_t broken_discard_ = std::string_view::npos;
   ReadError why_broken_;
 };

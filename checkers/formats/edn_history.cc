@@ -24,15 +24,16 @@ size_t line_start(std::string_view text, size_t offset) {
   return offset == 0 ? 0 : text.rfind('\n', offset - 1) + 1;  // npos + 1 is 0
 }
 
-// Some whole lines of the file, and their operations up to the first one that is not plain or has `:key`.
+// A piece of the file that consists of whole lines, and the operations read from it. Reading stops at the first
+// operation that has `:key`, or that is not a one-line map with distinct keywords as keys.
 struct EdnPiece {
-  struct Place {  // counted from 1
+  struct Place {  // a line and a column, both counted from 1
     int64_t line = 1;
     int64_t column = 1;
   };
 
   std::string_view text;
-  Repeats repeats;  // kept from the previous block, as pieces are reused
+  Repeats repeats;  // the cache of repeated values; it is kept when the piece is reused for the next block
   std::vector<Event> events;
   std::vector<Place> places;  // the place of each event
   size_t until = 0;           // the offset at which reading stopped
@@ -42,7 +43,7 @@ struct EdnPiece {
 };
 
 void EdnPiece::read() {
-  constexpr size_t kShortOperation = 80;  // bytes
+  constexpr size_t kShortOperation = 80;  // the bytes in a short operation, used to guess how much memory to reserve
   events.clear();
   places.clear();
   until = 0;
@@ -97,7 +98,7 @@ class EdnHistory {
   const Reading& how_;
   HistoryBuilder builder_;
   Around around_ = Around::kBegin;
-  bool keys_apart_ = false;         // an operation had `:key`
+  bool keys_apart_ = false;         // whether some operation had a separate `:key` field
   bool without_processes_ = false;  // the first operation had no `:process`
   Event event_;                     // the event that is being read
   unsigned has_ = 0;                // the EdnField bits of the fields of `event_` read so far
@@ -119,7 +120,7 @@ tl::expected<void, Reason> EdnHistory::set(Event& event, std::string_view name, 
 
 tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event) {
   const bool tagged = form.notation() != nullptr && form.notation()->kind == Notation::Kind::kTag;
-  const Value& map = tagged ? form.notation()->plain : form;  // #jepsen.history.Op{…}
+  const Value& map = tagged ? form.notation()->plain : form;  // the map may have a tag, as in #jepsen.history.Op{…}
   if (!map.is_map()) return tl::unexpected(fmt::format("expected the map of an operation, found {}", to_json(map)));
   for (const auto& [name, value] : map.map()) {
     if (auto done = set(event, name, value); !done) return done;
@@ -128,7 +129,8 @@ tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event
 }
 
 tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
-  // The examples in Elle's paper name no process. Their transactions are sequential, so they are read as one process's.
+  // The examples in Elle's paper name no process. Their transactions run one after another, so they are all assigned to
+  // one process.
   if ((has_ & EdnField::kProcess) == 0 && is_list_of_steps(event.value)) {
     without_processes_ = without_processes_ || (builder_.events() == 0 && event.type == EventType::kInvoke);
     if (without_processes_) has_ |= EdnField::kProcess;
@@ -278,7 +280,8 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
     }
     if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return tl::unexpected(done.error());
     const size_t read = builder_.events();
-    wanted = read == known ? text.size() : 1;  // no progress: an operation is longer than the text, so double the text
+    // If nothing was read, the operation is longer than the text so far. Then ask for as much text again.
+    wanted = read == known ? text.size() : 1;
   }
   if (around_ == Around::kVector || around_ == Around::kList) {
     return tl::unexpected(

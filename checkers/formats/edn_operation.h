@@ -34,7 +34,7 @@ class PlainOperation {
   Value key;         // the value of `:key`, if present
 
  private:
-  std::vector<std::string_view> others_;  // the names of its other fields
+  std::vector<std::string_view> others_;  // the names of the fields for which Event has no member
 };
 
 }  // namespace checkers

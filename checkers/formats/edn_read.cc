@@ -19,7 +19,7 @@
 namespace checkers {
 namespace {
 
-// Deeper than any history; keeps a hostile file from exhausting the stack.
+// The limit on nesting. No real history is this deep; the limit keeps a hostile file from exhausting the stack.
 constexpr int kMaxFormDepth = 128;
 constexpr int kPlainLevels = 3;  // the fast path handles vectors nested this deep: [key [old new]]
 
@@ -70,7 +70,7 @@ bool is_plain_key(const Value& key) {
 
 // Returns a value that occurs twice in `values`, or null.
 const Value* find_twice(const List& values) {
-  if (values.size() <= 8) {  // most maps
+  if (values.size() <= 8) {  // most maps are this small, so comparing all pairs is fastest
     for (size_t i = 1; i < values.size(); ++i) {
       const auto end = values.begin() + static_cast<ptrdiff_t>(i);
       if (std::find(values.begin(), end, values[i]) != end) return &values[i];
@@ -449,7 +449,8 @@ EdnReader::Read EdnReader::read_map(std::string_view keywords_in) {
   std::set<std::string> texts;
   for (size_t i = 0; i < keys.size(); ++i) {
     std::string text = key_text(keys[i]);
-    while (!plain_keys && !texts.insert(text).second) text += '\'';  // 1 and "1" are two keys
+    // The keys 1 and "1" differ but have the same text, so add apostrophes until the text is unique.
+    while (!plain_keys && !texts.insert(text).second) text += '\'';
     map.emplace_back(std::move(text), std::move(values[i]));
   }
   if (plain_keys) return Value(std::move(map));
@@ -566,7 +567,7 @@ EdnReader::Read EdnReader::read_character() {
 
 EdnReader::Read EdnReader::read_dispatch() {
   const ReadError start = error("");
-  advance();  // '#'
+  advance();  // skip the '#'
   if (at() == '{') {
     advance();
     return read_set();

@@ -116,7 +116,8 @@ std::string test_edn(const History& history) {
 bool is_exported_run(const PackedHistory& packed) {
   if (!packed.rest.test.workload.empty()) return false;
   if (!exported_test(packed).is_null()) return true;
-  const Value fields = first_operation(packed).invocation.fields;  // every version exported the fields checked below
+  // Every version of the harness exported the fields that are checked below.
+  const Value fields = first_operation(packed).invocation.fields;
   const std::string& mode = fields["mode"].string();
   return fields["r"].is_int() && fields["w"].is_int() && fields["node"].is_string() &&
          (mode == "sloppy" || mode == "strict" || mode == "lin");
@@ -135,7 +136,7 @@ tl::expected<Lacks, ReadError> restore_run(PackedHistory& packed, std::string_vi
     auto beside = records_of(*written);
     if (!beside) return tl::unexpected(ReadError{1, 1, clipped(beside.error())});
     const bool has_records = (*written)["records"].is_list();
-    // Ignore a test.edn that belongs to another run than history.edn does.
+    // Ignore test.edn if it belongs to a different run than history.edn.
     if (!run || (has_records && to_line(run->test) == to_line(beside->test))) {
       run = std::move(*beside);
       lacks = has_records ? Lacks::kNothing : Lacks::kRecords;

@@ -25,9 +25,9 @@ bool is_exported_run(const PackedHistory& packed);
 // What an exported run lacks compared with its history.jsonl. Each level also lacks what the levels before it lack.
 enum class Lacks {
   kNothing,
-  kDumps,     // no dumps or polls, because test.edn is missing
-  kRecords,   // no phases or exits either, because an earlier version wrote both files
-  kSettings,  // no settings either: an earlier version wrote history.edn, and test.edn is missing
+  kDumps,     // the dumps and polls are lacking, because test.edn is missing
+  kRecords,   // the phases and exits are lacking too, because an earlier version wrote both files
+  kSettings,  // the settings are lacking too: an earlier version wrote history.edn, and test.edn is missing
 };
 
 // Turns an exported run back into its original history, as far as possible. `test_edn` is the text of test.edn, or

@@ -11,7 +11,8 @@
 namespace checkers {
 namespace {
 
-// The key in a value [key value], and in that of a cas [key old new]; null if it has neither form.
+// Returns the key from a value of the form [key value] or, for a cas, [key old new]. Null if the value has neither
+// form.
 const Value* key_in(const Event& event) {
   const List& list = event.value.list();
   if (list.size() != 2 && !(event.f == "cas" && list.size() == 3)) return nullptr;
@@ -35,7 +36,7 @@ uint32_t KeyTexts::number(const Value& written) {
   if (const uint32_t known = numbers_.find(written); known != kNoNumber) return known;
   std::string text = written.string();
   if (!written.is_string()) text = canonical_text(written);
-  for (;; text += '\'') {  // 5 and "5" are two keys
+  for (;; text += '\'') {  // the keys 5 and "5" differ, so add apostrophes until the text is unique
     const auto [entry, fresh] = history_.keys.emplace(text, written);
     if (!fresh) continue;
     texts_.push_back(&entry->first);
@@ -80,8 +81,8 @@ std::optional<std::string> HistoryBuilder::add(Event&& event, int64_t line) {
   return std::nullopt;
 }
 
-// Makes up the invocation of `event` if the history has only completions. The first client event decides whether it
-// has.
+// Makes up an invocation for `event` if the history records only completions. The first client event decides whether
+// the history is of that kind.
 std::optional<std::string> HistoryBuilder::supply_invocation(const Event& event) {
   if (operations_.size() == 0 && event.type != EventType::kInvoke && clock_ != Clock::kOne &&
       (event.f == "txn" || (event.key.empty() && is_list_of_steps(event.value)))) {
@@ -234,7 +235,8 @@ void HistoryBuilder::note_names() {
 
 void HistoryBuilder::note_pair(const Event& event, const Event* invocation) {
   const List& list = event.value.list();
-  const bool two_values = event.f == "cas" && list.size() == 2 && list[1].list().size() != 2;  // [old new]
+  // A cas whose value is [old new] has no key in its value.
+  const bool two_values = event.f == "cas" && list.size() == 2 && list[1].list().size() != 2;
   const Value* key = two_values ? nullptr : key_in(event);
   if (invocation == nullptr) {
     all_pairs_ = key != nullptr && event.key.empty();

@@ -30,14 +30,14 @@ class KeyTexts {
  private:
   History& history_;
   ValueIds numbers_;
-  std::vector<const std::string*> texts_;  // point into History::keys
+  std::vector<const std::string*> texts_;  // the text of each key, by number; the strings are in History::keys
 };
 
 class HistoryBuilder {
  public:
-  // The harness stamps its histories with one clock, so time never runs backwards. Jepsen stamps operations on several
-  // threads, so its times may run backwards a little. There the order of the file counts, and a note reports the steps
-  // back.
+  // How many clocks stamped the events. The harness uses one clock, so its times never run backwards. Jepsen stamps
+  // operations on several threads, so its times may run backwards a little. In that case the order in the file counts,
+  // and a note tells the user that time ran backwards.
   enum class Clock { kOne, kSeveral };
   HistoryBuilder(Clock clock, const Reading& how) : clock_(clock), keyed_(how.keyed), keys_(history) {}
 
@@ -76,7 +76,7 @@ class HistoryBuilder {
   // Call after the last event. Returns the history, or an error.
   tl::expected<PackedHistory, ReadError> finish();
 
-  History history;  // its `events` are only those of the nemesis
+  History history;  // the history so far; its `events` hold only the events of the nemesis
 
  private:
   // An operation that waits for its completion. It is packed once that arrives.

@@ -30,7 +30,7 @@ Value numeral_as_integer(const Value& text) {
 bool is_answered_read(const Event& event) { return event.f == "read" && event.type == EventType::kOk; }
 
 void steps_to_jepsen(Event& event) {
-  // The steps were read from EDN, and are keywords already.
+  // If the steps were read from EDN, they have keywords already and need no conversion.
   if (event.value.list()[0].list()[0].notation() != nullptr) return;
   List steps;
   for (const Value& step : event.value.list()) {

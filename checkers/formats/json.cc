@@ -13,9 +13,10 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kFewElements = 3;  // the size of a step of a transaction
-constexpr size_t kFewEntries = 4;   // most maps have at most this many
-constexpr int kMaxDepth = 64;       // deeper than any record; keeps a hostile file from exhausting the stack
+constexpr size_t kFewElements = 3;  // the room reserved for a new list: enough for one step of a transaction
+constexpr size_t kFewEntries = 4;   // most maps have at most this many entries
+// The limit on nesting. No real record is this deep; the limit keeps a hostile file from exhausting the stack.
+constexpr int kMaxDepth = 64;
 
 }  // namespace
 
@@ -39,7 +40,7 @@ double nearest_double(std::string_view number) {
   double real = 0;
   const auto parsed = std::from_chars(number.data(), number.data() + number.size(), real);
   if (parsed.ec == std::errc()) return real;
-  // Unlike from_chars, it distinguishes underflow from overflow.
+  // Fall back on strtod, which, unlike from_chars, distinguishes underflow from overflow.
   return std::strtod(std::string(number).c_str(), nullptr);
 }
 

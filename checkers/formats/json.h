@@ -29,14 +29,14 @@ class JsonReader {
 
   // Each of these functions reads one item, and returns false if the text has something else there. Then reason() says
   // what was expected, and column() where.
-  bool read(Value& out);                 // any value
-  bool string(std::string_view& out);    // valid until the next call, unless it points into the text
-  bool integer(int64_t& out);            // of at most 64 bits
-  bool expect(char c);                   // skips whitespace first
+  bool read(Value& out);                 // reads any value
+  bool string(std::string_view& out);    // `out` may be valid only until the next call, unless it points into the text
+  bool integer(int64_t& out);            // reads an integer of at most 64 bits
+  bool expect(char c);                   // skips whitespace, then consumes `c`
   bool end();                            // succeeds if only whitespace is left
   bool expected(std::string_view what);  // records the error "expected `what`", and returns false
 
-  // The next character after space, '\0' at the end.
+  // Returns the next character after any whitespace, or '\0' at the end of the text.
   char peek() {
     if (next_ < end_ && ' ' < *next_) return *next_;
     while (next_ < end_ && (*next_ == ' ' || *next_ == '\t' || *next_ == '\r' || *next_ == '\n')) ++next_;
@@ -81,7 +81,7 @@ class JsonReader {
   const char* next_;
   const char* const end_;
   Repeats* const repeats_;
-  std::string decoded_;  // a string that had escapes
+  std::string decoded_;  // holds the decoded form of a string that had escapes
   std::string reason_;
 };
 

@@ -19,7 +19,7 @@ namespace checkers {
 namespace {
 
 constexpr size_t kPiece = size_t{256} << 10;
-constexpr size_t kShortLine = 80;  // bytes, to guess how many lines there are
+constexpr size_t kShortLine = 80;  // the bytes in a short line, used to guess how many lines there are
 
 // True if the first line is exactly one object. A first line that is longer than `text` is assumed to be one.
 bool has_an_object_a_line(std::string_view text) {
@@ -126,7 +126,7 @@ class JsonHistory {
 
   const Reading& how_;
   HistoryBuilder builder_;
-  std::deque<Repeats> repeats_;    // by position of the piece in its block
+  std::deque<Repeats> repeats_;    // the caches of repeated values, one for each piece of a block
   int64_t line_ = 1, column_ = 1;  // the position in the file of the text that is being added
   bool first_ = true;
   bool ours_ = false;      // the file begins with the harness's test record
@@ -240,7 +240,8 @@ std::optional<ReadError> JsonHistory::read_objects(TextInput& in, ProgressMeter&
     go_on_behind(std::string_view(text).substr(0, until));
     if (broke_off) builder_.note_broken_off(line_);
     text.erase(0, until);
-    wanted = until == 0 ? text.size() : 1;  // no progress: an object is longer than the text, so double the text
+    // If nothing was read, the object is longer than the text so far. Then ask for as much text again.
+    wanted = until == 0 ? text.size() : 1;
     if (last && around_ == Around::kArray)
       return error_at(text, text.size(), "expected ']', found the end of the file");
   }

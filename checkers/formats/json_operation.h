@@ -60,7 +60,7 @@ class JsonOperation {
 
   size_t field_offset_ = 0;  // the offset of the field that is being read
   bool other_ = false;       // the object's type is not that of an operation
-  Map rest_;                 // the other fields; a member so that its memory is reused
+  Map rest_;  // The fields for which Event has no member. The map is kept here so that its memory is reused.
 };
 
 }  // namespace checkers

@@ -10,7 +10,7 @@ namespace {
 
 constexpr int64_t kHistoryVersion = 1;  // the newest format version (docs/files.md)
 
-// Reads the fields of one record; the first that has the wrong kind is kept as the error.
+// Reads the fields of one record. If some fields have the wrong type, it keeps the error for the first of them.
 class Fields {
  public:
   explicit Fields(const Value& record) : record_(record) {}

@@ -16,7 +16,7 @@ struct BadRecord {
 // Adds a record to the history. `first` says whether it is the first record of the file, as the test record must be.
 std::optional<BadRecord> add_record(History& history, const Value& record, bool first);
 
-// The fields of the test record, except `type`: the same for JSON and for EDN.
+// Returns the fields of the test record, except `type`. Both the JSON and the EDN writer use them.
 Value to_value(const TestInfo& test);
 
 }  // namespace checkers

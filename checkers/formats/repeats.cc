@@ -9,10 +9,10 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kLongText = 64;    // bytes; longer strings seldom repeat
-constexpr size_t kLongList = 4096;  // bytes; limits the memory of the cache
-constexpr size_t kBeginning = 16;   // bytes
-constexpr size_t kShortList = 3;    // elements; sharing lists this short saves nothing
+constexpr size_t kLongText = 64;    // strings with more bytes than this are not cached, because they seldom repeat
+constexpr size_t kLongList = 4096;  // lists and maps with more bytes than this are not cached, to limit memory
+constexpr size_t kBeginning = 16;   // the number of leading bytes that select the cache slot of a list or map
+constexpr size_t kShortList = 3;    // sharing a list with this few elements saves nothing
 
 size_t hash_of(std::string_view text) { return std::hash<std::string_view>()(text); }
 

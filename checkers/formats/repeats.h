@@ -18,8 +18,8 @@ class Repeats {
     Value value;
     int depth = 0;  // how deeply it was nested
 
-    // True if `rest` begins with the same text. A deeper position does not match, because it may exceed the nesting
-    // limit.
+    // True if `rest` begins with this value's text. It is false if `depth_there` is deeper than `depth`, because the
+    // value might then exceed the nesting limit.
     bool begins(std::string_view rest, int depth_there) const {
       return !text.empty() && depth_there <= depth && rest.starts_with(text);
     }
@@ -35,12 +35,12 @@ class Repeats {
   void share(List& list);
 
  private:
-  static constexpr size_t kPlaces = 1024;  // a power of two
+  static constexpr size_t kPlaces = 1024;  // the number of slots in each cache; a power of two
 
   // Direct-mapped caches: each value has one slot, and evicts the value that was there.
   std::vector<Value> texts_ = std::vector<Value>(kPlaces);
-  std::vector<List> lists_ = std::vector<List>(kPlaces);          // by their first element
-  std::vector<Written> written_ = std::vector<Written>(kPlaces);  // by their first bytes
+  std::vector<List> lists_ = std::vector<List>(kPlaces);          // a list's first element selects its slot
+  std::vector<Written> written_ = std::vector<Written>(kPlaces);  // the first bytes of the text select the slot
 };
 
 }  // namespace checkers

@@ -40,7 +40,8 @@ void TextInput::fill(size_t bytes) {
   }
 }
 
-// A history begins with ASCII, so UTF-16 without a byte-order mark shows as every other byte being 0.
+// A history begins with ASCII characters. So even without a byte-order mark, UTF-16 can be recognized: every other byte
+// is 0.
 void TextInput::begin() {
   begun_ = true;
   const auto zero = [this](size_t at) { return held_.size() >= 4 && held_[at] == '\0'; };
@@ -101,7 +102,8 @@ size_t TextInput::size() {
   in_.seekg(here);
   if (end < here) return 0;
   const auto rest = static_cast<size_t>(end - here);
-  return held_.size() + (encoding_ == Encoding::kUtf8 ? rest : rest / 2);  // nearly all characters are ASCII
+  // Nearly all characters are ASCII, so UTF-16 shrinks to about half its size in UTF-8.
+  return held_.size() + (encoding_ == Encoding::kUtf8 ? rest : rest / 2);
 }
 
 bool TextInput::next(std::string& block) {

@@ -7,8 +7,8 @@
 
 namespace checkers {
 
-// Also accepts a byte-order mark, and UTF-16 as PowerShell writes it. A character that is cut off by the end of the
-// stream is dropped.
+// Reads a stream as UTF-8 text. It also accepts a byte-order mark, and UTF-16 as PowerShell writes it. A character that
+// is cut off by the end of the stream is dropped.
 class TextInput {
  public:
   explicit TextInput(std::istream& in) : in_(in) {}

@@ -15,13 +15,13 @@ class ValueIds {
  public:
   // Strings are not copied, so the values must outlive this object.
   uint32_t id(const Value& value);
-  uint32_t find(const Value& value) const;  // kNoNumber: never seen
+  uint32_t find(const Value& value) const;  // returns kNoNumber if the value has no id yet
   uint32_t size() const { return size_; }
 
  private:
   IntegerTable integers_;
   TextTable texts_;
-  std::unordered_map<std::string, uint32_t> others_;  // by their canonical text
+  std::unordered_map<std::string, uint32_t> others_;  // the ids of all other values, by their canonical text
   uint32_t null_ = kNoNumber;
   uint32_t size_ = 0;
 };

@@ -8,7 +8,8 @@
 
 namespace checkers {
 
-inline constexpr std::string_view kElsewhere = "-";  // in Checker::workloads: only for imported histories, not for runs
+// In Checker::workloads, this marks a checker that judges only imported histories, and no runs of the harness.
+inline constexpr std::string_view kElsewhere = "-";
 // The workloads whose data is kept in replicas and returned by reads.
 inline constexpr std::string_view kStored[] = {"cart", "counter", "register", "set"};
 inline constexpr std::string_view kAny = "*";  // in Checker::subjects: fits every subject
@@ -24,7 +25,9 @@ struct Checker {
   bool only_by_name = false;                    // runs only if the user names it
   // If this returns false, the checker runs only if the user names it.
   bool (*has_material)(const CheckerInput&) = nullptr;
-  bool sweeps = false;  // on registers it uses only CheckerInput::sweep, so the history may stay packed
+  // Whether the checker reads a history of registers only through CheckerInput::sweep, so that the history can stay
+  // packed.
+  bool sweeps = false;
 };
 
 // All checkers, in the order in which they are run and listed.

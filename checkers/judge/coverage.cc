@@ -35,7 +35,8 @@ void demand_every_promise(const TestInfo& test, std::vector<Result>& results) {
   const std::vector<Promise> today = derive_promises(test);
   for (const Promise& row : test.promises) {
     if (row.status != Promise::Status::kPromised) continue;
-    // Skip a row that an earlier version printed, but that these settings no longer promise.
+    // Skip a row that an earlier version of the harness promised, if the current version does not promise it for the
+    // same settings.
     if (is_checker(row.checker) && !has_row(today, row.checker, true)) continue;
     const auto result = std::find_if(results.begin(), results.end(),
                                      [&row](const Result& each) { return each.checker == row.checker; });

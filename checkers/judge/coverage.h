@@ -8,8 +8,9 @@
 
 namespace checkers {
 
-// Adds an unknown result for each promised row without a result. A result becomes unknown if it has no evidence, or if
-// it is `reported` although all its rows are promised. `crashes` becomes unknown if it is the only valid result.
+// Adds an unknown result for each promised row that has no result. It also makes an existing result unknown if the
+// result has no evidence, or is `reported` although all its rows are promised. The result of `crashes` becomes unknown
+// if it is the only valid one.
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results);
 
 // The capability that marks a run without final reads.

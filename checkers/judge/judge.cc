@@ -59,7 +59,7 @@ std::vector<int64_t> specimens_of(const PackedOperations& operations) {
   std::vector<int64_t> indices, answered(operations.names(), kNever);
   std::vector<bool> invoked(operations.names());
   size_t unanswered = operations.names();
-  // The latest answer found; later invocations cannot give an earlier one.
+  // The index of the latest answer found so far. An operation invoked after it cannot give an earlier answer.
   int64_t latest = std::numeric_limits<int64_t>::min();
   EventPair pair;
   for (size_t position = 0; position < operations.size(); ++position) {

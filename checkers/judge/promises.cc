@@ -304,7 +304,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
       test.workload.empty() || std::find(std::begin(kStored), std::end(kStored), test.workload) != std::end(kStored);
   std::vector<Promise> table;
   if (stored) table = {terms.convergence, terms.power_cycle};
-  // A foreign store cannot be dumped, so rows that only say so would tell its user nothing.
+  // A store other than the built-in one cannot be dumped. Drop the rows that are not judged, which would tell its user
+  // nothing.
   if (terms.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
     table.insert(table.end(), {terms.lost_additions, terms.returned_items, terms.honest_items});

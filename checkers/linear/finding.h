@@ -12,7 +12,7 @@ namespace checkers::linear {
 
 struct Finding {
   std::string anomaly;
-  std::vector<uint32_t> operations;  // the positions of A, B, C … among the judged operations
+  std::vector<uint32_t> operations;  // the positions of the operations that the explanation calls A, B, C …
   std::string because;
 };
 
@@ -28,11 +28,11 @@ class Letters {
   // `cast` lists the positions of the operations to name, in any order. Duplicates are allowed.
   Letters(const std::vector<Operation>& operations, std::vector<uint32_t> cast);
 
-  const std::vector<uint32_t>& cast() const { return cast_; }  // in order of their letters
+  const std::vector<uint32_t>& cast() const { return cast_; }  // the named operations, in order of their letters
   std::string of(uint32_t position) const;
-  // "A was over at 5, before B began at 9".
+  // Returns a phrase such as "A was over at 5, before B began at 9".
   std::string before(uint32_t first, uint32_t second) const;
-  // "A, B and C".
+  // Returns the letters of these operations as a phrase, such as "A, B and C".
   std::string list(const std::vector<uint32_t>& positions) const;
 
  private:

@@ -1,5 +1,5 @@
-// Guesses the initial value of a key that is not linearizable, to suggest --initial. A history recorded on a store that
-// already held data looks broken even if it is not.
+// Guesses the initial value of a key whose history is not linearizable, to suggest --initial. If the store already held
+// data when the recording began, a correct history can look broken.
 #pragma once
 
 #include <optional>

@@ -280,7 +280,7 @@ class Translator {
   std::unordered_map<std::string, int32_t> key_numbers_;
   // (client, key) → how many times the client holds the reentrant lock.
   std::map<std::pair<uint32_t, uint32_t>, int> held_;
-  std::vector<Value> first_values_;  // the initial value of each key, if they differ
+  std::vector<Value> first_values_;  // the initial value of each key, if the keys start with different values
   TextTable text_numbers_;
 };
 

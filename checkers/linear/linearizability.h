@@ -31,29 +31,30 @@ struct Operation {
   // position of its first step.
   Value value = 0;
   Value expected = 0;  // for kCas, the value replaced; for kTransaction, the number of steps
-  int32_t key = 0;     // numbered from 0 on
+  int32_t key = 0;     // keys are numbered from 0
   Kind kind = Kind::kRead;
-  bool failed = false;  // surely had no effect
+  bool failed = false;  // true if the operation surely had no effect
 };
 
 // One step of a transaction. A transaction performs all its steps atomically and in order.
 struct Step {
   int32_t key = 0;
   bool write = false;
-  Value value = 0;           // read or written
+  Value value = 0;           // the value that the step read or wrote
   Value expected = kUntold;  // for a write: the value that it must replace, if any
 };
 
 struct History {
   std::vector<Operation> operations;  // in any order; sorting by `called` saves time
-  std::vector<Step> steps;            // of transactions
-  std::vector<std::string> texts;     // only with kAppend: each distinct text once; values are positions in this list
-  Value initial = 0;                  // the initial value of every key
+  std::vector<Step> steps;            // the steps of all transactions
+  // Each distinct text, listed once. Used only if there are kAppend operations; values are then positions in this list.
+  std::vector<std::string> texts;
+  Value initial = 0;  // the initial value of every key
 };
 
 struct Violation {
-  std::string anomaly;             // "stale read" …
-  int32_t key = 0;                 // for keys that transactions tie together, the lowest of them
+  std::string anomaly;             // the kind of violation, such as "stale read"
+  int32_t key = 0;                 // the violating key; if transactions tie several keys together, the lowest one
   std::vector<size_t> operations;  // positions in History::operations; `because` calls them A, B, C …
   std::string because;             // a proof that a reader can check by hand
 };
@@ -62,7 +63,7 @@ struct Violation {
 struct Undecided {
   int32_t key = 0;
   size_t operations = 0;
-  int64_t explained_until = 0;  // operations that returned before this are known to have an order
+  int64_t explained_until = 0;  // the operations that returned before this time are known to be linearizable
 };
 
 struct Answer {
@@ -70,8 +71,8 @@ struct Answer {
   std::vector<Violation> violations;  // at most one per key, in order of keys
   std::vector<Undecided> undecided;
   size_t keys = 0;
-  size_t keys_by_zones = 0;     // judged in linear time, because their values are written once
-  uint64_t configurations = 0;  // tried by the search for the other keys
+  size_t keys_by_zones = 0;     // the number of keys judged in linear time, because no value is written twice
+  uint64_t configurations = 0;  // the number of configurations that the search tried for all other keys
 };
 
 // Judges each key separately, because linearizability is local: the largest keys first, in parallel through `how.run`.

@@ -14,7 +14,7 @@ namespace checkers::linear {
 
 class ListAppends {
  public:
-  // Step 1: note all reads, and all appends that did not fail.
+  // Step 1: call note_read() for every read, and note_append() for every append that did not fail.
   void note_read(int32_t key, const List& list);
   bool note_append(int32_t key, const checkers::Value& element);  // returns false for a duplicate element
 

@@ -41,7 +41,7 @@ class Texts {
   static constexpr Value kUnseen = -1;
   struct Piece {
     std::string_view text;
-    Value value;  // 0: the initial text
+    Value value;  // the register value of this piece; 0 for the initial text
     bool append;
   };
 
@@ -73,8 +73,8 @@ class Texts {
     return rest.substr(0, piece.text.size()) == piece.text ? &piece : nullptr;
   }
 
-  // Replaces `value`, the text that read i returned, with its register value. Notes which value each append in it
-  // followed.
+  // On entry, `value` is the text that read i returned; this replaces it with the matching register value. For each
+  // append in that text, it also notes which value the append followed.
   std::optional<Finding> take_apart(uint32_t i, Value& value) {
     const std::string_view whole = text(value);
     size_t from = 0;

@@ -17,8 +17,9 @@ namespace checkers::linear {
 
 struct LogRegister {
   bool applies = false;
-  std::optional<Finding> finding;     // set if a read's text is no valid sequence of appends; positions in the history
-  std::vector<Operation> operations;  // in the order of the positions given
+  // Set if a read's text is not a valid sequence of appends. The finding's positions refer to the original history.
+  std::optional<Finding> finding;
+  std::vector<Operation> operations;  // the register's operations, in the order of the `positions` given
   Value initial = 0;
 };
 

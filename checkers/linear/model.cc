@@ -89,7 +89,8 @@ GeneralModel::GeneralModel(const History& history, std::span<const uint32_t> pos
     texts_ = texts_ || operation.kind == Kind::kAppend;
     if (!operation.failed) add_item(operation, position);
   }
-  if (cells_.size() > 1) {  // a write then keeps the other keys' values, so it is not blind
+  // With several keys no write is blind, because a write to one key keeps the values of the others.
+  if (cells_.size() > 1) {
     for (Item& item : items_) {
       if (item.nature == Nature::kBlind || item.nature == Nature::kAppend) item.nature = Nature::kOther;
     }

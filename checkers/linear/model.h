@@ -25,10 +25,11 @@ enum class Nature : uint8_t {
 struct Item {
   int64_t called = 0;
   int64_t returned = kOpen;
-  uint32_t position = 0;  // in the operations that are judged
-  int32_t needs = 0;      // RegisterModel: a state, or kAny. GeneralModel: number of its script
-  int32_t gives = 0;      // RegisterModel: the state that it leaves, or kAny if it changes nothing
-  uint32_t place = 0;     // set by the search
+  uint32_t position = 0;  // the position of the item's operation among those that are judged
+  // In RegisterModel, the state that the item needs, or kAny. In GeneralModel, the number of the item's script.
+  int32_t needs = 0;
+  int32_t gives = 0;   // In RegisterModel, the state that the item leaves, or kAny if it changes nothing.
+  uint32_t place = 0;  // the item's bit number in the search's bitmaps; the search sets it
   Nature nature = Nature::kSee;
 
   bool crashed() const { return returned == kOpen; }
@@ -68,9 +69,9 @@ class RegisterModel {
   std::vector<int64_t> needed_until_;  // per state: the latest return of an item that needs it
 };
 
-// The model for several keys that transactions tie together, and for texts with appends. A state is the values of all
-// keys; states are numbered when first reached. All values that no operation sees, and all texts that are no prefix of
-// a seen one, are merged into one value called dead.
+// The model for several keys that transactions tie together, and for texts with appends. A state holds the values of
+// all keys; states are numbered when first reached. To keep the states few, one value called "dead" stands for every
+// value that no operation sees, and for every text that no seen text begins with.
 class GeneralModel {
  public:
   static constexpr int32_t kStart = 0;
@@ -112,10 +113,11 @@ class GeneralModel {
   std::map<int32_t, size_t> cells_;
   std::vector<std::vector<Part>> scripts_;
   std::map<std::vector<Part>, int32_t> script_numbers_;
-  bool texts_ = false;                    // values are texts, because there are appends
-  std::vector<std::vector<Value>> seen_;  // per cell, the values that operations saw; sorted, texts by their bytes
+  bool texts_ = false;  // values are texts, because there are appends
+  // Per key, the values that operations saw, sorted. Texts are sorted by their bytes.
+  std::vector<std::vector<Value>> seen_;
   std::vector<State> states_;
-  std::vector<bool> dead_;  // indexed by state
+  std::vector<bool> dead_;  // per state, whether all its values are dead
   std::unordered_map<State, int32_t, Hash> state_numbers_;
   std::deque<std::string> made_;  // texts that appends make, numbered after those of the history
   std::unordered_map<std::string, Value> text_numbers_;

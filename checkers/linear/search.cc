@@ -35,7 +35,8 @@ class Search {
     size_t next, end;  // the range of the remaining choices in tries_
   };
   struct Try {
-    enum class How : uint8_t { kNow, kCrashed, kBefore } how;  // kBefore: a spare operation took effect earlier, unseen
+    // With kBefore, the operation is taken to have had its effect earlier, at a moment when nobody could see it.
+    enum class How : uint8_t { kNow, kCrashed, kBefore } how;
     uint32_t item;
   };
   using How = typename Try::How;
@@ -102,8 +103,9 @@ class Search {
   // The current position of the search.
   uint32_t event_ = 0;               // the next event
   Words now_;                        // the current configuration
-  std::vector<uint32_t> under_way_;  // place → item
-  Words sees_, mutes_, others_;      // bitmaps of open items: kSee; kBlind and kAppend; kOther
+  std::vector<uint32_t> under_way_;  // per place, the open item that holds it
+  // Bitmaps of the open items by nature. `sees_` has kSee, `mutes_` has kBlind and kAppend, and `others_` has kOther.
+  Words sees_, mutes_, others_;
 
   std::vector<Frame> frames_;
   std::vector<Try> tries_, later_, last_;
@@ -254,7 +256,8 @@ void Search<Model>::rewind(uint32_t event) {
   }
 }
 
-// After a change of state: completes the open reads that match it, and marks as spare what would not change it.
+// Call after a change of state. It marks as done the open reads that match the new state, and as spare the open writes
+// and appends that would not change it.
 template <typename Model>
 void Search<Model>::see() {
   for_each_place(sees_, [&](uint32_t place) {
@@ -313,7 +316,8 @@ bool Search<Model>::wanted(int32_t state) {
   return found;
 }
 
-// Pushes a choice point with the operations that may take effect next so that X can return, the most promising first.
+// Pushes a choice point for the operation X that returns at the current event. Its choices are the operations that may
+// take effect next, the most promising first.
 template <typename Model>
 void Search<Model>::push_frame() {
   const uint32_t x_number = events_[event_].item;
@@ -332,7 +336,8 @@ void Search<Model>::push_frame() {
     const bool helps = is_x || ((x.nature == Nature::kSee || x.nature == Nature::kOther) && fits(next, x));
     (is_x && in_vain ? last_ : helps ? tries_ : how == How::kCrashed ? last_ : later_).push_back({how, number});
   };
-  // A spare X may have taken effect earlier. Try that first if the current state is still needed, and last otherwise.
+  // If X is marked as spare, it may have taken effect unseen earlier. Try that choice first if the current state is
+  // still needed, and last otherwise.
   const bool idle = x.nature == Nature::kBlind && model_.apply(state(), x) == state();
   const bool may_be_before = (spare(x.place) & bit(x.place)) != 0 && !idle;
   const bool rather_before = model_.needed(state(), events_[event_].when);
@@ -364,12 +369,14 @@ bool Search<Model>::dominates(const uint64_t* old) const {
   }
   for (size_t i = 0; i < used_words_; ++i) {
     const uint64_t left = (now_[1 + 2 * lanes_ + i] | guards_[i]) - old[1 + 2 * lanes_ + i];
-    if ((left & guards_[i]) != guards_[i]) return false;  // `old` has used more of some group
+    // `old` has used up more operations of unknown outcome in some group.
+    if ((left & guards_[i]) != guards_[i]) return false;
   }
   return true;
 }
 
-// True if a configuration that dominates the current one was tried. Otherwise remembers the current one.
+// True if the search has already tried a configuration that can do everything that the current one can. Otherwise it
+// remembers the current one.
 template <typename Model>
 bool Search<Model>::was_tried() {
   set_state(state());  // stores the current event in the configuration

@@ -9,8 +9,9 @@ namespace checkers::linear {
 namespace {
 
 constexpr size_t kMostShown = 6;
-constexpr uint64_t kMostWork = 4'000'000;         // operations plus configurations, over all shrinking attempts
-constexpr uint64_t kMostConfigurations = 20'000;  // per attempt
+// The limit for all shrinking attempts together, counted in operations plus configurations.
+constexpr uint64_t kMostWork = 4'000'000;
+constexpr uint64_t kMostConfigurations = 20'000;  // the limit for one shrinking attempt
 
 // The operations that were called before the stuck operation returned, with the outcomes known at that moment.
 class Excerpt {

@@ -8,8 +8,9 @@
 
 namespace checkers::linear {
 
-// `positions` of `history`, in order of `called`, are not linearizable; `answer` says where the search got stuck.
-// `is_register` selects RegisterModel. Shrinking takes more searches, within `budget` and a limit of its own.
+// The operations at `positions` of `history` must be in order of `called`, and not linearizable. `answer` says where
+// the search got stuck. `is_register` selects RegisterModel. Shrinking runs further searches, which are limited by
+// `budget` and by a fixed amount of work.
 Finding explain_search(const History& history, std::span<const uint32_t> positions, bool is_register,
                        const SearchAnswer& answer, Budget& budget);
 

@@ -14,7 +14,7 @@ class ValueTable {
  public:
   static constexpr uint32_t kNone = std::numeric_limits<uint32_t>::max();
 
-  // For at most `count` values, none below `least` or above `greatest`.
+  // Makes a table for at most `count` values, all between `least` and `greatest` inclusive.
   ValueTable(size_t count, Value least, Value greatest) : least_(static_cast<uint64_t>(least)) {
     const uint64_t range = static_cast<uint64_t>(greatest) - least_;
     if (count == 0 || range < 4 * count + 64) {
@@ -26,7 +26,7 @@ class ValueTable {
     }
   }
 
-  // False if the value is there already.
+  // Maps `value` to `number`. Returns false if the value is in the table already.
   bool insert(Value value, uint32_t number) {
     uint32_t& at = hashed_.empty() ? dense_[static_cast<uint64_t>(value) - least_] : slot(value);
     if (at != kNone) return false;

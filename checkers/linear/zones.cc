@@ -14,7 +14,9 @@ constexpr uint32_t kInitial = 0;  // the cluster of the initial value, which nob
 constexpr int64_t kAlways = std::numeric_limits<int64_t>::min();
 
 struct Cluster {
-  int64_t first_return = kOpen;  // f and s of the cluster; later, at the head of a block, those of the block
+  // The first return and the last call among the cluster's operations. For the first cluster of a block, walk() later
+  // replaces them with those of the whole block.
+  int64_t first_return = kOpen;
   int64_t last_call = kAlways;
   uint32_t writer = kNone;  // the position of the write
 };
@@ -51,7 +53,7 @@ class Register {
     return clusters_[cluster].writer != kNone && at(clusters_[cluster].writer).kind == Kind::kCas;
   }
   uint32_t cluster_of(uint32_t position) const { return table_->find(at(position).value); }
-  std::vector<uint32_t> members(uint32_t head) const;  // clusters of a block, in their order
+  std::vector<uint32_t> members(uint32_t head) const;  // the clusters of the block that begins at `head`, in order
   std::vector<bool> marked(const std::vector<uint32_t>& clusters) const;
 
   uint32_t proof_of(uint32_t cluster) const;
@@ -72,8 +74,8 @@ class Register {
   std::vector<Cluster> clusters_;
   // These are used only if there is a compare-and-set. The vectors are indexed by cluster.
   std::vector<uint32_t> next_;  // the next cluster in the block
-  std::vector<bool> counts_;    // its write happened: it was acknowledged, or its value was seen
-  std::vector<bool> inside_;    // it is in a block, and is not the head
+  std::vector<bool> counts_;    // whether the cluster's write happened: it was acknowledged, or its value was seen
+  std::vector<bool> inside_;    // whether the cluster is in a block without being its first cluster
   uint32_t orphan_ = kNone;     // the first cluster whose expected value nobody wrote
   std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two clusters that replaced the same value
 };
@@ -83,7 +85,7 @@ bool Register::gather_writes() {
   Value least = initial_, greatest = initial_;
   size_t count = 1;
   for (size_t i = 0; i < positions_.size(); ++i) {
-    constexpr size_t kAhead = 16;  // prefetch, because one key's operations lie far apart
+    constexpr size_t kAhead = 16;  // how far to prefetch, because one key's operations lie far apart in memory
     if (i + kAhead < positions_.size()) __builtin_prefetch(&at(positions_[i + kAhead]).value);
     const Operation& operation = at(positions_[i]);
     if (operation.kind == Kind::kAppend || operation.kind == Kind::kTransaction) return false;
@@ -137,13 +139,14 @@ std::optional<Finding> Register::tie_blocks() {
   }
   for (uint32_t i = 1; i < clusters_.size(); ++i) {
     if (is_cas(i) && counts_[i] && !inside_[i]) return circular(i);
-    if (is_cas(i)) inside_[i] = true;  // also if it did not happen, so that it never counts as a block
+    // Mark even a compare-and-set that did not happen, so that it never counts as a block of its own.
+    if (is_cas(i)) inside_[i] = true;
   }
   return {};
 }
 
-// Ties cluster `to`, whose write happened, to the cluster whose value it replaced. That cluster's write then happened
-// too.
+// Ties cluster `to`, whose write happened, to the cluster whose value it replaced. The write of the replaced value must
+// then have happened too.
 void Register::tie(uint32_t to) {
   while (!counts_[to]) {
     counts_[to] = true;
@@ -162,8 +165,9 @@ void Register::tie(uint32_t to) {
   }
 }
 
-// Finds an operation that saw a value derived, in any number of steps, from a write that began after the operation
-// returned. This finding is preferred, because the proof of any other flaw in the blocks might wrongly name that write.
+// Finds an operation that saw a value from the future: the value stems, directly or through compare-and-sets, from a
+// write that began after the operation returned. This finding is preferred, because the proof of any other flaw might
+// wrongly blame that write.
 std::optional<Finding> Register::find_future() const {
   std::vector<uint32_t> finders;  // operations that report the value they saw, which appends do not
   for (const uint32_t position : positions_) {
@@ -173,7 +177,8 @@ std::optional<Finding> Register::find_future() const {
   }
   std::stable_sort(finders.begin(), finders.end(),
                    [&](uint32_t a, uint32_t b) { return at(a).returned < at(b).returned; });
-  // Written in time for an earlier finder, and so for all later ones.
+  // Marks the clusters that were written in time for a finder that was checked already. Finders are checked in order of
+  // return, so these clusters are in time for all remaining finders too.
   std::vector<bool> in_time(clusters_.size(), false);
   in_time[kInitial] = true;
   for (const uint32_t finder : finders) {
@@ -187,8 +192,8 @@ std::optional<Finding> Register::find_future() const {
   return {};
 }
 
-// Computes f and s of the block at `head`. Checks that no later cluster in it returned before an earlier one was
-// called.
+// Computes the first return and the last call of the block that begins at `head`. Also checks that no later cluster of
+// the block returned before an earlier one was called.
 std::optional<Finding> Register::walk(uint32_t head) {
   Cluster& block = clusters_[head];
   for (uint32_t i = next_[head]; i != kNone; i = next_[i]) {
@@ -200,8 +205,8 @@ std::optional<Finding> Register::walk(uint32_t head) {
   return {};
 }
 
-// The blocks with f < s, sorted by f. They are nearly sorted already, so insertion sort is tried first; if it takes too
-// many steps, a full sort follows.
+// Returns the zones: the blocks whose first return is before their last call, sorted by first return. They are nearly
+// sorted already, so insertion sort is tried first; if it takes too many steps, a full sort follows.
 std::vector<uint32_t> Register::sorted_zones() const {
   std::vector<uint32_t> zones;
   const auto earlier = [&](uint32_t a, uint32_t b) { return clusters_[a].first_return < clusters_[b].first_return; };
@@ -225,7 +230,8 @@ std::optional<Finding> Register::find_contradiction() const {
       return contradiction(zones[k - 1], zones[k]);
     }
   }
-  // No two zones overlap. A block with s <= f can only contradict the last zone that begins before its s.
+  // At this point no two zones overlap. A block that is not a zone can contradict only one zone: the last one that
+  // begins before the block's last call.
   size_t k = 0;  // the candidate zone; it changes little from one block to the next
   for (uint32_t i = 1; i < clusters_.size() && !zones.empty(); ++i) {
     const Cluster& block = clusters_[i];
@@ -271,7 +277,7 @@ void Register::add_proofs(const std::vector<uint32_t>& clusters, std::vector<uin
   }
 }
 
-// Sentences that state the proof_of() each cluster.
+// Returns a sentence for each of `clusters` that names the operation which proves that its write took effect.
 std::string Register::shown(const Letters& letters, const std::vector<uint32_t>& clusters) const {
   std::string words;
   for (const uint32_t cluster : clusters) {

@@ -24,8 +24,10 @@
 namespace checkers::linear {
 
 struct ZoneAnswer {
-  bool applies = false;  // false if a value is written twice or the key is no plain register; nothing is known then
-  std::optional<Finding> finding;  // positions in `operations`
+  // False if a value is written twice or the key is not a plain register. The answer then says nothing about the key.
+  bool applies = false;
+  // The violation, if there is one. Its positions refer to the `operations` that were passed in.
+  std::optional<Finding> finding;
 };
 
 inline constexpr std::string_view kAppended = "append";

@@ -52,8 +52,8 @@ class LiveCart : public LiveChecker {
     bool strict = false;
     int64_t hidden_from = kNever;   // the start of the first removal that may have hidden it
     int64_t removed_by = kNever;    // the return of the first acknowledged removal that named it
-    int removed_w = 0;              // that removal's W
-    bool removed_strictly = false;  // whether that removal was strict
+    int removed_w = 0;              // the write quorum W of the removal in `removed_by`
+    bool removed_strictly = false;  // whether the removal in `removed_by` was strict
   };
   struct Session {
     int64_t last = 0;
@@ -62,11 +62,12 @@ class LiveCart : public LiveChecker {
   struct Key {
     std::map<std::string, Added> additions;  // by tag
     std::map<std::string, Session> sessions;
-    std::map<int64_t, int64_t> open_reads;  // process → when it began
-    // Open removals without a context: process → (item, start).
+    std::map<int64_t, int64_t> open_reads;  // per process, when its open read began
+    // The open removals that have no context. Each process maps to the item that it removes and the start of the
+    // removal.
     std::map<int64_t, std::pair<std::string, int64_t>> looking;
     std::map<std::string, int64_t> hidden_for_good;  // per item: the start of its first removal of unknown outcome
-    // Sets only, per member: the last return of an addition that may be gone.
+    // Used only for sets. Per member, the latest return among its additions that may have been removed.
     std::map<std::string, int64_t> gone_until;
   };
 
@@ -223,7 +224,7 @@ void LiveCart::judge(const Operation& read, Key& key) {
           return dishonest("item from nowhere", tag, "which nobody had begun to add");
         if (known->second.failed.count(number) > 0)
           return dishonest("failed addition", tag, "whose addition had failed");
-        // The addition was forgotten, so it was removed before this read began.
+        // The checker forgets only removed additions, so this one was removed before the read began.
         if (removals_promised_ && strict_ && !lost_ && read.strict)
           dishonest("stale read", tag, "whose removal was acknowledged before A began");
         return;

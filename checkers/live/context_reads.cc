@@ -35,7 +35,7 @@ class LiveContextReads : public LiveChecker {
     Key& key = keys_[operation.key()];
     if (operation.f() == "write") {
       const auto found = key.writes.find(operation.argument().string());
-      // Already forgotten, as the ancestor of a write that all reads must reflect.
+      // The write may be forgotten already, because it is an ancestor of a write that all reads must reflect.
       if (found == key.writes.end()) return;
       if (operation.failed()) return fail(key, found);
       found->second.settle(operation);
@@ -81,10 +81,10 @@ class LiveContextReads : public LiveChecker {
   using Writes = std::unordered_map<std::string, Write>;
   struct Key {
     Writes writes;
-    std::map<int64_t, int64_t> open_reads;  // by process: when it began
+    std::map<int64_t, int64_t> open_reads;  // per process, when its open read began
     std::deque<std::string> failed;         // the last values of failed writes
   };
-  // The writes that some values cover: their own writes, and all ancestors.
+  // The writes that a set of values covers: the writes of those values, and all their ancestors.
   struct Covered {
     std::set<std::string> values;
     int64_t until = -1;    // all writes that began before this event are covered too
@@ -168,7 +168,8 @@ void LiveContextReads::forget(Key& key) {
     const auto write = key.writes.find(value);
     if (write == key.writes.end() || write->second.parents.empty()) continue;
     const Covered ancestors = covered_by(write->second.parents, key);
-    // Keep the ancestors if one of them is still open, or has no context and so covers other writes by time.
+    // Keep the ancestors if one of them is still open, or if one has no context and so covers all writes that began
+    // before it returned.
     if (ancestors.unknown || ancestors.until >= 0) continue;
     for (const std::string& ancestor : ancestors.values) {
       if (ancestor != value) key.writes.erase(ancestor);

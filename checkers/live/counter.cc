@@ -75,7 +75,7 @@ class LiveCounter : public LiveChecker {
   const bool identified_;
   bool lost_ = false;
   std::unordered_map<std::string, Key> keys_;
-  std::unordered_map<int64_t, CounterSums> open_;  // what a read must show, by process
+  std::unordered_map<int64_t, CounterSums> open_;  // per process, the sums that its open read must show
 };
 
 // Names the anomaly of a value above or below the possible range. The name is specific only if just one cause fits.

@@ -65,7 +65,7 @@ class LiveLinearizable : public LiveChecker {
   struct Key {
     // The clusters by value. The initial value's cluster precedes all others.
     std::map<std::string, Cluster> clusters = {{"", {-1, -1}}};
-    std::map<int64_t, int64_t> open;  // by process: when its operation began
+    std::map<int64_t, int64_t> open;  // per process, when its open operation began
   };
 
   // The key of a value in `clusters`: its JSON text, or the empty string for null.

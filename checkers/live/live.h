@@ -79,12 +79,12 @@ class LiveJudge {
 
 // The individual live checkers, for tests. Each function returns null if its checker does not apply to the run.
 std::unique_ptr<LiveChecker> live_counter(const TestInfo& test);
-std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);      // carts and sets
-std::unique_ptr<LiveChecker> live_register(const TestInfo& test);  // registers with one value: regular reads
-// Registers: no unwritten, failed or superseded values.
+std::unique_ptr<LiveChecker> live_cart(const TestInfo& test);      // for carts and sets
+std::unique_ptr<LiveChecker> live_register(const TestInfo& test);  // for regular reads of single-valued registers
+// Checks that registers show no unwritten, failed or superseded values.
 std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test);
-std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test);  // registers with siblings: strict reads
-std::unique_ptr<LiveChecker> live_sessions(const TestInfo& test);       // read your writes, monotonic reads
-std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test);   // registers in MODE lin
+std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test);  // for strict reads of registers with siblings
+std::unique_ptr<LiveChecker> live_sessions(const TestInfo& test);       // for read-your-writes and monotonic reads
+std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test);   // for registers in MODE lin
 
 }  // namespace checkers

@@ -76,7 +76,8 @@ class LiveRegister : public LiveChecker {
   };
   struct Key {
     std::map<std::string, Write> writes;
-    std::map<int64_t, Frontier> open_reads;  // per process: the frontier when its read began
+    // Per process, the key's frontier at the moment when the process's open read began.
+    std::map<int64_t, Frontier> open_reads;
     Frontier frontier;
   };
 
@@ -121,7 +122,8 @@ void LiveRegister::judge(const Operation& read, const Key& key) {
 
 void LiveRegister::forget(Key& key) {
   if (lost_) return;
-  int64_t certain = key.frontier.invoked;  // the oldest frontier that any open or future read must reflect
+  // Writes that returned before `certain` were overwritten before every open read began, so they can be forgotten.
+  int64_t certain = key.frontier.invoked;
   for (const auto& [process, frontier] : key.open_reads) certain = std::min(certain, frontier.invoked);
   std::erase_if(key.writes, [certain](const auto& write) { return write.second.returned < certain; });
 }

@@ -48,7 +48,7 @@ class LiveSiblings : public LiveChecker {
  private:
   struct Write {
     std::string value;
-    Value parents;  // the values that its context covered, once they are known
+    Value parents;  // the values that the write's context covered, once they are known
     bool failed = false;
     bool stored_once = false;  // the write had only one attempt; known once it has ended
   };

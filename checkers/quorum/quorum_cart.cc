@@ -1,8 +1,10 @@
-// Quorum reads of carts and sets. A strict read must show every addition that was acknowledged before it began and not
-// removed by then, and none that an acknowledged removal had named before it began.
+// Quorum reads of carts and sets. A strict read must show every addition that was acknowledged before the read began,
+// unless it was removed by then. It must not show an addition that was named by a removal acknowledged before the read
+// began.
 //
-// A strict removal without a context counts as a read of its item. If its reply names what it found, that list is
-// judged. If not (sets), later reads must not show what it had to find.
+// A strict removal without a context counts as a read of its item. If its reply lists what it found, that list is
+// judged. If the reply has no such list, as for sets, later reads must not show the additions that the removal had to
+// find.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -49,8 +51,9 @@ class CartReads {
   QuorumTally& tally_;
   const bool promised_;
   const bool removals_promised_;
-  std::vector<size_t> tags_;                     // per addition: the position of the addition that represents its tag
-  std::vector<const Operation*> last_shown_to_;  // per such position: the last operation that showed the tag
+  std::vector<size_t> tags_;  // per addition: the position of the addition that represents its tag
+  // For each position that `tags_` holds, the last operation that showed the tag.
+  std::vector<const Operation*> last_shown_to_;
   OverlappingWrites overlapping_;
   std::vector<const Addition*> by_return_;
   std::vector<const Addition*> live_;  // additions acknowledged before the current read, and surely not hidden

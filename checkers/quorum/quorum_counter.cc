@@ -28,8 +28,8 @@ class Acknowledged {
     const size_t count = count_before(when);
     return count == 0 ? 0 : sums_[count - 1];
   }
-  // Among the first `count` adds, the first whose running sum passes `sum` in the direction `up`. `count` if there is
-  // none.
+  // Returns the position of the first add at which the running sum rises above `sum` (if `up`) or falls below it (if
+  // not). It looks only at the first `count` adds, and returns `count` if there is no such add.
   size_t first_beyond(int64_t sum, bool up, size_t count) const {
     for (size_t i = 0; i < count; ++i) {
       if (up ? sums_[i] > sum : sums_[i] < sum) return i;
@@ -88,7 +88,7 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
   return sum;
 }
 
-// Records a stale read. It missed at least all adds from the first one whose running sum passes `seen`.
+// Records a stale read. The read missed at least the add at which the running sum passes `seen`, and all later adds.
 void CounterReads::note_staleness(const Operation& read, const Acknowledged& adds, int64_t seen) {
   const size_t count = adds.count_before(read.invoked);
   const size_t first = adds.first_beyond(seen, &adds == &ups_, count);

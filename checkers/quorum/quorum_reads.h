@@ -13,8 +13,8 @@ namespace checkers {
 // What one read missed.
 struct Missed {
   int64_t versions = 0;                  // the number of acknowledged writes that it missed
-  const Operation* oldest = nullptr;     // the first of them to be acknowledged
-  const Operation* must_show = nullptr;  // the first of them whose quorum had to overlap the read's
+  const Operation* oldest = nullptr;     // the missed write that was acknowledged first
+  const Operation* must_show = nullptr;  // the first missed write whose quorum had to overlap the read's
 
   void add(const Operation& write, bool judged);
 };

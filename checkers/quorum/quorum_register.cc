@@ -1,6 +1,6 @@
 // Quorum reads of registers. For every write acknowledged before a read began, some sibling that the read returned must
-// be that write or descend from it, through the contexts that clients recorded. It would be too weak to ask only that
-// not every sibling is stale.
+// be that write or descend from it, through the contexts that clients recorded. Demanding only one up-to-date sibling
+// would be too weak.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,7 +35,7 @@ class Ancestry {
     settle(writes);
   }
 
-  // A write without a context covers every write that began before it returned, at `until`.
+  // Adds a write without a context that returned at event `until`. Such a write covers every write that began earlier.
   void insert_plain(int64_t until) { plain_until_ = std::max(plain_until_, until); }
 
   bool contains(size_t position, const Operation& write) const {
@@ -211,7 +211,7 @@ void RegisterReads::judge_by_context() {
     }
     Ancestry shown;
     for (const size_t sibling : read->siblings) {
-      // Otherwise the value is from the future, which the checker `siblings` reports.
+      // A sibling that is not known yet is a value from the future, which the checker `siblings` reports.
       if (known[sibling]) take(shown, sibling);
     }
     if (!begin(*read)) continue;
@@ -230,7 +230,7 @@ void RegisterReads::judge_by_context() {
 void RegisterReads::judge_by_time() {
   const std::vector<Write>& writes = history_.writes();
   AcknowledgedWrites all;
-  std::map<int, AcknowledgedWrites> strict;  // by W
+  std::map<int, AcknowledgedWrites> strict;  // the acknowledged strict writes, grouped by their quorum W
   for (const Write& write : writes) {
     if (!write.operation->ok()) continue;
     all.add(*write.operation);

@@ -1,4 +1,4 @@
-// The checkers of how old the values are that reads of registers return.
+// The checkers that judge or measure how stale the reads of registers are.
 #pragma once
 
 #include "checkers/input.h"

@@ -33,7 +33,7 @@ class DelayedReads {
     Delta found;
     // With a delta of `most`, all reads begin before everything else, so a larger one cannot help.
     const Nanos most = reads_.empty() || moments_.empty() ? Nanos(0) : reads_.back().time - moments_.front().time;
-    // The key is not linearizable with delta `none`, and is with `some`.
+    // The bounds of the bisection: a delta of `none` is too small to make the key linearizable, and `some` is enough.
     Nanos none{-1}, some = std::max(most, Nanos(0));
     std::optional<bool> ordered = has_order(some, judging);
     if (ordered && !*ordered) return found;
@@ -55,8 +55,8 @@ class DelayedReads {
     bool returns = false;
   };
 
-  // Whether the key is linearizable if reads begin `delta` earlier; nullopt if undecided. On ties, the read begins
-  // first.
+  // Says whether the key is linearizable if reads begin `delta` earlier; nullopt if that is undecided. If a read then
+  // begins at the same time as another event, the read comes first.
   std::optional<bool> has_order(Nanos delta, const Judging& judging) {
     int64_t now = 0;
     const auto place = [&](const Moment& moment) {

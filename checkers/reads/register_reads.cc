@@ -29,7 +29,7 @@ class Key {
  public:
   Key(const CheckerInput& input, const KeyOperations& key) : input_(input), key_(key) {}
 
-  // False if there is an operation that is neither read nor write: `refused` says which.
+  // Returns false if some operation is neither a read nor a write. `refused` then names that operation.
   bool gather(std::string& refused) {
     for (const Operation* operation : key_.operations) {
       if (is_read(*operation)) {

@@ -23,12 +23,12 @@ struct ReadFacts {
   } shows = Shows::kRegular;
   const Operation* read = nullptr;
   bool alone = false;  // no write was concurrent with the read
-  // For a stale read: the number of acknowledged writes wholly between its value's write and the read, and the first of
-  // them to return.
+  // For a stale read: how many acknowledged writes lie wholly between the write of its value and the read, and which of
+  // those writes returned first.
   int64_t versions_behind = 0;
   const Operation* missed = nullptr;
-  // The write of the shown value: the latest before the read, or else one that failed or came later. Null if the value
-  // is the initial one or was never written.
+  // The write of the value that the read shows. This is the latest such write before the read or, if there is none, one
+  // that failed or came later. Null if the value is the initial one or was never written.
   const Operation* shown = nullptr;
 
   Nanos behind() const { return missed == nullptr ? Nanos(0) : read->start() - missed->end(); }

@@ -18,7 +18,8 @@ struct Write {
   std::string_view value;
   // A write without a context (a plain SET) supersedes whatever its replica held.
   bool plain = true;
-  // Positions of the writes that its context covered; they may have begun after this write, whose read can be late.
+  // The positions of the writes that this write's context covered. They may have begun after this write did, because
+  // the read that supplies the context can happen late.
   std::vector<size_t> parents;
   std::vector<size_t> children;  // writes that may have taken effect and were built on it
 };

@@ -115,7 +115,7 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
   }
 }
 
-// What an acknowledged write was built on, directly or through others, must be gone from the final reads.
+// The final reads must not show any write that an acknowledged write was built on, directly or indirectly.
 void SiblingsChecker::check_returned(const RegisterHistory& history) {
   if (finals_.empty()) return;
   constexpr size_t kNone = static_cast<size_t>(-1);

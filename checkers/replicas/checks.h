@@ -9,7 +9,7 @@ Result check_convergence(const CheckerInput& input);
 Result check_holders(const CheckerInput& input);
 Result check_routing(const CheckerInput& input);
 
-// Whether the history has anything for `holders`, and for `routing`, to judge.
+// These two functions say whether the history has anything to judge for the checkers `holders` and `routing`.
 bool names_any_holders(const CheckerInput& input);
 bool has_routing_tables(const CheckerInput& input);
 

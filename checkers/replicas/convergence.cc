@@ -25,7 +25,7 @@ constexpr std::string_view kBeforeReads = "before-reads", kAfterReads = "after-r
 // The last dump of each node in one stage, and the nodes that have none.
 struct Stage {
   std::vector<const Dump*> dumps;
-  std::vector<std::string> missing;  // "n3: connection refused"
+  std::vector<std::string> missing;  // the nodes without a dump, each with the reason: "n3: connection refused"
   Nanos time{0};                     // the time of the first dump
   Nanos last{0};                     // the time of the last dump
 };
@@ -276,7 +276,7 @@ void Convergence::compare_power_cycle() {
     if (!progress.advance()) break;
     const KeyAgreement was = agreement(before, needed, gone_);
     if (was.state != KeyState::kEqual || was.agreed == nullptr || !is_live(*was.agreed))
-      continue;  // nothing to keep, or already reported by compare()
+      continue;  // the key has nothing to keep, or compare() has reported it already
     // Skip keys with a pending hint that differs: it may be delivered between the two dumps, and change the replicas.
     const auto under_way = [&](const Copy& hint) { return !same_versions(*hint.record, *was.agreed); };
     if (std::any_of(before.hints.begin(), before.hints.end(), under_way)) continue;
@@ -310,7 +310,8 @@ void Convergence::compare_power_cycle() {
   result_.evidence.push_back({"keys that survived the power cycle", survived});
 }
 
-// Reports the time from the heal to convergence: to the first poll from which on no key differed.
+// Reports the time from the heal to convergence. The replicas converged at the first poll after which no key differed
+// any more.
 void Convergence::describe_time(const Stage& stage) {
   const Nanos heal = healed(stage);
   const Poll* first = nullptr;
@@ -399,7 +400,8 @@ void Convergence::check_black_box() {
     asked_of_several += first != nullptr && asked.size() > 1;
   }
   result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
-  // Keys that only a leader or one shard answers count as evidence too, because the other nodes could have disagreed.
+  // A key counts as evidence if several nodes were asked for it, even if only a leader or one shard answered. The other
+  // nodes could have given a different answer.
   const bool promised =
       input_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
   result_.verdict = promised && asked_of_several > 0 ? Verdict::kValid : Verdict::kReported;

@@ -174,7 +174,7 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
     }
     if (result.holders * 2 > static_cast<int>(key.copies.size())) break;  // no other group can be larger
   }
-  if (!anything_live) return result;  // absent and deleted are the same to every reader
+  if (!anything_live) return result;  // to a reader, a missing key and a deleted key look the same
 
   if (result.agreed != nullptr && result.holders < needed) {
     result.state = KeyState::kTooFew;
@@ -182,8 +182,8 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
   }
   result = agreement_on(key, result.agreed, result.holders, gone);
   if (result.state != KeyState::kHeldAside) return result;
-  // The checker does not know the home nodes, and former homes may form an equally large group. So try the other
-  // groups.
+  // The checker does not know the home nodes, and former home nodes may form an equally large group of equal copies. So
+  // try the other groups too.
   for (const Copy& copy : key.copies) {
     const int holders = holders_of(key, *copy.record);
     if (holders < needed) continue;

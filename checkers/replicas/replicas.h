@@ -36,10 +36,11 @@ enum class KeyState {
 
 struct KeyAgreement {
   KeyState state = KeyState::kEqual;
-  const Record* agreed = nullptr;  // the record of the largest group of equal copies; null if no node holds the key
-  int holders = 0;                 // how many are in that group
-  Copy aside;                      // for kHeldAside: the copy or hint with the extra update
-  const Value* update = nullptr;   // for kHeldAside: that update, which is a version or an entry of one
+  // The record that the largest group of equal copies holds. Null if no node holds the key.
+  const Record* agreed = nullptr;
+  int holders = 0;                // the number of nodes that hold `agreed`
+  Copy aside;                     // for kHeldAside: the copy or hint with the extra update
+  const Value* update = nullptr;  // for kHeldAside: the extra update, a version or one entry of a version
 };
 
 // Decides from the clients' operations whether an update may legally be missing from the agreed copies, because it was
@@ -69,7 +70,7 @@ class RightlyGone {
   std::vector<Gone> gone_;  // sorted
 };
 
-// `needed`: how many equal holders a live key must have.
+// Compares the copies of one key. `needed` is the number of equal copies that a live key must have.
 KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone);
 
 // True if two records have the same versions, in any order. Contexts are not compared.

@@ -45,7 +45,8 @@ class Causal {
 
 std::string letter(size_t i) { return std::string(1, static_cast<char>('A' + i)); }
 
-// "A happened before B, because process 2's read … read what A wrote, and process 2 then did B".
+// Returns a sentence such as "A happened before B, because process 2's read … read what A wrote, and process 2 then did
+// B".
 std::string Causal::why_before(uint32_t from, uint32_t to, const std::string& a, const std::string& b,
                                std::vector<const Operation*>& mentioned) const {
   const std::vector<uint32_t> chain = causal_chain(history_, from, to);

@@ -10,7 +10,7 @@ namespace {
 
 using Pattern = CausalFlaw::Pattern;
 constexpr uint32_t kNobody = CausalPast::kNobody;
-constexpr int64_t kFlawsKept = 5;  // per pattern
+constexpr int64_t kFlawsKept = 5;  // how many flaws are kept for each bad pattern
 
 class CausalSearch {
  public:

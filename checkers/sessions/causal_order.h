@@ -45,7 +45,7 @@ struct CausalAnswer {
   bool out_of_memory = false;
 };
 
-// `convergent`: look for CyclicCF too, if nothing else was found.
+// If `convergent` is true and no other flaw is found, this also looks for the pattern CyclicCF.
 CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const Judging& judging);
 
 // A causal chain of steps from `from` to `to`: each step follows the previous one in its session, or read it. Steps in

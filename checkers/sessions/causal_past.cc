@@ -91,8 +91,8 @@ bool CausalPast::take(uint32_t session, uint32_t number) {
   return true;
 }
 
-// A session that reads a write that has not been replayed waits for the writer. With the steps in their order, that is
-// rare.
+// If a session reads a write that has not been replayed yet, it waits for the writing session. That is rare, because
+// the steps are replayed in their sorted order.
 bool CausalPast::follow(const Judging& judging, const std::function<void(uint32_t step)>& reached) {
   ProgressMeter progress(judging, "causal order", history_.steps.size());
   std::vector<std::vector<uint32_t>> waiting(sessions_);  // per session: the sessions that wait for one of its writes

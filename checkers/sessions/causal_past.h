@@ -76,7 +76,7 @@ class CausalPast {
     const uint32_t* places = nullptr;  // the places of the session's writes of the key, in order
     const uint32_t* writes = nullptr;
   };
-  struct Written {  // by session and place
+  struct Written {  // a write, as it is stored by session and by place within the session
     uint32_t key = 0;
     uint32_t rank = 0;
   };
@@ -93,7 +93,7 @@ class CausalPast {
   SharedClocks clocks_;
   std::vector<SharedClocks::Running> known_;   // indexed by session
   std::vector<Clock> past_;                    // indexed by write
-  std::vector<std::vector<uint32_t>> newest_;  // per active session and key; see newest()
+  std::vector<std::vector<uint32_t>> newest_;  // per active session and key, the highest rank of a known write
   size_t under_way_ = 0;
   bool out_of_memory_ = false;
   std::vector<uint32_t> rank_;  // indexed by write
@@ -102,7 +102,7 @@ class CausalPast {
   std::vector<Written> written_;                                 // grouped by session
   std::vector<uint32_t> first_write_;
   std::vector<uint32_t> writes_on_, places_on_;  // writes, grouped by key and then by session
-  std::vector<Use> uses_;                        // key by key
+  std::vector<Use> uses_;                        // one entry per key and session that wrote it, by key
   std::vector<uint32_t> first_use_;
   std::vector<uint32_t> done_;  // the number of replayed steps per session
   std::vector<uint32_t> waits_for_;

@@ -17,10 +17,11 @@ struct Action {
   uint32_t write;
 };
 
-// What the current session knows of other sessions' actions on a key. Each field is 1 + the youngest such write, or 0.
+// The youngest writes of one key that the current session knows of through other sessions. Each field holds the write's
+// number plus 1, or 0 if there is none.
 struct Known {
-  uint32_t written = 0;  // written by another session, before a write of it that this session read
-  uint32_t read = 0;     // read by another session, before such a write
+  uint32_t written = 0;  // a write that another session made before making one that this session read
+  uint32_t read = 0;     // a write that another session read before making one that this session read
 };
 
 // What the current session has done with one key so far.
@@ -58,7 +59,8 @@ class Guarantees {
   }
 
  private:
-  // For another session: its last write that the current session has read, and the step that read it.
+  // What the current session has seen of one other session: the last write of that session that it read, and the step
+  // in which it read that write.
   struct Seen {
     uint32_t write = kNothing;
     uint32_t step = kNothing;

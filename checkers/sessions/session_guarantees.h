@@ -32,7 +32,7 @@ struct SessionFlaw {
   uint32_t read = 0;  // the step of the read
   // The write that the read should have reflected. If a value came back, the write that was read in between.
   uint32_t write = 0;
-  // The step by which the session knew of `write`: its own write, its earlier read, or its read of `through`.
+  // The step at which the session learned of `write`. In that step it made the write, read it, or read `through`.
   uint32_t known_by = 0;
   // A write that another session made after it wrote or read `write`.
   uint32_t through = kInitialWrite;

@@ -81,7 +81,7 @@ class SessionLoader {
   enum class Kind : uint8_t { kRead, kWrite, kCas, kOther };
   struct Content {
     const Value* value = nullptr;
-    const Operation* written_by = nullptr;  // null if nobody wrote it
+    const Operation* written_by = nullptr;  // null if nobody wrote this value
     int64_t happened = kNever;              // kNever if the write was neither acknowledged nor read
     uint32_t write = kInitialWrite;
   };
@@ -120,8 +120,8 @@ class SessionLoader {
   std::vector<Content> contents_;
   std::vector<Read> reads_;
   std::vector<uint32_t> shown_;    // positions in contents_
-  std::vector<uint32_t> written_;  // by session: how many writes so far
-  std::vector<uint32_t> session_;  // indexed by client
+  std::vector<uint32_t> written_;  // per session, the number of its writes so far
+  std::vector<uint32_t> session_;  // per client, the number of its session
 };
 
 uint32_t SessionLoader::content(const Operation& operation, const Value& value) {

@@ -15,10 +15,10 @@ namespace checkers {
 
 class SharedClocks {
  public:
-  using Clock = uint32_t;  // the number of its root array; 0 is the clock of all zeros
+  using Clock = uint32_t;  // a clock is named by the number of its root array; clock 0 is all zeros
 
-  // A clock that is being updated. Arrays that it created since the last keep() are changed in place; others are
-  // copied.
+  // A clock that is being updated. It changes an array in place if it created that array since the last keep(), and
+  // otherwise copies the array first.
   struct Running {
     Clock clock = 0;
     uint32_t since = 0;

@@ -21,7 +21,7 @@ WriteOrder::WriteOrder(const SessionHistory& history, CausalPast& past, std::vec
 }
 
 bool WriteOrder::collect(const Judging& judging) {
-  // The last edge added for each pair of key and session, to avoid adding it repeatedly.
+  // For each pair of a key and a session, the last edge that was added. This avoids adding the same edge repeatedly.
   std::vector<std::pair<uint32_t, uint32_t>> noted(past_.uses(), {CausalPast::kNobody, CausalPast::kNobody});
   ProgressMeter progress(judging, "order of writes", history_.sessions);
   for (uint32_t session = 0; session < history_.sessions; ++session) {
@@ -58,7 +58,7 @@ void WriteOrder::add_causal_edges() {
     const uint32_t before = last[step.session];
     if (before != CausalPast::kNobody) add(before, step.write);
     for (const uint32_t source : read[step.session]) {
-      // Skip the edge if it follows from the session's previous write.
+      // Skip the edge if `source` already precedes the session's previous write, because the edge is then implied.
       if (before == CausalPast::kNobody || !past_.is_before(source, before)) add(source, step.write);
     }
     read[step.session].clear();

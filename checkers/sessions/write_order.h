@@ -24,7 +24,7 @@ struct Inversion {
 
 class WriteOrder {
  public:
-  // `past` must have been followed to the end. `inversions` must be complete.
+  // `past.follow()` must have replayed the whole history, and `inversions` must list every inversion.
   WriteOrder(const SessionHistory& history, CausalPast& past, std::vector<Inversion> inversions);
 
   // Collects the edges between writes. Returns false if `judging` stopped it.
@@ -37,7 +37,7 @@ class WriteOrder {
   struct Edge {
     uint32_t before = 0;  // `before` and `after` are numbers of writes
     uint32_t after = 0;
-    uint32_t read = 0;  // the number of a step
+    uint32_t read = 0;  // the step number of the read that causes the edge
   };
 
   void add_causal_edges();

@@ -127,7 +127,8 @@ void Account::add(Refutation refutation, bool searched) {
   entries_.push_back({std::move(refutation), searched, violation});
 }
 
-// Of entries that share transactions only the first is counted, so the most informative and shortest proofs sort first.
+// If several entries share transactions, only the first is counted. So the entries are sorted with the most informative
+// and shortest proofs first.
 void Account::count_entries() {
   constexpr size_t kReadable = 12;
   const auto rank = [&](const Entry& entry) {

@@ -33,7 +33,7 @@ class Account {
  private:
   struct Entry {
     Refutation refutation;
-    bool searched;  // found by the order search; otherwise all its edges are certain
+    bool searched;  // true if the order search found it; false if all its edges are certain
     bool violation;
   };
 
@@ -47,7 +47,8 @@ class Account {
   std::vector<Entry> entries_;
   std::string cut_short_;  // why the search that could have decided the verdict ended early
   std::map<std::string, int64_t> counts_;
-  // Per transaction: whether it is part of a counted anomaly, and of a violation.
+  // Per transaction, `named_` says whether it is part of a counted anomaly, and `in_violation_` whether it is part of a
+  // violation.
   std::vector<bool> named_, in_violation_;
   Findings findings_;
 };

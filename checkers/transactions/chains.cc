@@ -5,7 +5,7 @@
 namespace checkers::transactions {
 namespace {
 
-// Fills `next` and `reads`. Returns, by version, whether it continues a chain.
+// Fills `chains.next` and `chains.reads`. Returns, for each version, whether it follows another version in a chain.
 std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
   struct Use {
     uint32_t transaction = kNone;

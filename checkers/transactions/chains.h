@@ -11,7 +11,7 @@
 namespace checkers::transactions {
 
 struct Chain {
-  uint32_t first = 0, last = 0;  // versions
+  uint32_t first = 0, last = 0;  // the numbers of the chain's first and last version
 };
 
 struct Chains {
@@ -20,13 +20,13 @@ struct Chains {
     uint32_t reader, version;
   };
 
-  std::vector<Chain> all;          // key by key; only for keys with several chains
+  std::vector<Chain> all;          // the chains, sorted by key; keys with only one chain are left out
   std::vector<uint32_t> next;      // by version: the one that replaced it in its chain, or kNone
-  std::vector<uint32_t> ended_by;  // by version: the chain in `all` that it ends, or kNone
-  std::vector<Read> reads;         // for registers only
+  std::vector<uint32_t> ended_by;  // per version, the position in `all` of the chain that it ends, or kNone
+  std::vector<Read> reads;         // the reads whose transaction did not replace the version; only for registers
 };
 
-// True if `step` reads a register's version that is the final write of another transaction, one that took effect.
+// True if `step` reads a register, and sees the last write to that key by another transaction that took effect.
 inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
   if (step.write || step.what >= kOdd) return false;
   const Version& version = steps.versions[step.what];
@@ -35,8 +35,8 @@ inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
 
 Chains chains_of(const Steps& steps);
 
-// True if the writer of the chain's first version had read the state before all chains: the initial value, or the
-// longest list.
+// True if the writer of the chain's first version had read the state that precedes all chains. That state is the
+// initial value of a register, or the longest list that was read.
 bool replaces_known_state(const Steps& steps, const Chain& chain);
 
 }  // namespace checkers::transactions

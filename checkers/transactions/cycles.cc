@@ -7,7 +7,7 @@ namespace {
 
 constexpr Edges kWrites = only(Edge::kWw);
 constexpr Edges kWritesAndReads = only(Edge::kWw) | only(Edge::kWr);
-constexpr size_t kSearchSteps = 2'000'000;  // per kind of cycle and component
+constexpr size_t kSearchSteps = 2'000'000;  // the search limit for one kind of cycle in one component
 constexpr size_t kStarts = 8;
 
 // Looks for the worst cycles in one strongly connected component.
@@ -49,7 +49,8 @@ class Search {
     return hops;
   }
 
-  // The shortest cycle through one of the first vertices of the smallest strongly connected component.
+  // Finds a short cycle in the smallest strongly connected component. It tries the first few vertices of that component
+  // as starting points, and returns the shortest cycle found.
   static std::vector<Hop> shortest_in(const Graph& graph, Edges edges) {
     const auto all = strong_components(graph, edges);
     if (all.empty()) return {};
@@ -66,7 +67,8 @@ class Search {
     return best;
   }
 
-  // A short cycle with one edge of this kind, whose other edges are ww, wr, or those of the order.
+  // Finds a short cycle that has one edge of the kind `edge`. Its other edges are ww, wr, or the process and real-time
+  // edges of the order that is being searched.
   std::vector<Hop> shortest_with(Edge edge) const {
     std::vector<Hop> best;
     size_t steps = kSearchSteps, tries = 0;
@@ -147,7 +149,7 @@ Cycle named(std::vector<Hop> hops) {
 }
 
 std::vector<Cycle> find_cycles(const Graph& graph) {
-  // The components for the weaker orders are parts of these.
+  // Find the components with real-time edges first. The components for the weaker orders lie within them.
   auto all = strong_components(graph, kData | edges_of(Order::kTime));
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
   std::vector<Cycle> found;

@@ -10,7 +10,7 @@
 namespace checkers::transactions {
 namespace {
 
-constexpr size_t kMostRefutations = 200;  // per model
+constexpr size_t kMostRefutations = 200;  // the most refutations that are collected for one model
 
 // The level to search with, which forbids the same cycles as `level`. nullopt if there is none.
 std::optional<Level> searched_as(Level level) {
@@ -89,7 +89,8 @@ class Sources {
     return {decision.refutations[0].transactions.begin(), decision.refutations[0].transactions.end()};
   }
 
-  // Like try_sources(), but over all sources of the reads that are not fixed.
+  // Tries other sources for the ambiguous reads that are not fixed yet. Returns the transactions that break the model
+  // under every choice tried. The result is empty if some choice satisfies the model, or if the budget is spent.
   std::set<uint32_t> search() {
     const std::set<uint32_t> first = try_sources();
     std::set<uint32_t> against = first;
@@ -115,7 +116,8 @@ class Sources {
   const Steps& steps_;
   const Model model_;
   Budget& budget_;
-  // Per ambiguous read: whether it is taken to show the write; whether that choice is fixed.
+  // Per ambiguous read, `written_` says whether the read is taken to show the write instead of the initial state, and
+  // `fixed_` says whether the search has fixed that choice.
   std::vector<bool> written_, fixed_;
 };
 

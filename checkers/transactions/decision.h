@@ -12,11 +12,12 @@
 
 namespace checkers::transactions {
 
-// One part of a proof. It is either a cycle, or two chains of a key with a refuting case for each of their two orders.
+// One part of a proof. It is either a cycle, or a split into two cases: one for each order of two chains of the same
+// key.
 struct Case {
   std::vector<Hop> cycle;
   Chain chains[2] = {};
-  uint32_t if_first[2] = {};  // if_first[i] is the case that refutes that chains[i] comes first
+  uint32_t if_first[2] = {};  // if_first[i] is the position of the case that shows why chains[i] cannot come first
 };
 
 // Transactions that break a model, whatever the order of their writes was.
@@ -25,7 +26,9 @@ struct Refutation {
   Order order = Order::kFree;
   Model model;
   std::vector<uint32_t> transactions;  // all transactions involved, sorted
-  std::vector<Case> cases;             // the last case is the whole proof; empty if there is no short proof
+  // The parts of the proof. The proof starts at the last case, which refers to earlier ones. The list is empty if no
+  // short proof was found.
+  std::vector<Case> cases;
 };
 
 // A model holds if there is no refutation and nothing was cut short.

@@ -71,7 +71,7 @@ Graph part_of(const Graph& graph, const std::vector<uint32_t>& vertices);
 Graph reopened(const Graph& graph);
 
 struct Hop {
-  uint32_t from = 0;  // the number of a transaction
+  uint32_t from = 0;  // the number of the transaction at which the hop starts
   Edge edge = Edge::kWw;
 };
 // A cycle through `start` with the fewest transactions, or empty. Each hop leads to the `from` of the next hop, and the

@@ -51,9 +51,9 @@ class ListLook {
     uint32_t length = kUntold;  // the length that its next read must show; kUntold if unknown
     uint32_t read = 0;          // the length of the longest list that it read
     uint32_t own = 0;           // the number of elements that it appended
-    uint32_t last_place = 0;    // the place of the last of them
-    bool in_row = true;         // whether they are consecutive in the list
-    uint32_t state = kNone;     // the state that it read before it appended
+    uint32_t last_place = 0;    // the position in the longest list of the last element that it appended
+    bool in_row = true;         // whether the elements that it appended are consecutive in the list
+    uint32_t state = kNone;     // the state of the list that it read before it appended
   };
 
   bool is_committed(uint32_t version, size_t place) const {
@@ -197,8 +197,8 @@ class ListLook {
   const Steps& steps_;
   Graph& graph_;
   std::vector<Oddity>& found_;
-  std::vector<uint32_t> next_;      // by state: the version that came next, if a read shows it
-  std::vector<uint32_t> updaters_;  // by state: the transaction that read it and then appended
+  std::vector<uint32_t> next_;      // per state of a list, the version that came next, if a read shows it
+  std::vector<uint32_t> updaters_;  // per state of a list, the transaction that read it and then appended
   std::vector<Seen> seen_;          // indexed by key
   ByKey tail_writers_, tail_readers_;
 };

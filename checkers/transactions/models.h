@@ -73,9 +73,9 @@ std::string_view name_of(const Model& model);
 // Finds a model by any of the names that Elle accepts.
 std::optional<Model> model_named(std::string_view name);
 const std::vector<std::string_view>& model_names();  // the names of the common models, the strongest first
-// All models, each before those that it implies.
+// All models. A model is listed before the weaker models that it implies.
 const std::vector<Model>& all_models();
-// The models that every result reports on, whichever was asked for.
+// True if every result reports on this model, whichever model was asked for.
 bool is_common(const Model& model);
 
 bool implies(const Model& stronger, const Model& weaker);
@@ -93,7 +93,7 @@ class Standing {
   bool is_broken(const Model& model) const;
   bool is_open(const Model& model) const { return !holds(model) && !is_broken(model); }
 
-  // These three consider only the common models and the requested one.
+  // strongest(), weakest_broken() and open() consider only the common models and the requested one.
   std::vector<Model> strongest() const;       // the strongest models that hold
   std::vector<Model> weakest_broken() const;  // the weakest models that are ruled out
   std::vector<Model> open() const;

@@ -47,17 +47,18 @@ class OrderSearch {
   }
 
  private:
-  // The choice of which of two chains comes first. Guess number 2c + i says that chains[i] of choice c does.
+  // The choice of which of two chains comes first. For choice number c, guess number 2c + i says that chains[i] comes
+  // first.
   struct Choice {
-    uint32_t chains[2];    // the likely first one, and the other
-    bool by_time = false;  // guess 0 agrees with real time
+    uint32_t chains[2];    // chains[0] is the one that more likely comes first
+    bool by_time = false;  // whether putting chains[0] first agrees with real time
     uint32_t guess = kNone;
     uint64_t guessed_at = 0;
     std::vector<uint32_t> conflicts = {};
   };
   // A set of guesses that cannot all hold: they close a cycle, or leave both guesses of some choice in conflict.
   struct Conflict {
-    std::vector<uint32_t> guesses;  // sorted
+    std::vector<uint32_t> guesses;  // the numbers of the guesses, sorted
     std::vector<Hop> cycle = {};
     std::vector<uint32_t> proven = {};  // the choices on the cycle that pruning has proven
     uint32_t choice = kNone;
@@ -128,8 +129,8 @@ class OrderSearch {
     return std::all_of(links.begin(), links.end(),
                        [&](const auto& link) { return !link || ordering_.before(link->from, link->to); });
   }
-  // True if two chains still have to be ordered. Consistent view follows links (break_ways_back()), so there every pair
-  // needs an explicit guess.
+  // True if two chains still have to be ordered. For the model consistent view, every pair of chains needs an explicit
+  // guess, because break_ways_back() follows only explicit links.
   bool overlap(uint32_t a, uint32_t b) {
     if (model_.level == Level::kConsistentView) return choices_[choice_of(a, b)].guess == kNone;
     return !is_kept(a, b) && !is_kept(b, a);
@@ -311,10 +312,11 @@ class OrderSearch {
     return any;
   }
 
-  // Collects all parts of the proof of a conflict; the last one is the whole. Each proven choice that the conflict
-  // depends on becomes a case split, in which one order closes a cycle and the other continues the proof.
+  // Collects in `parts` all conflicts that make up the proof of the conflict `whole`. The last of them is the start of
+  // the proof. Each proven choice that the conflict depends on becomes a case split, in which one order closes a cycle
+  // and the other continues the proof.
   void add_with_premises(uint32_t whole, std::map<uint32_t, uint32_t>& parts) {
-    // Per choice, the latest first: the cycle that rules out its other order.
+    // For each proven choice, the cycle that rules out the opposite order. The latest choice comes first.
     std::map<uint32_t, uint32_t, std::greater<>> premises;
     for (std::vector<uint32_t> ahead = {whole}; !ahead.empty();) {
       const uint32_t part = ahead.back();
@@ -338,11 +340,12 @@ class OrderSearch {
   // Records a refutation for the conflict `whole`, which depends on no guess. The search continues without its chains.
   void refute(uint32_t whole) {
     if (most_ > 1) budget_.settle();
-    std::map<uint32_t, uint32_t> cases;  // conflict → its case; causes sort before their consequences
+    // Maps each conflict to its position in the refutation's cases. A cause sorts before its consequences.
+    std::map<uint32_t, uint32_t> cases;
     add_with_premises(whole, cases);
     Refutation& out = found_.refutations.emplace_back();
-    // A proof with chains is at least G-single, because a write between two versions of a chain would close a cycle
-    // with one rw.
+    // A proof that splits on the order of chains is classified as G-single or milder. The reason is that a write
+    // between two versions of a chain would close a cycle with one rw edge.
     out.anomaly = cases.size() > 1 ? Anomaly::kGSingle : Anomaly::kG0;
     out.model = model_;
     for (auto& [number, place] : cases) {
@@ -377,8 +380,8 @@ class OrderSearch {
   const Points points_;
   Ordering ordering_;
   std::vector<Link> missed_;
-  std::vector<uint32_t> sorted_;  // chains, key by key, in their order at the last pass
-  std::vector<bool> set_aside_;   // indexed by chain
+  std::vector<uint32_t> sorted_;  // the chains, grouped by key, in the order that the last pass found
+  std::vector<bool> set_aside_;   // per chain, whether the search leaves it out after a refutation
   std::vector<Choice> choices_;
   uint32_t proven_ = 0;  // the number of choices, at the start of choices_, that pruning has proven
   bool pruned_ = false, stuck_ = false;

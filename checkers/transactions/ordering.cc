@@ -159,7 +159,7 @@ std::vector<Link> Ordering::way(uint32_t from, uint32_t to, uint32_t proven, uin
   struct Best {
     uint32_t cost, link;
   };
-  using Entry = std::pair<uint32_t, uint32_t>;  // cost and point
+  using Entry = std::pair<uint32_t, uint32_t>;  // the cost of reaching a point, and that point
   std::unordered_map<uint32_t, Best> best;
   std::priority_queue<Entry, std::vector<Entry>, std::greater<>> ahead;
   for (ahead.emplace(0, from); !ahead.empty() && ahead.top().second != to;) {

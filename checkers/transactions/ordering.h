@@ -22,7 +22,7 @@ class Ordering {
   // `links` is the expected number of links, to reserve memory.
   Ordering(uint32_t points, size_t links);
 
-  // Add the certain links with this, in any order; then call arrange() once.
+  // Adds a link that is certain. Add all such links first, in any order; then call arrange() once.
   void add_unchecked(const Link& link);
   // Sorts the points by `times`, except that each comes after all points that link to it. Removes the links that close
   // a cycle, and returns them.
@@ -34,8 +34,9 @@ class Ordering {
   void remove(const Link& link);
 
   bool leads(uint32_t from, uint32_t to) { return before(from, to) && explore(from, to) == kMet; }
-  // The path that is easiest to explain: with the fewest guesses, then with the fewest transactions. Guesses below
-  // `proven` cost little, and those from `limit` on are not used. Empty if there is no path.
+  // Returns the path that is easiest to explain: the one with the fewest guesses, and among those with the fewest
+  // transactions. Guesses numbered below `proven` cost little, and guesses numbered `limit` or higher are not used.
+  // Empty if there is no path.
   std::vector<Link> way(uint32_t from, uint32_t to, uint32_t proven, uint32_t limit = kNone);
 
   std::vector<uint32_t> in_order() const;
@@ -53,7 +54,7 @@ class Ordering {
   enum Direction : uint8_t { kForward, kBackward, kMet };
 
   struct Point {
-    uint64_t label = 0;                  // ascends along the order
+    uint64_t label = 0;                  // labels increase along the order, so comparing them orders two points
     uint32_t previous = 0, next = 0;     // its neighbours in the order
     uint32_t links[2] = {kNone, kNone};  // its first link in each direction
     uint64_t mark = 0;                   // identifies the last search that visited it

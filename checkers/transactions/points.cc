@@ -14,7 +14,8 @@ Edges edges_that_count(const Model& model) {
   return data | edges_of(model.order);
 }
 
-// By vertex: the kind of the edges that lead to a joint; kOn if there are none.
+// For each joint, the kind of the edges that lead to it. The entry is kOn for any other vertex, and for a joint that no
+// edge leads to.
 std::vector<Edge> kinds_of_joints(const Graph& graph) {
   std::vector<Edge> kinds(graph.size(), Edge::kOn);
   std::vector<uint32_t> ahead;
@@ -133,9 +134,10 @@ bool Points::is_first_in_time(uint32_t chain, uint32_t other) const {
 bool Points::is_likely_first(uint32_t chain, uint32_t other) const {
   if (is_first_in_time(chain, other) || is_first_in_time(other, chain)) return is_first_in_time(chain, other);
   const Span &a = spans_[chain], &b = spans_[other];
-  // For each order, the time available for one chain to end before the other begins.
+  // For each of the two possible orders, the time between the last call of the earlier chain and the first answer of
+  // the later chain.
   const int64_t room = b.first_answer - a.last_call, room_otherwise = a.first_answer - b.last_call;
-  // If neither order has time, some read was stale. Then the first answers are the better guide.
+  // If both times are negative, some read was stale. Then the order of the first answers is the better guide.
   if (room < 0 && room_otherwise < 0) return a.first_answer < b.first_answer;
   return room > room_otherwise;
 }

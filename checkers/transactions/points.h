@@ -30,7 +30,8 @@ class Points {
   // The approximate time of each point, as an event index.
   std::vector<int64_t> times() const;
 
-  // Adds the certain links. Consistent view allows cycles with several rw: its rw links are returned instead.
+  // Adds the certain links to `ordering`. For the model consistent view, the rw links are returned instead of added,
+  // because that model allows cycles with several rw links.
   std::vector<Link> link(Ordering& ordering) const;
   // The links that follow if chain `first` precedes `second`: a ww, and an rw if anybody read the last version of
   // `first`.
@@ -38,14 +39,16 @@ class Points {
   // True if `chain` was written or read before the first write of `other` began. Most stores keep that order, whatever
   // they promise.
   bool is_first_in_time(uint32_t chain, uint32_t other) const;
-  // Guesses which chain is first, also from the times of their reads.
+  // Guesses whether `chain` comes before `other`, from the times of their writes and of their reads.
   bool is_likely_first(uint32_t chain, uint32_t other) const;
 
  private:
   struct Span {
     uint32_t first_writer = 0, last_writer = 0;
-    uint32_t end = kNone;                     // the point for the chain's end, if it has readers
-    int64_t first_answer = 0, last_call = 0;  // among its first and last writer, and the readers of its last version
+    uint32_t end = kNone;  // the point for the chain's end, if it has readers
+    // The earliest return and the latest call among the chain's first writer, its last writer, and the readers of its
+    // last version.
+    int64_t first_answer = 0, last_call = 0;
   };
 
   void link_updates(Ordering& ordering) const;

@@ -62,7 +62,7 @@ class Proof {
         std::find_if(all.begin(), all.end(), [&](const Step& one) { return one.write && one.what == version; }) -
         all.begin());
   }
-  // "A's append of 1 to x"
+  // Returns a phrase such as "A's append of 1 to x".
   std::string write(uint32_t version) {
     const uint32_t writer = steps_.versions[version].writer;
     const List& words = step(writer, step_of(version));
@@ -70,7 +70,7 @@ class Proof {
                ? fmt::format("{}'s append of {} to {}", letter(writer), text_of(words[2]), text_of(words[1]))
                : fmt::format("{}'s write of {} = {}", letter(writer), text_of(words[1]), text_of(words[2]));
   }
-  // "B's read of x = [1]"
+  // Returns a phrase such as "B's read of x = [1]".
   std::string read(uint32_t transaction, uint32_t at) {
     static const Value kNothing;
     const List& words = step(transaction, at);
@@ -185,7 +185,8 @@ class Reason {
     return fmt::format("{} shows {}", proof_.read(reader, read), proof_.write(version));
   }
 
-  // Names a read of `reader` that by itself misses a write of `writer`. Empty if there is none.
+  // Describes a read of `reader` that misses a write of `writer`, whatever the order of the versions. Empty if there is
+  // none.
   std::string missed(uint32_t reader, uint32_t writer) const {
     const auto steps = steps_.of(reader);
     uint32_t version = kNone;
@@ -277,7 +278,8 @@ const char* word_for(Edge edge) {
 
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
 
-// Words a refutation case by case. Of two cases, the longer or else the milder comes last; its cycle is the witness's.
+// Puts a refutation into words, case by case. Of two alternative cases, the longer one is explained last; if they are
+// equally long, the one with the milder anomaly is. The witness gets the cycle that is explained last.
 class Argument {
  public:
   Argument(const Steps& steps, const Refutation& refutation)
@@ -340,11 +342,11 @@ class Argument {
     return text;
   }
 
-  // Adds the writers of a chain to the proof. Of a long chain it adds only the writer that began longest after the
-  // version that it read, because that read was most likely stale.
+  // Adds the writers of a chain to the proof. For a long chain it adds only the writer whose read was most likely
+  // stale: the one that began longest after the writer of the version that it read.
   void show_members(const Chain& chain) {
     constexpr size_t kShortChain = 6;
-    // (time since the previous version, writer, its read step).
+    // Each entry holds the time since the previous version's writer began, the writer, and the step in which it read.
     std::vector<std::tuple<int64_t, uint32_t, uint32_t>> members;
     for (uint32_t version = chain.last; version != chain.first;) {
       const uint32_t writer = steps_.versions[version].writer;

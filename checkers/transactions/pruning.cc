@@ -7,7 +7,8 @@ namespace checkers::transactions {
 namespace {
 
 constexpr size_t kWindow = 2048;  // points per window; each point is in two windows
-// The most orders that one round adds for a chain, nearest neighbours first. Most other orders follow from these.
+// In one round, a chain is ordered against at most this many other chains, the nearest ones first. Most other orders
+// follow from these.
 constexpr int kMostForced = 2;
 
 // The transitive closure of the links among the points of one window.
@@ -39,7 +40,7 @@ class Window {
  private:
   const Ordering& ordering_;
   std::vector<uint32_t> points_, places_;
-  std::vector<std::bitset<kWindow>> reached_;  // indexed by place
+  std::vector<std::bitset<kWindow>> reached_;  // per point of the window, the points that it reaches
 };
 
 class Pruning {
@@ -57,7 +58,7 @@ class Pruning {
   bool pass() {
     constexpr size_t kStride = kWindow / 2;
     const std::vector<uint32_t> order = ordering_.in_order();
-    std::vector<uint32_t> strides(order.size());  // indexed by point
+    std::vector<uint32_t> strides(order.size());  // per point, the number of the half-window that it lies in
     for (size_t i = 0; i < order.size(); ++i) strides[order[i]] = static_cast<uint32_t>(i / kStride);
     std::vector<std::vector<uint32_t>> chains(order.size() / kStride + 1);  // per window: the chains with a point in it
     for (uint32_t chain = 0; chain < points_.chains(); ++chain) {

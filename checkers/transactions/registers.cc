@@ -97,10 +97,12 @@ class RegisterLook {
   const Steps& steps_;
   Graph& graph_;
   std::vector<Oddity>& found_;
-  std::vector<Seen> seen_;                  // indexed by key
-  std::vector<uint32_t> updaters_;          // by version: the transaction that read it and then wrote the key
-  std::vector<uint32_t> initial_updaters_;  // by key: the same for the initial state
-  std::vector<std::pair<uint32_t, uint32_t>> initial_readers_;  // key and transaction
+  std::vector<Seen> seen_;          // indexed by key
+  std::vector<uint32_t> updaters_;  // per version, the transaction that read it and then wrote the key
+  // Per key, the transaction that read its initial state and then wrote the key.
+  std::vector<uint32_t> initial_updaters_;
+  // Pairs of a key and a transaction that read the key's initial state.
+  std::vector<std::pair<uint32_t, uint32_t>> initial_readers_;
 };
 
 }  // namespace

@@ -97,7 +97,7 @@ class StepReader {
 
  private:
   // Prefetches the next few answers, their steps and the steps' parts, which are scattered in memory. This halves the
-  // time.
+  // time of the pass over the operations.
   static void fetch_ahead(const std::vector<Operation>& operations, size_t now) {
     constexpr size_t kAnswer = 24, kSteps = 16, kWords = 8;
     const auto answer = [&](size_t ahead) {
@@ -234,8 +234,8 @@ class StepReader {
     }
   }
 
-  // The source of a read of the initial value, when that value was also written: whichever of the two the read may
-  // legally see, or kUntold if it may see both.
+  // Decides what a read saw if its value is both the initial value and a written one. Returns the written version or
+  // kInitial if the read may legally see only one of them, and kUntold if it may see either.
   uint32_t source_of(const Ambiguous& read) const {
     const Version& version = out_.versions[read.version];
     for (uint32_t i = read.step; i-- > out_.all[read.reader].first_step;) {
@@ -262,7 +262,7 @@ class StepReader {
     }
   }
 
-  // For keys whose reads disagree, marks each read that is no prefix of the longest list as kOdd.
+  // In keys whose reads disagree, marks as kOdd each read that is not a prefix of the longest list.
   void hold_against_longest() {
     disputed_.resize(out_.keys.size());
     for (uint32_t transaction = 0; transaction < out_.all.size(); ++transaction) {
@@ -302,7 +302,7 @@ class StepReader {
   std::unordered_map<uint32_t, uint32_t> failed_tries_;  // version → an earlier, failed version with the same value
   std::vector<bool> disputed_;                           // per key: whether its reads disagree; empty if none do
   size_t repeated_ = 0;                                  // the number of writes that repeat a value of their key
-  std::string repeats_;                                  // a description of the first of them
+  std::string repeats_;                                  // a description of the first write that repeats a value
 };
 
 }  // namespace

@@ -17,19 +17,21 @@ inline constexpr uint32_t kNone = 0xffffffff;
 // Special values of Step::what for reads.
 inline constexpr uint32_t kInitial = 0xfffffffe;  // a register's initial state
 inline constexpr uint32_t kUntold = 0xfffffffd;   // the result of the read is unknown
-// A value that nobody wrote; or a list that is no prefix of the longest one.
+// The read shows a value that nobody wrote, or a list that is not a prefix of the longest list.
 inline constexpr uint32_t kOdd = 0xfffffffc;
 
 struct Step {
   uint32_t key = 0;
-  uint32_t what = 0;  // a write's version; a read's version, list length, or one of the special values above
+  // For a write, the version written. For a read, the version seen, the length of the list seen, or one of kInitial,
+  // kUntold and kOdd.
+  uint32_t what = 0;
   bool write = false;
 };
 
 // One write: a value of a register, or an element of a list. Each value is written only once per key.
 struct Version {
   uint32_t key = 0;
-  uint32_t writer = 0;  // the number of a transaction
+  uint32_t writer = 0;  // the number of the transaction that made the write
   uint32_t place = 0;   // for lists: its position in the longest list read, from 1; 0 if no read shows it
   bool last = false;    // it is its transaction's last write to the key, and so may be visible to others
 };
@@ -48,15 +50,16 @@ struct Transaction {
 // The longest list that any transaction read from a key.
 struct Longest {
   const List* list = nullptr;
-  uint32_t reader = 0;       // the number of a transaction
-  uint32_t first_state = 0;  // the position of the empty list in Steps::shown; length n is at first_state + n
+  uint32_t reader = 0;  // the number of the transaction that read the list
+  // The position in Steps::shown of this key's empty list. The prefix of length n is at first_state + n.
+  uint32_t first_state = 0;
 };
 
 // A read of a register whose value is the initial value and was also written, so that its source is unclear. Its step
 // says kUntold.
 struct Ambiguous {
-  uint32_t reader = 0;  // the number of a transaction
-  uint32_t step = 0;    // in Steps::steps
+  uint32_t reader = 0;  // the number of the transaction that made the read
+  uint32_t step = 0;    // the position of the read in Steps::steps
   uint32_t version = 0;
 };
 
@@ -67,12 +70,13 @@ struct Steps {
   std::vector<Transaction> all;    // in order of their calls
   std::vector<Step> steps;         // grouped by transaction
   std::vector<Version> versions;   // in order of the steps
-  std::vector<const Value*> keys;  // as the history names them
+  std::vector<const Value*> keys;  // each key in the form that the history gives it
   int64_t reads = 0;               // the number of answered reads
   std::vector<Ambiguous> ambiguous;
 
-  // For lists only. `longest` has each key's longest list. `shown` has, for each prefix of it, the version of its last
-  // element, or kNone if nobody appended that. If that version's `place` differs, the element is a duplicate.
+  // These two are used only for lists. `longest` has each key's longest list. For each prefix of such a list, `shown`
+  // has the version of the prefix's last element, or kNone if nobody appended that element. If the version's `place` is
+  // not the length of the prefix, the element is a duplicate.
   std::vector<Longest> longest;
   std::vector<uint32_t> shown;
 

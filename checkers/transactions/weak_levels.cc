@@ -97,7 +97,8 @@ class FracturedReads {
 
   const Steps& steps_;
   const Model model_;
-  std::map<std::pair<uint32_t, uint32_t>, Forced> forced_;  // by the writers of `missed` and `shown`
+  // The forced orders, keyed by the writers of their versions `missed` and `shown`.
+  std::map<std::pair<uint32_t, uint32_t>, Forced> forced_;
   std::vector<Refutation> found_;
 };
 
