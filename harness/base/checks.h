@@ -31,7 +31,7 @@ inline Checked check_word(std::string_view what, std::string_view word, const st
       fmt::format("unknown {} \"{}\": there are {}{}", what, word, fmt::join(words, ", "), did_you_mean(word, words)));
 }
 
-// `table`: rows that have a `name`.
+// Checks that `name` is the name of one of the rows of `table`.
 template <typename Table>
 Checked check_name(std::string_view what, std::string_view name, const Table& table) {
   std::vector<std::string> names;

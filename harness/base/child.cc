@@ -17,7 +17,7 @@ namespace harness {
 
 namespace {
 
-// `output` is the descriptor for standard output. With -1 that goes to the log, too.
+// `output` is the descriptor for the program's standard output. If it is -1, standard output goes to the log.
 tl::expected<Subprocess, std::string> start_with_log(const std::vector<std::string>& argv, int output,
                                                      const std::filesystem::path& log_path) {
   const Fd log = open_to_append(log_path.c_str());

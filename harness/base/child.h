@@ -14,7 +14,7 @@
 namespace harness {
 
 struct Finished {
-  int exit_code = 0;  // 128 + the signal, if one ended it
+  int exit_code = 0;  // 128 + the signal's number, if a signal ended the program
   std::string output;
   std::chrono::steady_clock::time_point began;  // just before it was started
 };
@@ -23,7 +23,7 @@ struct Finished {
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors);
 
-// A server in the background: killed with its descendants when this object ends, or this process.
+// A server in the background. It is killed with its descendants when this object is destroyed or this process ends.
 class Server {
  public:
   static tl::expected<Server, std::string> start(const std::vector<std::string>& argv,

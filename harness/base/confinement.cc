@@ -113,8 +113,9 @@ class CallFilter {
     finish(fail_with(error));
   }
 
-  // Allows the call if its first argument is `own`, or an id above all that the kernel gives out. On virtual time a
-  // program knows itself by such an id, and the call is checked again once the supervisor has put the real one in.
+  // Allows the call if its first argument is `own`, or an id higher than any that the kernel gives out. On virtual time
+  // a program is shown such a high id as its own. The supervisor replaces it with the real id, and the filter then
+  // checks the call again.
   void allow_for_process(long call, pid_t own, uint32_t error) {
     constexpr uint32_t kNoRealIdMask = 0xffc0'0000, kNoRealId = 0x0040'0000;
     skip_unless(call, 7);

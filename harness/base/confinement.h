@@ -20,7 +20,7 @@ struct Confinement {
   // Absolute paths without links.
   std::vector<std::filesystem::path> hidden = {};  // cannot be read
   std::filesystem::path home = {};                 // can be read, even inside a hidden folder
-  bool writes_at_home = false;                     // for a compiler; without Landlock it may then write anywhere
+  bool writes_at_home = false;                     // lets a compiler write in `home`; without Landlock, anywhere
 };
 
 bool has_landlock();

@@ -35,13 +35,13 @@ struct FlagRow {
   std::string_view only_for = {};  // the one target that accepts this flag; empty if all do
 };
 
-// Each of these completes a row so that it reads and writes one member of the settings.
+// Each function in this namespace completes a row so that it reads and writes one member of the settings.
 namespace rows {
 
 using Read = tl::expected<void, std::string>;
 using Written = std::optional<std::string>;
 
-// Not written while it is empty.
+// A flag whose value is a text. It is left out of commands and schedules while the text is empty.
 template <typename Settings>
 FlagRow<Settings> text(FlagRow<Settings> row, std::string Settings::*member) {
   row.read = [member](Settings& settings, const std::string& typed) -> Read {
@@ -54,7 +54,7 @@ FlagRow<Settings> text(FlagRow<Settings> row, std::string Settings::*member) {
   return row;
 }
 
-// Not written while it has the value `unset`.
+// A flag whose value is a number. It is left out of commands and schedules while the number equals `unset`.
 template <typename Settings, typename Number>
 FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
                          std::type_identity_t<std::optional<Number>> unset = Number{}) {
@@ -72,7 +72,7 @@ FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
   };
   return row;
 }
-inline constexpr std::nullopt_t kAlwaysWritten = std::nullopt;  // for `unset`
+inline constexpr std::nullopt_t kAlwaysWritten = std::nullopt;  // pass it as `unset` if the flag is never left out
 
 template <typename Settings>
 FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Settings::*member) {
@@ -97,7 +97,7 @@ FlagRow<Settings> choice(FlagRow<Settings> row, T Settings::*member, std::type_i
   return row;
 }
 
-// A switch or a text that does not affect what a run does. It is never written.
+// A switch or a text that does not affect what a run does. It is always left out of commands and schedules.
 template <typename Settings, typename T>
 FlagRow<Settings> unwritten(FlagRow<Settings> row, T Settings::*member) {
   row.read = [member](Settings& settings, const std::string& typed) -> Read {

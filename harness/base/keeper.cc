@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kMemoryInterval{100};
 constexpr int kKillIntervalMs = 10;
-constexpr int kNotStarted = 127;  // the exit code that shells use for this
+constexpr int kNotStarted = 127;  // the exit code of shells for a program that could not be started
 
 // ---- In the program's process
 

@@ -30,16 +30,16 @@ struct KeeperReport {
   int32_t error = 0;  // errno of the step that failed; 0: the program has started
   Step step = Step::kFork;
   int32_t status = 0;       // of the ended program, as waitpid(2) reports it
-  uint64_t killed = 0;      // 1: the keeper had begun to kill the tree by then
-  uint64_t used_bytes = 0;  // the memory in use, if the tree was killed for that
+  uint64_t killed = 0;      // 1 if the keeper had begun to kill the tree when the program ended
+  uint64_t used_bytes = 0;  // the memory in use, if the tree was killed for using too much
 };
 
 // All that the keeper needs, prepared before the fork.
 struct KeeperOrders {
   const Subprocess::Options& options;
-  char* const* argv = nullptr;  // with `environment`: the program to execute
+  char* const* argv = nullptr;  // the arguments of the program to execute
   char* const* environment = nullptr;
-  const std::function<int()>* function = nullptr;  // or what to call instead
+  const std::function<int()>* function = nullptr;  // if set, it is called instead of executing a program
   sigset_t signal_mask = {};                       // the mask under which `function` runs
   pid_t owner = 0;
   int socket = -1;

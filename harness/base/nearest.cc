@@ -38,7 +38,7 @@ std::string nearest_name(std::string_view typed, const std::vector<std::string>&
   constexpr size_t kLongestName = 100, kShortestPart = 3;
   const std::string word = bare_name(typed.substr(0, kLongestName));
   std::string nearest, containing;
-  size_t fewest_edits = std::min<size_t>(word.size() / 3, 2) + 1;  // short words may differ less
+  size_t fewest_edits = std::min<size_t>(word.size() / 3, 2) + 1;  // a short word is allowed fewer edits
   for (const std::string& name : names) {
     const std::string bare = bare_name(name);
     if (const size_t edits = edit_distance(word, bare); edits < fewest_edits) {

@@ -9,7 +9,7 @@ namespace harness {
 // Replaces control characters, and bytes that are not UTF-8, by "�". Line ends and tabs stay; CRLF becomes LF.
 std::string defused(std::string_view text);
 
-// The same for text that has to stay on one line, such as a key: a line end becomes the two characters \n.
+// Makes text safe to print on a single line: as defused(), but a line end becomes the two characters \n.
 std::string on_one_line(std::string_view text);
 
 }  // namespace harness

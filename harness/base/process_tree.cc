@@ -117,12 +117,13 @@ std::optional<uint64_t> bytes_in(const Fd& file, std::initializer_list<std::stri
   return kibibytes * 1024;
 }
 
-// Cheap, but a page that several processes share counts in full for each of them.
+// The memory that a process uses. It is cheap to read, but a shared page counts in full for each process that has it.
 uint64_t resident_bytes(pid_t process) {
   return bytes_in(open_of_process(process, "status"), {"\nRssAnon:", "\nRssShmem:", "\nVmSwap:"}).value_or(0);
 }
 
-// Exact, but the kernel visits every page for it.
+// The memory that a process uses, with shared pages divided among their users. It is slow: the kernel visits every
+// page.
 uint64_t proportional_bytes(pid_t process) {
   const auto bytes = bytes_in(open_of_process(process, "smaps_rollup"), {"\nPss_Anon:", "\nPss_Shmem:", "\nSwapPss:"});
   return bytes ? *bytes : resident_bytes(process);

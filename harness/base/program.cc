@@ -18,7 +18,8 @@ std::filesystem::path this_program() {
 }
 
 std::filesystem::path node_program() {
-  // The lab's sandbox may hide our folder. Its runs are simulated, so the node is in this program.
+  // The lab's sandbox may hide the folder with dynamo-node. Runs in the lab are simulated, and use the node that is
+  // built into this program.
   if (confinement_of_programs()) return "/proc/self/exe";
   return this_program().parent_path() / "dynamo-node";
 }

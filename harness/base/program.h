@@ -6,10 +6,10 @@
 
 namespace harness {
 
-// "harness: REASON" on standard error; returns `exit_code`.
+// Prints "harness: REASON" on standard error, and returns `exit_code`.
 int complain(int exit_code, const std::string& reason);
 
-// The program file of this process, and the node beside it.
+// The paths of the program that this process runs, and of dynamo-node in the same folder.
 std::filesystem::path this_program();
 std::filesystem::path node_program();
 

@@ -33,7 +33,7 @@ struct Share {
 // A sequence of random numbers, for generating scenarios.
 class Random {
  public:
-  explicit Random(uint64_t seed) : state_(mix(seed)) {}  // mixed, or close seeds would give shifted sequences
+  explicit Random(uint64_t seed) : state_(mix(seed)) {}  // without mix(), close seeds would give shifted sequences
   uint64_t next() { return mix(state_++); }
   uint64_t below(uint64_t bound) { return next() % bound; }
   bool chance(uint64_t percent) { return below(100) < percent; }

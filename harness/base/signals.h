@@ -15,7 +15,7 @@ class Signals {
   Signals& operator=(const Signals&) = delete;
 
   static bool interrupted();
-  static std::string name();  // of the signal that came first: "SIGINT"; empty if none came
+  static std::string name();  // the name of the first signal that came, such as "SIGINT"; empty if none came
 };
 
 }  // namespace harness

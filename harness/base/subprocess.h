@@ -53,8 +53,8 @@ class Subprocess {
   struct End {
     int code = 0;
     int signal = 0;          // 0: it exited with `code`
-    bool killed = false;     // by kill(), or for its memory
-    uint64_t used_mb = 0;    // not 0: it was killed because it used so much memory
+    bool killed = false;     // it was ended by kill(), or for using too much memory
+    uint64_t used_mb = 0;    // its memory in MiB if it was killed for using too much; otherwise 0
     bool survivors = false;  // some process still existed kSignalLimit after SIGKILL
   };
   // A signal acts within microseconds; only a process that is stuck in the kernel takes this long.
@@ -83,7 +83,7 @@ class Subprocess {
   int fd() const { return socket_.get(); }
   // Waits until the program has ended, then kills its descendants.
   End wait();
-  // Kills all processes, and returns when they are gone. Later calls return the same.
+  // Kills all processes, and returns when they are gone. Later calls return the same result.
   End kill();
 
   // All processes, including zombies, with parents before their children. keeper() is the process that adopts orphans.

@@ -19,7 +19,7 @@ constexpr size_t kMaxMessageBytes = 1 << 16;
 constexpr char kSuccess = '+';  // the first byte of an answer
 constexpr char kFailure = '-';
 
-// A path may be longer than a socket's name, so the name has its hash.
+// A folder's path may be too long for the name of a socket, so the name contains a hash of the path.
 sockaddr_un socket_address(const std::string& folder) {
   uint64_t hash = 0;
   for (const char letter : folder) hash = sim::mix(hash ^ static_cast<unsigned char>(letter));

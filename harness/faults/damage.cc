@@ -12,7 +12,7 @@
 namespace harness::faults {
 namespace {
 
-// So many bytes around the damage must be unchanged for a repair.
+// Damage is repaired only if this many bytes around it are unchanged.
 constexpr off_t kContext = 512;
 
 Fd open_to_damage(const std::filesystem::path& path) { return Fd(open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC)); }

@@ -19,11 +19,11 @@ namespace harness::faults {
 
 class Damage {
  public:
-  static constexpr off_t kMaxTruncation = 4096;  // used bytes
+  static constexpr off_t kMaxTruncation = 4096;  // the most bytes that are cut off a file's used length
 
   Damage(std::filesystem::path folder, uint64_t seed) : folder_(std::move(folder)), random_(seed) {}
 
-  // Both return what they did, in words; an empty string if no file holds anything.
+  // flip_bit() and truncate_file() return what they did, in words, or an empty string if no file holds anything.
   tl::expected<std::string, std::string> flip_bit();
   tl::expected<std::string, std::string> truncate_file();
   // Undoes all damage, except where the node has written over it since. Returns the number of places repaired.
@@ -34,15 +34,15 @@ class Damage {
     std::filesystem::path path;
     off_t used = 0;
   };
-  // The range at `offset` held `before` and holds `after`.
+  // One piece of damage: the bytes at `offset` were `before`, and are now `after`.
   struct Change {
     std::filesystem::path path;
     off_t offset = 0;
     std::string before;
     std::string after;
-    off_t size_before = 0;  // of a truncated file; else 0
+    off_t size_before = 0;  // the file's old size if it was truncated; otherwise 0
   };
-  Place choose_file();  // `used` is 0 if there is none
+  Place choose_file();  // the result's `used` is 0 if no file holds anything
 
   const std::filesystem::path folder_;
   sim::Random random_;

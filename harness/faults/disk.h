@@ -47,10 +47,10 @@ class Disk {
   Clock::time_point next_deadline() const;
   void work();
 
-  // For mounts.
+  // The functions below are called by the mounts of this disk.
   Unsynced& unsynced() { return unsynced_; }
   bool is_full() const { return behaviour_.full; }
-  bool refuses_growth();                                          // is_full(), and counts the refusal
+  bool refuses_growth();  // returns is_full(), and counts a refusal if it is true
   void sync(const Mount& mount, fuse_req* request, ino_t inode);  // replies now or later
 
  private:

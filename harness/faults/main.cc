@@ -56,7 +56,7 @@ int run_command(const std::string& folder, char** program) {
   const Answer attached =
       mount_over(folder).and_then([&](const Fd& fuse) { return send_order(folder, "attach", fuse); });
   if (!attached) return fail(kFailed, attached.error());
-  std::filesystem::current_path(here, ignored);  // it may be beneath the mount
+  std::filesystem::current_path(here, ignored);  // enter the working directory again: the mount may now cover it
   execvp(program[0], program);
   // Another machine may have the program in another folder.
   if (errno == ENOENT) execvp(std::filesystem::path(program[0]).filename().c_str(), program);

@@ -149,7 +149,8 @@ class FuseMount final : public Mount {
     fuse_reply_none(request);
   }
 
-  // `make` is the system call that makes the name. What it makes belongs to the caller, unless it is a hard link.
+  // Adds an entry to a folder by calling `make`. A new file is given to the user who made the request; a hard link
+  // keeps its owner.
   template <typename Make>
   void add_name(fuse_req_t request, fuse_ino_t folder, const char* name, bool is_new_file, const Make& make) {
     if (is_hidden(folder, name)) return (void)fuse_reply_err(request, EPERM);

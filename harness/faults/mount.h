@@ -19,7 +19,7 @@ class Disk;
 // The mount ends with the last process of that namespace, so none is ever left behind. Returns the device.
 tl::expected<Fd, std::string> mount_over(const std::string& folder);
 
-// In the process that serves the device.
+// One mounted file system, as seen by the process that answers the requests from its FUSE device.
 class Mount {
  public:
   static tl::expected<std::unique_ptr<Mount>, std::string> create(Disk& disk, const std::string& folder, Fd device);

@@ -12,8 +12,8 @@ using Addresses = std::set<uint32_t>;  // IPv4, in network byte order
 
 inline constexpr uint16_t kQueueNumber = 7379;
 
-// From now on the packets that exactly these addresses send to this machine go to the queue kQueueNumber. The rules
-// stand in a chain of their own, which is removed when there are no addresses; no other rule is touched.
+// From now on, packets that arrive from these addresses, and from no others, go to the queue kQueueNumber. The rules
+// are in a chain of their own, which is removed when there are no addresses. No other rule is touched.
 tl::expected<void, std::string> queue_packets_from(const Addresses& addresses);
 
 // Resets this machine's TCP connections with these addresses, idle ones too, and returns their number.

@@ -153,7 +153,8 @@ void PacketQueue::deliver_until(Clock::time_point time) {
     const Held& packet = held_.begin()->second;
     nfq_set_verdict(queue_, packet.id, NF_ACCEPT, 0, nullptr);
     if (packet.copy.empty()) continue;
-    // The copy is addressed to this machine, so it arrives on the loopback device, which the rule leaves out.
+    // The duplicate is sent to this machine's own address. It arrives on the loopback device, so it is not queued
+    // again.
     sockaddr_in to = {};
     to.sin_family = AF_INET;
     to.sin_addr.s_addr = header_of(packet.copy).daddr;

@@ -28,7 +28,7 @@ struct Impairment {
   Addresses from;
   std::chrono::microseconds delay{0};
   std::chrono::microseconds jitter{0};  // a further delay between 0 and this
-  bool reorders = false;                // else no packet overtakes an earlier one from its address
+  bool reorders = false;                // if false, no packet overtakes an earlier one from its address
   uint64_t lost_percent = 0;
   uint64_t doubled_percent = 0;
   uint64_t kilobits_per_second = 0;  // from each address; 0: no limit
@@ -37,7 +37,7 @@ struct Impairment {
 class PacketQueue {
  public:
   using Clock = std::chrono::steady_clock;
-  // A link of limited bandwidth drops packets that would wait longer.
+  // A link of limited bandwidth drops a packet that would have to wait longer than this.
   static constexpr std::chrono::milliseconds kMaxBacklog{500};
 
   static tl::expected<std::unique_ptr<PacketQueue>, std::string> create(uint64_t seed);
@@ -58,12 +58,12 @@ class PacketQueue {
     uint64_t affected = 0;
   };
   struct Link {
-    Clock::time_point busy_until;  // with the packets that wait for its bandwidth
+    Clock::time_point busy_until;  // when the link will have sent all packets that wait for its bandwidth
     Clock::time_point last_delivery;
   };
   struct Held {
     uint32_t id = 0;
-    std::string copy;  // of a packet that arrives twice
+    std::string copy;  // the packet's bytes, if it is to be delivered twice
   };
 
   explicit PacketQueue(uint64_t seed) : random_(seed) {}
@@ -78,7 +78,7 @@ class PacketQueue {
   nfq_q_handle* queue_ = nullptr;  // null while there is no impairment
   Fd raw_socket_;                  // sends duplicates
   std::map<std::string, Active> active_;
-  Addresses queued_;  // by the rules that are in force
+  Addresses queued_;  // the addresses whose packets the iptables rules send to the queue
   std::map<uint32_t, Link> links_;
   std::multimap<Clock::time_point, Held> held_;
 };

@@ -168,7 +168,7 @@ Fd watch_for_end() {
   return Fd(signalfd(-1, &signals, SFD_CLOEXEC));
 }
 
-// Every file that a node knows is open here.
+// Raises the limit of open files, because this process holds a descriptor for every file that the node has looked up.
 void allow_many_files() {
   rlimit files = {};
   getrlimit(RLIMIT_NOFILE, &files);
@@ -202,10 +202,10 @@ tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed) 
   const Fd end = watch_for_end();
   const auto listener = listen_for_orders(folder);
   if (!listener) return tl::make_unexpected(listener.error());
-  umask(0);  // the kernel has applied the node's
+  umask(0);  // the kernel has already applied the node's umask
   allow_many_files();
   Engines engines{seed, Disk(folder, seed), Damage(folder, seed), nullptr};
-  std::vector<Fd> senders;  // whose orders have not come yet
+  std::vector<Fd> senders;  // connections whose orders have not arrived yet
   while (true) {
     std::vector<pollfd> descriptors = {for_reading(end), for_reading(*listener)};
     const size_t first_sender = descriptors.size();

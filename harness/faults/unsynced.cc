@@ -138,7 +138,7 @@ void Unsynced::write_back_file(ino_t inode) {
 }
 
 uint64_t Unsynced::cut_power(sim::Random* torn) {
-  // Files of which a part was written need their names.
+  // A torn write leaves a part of a file on disk, so the file needs its name: make all changes of folders durable.
   if (torn != nullptr && !files_.empty()) write_back_moves_until(Clock::time_point::max());
   uint64_t lost = moves_.size();
   for (const auto& [inode, log] : files_) {

@@ -41,7 +41,8 @@ struct Name {
 class Unsynced {
  public:
   static constexpr std::chrono::seconds kWriteBackAge{30};  // as Linux's vm.dirty_expire_centisecs
-  static constexpr size_t kMaxBytes = size_t{64} << 20;     // of the log; beyond it the oldest changes become durable
+  // The limit of the undo log; beyond it the oldest changes become durable.
+  static constexpr size_t kMaxBytes = size_t{64} << 20;
   // Removed files wait in this folder, at the top of the node's folder, until their removal is durable.
   static constexpr std::string_view kTrash = ".dynamocs-unsynced";
 
@@ -56,11 +57,11 @@ class Unsynced {
   int rename(const Name& from, const Name& to, bool may_replace);
 
   void sync(ino_t inode);
-  void write_back();      // everything is durable
-  void write_back_old();  // call this about once a second
+  void write_back();      // makes all changes durable
+  void write_back_old();  // makes changes older than kWriteBackAge durable; call it about once a second
 
-  // Undoes all changes that are not durable, and returns their number. With `torn`, the disk had begun to write them:
-  // each file keeps a random prefix of its changes, and the write after the prefix in part.
+  // Undoes all changes that are not durable, and returns their number. If `torn` is given, the disk had begun to write
+  // them: each file keeps a random number of its earliest changes, and a part of the next write.
   uint64_t cut_power(sim::Random* torn);
 
  private:
@@ -75,7 +76,7 @@ class Unsynced {
     SharedFile file;
     std::deque<Write> writes;
   };
-  // A name was made if `from` has no folder. A removal is a move into the trash.
+  // A change of a folder. If `from` has no folder, the name `to` was newly created. A removal is a move into the trash.
   struct Move {
     Clock::time_point time;
     Name from;

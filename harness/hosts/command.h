@@ -38,7 +38,7 @@ class Command {
   Fd output_;
 };
 
-// start() and finish() in one.
+// Starts a command, waits for its end, and returns its output.
 tl::expected<std::string, std::string> run_command(const Command::Options& options);
 
 }  // namespace harness

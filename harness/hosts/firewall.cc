@@ -85,7 +85,7 @@ tl::expected<uint64_t, std::string> Firewall::dropped_packets() const { return p
 tl::expected<uint64_t, std::string> Firewall::packets_of(const std::string& chain) const {
   const auto listed = machine_->run({name_, "-v", "-S", chain});
   if (!listed) return tl::make_unexpected(listed.error());
-  // -A CHAIN [-p tcp] -c PACKETS BYTES -j DROP
+  // The listed rule reads: -A CHAIN [-p tcp] -c PACKETS BYTES -j DROP
   const std::string_view packets = word_after(*listed, " -c ");
   uint64_t count = 0;
   const auto parsed = std::from_chars(packets.data(), packets.data() + packets.size(), count);

@@ -35,11 +35,11 @@ class Firewall {
   };
   static constexpr int kEveryReply = 20;
 
-  // Hooks the chains in.
+  // Creates the chains, and adds the jumps to them from the built-in chains.
   static tl::expected<Firewall, std::string> create(std::shared_ptr<Machine> machine, Options options);
 
-  // From now on exactly these pairs are cut: one atomic change, however many they are. After an error the cuts before
-  // are in force.
+  // From now on exactly these pairs are cut. The change is atomic, however many pairs there are. After an error the
+  // previous cuts stay in force.
   Status cut(const std::vector<AddressPair>& pairs);
   tl::expected<uint64_t, std::string> dropped_packets() const;
 
@@ -58,7 +58,7 @@ class Firewall {
  private:
   Firewall(std::shared_ptr<Machine> machine, Options options)
       : machine_(std::move(machine)), options_(std::move(options)) {}
-  // Packets that met the only rule of a chain.
+  // How many packets have matched the rule of a chain that has only one rule.
   tl::expected<uint64_t, std::string> packets_of(const std::string& chain) const;
 
   std::shared_ptr<Machine> machine_;

@@ -15,12 +15,12 @@
 namespace harness {
 
 struct ProcessEnd {
-  std::string host;  // the name of the process: that of its host, or storage_of() it
+  std::string host;  // the process's name: the host's name for a node, storage_of(host) for a storage server
   int code = 0;
   int signal = 0;
   bool expected = false;  // it ended by a signal that the harness sent
-  std::string why = {};   // a sentence for the history, if it passed a limit or is `lost`
-  // The harness has lost the machine, or a program of its own there. This says nothing about the store.
+  std::string why = {};   // a sentence for the history, if the process exceeded a limit or is `lost`
+  // True if the harness has lost the machine, or one of its own helper programs there. The store is not to blame.
   bool lost = false;
 };
 

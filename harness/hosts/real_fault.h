@@ -15,7 +15,7 @@ namespace harness {
 
 class RealHosts;
 
-// It lives as long as the hosts. Its constructor and destructor must not touch a machine.
+// An object lives as long as the hosts. Its constructor and destructor must not touch a machine.
 class RealFault {
  public:
   using Action = nemesis::FaultEvent::Action;

@@ -169,7 +169,7 @@ void RealHosts::stop_all(std::chrono::milliseconds grace) {
   stop(helpers, grace);
 }
 
-// Errors are of no use here: the processes of a lost machine end with its agent.
+// Errors are ignored: if a machine is lost, its processes end with its agent anyway.
 void RealHosts::stop(const Located& processes, std::chrono::milliseconds grace) {
   using std::chrono::milliseconds;
   const auto deadline = std::chrono::steady_clock::now() + grace;

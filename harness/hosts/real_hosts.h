@@ -29,7 +29,8 @@ class RealHosts : public Hosts {
   struct Site {
     Host host;
     std::shared_ptr<Machine> machine;
-    // Sees the packets that other nodes send to this one. Hosts may share one. Null if there is none.
+    // The firewall that sees the packets which other nodes send to this node. Hosts may share it. Null if there is
+    // none.
     std::shared_ptr<Firewall> firewall = nullptr;
     std::string why_no_firewall = {};
   };
@@ -52,8 +53,9 @@ class RealHosts : public Hosts {
   // ---- For the faults. A `process` is the name of a node or of a storage server.
 
   const std::vector<Site>& sites() const { return sites_; }
-  const Site& site_of(const std::string& process) const;  // which must exist: apply() has checked the event's names
-  pid_t pid(const std::string& process) const;            // 0 if it does not run
+  // The process must exist; apply() checks the names in an event.
+  const Site& site_of(const std::string& process) const;
+  pid_t pid(const std::string& process) const;  // 0 if it does not run
 
   // Signals all before it waits for any. Returns how many processes died, descendants included.
   Machine::Result<uint64_t> kill(const std::vector<std::string>& processes);

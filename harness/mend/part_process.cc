@@ -139,7 +139,8 @@ class RemoteNode : public mend::Node {
     return std::move(answer->fields);
   }
 
-  // A part that has listed its keys is likely to ask the same about each. So the node is asked once, about all of them.
+  // A part that has listed its keys is likely to ask the same question about each key. So the node is asked once, about
+  // all of them.
   std::string ask_about(const Key& key, Op op, const Name& node = "") const {
     const auto place = places_.find(key);
     if (place == places_.end()) return ask(op, {node, pack({key})}).at(0);

@@ -21,7 +21,7 @@ struct OpenOperation {
   SteadyClock::time_point began;
   SteadyClock::time_point deadline;
   std::vector<size_t> asked;      // the nodes asked so far; the current one is last
-  std::optional<uint64_t> epoch;  // of the route that chose the current node
+  std::optional<uint64_t> epoch;  // the epoch of the route that chose the current node
   bool sent = false;              // some attempt left this process
   bool answered = false;          // the current attempt got an answer
   List attempts;
@@ -310,7 +310,8 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   }
 
   if (open.operation.final) {
-    // A client program gives up a little before the harness would, so half the time-out already counts as one.
+    // A client program gives up a little before the harness would. So a read that took half of the allowed time already
+    // counts as timed out.
     return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.request_timeout);
   }
   if (worker.behind) {

@@ -81,8 +81,8 @@ class Clients {
   struct Worker;
 
   bool takes_part(size_t node) const { return options_.roster == nullptr || options_.roster->has(hosts_[node].name); }
-  // node_from() returns `node` if it is in the roster, else the next one that is.
   size_t taking_part() const;  // the number of nodes in the roster
+  // Returns `node` if it is in the roster, else the next node that is.
   size_t node_from(size_t node) const;
   void plan_next(Worker& worker, bool refused);
   void next(Worker& worker);
@@ -109,7 +109,7 @@ class Clients {
   const std::vector<Request> greeting_;
   const bool takes_contexts_;
   const Routing* const routing_;    // null: operations are server-driven
-  std::unique_ptr<Routes> routes_;  // null as well in that case
+  std::unique_ptr<Routes> routes_;  // null if operations are server-driven
   std::vector<std::unique_ptr<Worker>> workers_;
   // The nodes that get final reads. Spare hosts are left out, because a replay may have fewer of them than its run had.
   std::vector<size_t> final_nodes_;

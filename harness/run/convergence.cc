@@ -17,7 +17,7 @@ namespace {
 constexpr std::chrono::milliseconds kFirstPause{50};
 constexpr std::chrono::milliseconds kLongestPause{1'000};
 
-constexpr size_t kMostKeysNamed = 1'000;  // docs/files.md
+constexpr size_t kMostKeysNamed = 1'000;  // the most keys that one poll record lists (docs/files.md)
 
 bool same_record(const Record& a, const Record& b) {
   return a.key == b.key && a.home == b.home && a.context == b.context && a.versions == b.versions;

@@ -18,7 +18,7 @@ struct Convergence {
 };
 
 struct ConvergenceOptions {
-  std::string stage;  // of the dumps
+  std::string stage;  // the stage of the run that the dumps are labelled with
   SteadyClock::time_point deadline;
   bool record_polls = false;                    // record each round of dumps in the history
   std::function<bool()> stop;                   // polled; true ends the wait

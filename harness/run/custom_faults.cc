@@ -34,7 +34,7 @@ Hosts::Status run_until_success(const std::vector<std::string>& argv, std::chron
   return tl::unexpected(fmt::format("its command did not succeed within {}: {}", to_flag(limit), why));
 }
 
-// What the target file asks for after a command has succeeded.
+// Wipes the node after `begin`, or restarts it with other arguments after `end`, if the target file asks for that.
 Hosts::Status change_node(Hosts& hosts, bool begins, const CustomCommands& commands, const std::string& node) {
   using Id = nemesis::FaultEvent::Action;
   if (begins && commands.wipes_node) return hosts.apply_to(Id::kLoseDisk, {node}).map([](const auto&) {});
@@ -47,7 +47,7 @@ Hosts::Status change_node(Hosts& hosts, bool begins, const CustomCommands& comma
 
 bool CustomFaults::take(const nemesis::FaultEvent& fault) {
   if (nemesis::info(fault.action).operands != nemesis::Action::Operands::kCustom) return false;
-  if (fault.custom.empty()) {  // from Faults::undo_all()
+  if (fault.custom.empty()) {  // Faults::undo_all() names no fault, and means all that have begun
     for (const auto& [name, node] : std::set(begun_)) carry_out(fault.action, name, node);
   }
   for (const std::string& node : fault.nodes) carry_out(fault.action, fault.custom, node);

@@ -30,25 +30,25 @@ class FaultHandler {
   // The main phase is over: nothing new may begin.
   virtual void stop() = 0;
   virtual bool idle() const { return true; }
-  virtual bool changing(const std::string& /*node*/) const { return false; }  // it is joining or going
+  virtual bool changing(const std::string& /*node*/) const { return false; }  // the node is joining or going
   virtual std::string current() const { return ""; }                          // what is going on, in words
 };
 
 class Faults {
  public:
-  // `note` is told of every fault in words, as it begins.
+  // `note` is called with a description of each fault as it begins.
   Faults(Loop& loop, HostsWorker& hosts, Recorder& recorder, nemesis::Schedule schedule,
          std::function<void(const std::string&)> note);
   void add(std::unique_ptr<FaultHandler> handler) { handlers_.push_back(std::move(handler)); }
 
-  void start();                                  // the schedule counts from now
-  void begin(const nemesis::FaultEvent& fault);  // now, beside the schedule
-  void undo_all();                               // everything that is in force
+  void start();                                  // starts the schedule; its times count from now
+  void begin(const nemesis::FaultEvent& fault);  // begins a fault now, outside the schedule
+  void undo_all();                               // undoes every fault that is in force
   void heal();                                   // ends the schedule, and undoes everything
-  // No action is under way, and links that were slow have delivered what they held.
+  // True if no action is under way, and links that were slow have delivered what they held.
   bool idle() const;
 
-  void acknowledged(const checkers::List& nodes, int64_t event);  // for the handlers
+  void acknowledged(const checkers::List& nodes, int64_t event);  // passes an acknowledged write on to the handlers
   // A node has ended by itself. heal() starts it again, so that the rest of the run can be judged.
   void ended_by_itself(const std::string& node);
 
@@ -56,7 +56,7 @@ class Faults {
   std::string current() const;
   // The actions that would undo what is in force on this node, by name: "restart", "resume".
   std::vector<std::string> undone_by(const std::string& node) const;
-  bool changing(const std::string& node) const;  // it is joining or going
+  bool changing(const std::string& node) const;  // the node is joining or going
   // The groups that still talk among themselves in the current partition; empty if there are none.
   std::vector<std::vector<std::string>> sides() const;
   // The lines of the schedule that were begun.
@@ -67,7 +67,8 @@ class Faults {
   const std::vector<std::string>& failures() const { return failures_; }
 
   // ---- For the handlers. `more` holds further fields for the value of a record.
-  void apply(const nemesis::FaultEvent& fault, const checkers::Value& more = {});  // by the hosts, with both records
+  // Has the hosts carry out the fault, and records its begin and its effect.
+  void apply(const nemesis::FaultEvent& fault, const checkers::Value& more = {});
   void announce(const nemesis::FaultEvent& fault) const;
   void record_begin(const nemesis::FaultEvent& fault, const checkers::Value& more);
   void record_end(const nemesis::FaultEvent& fault, const checkers::Value& more, const std::string& error);
@@ -96,7 +97,7 @@ class Faults {
     std::set<std::string> nodes;
   };
   std::map<nemesis::FaultEvent::Action, InForce> in_force_;  // by the action that undoes it
-  std::chrono::milliseconds longest_delay_{0};               // of a link, so far
+  std::chrono::milliseconds longest_delay_{0};               // the longest delay of any link so far
   SteadyClock::time_point links_drained_{};
   std::vector<std::string> failures_;
 };

@@ -13,7 +13,7 @@ FinalReads::FinalReads(const std::vector<std::string>& keys, size_t nodes) : key
 }
 
 std::optional<FinalReads::Next> FinalReads::next(size_t client, size_t clients) {
-  // With fewer clients than nodes, each reads through several.
+  // If there are fewer clients than nodes, each client reads through several nodes.
   const size_t step = std::max<size_t>(1, std::min(clients, nodes_.size()));
   for (size_t place = client % step; place < nodes_.size(); place += step) {
     Node& node = nodes_[place];

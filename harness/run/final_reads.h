@@ -20,7 +20,7 @@ class FinalReads {
   struct Read {
     std::string key;
     size_t node = 0;  // 0 to nodes - 1
-    int tries = 1;    // this one included
+    int tries = 1;    // the number of tries, including this one
   };
   struct Next {
     Read read;

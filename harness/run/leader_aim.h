@@ -41,7 +41,7 @@ class LeaderAim : public FaultHandler {
   std::set<nemesis::FaultEvent::Action> owed_;  // the actions that will end the faults on `leader_`
   bool searching_ = false;
   bool stopped_ = false;
-  std::deque<nemesis::FaultEvent> held_;  // the first one waits for the search
+  std::deque<nemesis::FaultEvent> held_;  // events held back until the search for the leader ends
 };
 
 }  // namespace harness

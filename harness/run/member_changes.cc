@@ -47,7 +47,7 @@ void MemberChanges::acknowledged(const checkers::List& nodes, int64_t event) {
       const std::string& node = acker.string();
       if (roster_.has(node) && !changing_.contains(node)) ackers.push_back(node);
     }
-    if (ackers.empty()) return;  // the next write will do
+    if (ackers.empty()) return;  // wait for the next acknowledged write
     next.nodes = {ackers[static_cast<size_t>(event) % ackers.size()]};
   }
   at_next_ack_.erase(at_next_ack_.begin());
@@ -78,8 +78,8 @@ void MemberChanges::change(FaultEvent fault, const checkers::Value& more) {
   }
 }
 
-// Until the joining nodes are members, there may be too few others. So a removal waits for all other changes, and a
-// leave waits for removals and for the node's own join.
+// Too few members may remain until the joining nodes have become members. So a removal waits for all other changes. A
+// leave waits for removals, and for the leaving node's own join.
 bool MemberChanges::must_wait(const FaultEvent& one) const {
   if (one.action == FaultEvent::Action::kJoin) return false;
   if (one.action == FaultEvent::Action::kRemove) return !changing_.empty();
@@ -133,7 +133,7 @@ void MemberChanges::end(const FaultEvent& one, bool was_member, checkers::Value 
   const bool changed = error.empty() && was_member != joins;
   measured.set(std::string(checkers::kChangedMembers), int64_t{changed ? 1 : 0});
   faults_.record_end(one, measured, error);
-  for (const FaultEvent& next : std::exchange(waiting_, {})) change(next);  // which may have to wait again
+  for (const FaultEvent& next : std::exchange(waiting_, {})) change(next);  // a change may have to wait again
 }
 
 }  // namespace harness

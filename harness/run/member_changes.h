@@ -22,7 +22,7 @@ class MemberChanges : public FaultHandler {
   MemberChanges(Faults& faults, HostsWorker& hosts, Members& members, Roster& roster, Commands commands)
       : faults_(faults), hosts_(hosts), members_(members), roster_(roster), commands_(std::move(commands)) {}
 
-  // Takes restarts too: a node that was removed must stay away.
+  // Also takes restart events, because a node that was removed must not be started again.
   bool take(const nemesis::FaultEvent& fault) override;
   void acknowledged(const checkers::List& nodes, int64_t event) override;
   void stop() override;
@@ -45,8 +45,8 @@ class MemberChanges : public FaultHandler {
   int under_way_ = 0;
   std::set<std::string> changing_;  // nodes that are joining, leaving or being removed
   std::set<std::string> removed_;
-  std::vector<nemesis::FaultEvent> waiting_;      // for other changes
-  std::vector<nemesis::FaultEvent> at_next_ack_;  // for an acknowledged write
+  std::vector<nemesis::FaultEvent> waiting_;      // changes that wait for other changes to end
+  std::vector<nemesis::FaultEvent> at_next_ack_;  // changes that wait for an acknowledged write
 };
 
 }  // namespace harness

@@ -26,12 +26,13 @@ class Members {
   ~Members();
 
   void see_to(Wanted wanted, const std::string& node, Done done);
-  // Call this when a node restarts without its disk and with the flags of a newcomer: it asks to join, even if it has
-  // just left. If it is meant to leave, the answers of the others are ignored until it has a routing table again.
+  // Call this when a node restarts without its disk and with the flags of a newcomer. Such a node asks to join, even if
+  // it has just left. So if it is meant to leave, the other nodes' answers are ignored until it has a routing table
+  // again.
   void newcomer_restarts(const std::string& node);
-  // Call this when all faults are healed. From then on some change must finish every kLimit.
+  // Call this when all faults are healed. From then on, at most kLimit may pass until the next change finishes.
   void set_limit();
-  // The nodes whose change was neither finished nor refused within that limit.
+  // The nodes whose change was neither finished nor refused in the time that set_limit() allows.
   const std::vector<std::string>& stalled() const { return stalled_; }
 
   static constexpr std::chrono::seconds kLimit{30};
@@ -42,7 +43,7 @@ class Members {
     Wanted wanted = Wanted::kMember;
     std::string node;
     Done done;
-    size_t next = 0;               // host to ask
+    size_t next = 0;               // the index of the host to ask next
     std::set<std::string> agreed;  // nodes whose last answer confirmed the change
     std::string state;             // the node's state in the last answer
     std::string refusal;           // why its removal was last refused

@@ -28,7 +28,8 @@ namespace {
 constexpr std::chrono::seconds kUsualStart{5};
 // The pause between two attempts of a command that initialises the cluster or tests a node.
 constexpr std::chrono::milliseconds kInitialInterval{250};
-// When that command has failed for good, the nodes get this long to answer, so that the error can name the silent ones.
+// When the command that initialises or tests nodes has failed for good, the nodes get this long to answer a ping, so
+// that the error can name the silent ones.
 constexpr std::chrono::seconds kLastLook{2};
 // The time for read repairs and late acknowledgements to finish between the final reads and the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
@@ -97,8 +98,8 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const auto& faults = schedule.faults;
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
-  // At each fault the workload stops writing its recent keys, so that later writes cannot hide a lost one. That is
-  // needless if contexts reveal the loss anyway, and impossible if a schedule names the keys.
+  // At each fault the workload stops writing its recent keys, so that later writes cannot hide a lost write. It does
+  // not do so if contexts reveal the loss anyway, or if a schedule names the keys.
   const bool retires_keys = !listed && (!system_.can(Capability::kContexts) || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this, retires_keys](const std::string& text) {
@@ -296,8 +297,8 @@ void Phases::heal() {
   recorder_.phase("heal");
 }
 
-// Only checked in the simulated world, where no machine is slow. A joining node knows only the first members, so one of
-// those must be left.
+// Reports changes of membership that never finished. This is done only in the simulated world, where no machine is
+// slow. One of the initial members must also be left, because a joining node knows no others.
 void Phases::report_stalled_changes() {
   const std::vector<std::string> first = node_names(settings_.nodes);
   const bool reachable =
@@ -366,7 +367,7 @@ bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::f
   const auto limit = healed_ + system_.traits().starts_within;
   auto pause = kFirstRecoveryPause;
   for (bool last = false; !attempt(); pause *= 2) {
-    // A store that has never carried out a write has nothing to recover to.
+    // Do not wait for a store that has never acknowledged a write: it did not work before the faults either.
     if (last || ended() || !anything_acknowledged_) return false;
     detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.traits().starts_within));
     show(shown_phase_);
@@ -430,7 +431,7 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
       note(end.why.empty() ? fmt::format("node {} ended by itself: {}", end.host, how)
                            : fmt::format("{}: {}", end.host, end.why));
       faults_->ended_by_itself(end.host);
-    } else if (start_failure_.empty()) {  // nodes that end after the first may do so because of it
+    } else if (start_failure_.empty()) {  // keep only the first failure, which may have caused the later ones
       start_failure_ = fmt::format("node {} ended while it started, {}", end.host, how);
       if (!exit.report.empty()) start_failure_ += ". Its last words:\n" + exit.report;
       failed_ = true;

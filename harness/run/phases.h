@@ -71,7 +71,7 @@ class Phases {
   Faults& faults() { return *faults_; }
   Millis ping_timeout() const;  // how long a node may take to answer a ping
   const Roster& roster() const { return roster_; }
-  int spares() const { return settings_.cluster.spares; }  // the last hosts, for nodes that join
+  int spares() const { return settings_.cluster.spares; }  // how many of the last hosts are for nodes that join
   std::chrono::nanoseconds main_length() const { return main_length_; }
   int64_t main_operations() const { return main_operations_; }  // completed within the main phase
 
@@ -93,7 +93,7 @@ class Phases {
   Recorder& recorder_;
   const Watcher watcher_;
 
-  // Each of these uses those above it.
+  // The order matters: each of these members uses the ones declared above it.
   std::unique_ptr<workloads::Workload> workload_;
   std::unique_ptr<Operations> operations_;
   Roster roster_;

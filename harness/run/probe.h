@@ -33,10 +33,10 @@ class Probe {
     std::string node;
     std::unique_ptr<Connection> client;
     std::vector<Request> left;  // requests to send; the next one is last
-    int tries = 0;              // of the current request
+    int tries = 0;              // how often the current request has been tried
     int answered = 0;
     int asked = 0;
-    std::string error;  // the latest one
+    std::string error;  // the latest error
     Timer again;
     bool done = false;
   };

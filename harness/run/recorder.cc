@@ -138,7 +138,7 @@ void Recorder::write_loop() {
   }
 }
 
-// With the lock held.
+// The caller must hold the lock.
 void Recorder::note_live() {
   if (judge_ == nullptr) return;
   live_.judged = judge_->judged();

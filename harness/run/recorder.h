@@ -35,13 +35,13 @@ class Recorder {
   void judge_live();
   // Drops all further records, so that a cluster that nobody judges can run for days.
   void discard_records() { discards_ = true; }
-  // What the live checkers found so far. No checkers: nothing that the settings promise can be judged live.
+  // What the live checkers have found so far. It lists no checkers if none of the run's promises can be judged live.
   struct Live {
     std::vector<std::string> checkers;
     int64_t judged = 0;                          // the number of reads checked
     size_t remembered = 0;                       // peak number of items that they kept in memory
-    std::string failed_checker;                  // the checker that found the first violation …
-    std::optional<checkers::Witness> violation;  // … and what it found
+    std::string failed_checker;                  // the checker that found the first violation
+    std::optional<checkers::Witness> violation;  // the first violation that was found
   };
   Live live() const;
 
@@ -89,7 +89,7 @@ class Recorder {
   int64_t next_index_ = 0;
   bool discards_ = false;
   checkers::History history_;                   // belongs to the writing thread while it is busy
-  std::unique_ptr<checkers::LiveJudge> judge_;  // likewise
+  std::unique_ptr<checkers::LiveJudge> judge_;  // belongs to the writing thread while it is busy
 
   mutable std::mutex mutex_;
   std::condition_variable wake_;     // tells the writer that there is work

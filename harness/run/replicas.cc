@@ -28,7 +28,7 @@ struct Replicas::Look {
   Timer again;
   bool done = false;
   std::string why;     // why the node is not ready yet
-  uint64_t epoch = 0;  // of the node's routing table
+  uint64_t epoch = 0;  // the epoch of the node's routing table
   checkers::Dump dump;
 };
 
@@ -87,7 +87,7 @@ void Replicas::ping(Look& look) {
                     [this, is_yes = question.is_yes, &look](const Connection::Outcome& outcome) {
                       if (!outcome.answered || !is_yes(outcome.reply)) {
                         const std::string status =
-                            // An HTTP status.
+                            // For a reply over HTTP, `integer` holds the status.
                             outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";
                         look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
                         return ping_again(look);

@@ -13,7 +13,7 @@ namespace harness {
 class Roster {
  public:
   Roster() = default;  // contains all hosts
-  // The last `spares` of them are not in it yet.
+  // Contains all hosts except the last `spares`, which join later.
   Roster(const std::vector<Host>& hosts, int spares) {
     for (size_t i = hosts.size() - static_cast<size_t>(spares); i < hosts.size(); ++i) out_.insert(hosts[i].name);
   }

@@ -31,7 +31,7 @@ class Routes {
 
   struct Choice {
     size_t node = 0;
-    uint64_t epoch = 0;  // of the routing table that chose it
+    uint64_t epoch = 0;  // the epoch of the routing table that chose the node
   };
   // Chooses the first node of the key's route that is not in `asked`, and prefers one that has not failed recently.
   // Returns nothing if the route is unknown or has no node left.
@@ -68,8 +68,8 @@ class Routes {
   std::vector<std::unique_ptr<Connection>> connections_;
   std::vector<SteadyClock::time_point> passed_over_until_;  // by node
   size_t contact_ = 0;                                      // the node that is asked for routes, until it fails
-  size_t refusals_ = 0;                                     // contacts that failed for the key in flight
-  uint64_t newest_ = 0;                                     // the newest epoch seen in any route
+  size_t refusals_ = 0;  // how many nodes have failed to give the route being fetched
+  uint64_t newest_ = 0;  // the newest epoch seen in any route
 };
 
 }  // namespace harness

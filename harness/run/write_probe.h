@@ -20,7 +20,7 @@ class WriteProbe {
              std::chrono::milliseconds timeout)
       : environment_(environment), system_(system), roster_(roster), workload_(workload), timeout_(timeout) {}
 
-  // False for data whose final "reads" change it themselves, as those of queues and locks do.
+  // Whether this kind of data needs the probe. Queues and locks do not, because their final "reads" already write.
   static bool is_needed(workloads::Operation::Kind data);
 
   // Sends a write to one node after another, until one acknowledges it or `stop` says so. True if one did.

@@ -23,14 +23,14 @@ struct RunFacts {
   bool complete = false;                    // every phase was gone through
   std::string interrupted_by;               // a signal, or empty
   std::chrono::nanoseconds set_up{0};       // from the start of the process to the first operation
-  SteadyClock::time_point first_operation;  // benchmarks compare it with the time at which they started us
+  SteadyClock::time_point first_operation;  // when the first operation was sent; benchmarks use it
   SteadyClock::time_point clock_zero;       // the nodes' time at which the history's clock was 0
   std::chrono::nanoseconds main_length{0};
   int64_t operations = 0;  // completed within the main phase
   int64_t events = 0;
   std::chrono::nanoseconds lateness{0};
-  std::string trace_hash;  // of a simulated run
-  int64_t messages = 0;    // of Maelstrom's nodes; 0 for other stores
+  std::string trace_hash;  // the hash of a simulated run's trace
+  int64_t messages = 0;    // how many messages Maelstrom's nodes sent; 0 for other stores
 };
 checkers::Value to_value(const RunFacts& facts);
 

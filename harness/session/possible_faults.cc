@@ -34,8 +34,9 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
     if (prepared) continue;
     std::vector<std::string> refused = nemeses_that_draw(action, settings.nemeses);
     const bool may_leave_out = settings.all_nemeses && !settings.schedule;
-    if (refused.empty() && may_leave_out) continue;  // its nemesis was left out for an earlier action
-    if (refused.empty()) refused.emplace_back(nemesis::to_string(action));  // a line of a schedule
+    if (refused.empty() && may_leave_out) continue;  // the action's nemesis has already been left out
+    // A schedule asks for the action, not a nemesis.
+    if (refused.empty()) refused.emplace_back(nemesis::to_string(action));
     const std::string error =
         fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());
     if (!may_leave_out) return tl::unexpected(error);

@@ -30,7 +30,7 @@ bool has_faults_that_need_root(const RunSettings& settings) {
   });
 }
 
-// Our own programs, those that the user names, and the folder of a target file.
+// What may be copied to other hosts: our own programs, those that the user names, and the folder of a target file.
 std::vector<std::filesystem::path> files_to_ship(const RunSettings& settings) {
   namespace fs = std::filesystem;
   std::vector<fs::path> files = {node_program(), this_program().parent_path() / "harness-faults"};

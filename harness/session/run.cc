@@ -156,9 +156,10 @@ tl::expected<RunResult, RunError> Run::conclude(const Objection& objection) {
   if (program_output_) program_output_->print_new_logs();
   const auto history = session_->finish();
   if (!history) return tl::unexpected(history.error());
-  const std::string messages = program_output_ ? program_output_->finish() : "";  // stories read that file
+  const std::string messages = program_output_ ? program_output_->finish() : "";  // the report reads the messages
   checkers::Judgement judgement = judge(*history);
-  // A run that exceeded its budget is not repeated: in real time nothing would end it.
+  // An objection makes the run repeat in real time. Skip it for a run that exceeded its budget, which would never end
+  // there.
   if (objection && programs() && !session_->testbed().over_budget()) {
     const std::string why = objection(programs()->said(), judgement.verdict);
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});

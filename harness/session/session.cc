@@ -151,11 +151,11 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   Workers workers(threads);
   lend_machine(how, workers);
   how.time_budget = settings_.time_budget;
-  if (Signals::interrupted()) how.stop = nullptr;  // that ctrl-C ended the run, and the user waits for its verdict
+  if (Signals::interrupted()) how.stop = nullptr;  // ctrl-C has ended the run, but must not stop the judging too
   checkers::Judgement judgement = checkers::judge(history, how);
   const bool cut_short = !complete_ || how.stopped();
   if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
-  // A lost host looks like a node that does not recover, so a violation proves nothing either.
+  // A lost host looks like a node that does not recover. So the verdict is unknown even if a violation was found.
   if (!lost_.empty()) judgement.verdict = checkers::Verdict::kUnknown;
   return judgement;
 }

@@ -29,7 +29,7 @@ class Session {
     std::filesystem::path history = {};  // the file to write; if empty, the history is only kept in memory
     std::filesystem::path nodes = {};    // the folder for the nodes' data and logs; may be empty for simulated nodes
     Phases::Watcher watcher = {};
-    std::string title = {};   // of the dashboard, which is opened if the settings have an address for it
+    std::string title = {};   // the dashboard's title, if the settings ask for a dashboard
     bool playground = false;  // the dashboard lets the user read and write
   };
   using Status = tl::expected<void, RunError>;
@@ -75,7 +75,7 @@ class Session {
   const System& system_;
   std::function<void(const std::string&)> note_;
 
-  // Each of these uses those above it.
+  // The order matters: each of these members uses the ones declared above it.
   std::unique_ptr<Testbed> testbed_;
   SimulatedTestbed* simulated_ = nullptr;
   std::optional<Environment> environment_;

@@ -66,7 +66,7 @@ void SimulatedTestbed::stop_nodes(std::chrono::milliseconds grace, const std::fu
 }
 
 std::vector<checkers::Event> SimulatedTestbed::closing_events() {
-  for (std::ofstream& log : changes_) log.flush();  // stories read them next
+  for (std::ofstream& log : changes_) log.flush();  // the report reads these logs next
   if (!world_.cluster) return {};
   return {messages_record(*world_.cluster, settings_.programs)};
 }

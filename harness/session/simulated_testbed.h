@@ -41,7 +41,7 @@ class SimulatedTestbed : public Testbed {
   const RunSettings& settings_;
   std::ofstream trace_;
   std::vector<std::ofstream> changes_;  // by node
-  Simulated world_;                     // after the streams that it writes to
+  Simulated world_;                     // declared after changes_, because it writes to those streams
 };
 
 }  // namespace harness

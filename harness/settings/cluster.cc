@@ -45,7 +45,7 @@ Checked read_share(RunSettings& settings, const std::string& text) {
                   text, kMostParts));
 }
 
-// The quorums of other stores than the built-in one are derived, so this fails only for what a user typed.
+// Only quorums that a user typed can fail this check, because derived quorums are always valid.
 Checked check_quorums(const RunSettings& s) {
   const ClusterSettings& c = s.cluster;
   if (auto in_range = first_error({check_range("replicas", c.replicas, 1, kMaxNodes),
@@ -139,7 +139,7 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
 }
 
-// Each host gets a node, but a target file knows best how many nodes its store has.
+// Each host gets a node, except that a store with derived quorums gets no more nodes than it has by default.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
   if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));

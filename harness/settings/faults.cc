@@ -272,7 +272,8 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
       changes_members(settings)) {  // a majority of as few as N members must remember what they agreed on
     out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
   }
-  // The user did not choose the quorums of another store. It loses one disk, and the checkers allow for that.
+  // The quorums of a store other than the built-in one are derived, not chosen by the user. Such a store may always
+  // lose one disk, and the checkers allow for that.
   if (settings.derived_quorums && !loses_disks) out.write_quorum = std::max(2, out.write_quorum);
   return out;
 }

@@ -139,11 +139,11 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   RunSettings s = default_settings(system);
   const auto is_typed = [&typed](std::string_view name) { return typed.find(name) != typed.end(); };
   if (auto read = read_flags(typed, s); !read) return tl::unexpected(read.error());
-  // The rest follows from what was typed.
+  // The remaining settings are derived from what the user typed.
   const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
   if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;
   if (system.can(Capability::kOneCopy) && s.cluster.mode == "strict") s.cluster.mode = "lin";
-  if (s.cluster.mode == "lin") s.cluster.plain = false;  // it is implied, and a header that names both is refused
+  if (s.cluster.mode == "lin") s.cluster.plain = false;  // lin implies plain, and a header with both is refused
   derive_quorums(s, typed);
   if (is_typed("lin") && !is_typed("workload") && by_majorities(s)) s.workload = "register";
   if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * s.nodes;
@@ -175,7 +175,7 @@ std::vector<Flag> all_flags(const RunSettings& settings) {
 std::string command_line(const RunSettings& settings, const System& system) {
   RunSettings defaults = default_settings(system);
   defaults.concurrency = kClientsPerNode * settings.nodes;
-  if (settings.derived_quorums) {  // then the command names neither replicas nor quorums, unless the user did
+  if (settings.derived_quorums) {  // derived replicas and quorums count as defaults, so the command leaves them out
     RunSettings derived = settings;
     derived.cluster.read_quorum = defaults.cluster.read_quorum;
     derived.cluster.write_quorum = defaults.cluster.write_quorum;
@@ -190,7 +190,8 @@ std::string command_line(const RunSettings& settings, const System& system) {
     const bool must_say = flag.name == "workload" || flag.name == "nemesis" || flag.name == "seed" ||
                           (flag.name == "target" && flag.value != "dynamo");
     const bool as_usual = flag.name == "target" || std::find(usual.begin(), usual.end(), flag) != usual.end();
-    const bool hosts_decide = flag.name == "nodes" && !settings.ssh.hosts.empty();  // the usual number is theirs
+    // The hosts set the default of --nodes.
+    const bool hosts_decide = flag.name == "nodes" && !settings.ssh.hosts.empty();
     if (hosts_decide ? settings.ssh.hosts_file.empty() : as_usual && !must_say) continue;
     line += " --" + flag.name;
     if (!flag.value.empty()) line += " " + shell_quoted(flag.value);

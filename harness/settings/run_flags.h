@@ -37,7 +37,7 @@ struct Flag {
 std::vector<Flag> all_flags(const RunSettings& settings);
 // Leaves out the flags that have their default, except the seed: "harness run --workload cart … --seed 7"
 std::string command_line(const RunSettings& settings, const System& system);
-std::string schedule_header(const RunSettings& settings);  // all: "workload=cart nodes=5 … seed=7"
+std::string schedule_header(const RunSettings& settings);  // every flag: "workload=cart nodes=5 … seed=7"
 
 // The header of a schedule as arguments, without the flags that `typed` overrides or excludes.
 std::vector<std::string> header_arguments(const std::string& header, const std::vector<std::string>& typed);

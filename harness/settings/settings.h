@@ -24,16 +24,16 @@ struct WorldSettings {
   std::chrono::microseconds longest_latency{2'000};
   std::chrono::microseconds shortest_sync{100};
   std::chrono::microseconds longest_sync{2'000};
-  sim::Share drawn;  // the share of messages and syncs whose time is drawn; the others take the shortest
+  sim::Share drawn;  // this share of messages and syncs takes a random time; the others take the shortest time
   friend bool operator==(const WorldSettings&, const WorldSettings&) = default;
 };
 
 // Settings for nodes that speak Maelstrom's protocol (docs/maelstrom.md).
 struct ProgramSettings {
   int first_node = 1;         // 1 if the names begin at n1, 0 if at n0
-  std::string topology;       // out of maelstrom::kTopologies; empty: total
+  std::string topology;       // one of maelstrom::kTopologies; empty means "total"
   Millis latency{0};          // the mean extra delay of messages among nodes and services
-  std::string latency_dist;   // uniform or exponential; constant or empty
+  std::string latency_dist;   // "uniform", "exponential" or "constant"; empty means "constant"
   bool as_maelstrom = false;  // follow Maelstrom's rules where the harness's own differ
   // Limits of the checker `messages`; 0: none.
   double most_msgs_per_op = 0;
@@ -47,8 +47,8 @@ struct ProgramSettings {
 };
 
 struct RunSettings {
-  std::string workload = "cart";                // out of workloads::all_workloads()
-  std::vector<std::string> nemeses = {"none"};  // out of nemesis::all_nemeses()
+  std::string workload = "cart";                // one of workloads::all_workloads()
+  std::vector<std::string> nemeses = {"none"};  // names from nemesis::all_nemeses()
   bool all_nemeses = false;                     // --nemesis all: leave out what the hosts cannot do
   std::string target = "dynamo";                // System::name()
   int nodes = 5;                                // 1 to kMaxNodes
@@ -57,23 +57,23 @@ struct RunSettings {
   Millis time_limit{20'000};                    // length of the main phase
   double rate = 200;  // operations a second over all clients; 0: each client as fast as it is answered
   std::string coordination =
-      "server";          // client i talks to node i mod nodes; or client: to a home of the key (routes.h)
+      "server";          // client i talks to node i mod nodes; with "client", to a home of the key (routes.h)
   int concurrency = 10;  // clients, each with one open operation
-  int send_ahead = 0;    // percent of additions with a read of their key right behind them (operations.h)
-  int keys = 0;          // in use at a time; 0: two for each client
-  int memory_mb = 0;     // of each node that is a process; 0: the default (base/subprocess.h)
+  int send_ahead = 0;    // percent of additions that are followed by a pipelined read of their key (operations.h)
+  int keys = 0;          // how many keys are in use at a time; 0: two for each client
+  int memory_mb = 0;     // the memory limit of each real node; 0: the default (base/subprocess.h)
   workloads::Shape shape;
   Millis nemesis_interval{4'000};                   // mean time between two faults of one kind
   std::string partition_shape;                      // empty: drawn for each partition
   std::string kill_targets;                         // "one", "minority", "all"; empty: drawn for each kill
-  std::string aim;                                  // out of nemesis::all_aims(); empty: drawn for each fault
-  std::optional<Millis> fault_length;               // mean; none: a share of the interval
+  std::string aim;                                  // one of nemesis::all_aims(); empty: drawn for each fault
+  std::optional<Millis> fault_length;               // a fault's mean length; none: a share of nemesis_interval
   std::string custom;                               // a comma list of the store's custom faults; empty: all
-  std::vector<nemesis::CustomFault> custom_faults;  // Traits::custom_faults
-  Millis elects_within{0};                          // Traits::elects_within
+  std::vector<nemesis::CustomFault> custom_faults;  // the store's own faults, copied from its Traits
+  Millis elects_within{0};                          // the time to elect a leader, copied from the store's Traits
   std::string upgrade_from;                    // program that nodes run until they are upgraded; empty: the usual one
   Millis convergence_limit{30'000};            // fault-free time after which unequal replicas are a violation
-  Millis time_budget{60'000};                  // of the checkers that search for an order
+  Millis time_budget{60'000};                  // the time limit of the checkers that search for an order
   std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
   std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
   bool sim = false;                            // in the simulated world, on virtual time
@@ -86,8 +86,8 @@ struct RunSettings {
   bool json = false;                          // results on standard output, all else on standard error
   bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
   std::optional<std::string> dashboard;       // show the run in a browser, at this address; empty: the usual one
-  bool live = false;                          // judge what can be judged while the run goes on …
-  bool fail_fast = false;                     // … and end it at the first violation
+  bool live = false;                          // run the live checkers while the run goes on
+  bool fail_fast = false;                     // end the run when a live checker finds a violation
   bool verbose = false;
 };
 
@@ -100,7 +100,8 @@ inline constexpr int kMaxKeys = 1'000'000;
 // it takes.
 RunSettings default_settings(const System& system);
 
-// Ranges and conflicts, the system's own limits included. The error is one line that names the thing and both numbers.
+// Checks the settings for values out of range and for conflicts, including the store's own limits. The error is one
+// line that names the setting, its value and the limit.
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
 
 // What --nemesis all stands for: each nemesis that fits the settings and the nemeses chosen before it.
@@ -109,7 +110,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
 // What the keys of the workload hold: cart, counter, register or set.
 std::string data_of(const RunSettings& settings);
 bool has_transactions(const RunSettings& settings);
-bool changes_members(const RunSettings& settings);  // one of the nemeses does
+bool changes_members(const RunSettings& settings);  // true if a nemesis adds or removes nodes
 
 // True if R and W default to majorities: in mode lin, and for workloads that test quorums.
 bool by_majorities(const RunSettings& settings);

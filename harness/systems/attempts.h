@@ -19,7 +19,7 @@ class Attempts {
   struct Rules {
     bool writes = false;      // false for a read, which never has an effect
     bool repeatable = false;  // the store applies it only once, so it may be sent again
-    int most = 1;             // the limit of attempts
+    int most = 1;             // the most attempts that may be made
   };
 
   explicit Attempts(Rules rules) : rules_(rules) {}

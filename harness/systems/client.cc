@@ -245,7 +245,7 @@ struct Client::Impl {
   size_t out_sent = 0;
 
   bool open = false;     // a request waits for its outcome
-  bool written = false;  // at least one byte of it went to the kernel
+  bool written = false;  // at least one byte of the request went to the kernel
   bool inside_send = false;
   std::string request_bytes;
   std::chrono::milliseconds timeout_of_request{0};

@@ -10,8 +10,8 @@
 namespace harness {
 
 struct ClusterSettings {
-  // What the checkers may expect of the store. It is recorded in the history (docs/files.md). The user chooses it for
-  // the built-in store; other stores derive it from what they promise.
+  // These fields say what the checkers may expect of the store, and are recorded in the history (docs/files.md). The
+  // user chooses them for the built-in store. For other stores they are derived from what the store promises.
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;

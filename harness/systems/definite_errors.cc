@@ -8,7 +8,7 @@ namespace {
 
 constexpr size_t kStatusDigits = 3;
 
-// "MOVED" begins "MOVED 7 10.0.0.2:7001", and "BUSY" does not begin "BUSYGROUP".
+// Matches whole words only: "MOVED" matches "MOVED 7 10.0.0.2:7001", but "BUSY" does not match "BUSYGROUP".
 bool begins_with_words(std::string_view text, std::string_view words) {
   if (!text.starts_with(words)) return false;
   return text.size() == words.size() || std::isalnum(static_cast<unsigned char>(text[words.size()])) == 0;

@@ -14,8 +14,8 @@ class DumpReader {
  public:
   // Begins a new round of dumps, and forgets the texts that the previous round did not contain.
   void begin();
-  // Adds a record, a hint (then `home` is not empty), or how many writes are not on disk yet. The error names what is
-  // missing and shows the start of the text.
+  // Parses one element and adds it to `dump`. It is a record, a hint (a record with a `home`), or the number of writes
+  // that are not on disk yet. The error names what is missing and shows the start of the text.
   tl::expected<void, std::string> add(const std::string& json, checkers::Dump& dump);
 
  private:

@@ -15,7 +15,7 @@ constexpr size_t kLongestAnswer = 64u << 20;
 void append_http(std::string& out, const Request& request) {
   const std::string& body = request.at(2);
   out += fmt::format("{} {} HTTP/1.0\r\nAccept: application/json\r\n", request[0], request[1]);
-  // Without a body no length is told: some servers answer a GET that has one with an error.
+  // Content-Length is sent only with a body, because some servers refuse a GET that has this header.
   if (!body.empty()) out += fmt::format("Content-Type: application/json\r\nContent-Length: {}\r\n", body.size());
   out += "\r\n" + body;
 }

@@ -14,7 +14,7 @@ using Request = std::vector<std::string>;
 // A RESP2 reply.
 struct Reply {
   enum class Kind { kStatus, kError, kInteger, kString, kNull, kArray } kind = Kind::kNull;
-  std::string text;  // status, error, string
+  std::string text;  // the text of a status, an error or a string
   int64_t integer = 0;
   std::vector<Reply> elements;
 };

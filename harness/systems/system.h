@@ -45,9 +45,9 @@ struct Traits {
   bool every_node_is_a_replica = true;              // false if the user chooses the number of replicas
   bool starts_one_by_one = false;                   // each node starts when the one before it is ready
   bool serves_outside = false;                      // redis-cli reaches a node at Host::outside_port
-  std::chrono::milliseconds starts_within{30'000};  // until a node is ready, also after a restart
+  std::chrono::milliseconds starts_within{30'000};  // the time that a node has to get ready, also after a restart
   std::chrono::milliseconds stops_within{2'000};    // from SIGTERM to SIGKILL; 0: SIGKILL at once
-  std::chrono::milliseconds settles_within{0};      // from the last fault until all nodes show the same
+  std::chrono::milliseconds settles_within{0};      // the time from the last fault until all nodes show the same data
   std::vector<Request> greeting = {};               // sent first on every connection
 
   // From a target file.
@@ -56,7 +56,7 @@ struct Traits {
   std::chrono::milliseconds elects_within{0};  // from the loss of a leader until there is a new one
   std::vector<std::string> log_findings = {};  // a line of a node's log that contains one of these is a violation
 
-  // Optional parts. They outlive the store.
+  // The optional parts of a store. The objects must outlive the System.
   const Dumps* dumps = nullptr;
   const Membership* membership = nullptr;
   const Routing* routing = nullptr;
@@ -68,7 +68,7 @@ struct Traits {
 struct CustomCommands {
   std::vector<std::string> begin = {};
   std::vector<std::string> end = {};
-  bool wipes_node = false;                // after `begin`
+  bool wipes_node = false;                // the node's disk is wiped after `begin`
   std::vector<std::string> restart = {};  // replaces Launch::node after `end`
 };
 
@@ -77,9 +77,9 @@ struct Launch {
   using Words = std::vector<std::string>;
   Words node;
   Words storage = {};     // a storage server under the node, which faults can kill separately
-  Words sidecar = {};     // or a second program beside the node, which no fault touches
+  Words sidecar = {};     // a second program that no fault touches; used instead of `storage`
   Words ready = {};       // repeated until it succeeds, which means that the node is ready
-  Words initialise = {};  // of the first host only: repeated until it has joined the running nodes into a cluster
+  Words initialise = {};  // run for the first host only, and repeated until it has joined the nodes into a cluster
   Words is_leader = {};   // succeeds if the node is the leader
   std::map<std::string, CustomCommands> faults = {};  // by name
 };

@@ -31,7 +31,7 @@ struct Call {
 
   // Deadlines on the monotonic clock.
   Nanos after(Nanos time) const;
-  Nanos after_timespec(Address time) const;  // null: never
+  Nanos after_timespec(Address time) const;  // kNever if the address is null
   Nanos at(Nanos time, bool on_wall_clock) const;
 };
 

@@ -11,9 +11,9 @@ struct ClockPage {
   // After this many readings without a stop, the vDSO calls sched_yield(), so that other threads get their turn.
   static constexpr uint64_t kReadingsPerYield = 256;
 
-  int64_t monotonic;    // nanoseconds, when the thread was resumed
+  int64_t monotonic;    // the monotonic clock in nanoseconds when the thread was resumed
   int64_t wall_offset;  // the wall clock minus the monotonic clock
-  uint64_t readings;    // since the thread was resumed; the only field that the process writes
+  uint64_t readings;    // clock readings since the thread was resumed; the only field that the process writes
 };
 
 // CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM and CLOCK_TAI. All other clocks show the monotonic time.

@@ -118,7 +118,7 @@ Outcome on_poll(const Call& call) {
 
 // ---- select
 
-constexpr short kEventsOfSets[] = {POLLIN, POLLOUT, POLLPRI};  // of its arguments 1, 2 and 3
+constexpr short kEventsOfSets[] = {POLLIN, POLLOUT, POLLPRI};  // the events that select's three sets ask for
 
 size_t selected_count(const Tracee& tracee) {
   return std::min(static_cast<size_t>(std::max(0, tracee.int_argument(0))), kMostPolled);

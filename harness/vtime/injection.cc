@@ -25,8 +25,8 @@ tl::unexpected<std::string> injection_error(const char* call, long result) {
   return errno_error(call);
 }
 
-// Writes the image into the file, and maps the ClockPage behind it. The seals keep the process from cutting the page
-// off.
+// Writes the vDSO's image into the file, and maps the ClockPage that follows it. The file is sealed, so that the
+// process cannot truncate it and take that page away.
 tl::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file) {
   if (::ftruncate(file.get(), kFileSize) != 0 || ::pwrite(file.get(), kVdsoImage, sizeof kVdsoImage, 0) < 0 ||
       ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) != 0) {

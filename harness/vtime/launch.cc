@@ -52,7 +52,7 @@ std::string extended_variable(const char* name, const std::string& entry, char s
 
 std::vector<std::string> variables_for_repeating() {
   return {extended_variable("LD_PRELOAD", "/proc/self/fd/" + std::to_string(kImageDescriptor), ':'),
-          extended_variable("ASAN_OPTIONS", "verify_asan_link_order=0", ':'),  // or it refuses any preload
+          extended_variable("ASAN_OPTIONS", "verify_asan_link_order=0", ':'),  // or ASan refuses any preload
           // Files that one run leaves behind would change the next one.
           extended_variable("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData", ' '), "PYTHONDONTWRITEBYTECODE=1"};
 }
@@ -68,8 +68,8 @@ bool submit_to_tracing(int socket, pid_t harness, const sock_fprog& filter) {
     if (::kill(harness, 0) != 0) return false;
   }
   if (dumpable == 0) ::prctl(PR_SET_DUMPABLE, 0);
-  // Addresses are the same in every run, and select() reports no real time. Some containers refuse this; most programs
-  // repeat all the same.
+  // Makes addresses the same in every run, and keeps select() from reporting real time. Some containers refuse this
+  // call; most programs are repeatable even then.
   ::personality(ADDR_NO_RANDOMIZE | STICKY_TIMEOUTS);
   return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
 }

@@ -92,7 +92,7 @@ Outcome on_kill(const Call& call) {
   with_real_ids<kIds>(call);
   call.scheduler.note_signal();
   if (!deadly) return Outcome::kAnswered;
-  call.scheduler.requeue(call.thread);  // it may be among the dead
+  call.scheduler.requeue(call.thread);  // the calling thread may be among those killed
   call.scheduler.reap_killed();
   return Outcome::kLeft;
 }
@@ -184,7 +184,7 @@ constexpr Handler kProcessHandlers[] = {
     {SYS_pause, on_pause},
     {SYS_rt_sigsuspend, on_sigsuspend},
     {SYS_rt_sigtimedwait, on_sigtimedwait},
-    // Only its own process can see whether such a descriptor is ready.
+    // signalfd is refused: only the process that owns such a descriptor can see whether it is ready.
     {SYS_signalfd4, [](const Call&) { return Outcome::kUnsupported; }},
     {SYS_exit, on_exit_of_thread},
     {SYS_wait4, on_wait},

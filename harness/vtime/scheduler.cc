@@ -12,7 +12,7 @@
 namespace harness::vtime {
 namespace {
 
-// While threads keep each other busy, those that wait are looked at once in so many turns.
+// While some threads stay busy, the waiting threads are checked once in this many turns.
 constexpr uint64_t kTurnsPerLook = 16;
 
 // A thread that polls in a loop would keep time from passing. So its calls take longer and longer, up to 1 ms each.
@@ -135,7 +135,8 @@ void Scheduler::park(Thread& thread, Wait wait) {
   waiting_.push_back(&thread);
 }
 
-// In the order in which they began to wait. The condition may answer the thread's call.
+// Wakes the threads that meet the condition, in the order in which they began to wait. The condition may answer the
+// thread's call.
 template <typename Condition>
 int Scheduler::wake_if(const Condition& condition) {
   size_t kept = 0;
@@ -151,8 +152,9 @@ int Scheduler::wake_if(const Condition& condition) {
   return woken;
 }
 
-// Forked processes have shared memory at the same address. Should it be other memory, the wake-up is spurious, which
-// futexes allow; but it must not use up `most`.
+// A shared futex also wakes threads of other processes that wait at the same address, because forked processes share
+// memory there. If it is in fact other memory, the wake-up is spurious, which futexes allow. So these threads do not
+// count towards `most`.
 int Scheduler::wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits) {
   return wake_if([&](Thread& thread) {
     const Wait& wait = thread.wait;
@@ -211,8 +213,9 @@ void Scheduler::wake_due() {
   });
 }
 
-// Only when no thread is ready: the thread that is woken must be the one that takes the signal. The kernel then
-// interrupts its call, or the call is answered here if the kernel would bring real time into it.
+// Wakes one thread that has a pending signal. Call it only when no thread is ready, so that no other thread takes the
+// signal. The kernel then interrupts the thread's call. Sleeps and futex waits get EINTR here instead, because the
+// kernel would handle them in real time.
 bool Scheduler::wake_for_signal() {
   if (!std::exchange(signals_may_be_pending_, false)) return false;
   bool found = false;

@@ -29,13 +29,13 @@ struct Process {
   pid_t parent = 0;
   Fd pidfd;
   std::shared_ptr<volatile ClockPage> clock;  // null until the program has been executed
-  Nanos processor_time{0};                    // when the watchdog last looked
-  bool end_is_reported = false;               // by waitpid()
+  Nanos processor_time{0};                    // the processor time used when the watchdog last looked
+  bool end_is_reported = false;               // waitpid() has reported the end of the process
 };
 
 struct Wait {
   enum class For {
-    kTurn,         // the call has been answered
+    kTurn,         // only for its turn: the call has been answered
     kTime,         // a sleep
     kFutex,        //
     kDescriptors,  // the kernel gets the call when one of them is ready
@@ -53,14 +53,14 @@ struct Wait {
   Address futex = 0;
   uint32_t futex_value = 0;
   uint32_t futex_bits = 0;
-  bool futex_shared = false;  // between processes, or with the kernel
+  bool futex_shared = false;  // the futex is shared between processes, or with the kernel
 
   std::vector<Fd> borrowed = {};
-  std::vector<pollfd> descriptors = {};  // the borrowed ones
+  std::vector<pollfd> descriptors = {};  // the supervisor's copies of the descriptors waited for
 
-  std::optional<uint64_t> blocked_signals = {};  // during the call, if not those of the thread
+  std::optional<uint64_t> blocked_signals = {};  // the signal mask during the call, if the call sets one
   uint64_t awaited_signals = 0;
-  pid_t child = 0;  // of kExec
+  pid_t child = 0;  // the child that a kExec wait is for
 
   // False if the process has no such descriptor.
   bool add_descriptor(const Process& process, int descriptor, short events);
@@ -71,11 +71,11 @@ struct Thread {
   Tracee tracee;
   Process* process = nullptr;
   Wait wait = {};
-  uint64_t ready_at_change = 0;  // when its descriptors were found ready
-  int vain_calls = 0;            // in a row: polls that found nothing, yields, sleeps of no length
+  uint64_t ready_at_change = 0;  // Scheduler::changes_ when its descriptors were found ready
+  int vain_calls = 0;            // how many calls in a row did nothing: empty polls, yields, sleeps of no length
   unsigned ready_calls = 0;      // calls that found a descriptor ready
   bool exits = false;            // it has called exit(2), which ends this thread alone
-  int processor = -1;            // to which it is bound
+  int processor = -1;            // the processor to which the thread is bound
 };
 
 class Scheduler {
@@ -100,7 +100,7 @@ class Scheduler {
   // Waits for the end of a process that is dying or whose threads have all ended, and removes it.
   void reap(Process& process);
   void reap_killed();
-  // After exec: the other threads of its process are gone.
+  // Removes all other threads of this thread's process. Call it after exec, which has ended them.
   void leave_alone(Thread& thread);
   std::list<Process>& processes() { return processes_; }
   Process* find_process(pid_t id);
@@ -109,7 +109,7 @@ class Scheduler {
   // ---- Waiting
   // The running thread gives up its turn, and waits.
   void park(Thread& thread, Wait wait);
-  // The same for a thread that is ready to go on.
+  // The running thread gives up its turn, but stays ready to run.
   void requeue(Thread& thread) { ready_.push_back(&thread); }
   // Returns how many threads were woken.
   int wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits);

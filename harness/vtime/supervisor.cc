@@ -23,13 +23,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Runtimes hand work from thread to thread by very short sleeps. These are part of the same run().
+// Runtimes hand work from thread to thread by very short sleeps. Sleeps up to this length end within the same run().
 constexpr Nanos kHorizon = 1ms;
 // Readings of the clock take time. A program that gets this far ahead waits for the caller's clock to catch up.
 constexpr Nanos kMostLead = 10ms;
 constexpr int kAnswersPerTurn = 200;
-constexpr uint64_t kRunsPerCheck = 64;               // of processor time, for runs that end before the first tick
-constexpr uint64_t kMostStopsWithoutRest = 250'000;  // some seconds
+// Processor time is checked once in this many calls of run(), since short calls end before the watchdog's first tick.
+constexpr uint64_t kRunsPerCheck = 64;
+constexpr uint64_t kMostStopsWithoutRest = 250'000;  // this many stops take some seconds
 // How often a thread that has not stopped is looked at; more often once the program has filled a pipe.
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
 
@@ -100,7 +101,7 @@ class PtraceSupervisor final : public Supervisor {
   }
 
  private:
-  // Returns when the program wants to run again.
+  // Runs the threads, and returns the virtual time at which the program wants to run again.
   Nanos run_threads(Nanos now) {
     const ProcessorBinding binding(processors_);
     do {
@@ -141,7 +142,7 @@ class PtraceSupervisor final : public Supervisor {
     scheduler_.requeue(thread);
   }
 
-  // Nothing: the program is refused.
+  // Resumes the thread and returns the status of its next stop, or nothing if the program is refused meanwhile.
   std::optional<int> run_until_stop(Thread& thread) {
     volatile ClockPage* page = thread.process->clock.get();
     if (page != nullptr) {
@@ -160,8 +161,9 @@ class PtraceSupervisor final : public Supervisor {
     return status;
   }
 
-  // Writes are not stopped at, because there are many. One that finds its pipe full sleeps in the kernel. If the reader
-  // is another thread of the program, the writer is interrupted; that is at the same byte in every run.
+  // Checks a thread that has not stopped for a while. Writes are too frequent to be intercepted, so a write to a full
+  // pipe sleeps in the kernel. If the pipe's reader is another thread of the program, the writer is interrupted, which
+  // happens at the same byte in every run.
   void look_at(Thread& thread) {
     const std::optional<long> call = sleeping_call_of(thread.tracee.id());
     if (!call) {
@@ -279,14 +281,14 @@ class PtraceSupervisor final : public Supervisor {
   Scheduler scheduler_;
   const pid_t first_;
   const Nanos clock_error_;
-  cpu_set_t processors_ = {};  // on which the caller may run
+  cpu_set_t processors_ = {};  // the processors on which the calling thread may run
   Watchdog watchdog_;
   Nanos last_run_{0};
   uint64_t runs_ = 0;
   Ticker ticker_;
   Nanos tick_ = kTick;
   const std::function<bool()>* exchange_ = nullptr;
-  int signal_to_deliver_ = 0;  // to the running thread
+  int signal_to_deliver_ = 0;  // the signal that the running thread gets when it is resumed
   uint64_t stops_without_rest_ = 0;
   std::string refusal_;
 };

@@ -36,7 +36,7 @@ struct Clocks {
 class Supervisor {
  public:
   struct Started {
-    Subprocess program;  // its kill() and its destructor wait for the supervisor's: call those first
+    Subprocess program;  // destroy the supervisor first: kill() and ~Subprocess() wait for that
     std::unique_ptr<Supervisor> supervisor;
   };
   // The program does nothing until run() is called.
@@ -46,7 +46,7 @@ class Supervisor {
 
   struct Rest {
     std::optional<std::chrono::nanoseconds> until;  // on the monotonic clock; none: only input wakes the program
-    std::string refusal;  // why it cannot go on on virtual time: the rest of a sentence about the program
+    std::string refusal;  // why the program cannot continue on virtual time, as a sentence without its subject
   };
   // Runs the program until all its threads wait for input, or for a time more than 1 ms ahead.
   // `exchange` feeds and drains the program's pipes without waiting, and returns whether any bytes moved.

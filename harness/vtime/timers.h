@@ -31,9 +31,9 @@ struct Timer {
   Nanos due = kNever;
   Nanos interval{0};  // 0: it goes off once
 
-  Fd event = {};     // of kDescriptor: an eventfd, which reads as a timerfd does
-  int signal = 0;    // of the others; 0: none
-  pid_t thread = 0;  // that gets the signal; 0: any
+  Fd event = {};     // for kDescriptor: an eventfd that the program reads like a timerfd
+  int signal = 0;    // for all kinds but kDescriptor: the signal to send; 0: none
+  pid_t thread = 0;  // the thread that gets the signal; 0: any
   uint64_t value = 0;
 };
 

@@ -23,7 +23,7 @@ class Tracee {
   // Waits for its next stop or its end, and returns the status of waitpid(2). Nothing: a signal interrupted the wait.
   // A thread that calls exec takes the id of its `process`.
   std::optional<int> next_status(pid_t process);
-  int await_status();  // the same, but waits on after signals
+  int await_status();  // waits for its next stop or its end, even if signals interrupt the wait
   void await_end();
   bool is_stopped() const;  // false if it runs, or has been killed
 
@@ -35,14 +35,14 @@ class Tracee {
 
   bool read(Address from, void* to, size_t size) const;
   bool write(Address to, const void* from, size_t size) const;
-  // Zeros if the address is bad.
+  // Reads a value from the thread's memory. Returns zeros if the address is bad.
   template <typename T>
   T get(Address from) const {
     T value{};
     read(from, &value, sizeof value);
     return value;
   }
-  // Does nothing if the address is null or bad.
+  // Writes a value to the thread's memory. Does nothing if the address is null or bad.
   template <typename T>
   void put(Address to, const T& value) const {
     if (to != 0) write(to, &value, sizeof value);

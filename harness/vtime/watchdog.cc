@@ -12,7 +12,7 @@
 namespace harness::vtime {
 namespace {
 
-// It is ignored by default, so it does no harm where the handler is gone.
+// SIGURG is ignored by default, so it does no harm where the handler is gone.
 constexpr int kTickSignal = SIGURG;
 
 Nanos processor_time_of(pid_t process) {

@@ -34,19 +34,20 @@ class Ticker {
 // spins, and is better off in real time.
 class Watchdog {
  public:
-  // Of processor time that nothing has paid for, and of real time for a thread that sleeps in the kernel.
+  // The most processor time that a program may use beyond what pay_for_time() and pay_for_output() allow it. It is also
+  // the longest real time that a thread may sleep in the kernel.
   static constexpr std::chrono::seconds kPatience{4};
 
   void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }
   void pay_for_output() { paid_ += std::chrono::milliseconds(500); }
   void note_stop() { asleep_since_.reset(); }
 
-  // These return what the program does wrong, as the rest of a sentence about it, or nothing.
+  // These checks return what the program does wrong, as a sentence without its subject, or "" if all is well.
   std::string check_processor_time(std::list<Process>& processes);
   std::string check_sleep(long call);
 
  private:
-  std::chrono::nanoseconds paid_{0};  // since the last check; what is not used by then is not saved up
+  std::chrono::nanoseconds paid_{0};  // processor time allowed since the last check; what is unused expires
   std::chrono::nanoseconds unpaid_{0};
   std::optional<std::chrono::steady_clock::time_point> asleep_since_;
 };

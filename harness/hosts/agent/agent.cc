@@ -18,7 +18,7 @@ namespace {
 
 using AgentAnswer = tl::expected<std::string, std::string>;
 
-// The words of a request from `first` on, with a path for the name of their program.
+// Returns the command in a request: its words from index `first` on, with the program's name replaced by its path.
 tl::expected<Message, std::string> command_in(const Message& request, size_t first) {
   const std::string& name = request.at(first);
   Message argv(request.begin() + static_cast<std::ptrdiff_t>(first), request.end());
@@ -73,7 +73,8 @@ class Agent {
   }
 
  private:
-  // Reports ends meanwhile. False if the lease has run out, or the agent shall stop.
+  // Waits for the next request, and meanwhile reports processes that end. Returns false if the lease has run out or the
+  // agent has to stop.
   bool await_request() {
     using std::chrono::steady_clock;
     const steady_clock::time_point began = steady_clock::now();

@@ -30,7 +30,7 @@ struct AgentSetup {
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes
   uint64_t memory_mb = 0;                 // for each process with its descendants; 0: no limit
-  Channel::Patience lease = {};           // the harness counts as gone when it is silent so long
+  Channel::Patience lease = {};           // the harness counts as gone after this much silence
   int stop_fd = -1;                       // the agent stops when this descriptor is readable
   std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };  // the id as the harness sees it
 };

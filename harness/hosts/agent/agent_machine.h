@@ -20,14 +20,14 @@ class AgentLink {
  public:
   using Explain = std::function<std::string(Channel::Failure)>;  // the sentence that says that the agent is lost
 
-  // `patience`: how long an answer may take, beyond what the request itself may.
+  // `patience` is how long an answer may take, in addition to the time that the request itself is allowed.
   AgentLink(Channel channel, Channel::Patience patience, Explain explain)
       : channel_(channel), patience_(patience), explain_(std::move(explain)) {}
 
   Machine::Result<std::string> request(const Message& message, std::chrono::milliseconds takes = {});
-  // The ends on one machine since the last call. Does not wait for a request of another thread.
+  // The processes that have ended on this machine since the last call. It does not wait for another thread's request.
   std::vector<ProcessEnd> take_ends(const std::string& machine);
-  std::string why_lost() const;  // empty if it is not
+  std::string why_lost() const;  // empty unless the agent is lost
 
  private:
   bool took_end(const Message& message);
@@ -36,9 +36,9 @@ class AgentLink {
   const Channel channel_;
   const Channel::Patience patience_;
   const Explain explain_;
-  std::mutex speaking_;                                  // over the channel and machine_of_
+  std::mutex speaking_;                                  // guards the channel and machine_of_
   std::map<std::string, std::string> machine_of_;        // by process
-  mutable std::mutex state_;                             // over what follows
+  mutable std::mutex state_;                             // guards ends_ and why_lost_
   std::map<std::string, std::vector<ProcessEnd>> ends_;  // by machine
   std::string why_lost_;
 };
@@ -53,7 +53,7 @@ class AgentMachine : public Machine {
   Result<uint64_t> signal(const std::string& process, Signal signal) override;
   Result<void> finish(const std::string& process, std::chrono::milliseconds grace) override;
   Result<pid_t> pid(const std::string& process) override;
-  // When the agent is lost, that is reported once, as an end under the machine's name.
+  // If the agent is lost, this reports it once, as the end of a process that has the machine's name.
   std::vector<ProcessEnd> reap() override;
   Result<std::string> run(const Words& argv, const std::string& input = "") override;
   Result<void> put(const std::string& path, const std::string& content, bool executable = false) override;

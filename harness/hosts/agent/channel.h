@@ -31,7 +31,7 @@ class Channel {
   bool readable() const;  // a message has begun to arrive, or the other end is gone
   int input() const { return input_; }
 
-  // Without a frame, for what precedes the first message.
+  // These send and receive raw bytes, for the exchange that comes before the first message.
   tl::expected<void, Failure> send_bytes(std::string_view bytes, Patience patience) const;
   tl::expected<std::string, Failure> receive_bytes(size_t count, Patience patience) const;
 

@@ -9,7 +9,7 @@
 namespace harness {
 
 NamedProcesses::~NamedProcesses() {
-  for (auto& [name, process] : running_) process.subprocess.signal(SIGKILL);  // all of them before any is waited for
+  for (auto& [name, process] : running_) process.subprocess.signal(SIGKILL);  // signal all before waiting for any
 }
 
 Status NamedProcesses::start(const std::string& name, const std::vector<std::string>& argv, const std::string& log,
@@ -96,8 +96,8 @@ Status NamedProcesses::remove(const std::string& name) {
   if (!why.empty()) std::ofstream(process.log, std::ios::app) << why << '\n';
   // Shells and the JVM report by this exit code that SIGTERM ended them.
   if (end.code == 128 + SIGTERM) end.signal = std::exchange(end.code, 0) - 128;
-  // A program may have crashed just before our signal came, and that end is not expected. After SIGTERM any exit code
-  // is.
+  // A program may have crashed just before our signal came, which counts as an unexpected end. After our SIGTERM, every
+  // exit code counts as expected.
   const bool killed = process.told_to_die && end.signal == SIGKILL && end.used_mb == 0;
   const bool stopped = process.told_to_stop && (end.signal == 0 || end.signal == SIGTERM);
   on_end_({.host = name, .code = end.code, .signal = end.signal, .expected = killed || stopped, .why = why});

@@ -18,7 +18,7 @@
 
 namespace harness {
 
-// The methods do what those of Machine promise.
+// Each method behaves like the method of the same name in Machine (machine.h).
 class NamedProcesses {
  public:
   // `on_end` is called once for every process that ends, except in the destructor, which kills all.

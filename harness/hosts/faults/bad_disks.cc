@@ -18,7 +18,7 @@ class BadDiskFaults : public RealFault {
     if (mounted_) return {};
     Status possible = probe_injectors(hosts_, "disk").and_then([this] { return start_injectors(hosts_); });
     if (!possible) return possible;
-    // The probe may have made a user namespace, which these hosts may lack.
+    // The probe may have succeeded only in a user namespace of its own. So try a mount in the way that a node will.
     const RealHosts::Site& site = hosts_.sites().front();
     return site.machine->run(injector_command(site, "run", {"true"})).map([this](auto&&) { mounted_ = true; });
   }
@@ -28,7 +28,7 @@ class BadDiskFaults : public RealFault {
     return {};
   }
 
-  // Many stores do not sync what they write at their first start, and would never start again without it.
+  // Makes the nodes' first writes durable. Many stores do not sync them, and could never start again if they were lost.
   void before_faults() override { tell_all("write-back"); }
   void before_stop() override { tell_all("good-disk"); }
 

@@ -10,13 +10,13 @@
 namespace harness {
 namespace {
 
-constexpr int kDisorderMilliseconds = 2;  // the spread of latencies in the simulated network
+constexpr int kDisorderMilliseconds = 2;  // jitter that reorders packets, as much as in the simulated network
 
 class BadLinkFaults : public RealFault {
  public:
   explicit BadLinkFaults(RealHosts& hosts) : hosts_(hosts) {}
 
-  // Hosts without a firewall have no network of their own, and their rules would be the whole machine's.
+  // Hosts without a firewall have no network of their own, so rules for them would affect the whole machine.
   std::string why_not(Action /*action*/) const override {
     for (const RealHosts::Site& site : hosts_.sites()) {
       if (!site.firewall) return site.why_no_firewall;
@@ -69,7 +69,7 @@ class BadLinkFaults : public RealFault {
     return count.map([name](uint64_t number) { return nemesis::Measurements{{std::string(name), number}}; });
   }
 
-  // Each node's order ends with the addresses of the nodes whose links to it are struck.
+  // Sends an order to each node, and appends the addresses of the senders whose links to that node `is_struck` selects.
   Count tell(const std::vector<std::string>& nodes, const std::string& order, const std::vector<int64_t>& numbers,
              const std::function<bool(const nemesis::Cut&)>& is_struck) const {
     return tell_injectors(hosts_, nodes, [&](const std::string& node) {

@@ -38,7 +38,8 @@ class DamageFaults : public RealFault {
 
  private:
   RealHosts& hosts_;
-  std::map<std::string, std::set<std::string>> started_on_damage_;  // processes, by damaged node
+  // For each damaged node, the processes that have already been started once on its damaged files.
+  std::map<std::string, std::set<std::string>> started_on_damage_;
 };
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace {
 
 std::string injector_here() { return this_program().parent_path() / "harness-faults"; }
 
-// Without what Machine::run says about the exit code.
+// Extracts the message of harness-faults from an error of Machine::run, which also names the exit code.
 std::string reason_in(const std::string& error) {
   constexpr std::string_view kPrefix = "harness-faults: ";
   const size_t at = error.rfind(kPrefix);

@@ -20,7 +20,7 @@ Machine::Words injector_command(const RealHosts::Site& site, const std::string& 
 // Runs `harness-faults probe WHAT` on the machines of all nodes.
 Status probe_injectors(const RealHosts& hosts, const std::string& what);
 
-// Gives each of the nodes the order that `order_for` makes, all at once, and returns the sum of their counts.
+// Sends each node the order that `order_for` makes for it, all at once. Returns the sum of the counts that they answer.
 using OrderFor = std::function<Machine::Words(const std::string& node)>;
 Machine::Result<uint64_t> tell_injectors(const RealHosts& hosts, const std::vector<std::string>& nodes,
                                          const OrderFor& order_for);

@@ -53,7 +53,7 @@ class LostDiskFaults : public RealFault {
                                  {std::string(checkers::kLostBytes), bytes}};
   }
 
-  // The writers are paused meanwhile, so the copy is what a kill would leave.
+  // Copies the node's disk while its processes are paused, so the copy is what a kill would leave.
   Status copy(const std::string& node) {
     std::vector<std::string> writers = {node, storage_of(node)};
     std::erase_if(writers, [this](const std::string& writer) { return hosts_.is_paused(writer); });

@@ -21,7 +21,7 @@ class ProcessFaults : public RealFault {
       });
     }
     nemesis::Measurements measured;
-    Status all;  // the first error; the other processes are seen to all the same
+    Status all;  // the first error; the loop still goes on with the other processes
     for (const std::string& process : processes) {
       if (Status done = apply_to(process, event.action, measured); !done && all) all = std::move(done);
     }

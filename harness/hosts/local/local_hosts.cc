@@ -17,7 +17,7 @@ namespace {
 
 using Way = LocalHosts::Way;
 
-constexpr int kMaxHosts = 250;        // of 10.0.0.1 …
+constexpr int kMaxHosts = 250;        // their addresses count up from 10.0.0.1
 constexpr uint16_t kNodePort = 7000;  // every port is free in a new namespace
 constexpr uint16_t kStoragePort = 6379;
 constexpr int kBacklog = 128;
@@ -86,7 +86,7 @@ tl::expected<std::vector<Host>, std::string> prepare_hosts(const LocalHosts::Opt
 }
 
 Status give_addresses(Way way, std::vector<Host>& hosts) {
-  std::vector<Fd> held;  // until all have one, so that no two get the same
+  std::vector<Fd> held;  // kept open until every host has a port, so that no two get the same
   for (size_t i = 0; i < hosts.size(); ++i) {
     Host& host = hosts[i];
     if (way != Way::kLoopback) {

@@ -32,8 +32,9 @@ class LocalHosts : public RealHosts {
     bool allow_loopback = true;       // if false, it is an error that no namespaces can be made
     // Tries only this way. By default the first that works is taken: root (if we are root), rootless, loopback.
     std::optional<Way> way = std::nullopt;
-    // In MiB, for all processes of a node together, and the same for its storage server; 0: kDefaultNodeMemoryMb. A
-    // node that uses more is killed: its end is not expected, and ProcessEnd::why and its log say so.
+    // The memory limit in MiB for all processes of a node together; 0 means kDefaultNodeMemoryMb. Its storage server
+    // has a separate limit of the same size. A node that uses more is killed. That counts as an unexpected end, which
+    // ProcessEnd::why and the node's log explain.
     int memory_mb = 0;
   };
   // The error says what was tried and why each way failed.

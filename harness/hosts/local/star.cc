@@ -53,7 +53,7 @@ std::string hub_side(const std::vector<std::string>& addresses, const std::vecto
   std::string batch = "link set lo up\n";
   for (size_t i = 0; i < addresses.size(); ++i) {
     const std::string link = fmt::format("v{}", i + 1);
-    // A netns with a slash in its name is a path.
+    // `ip` takes a netns argument that contains a slash as a path.
     batch += fmt::format("link add {} type veth peer name eth0 netns /proc/self/fd/{}\n", link, namespaces[i].get());
     batch += fmt::format("address add {}/32 dev {}\nlink set {} up\n", kGateway, link, link);
     batch += fmt::format("route add {}/32 dev {}\n", addresses[i], link);

@@ -141,7 +141,7 @@ class WardenProcess {
       next = fd + 1;
     }
     close_range(static_cast<unsigned>(next), ~0U, 0);
-    (void)open("/dev/null", O_RDONLY);  // 0 and 1, so that no later descriptor takes their numbers
+    (void)open("/dev/null", O_RDONLY);  // fill descriptors 0 and 1, so that no later file gets these numbers
     (void)open("/dev/null", O_WRONLY);
   }
 

@@ -28,7 +28,7 @@ namespace harness {
 // The name of the machine in the middle of the network (star.h).
 inline constexpr char kHub[] = "hub";
 
-// The harness's handle.
+// The object through which the harness controls the warden process.
 class Warden {
  public:
   struct Setup {

@@ -48,7 +48,8 @@ tl::expected<Fd, std::string> claim_folder(const std::string& path) {
   return folder;
 }
 
-// The rules go first: as long as root's folder exists, the next login knows that it must clean up as root.
+// The firewall rules are removed before the folder. If that fails, root's folder stays, which tells the next login that
+// it must clean up as root.
 Status clean_up(const std::string& folder) {
   if (geteuid() == 0) {
     if (Status removed = remove_own_rules(); !removed) return removed;

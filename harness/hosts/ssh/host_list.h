@@ -19,9 +19,9 @@ struct SshHost {
 // The settings of a run on other machines.
 struct SshSettings {
   std::vector<SshHost> hosts;   // empty: the run is on this machine
-  std::string hosts_file = {};  // where they were read from, if not from --nodes
-  std::string config = {};      // instead of ssh's own configuration
-  // A host that is silent so long is lost, and an agent that hears nothing so long cleans up and ends.
+  std::string hosts_file = {};  // the file that the hosts were read from; empty with --nodes
+  std::string config = {};      // a configuration file for ssh, instead of its usual one
+  // After this much silence the harness counts a host as lost, and an agent cleans up and ends.
   std::chrono::milliseconds lease = std::chrono::seconds(15);
 };
 

@@ -25,9 +25,9 @@ constexpr std::chrono::seconds kLastWordsLimit{2};
 constexpr size_t kMostChatter = 1 << 20;  // bytes
 constexpr size_t kLongestQuote = 200;
 
-// The user's login shell may be of any family. They all pass on one line in single quotes that has no ! in it.
+// The command is one line in single quotes with no ! in it, because every kind of login shell passes that on unchanged.
 std::string login_command(const SshLogin::Options& options) {
-  // Root's folder outlives only an agent that was killed, and then rules may be left that only root can remove.
+  // If root's folder still exists, an agent was killed and may have left firewall rules that only root can remove.
   const std::string wants_root = options.wants_root ? "true" : fmt::format("[ -d {} ]", agent_folder(0));
   return fmt::format(
       "exec sh -c 'echo; echo {} $(uname -s) $(uname -m) $SSH_CONNECTION; read size || exit; "

@@ -21,7 +21,7 @@ class SshLogin {
   struct Options {
     std::string destination;
     std::string machine;           // the agent's name for itself
-    std::filesystem::path config;  // instead of ssh's own configuration; may be empty
+    std::filesystem::path config;  // a configuration file for ssh; empty: its usual one
     std::filesystem::path agent;   // the program to copy
     bool wants_root = false;       // use sudo, if it works without a password
     std::chrono::milliseconds lease;
@@ -29,12 +29,12 @@ class SshLogin {
   };
   // What the host has told about itself.
   struct Facts {
-    std::string address;  // at which ssh has reached it; may be IPv6
+    std::string address;  // the address at which ssh reached the host; may be IPv6
     int ssh_port = 0;
     unsigned user_id = 0;  // of the agent
     std::string chatter;   // the first line that the login has printed by itself, if any
   };
-  static constexpr std::chrono::seconds kLoginLimit{30};  // of silence
+  static constexpr std::chrono::seconds kLoginLimit{30};  // how long a host may stay silent during the login
 
   // The error is one sentence, which does not name the host.
   static tl::expected<std::unique_ptr<SshLogin>, std::string> open(const Options& options);
@@ -45,7 +45,7 @@ class SshLogin {
 
   // Ends a connection that has failed, and says what happened to it.
   std::string abandon(Channel::Failure failure);
-  // Tells the agent to end, and waits until it has cleaned up. The error says why it may not have.
+  // Tells the agent to end, and waits until it has cleaned up. An error says why the host may not be clean.
   Status close();
 
  private:

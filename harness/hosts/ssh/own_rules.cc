@@ -43,7 +43,7 @@ Status remove_own_rules() {
   const std::string restore = find_program("iptables-restore");
   if (save.empty() || restore.empty()) return {};
   const auto saved = run_command({.argv = {save}});
-  if (!saved) return {};  // a firewall that cannot be read has not taken our rules either
+  if (!saved) return {};  // if the rules cannot be read, we cannot have added any
   const std::string removal = removal_of_own_rules(*saved);
   if (removal.empty()) return {};
   return run_command({.argv = {restore, "--noflush"}, .input = removal}).map([](const std::string&) {});

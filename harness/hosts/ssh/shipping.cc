@@ -80,7 +80,7 @@ Status Shipping::ship(const std::filesystem::path& path) {
   return machine_.run({"mkdir", "-p", copy_of(path)}).map([&](const std::string&) { shipped_.insert(path); });
 }
 
-// A second copy would fail if the file is a program that runs.
+// Copies each file only once: overwriting it would fail if it is a program that is running.
 Status Shipping::ship_file(const std::filesystem::path& file) {
   if (shipped_.contains(file.lexically_normal())) return {};
   std::error_code error;

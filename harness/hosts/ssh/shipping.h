@@ -15,7 +15,7 @@ namespace harness {
 
 class Shipping {
  public:
-  // For one folder that a command names.
+  // The limits on the size of each folder that is copied.
   static constexpr uint64_t kMostBytes = uint64_t{1} << 30;
   static constexpr size_t kMostFiles = 10'000;
 

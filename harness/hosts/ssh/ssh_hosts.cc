@@ -25,7 +25,7 @@ constexpr std::chrono::seconds kReachLimit{5};
 
 struct SshSite {
   std::string label;
-  std::string error;  // why the host cannot be used; if empty, the rest is set
+  std::string error;  // why the host cannot be used; if empty, the other fields are set
   RealHosts::Site site;
   SshLogin::Facts facts;
   std::chrono::milliseconds clock_ahead{0};
@@ -36,7 +36,7 @@ std::optional<sockaddr_in> ipv4_endpoint(const std::string& ip, uint16_t port) {
   return inet_pton(AF_INET, ip.c_str(), &address.sin_addr) == 1 ? std::optional(address) : std::nullopt;
 }
 
-// Clients connect to a node directly. Before it runs, a host that they can reach refuses the connection.
+// Checks that clients can reach the node's port. The node does not run yet, so a reachable host refuses the connection.
 Status check_node_port(const Host& host) {
   const auto address = ipv4_endpoint(host.ip, host.port);
   if (!address)
@@ -103,7 +103,7 @@ Status log_in(const SshOptions& options, size_t index, SshSite& made) {
 }
 
 // Each host drops the packets of other hosts as they arrive. ssh is never cut, since one host may be the jump host of
-// another. Only what the node's port sends to others than its peers is a reply.
+// another. A packet counts as a reply only if it goes from the node's port to an address that is not another node's.
 Firewall::Options firewall_options(const std::vector<SshSite>& all) {
   Firewall::Options options{.programs = {"iptables"}, .cut_hook = "INPUT", .reply_hook = "OUTPUT"};
   options.no_replies = {fmt::format("-p tcp ! --sport {}", kSshNodePort)};
@@ -169,7 +169,8 @@ std::string description_of_sites(const std::vector<SshSite>& all) {
   return fmt::format("ssh: {}", fmt::join(hosts, "; "));
 }
 
-// Prints what is missing of the program $1, which is looked for as SshMachine::start() does.
+// A script that looks for the program $1 as SshMachine::start() does, and prints it or its libraries if they are
+// missing.
 constexpr char kFindMissing[] = R"sh(
 PATH=$PATH:/usr/sbin:/sbin name=${1##*/}
 if [ -x "$1" ]; then program=$1; else program=$(command -v "$name") || { echo "the program $name"; exit; }; fi

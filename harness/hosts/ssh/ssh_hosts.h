@@ -18,11 +18,12 @@ struct SshOptions {
   SshSettings settings;
   std::filesystem::path logs;   // the folder on this machine that logs and change logs are copied to
   std::filesystem::path agent;  // the program harness-agent
-  // Files and folders of this machine. What a command names of them is copied to its host (shipping.h).
+  // Files and folders of this machine that may be copied to a host, if a command names them (shipping.h).
   std::vector<std::filesystem::path> shipped = {};
-  bool wants_root = true;  // for faults. Without root they are refused, and the hosts can be used all the same
-  int memory_mb = 0;       // as in LocalHosts::Options
-  std::function<void(const std::string&)> note = nullptr;  // is told what is odd about a host, and no obstacle
+  // Ask for root, which some faults need. Without root those faults are refused, but the hosts can still be used.
+  bool wants_root = true;
+  int memory_mb = 0;                                       // each node's memory limit in MiB; 0: the default
+  std::function<void(const std::string&)> note = nullptr;  // receives warnings about hosts that are still usable
 };
 
 // Logs in to all hosts at once. The error has one line for each host that cannot be used.

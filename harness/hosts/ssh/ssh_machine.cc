@@ -107,7 +107,7 @@ void SshMachine::copy_logs() {
 // A node extends its change log by blocks of zeros, fills them in place, and cuts off the rest when it ends. So the
 // last bytes are copied again each time.
 void SshMachine::copy_change_log() {
-  constexpr uint64_t kUnsettledBytes = uint64_t{512} << 10;  // two such blocks
+  constexpr uint64_t kUnsettledBytes = uint64_t{512} << 10;  // two blocks of the change log
   const std::lock_guard lock(copying_);
   const std::string file = options_.name + ".changes";
   const std::optional<uint64_t> size = copy_back(file, settled_changes_);

@@ -25,7 +25,7 @@ class SshMachine : public Machine {
     std::string name;                            // of the node: "n1"
     std::string label;                           // for messages: "db1 (n1)"
     std::filesystem::path logs;                  // the folder on this machine that logs are copied to
-    std::vector<std::filesystem::path> shipped;  // see Shipping
+    std::vector<std::filesystem::path> shipped;  // files and folders that may be copied to the host
     std::chrono::milliseconds lease;
   };
   SshMachine(std::unique_ptr<SshLogin> login, Options options);
@@ -47,7 +47,7 @@ class SshMachine : public Machine {
   }
   Result<std::string> fetch(const std::string& path, uint64_t offset) override { return agent_.fetch(path, offset); }
 
-  // How far the host's clocks are ahead of this machine's, to within half of the fastest of some round trips.
+  // How far the host's clocks are ahead of this machine's. The error is at most half the time of a round trip.
   struct ClockOffsets {
     std::chrono::nanoseconds steady{0};
     std::chrono::nanoseconds wall{0};
@@ -66,7 +66,7 @@ class SshMachine : public Machine {
   const std::shared_ptr<AgentLink> link_;
   AgentMachine agent_;
   Shipping shipping_;
-  std::mutex copying_;                      // over the next two, and the logs on this machine
+  std::mutex copying_;                      // guards copied_, settled_changes_ and the local logs
   std::map<std::string, uint64_t> copied_;  // bytes so far, by the name of a file in folder()
   uint64_t settled_changes_ = 0;            // bytes of the change log that need not be copied again
   std::mutex stopping_;

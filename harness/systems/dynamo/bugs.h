@@ -9,8 +9,8 @@ namespace harness {
 struct BugInfo {
   std::string_view name;
   std::string_view what;
-  std::string_view checker;  // the one that catches it
-  std::string_view flags;    // of a run that shows it, without --bug; the correct node passes that run
+  std::string_view checker;  // the checker that catches the bug
+  std::string_view flags;    // the flags of a run that shows the bug, without --bug; the correct node passes that run
 };
 const std::vector<BugInfo>& all_bugs();
 

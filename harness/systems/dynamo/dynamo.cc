@@ -63,7 +63,7 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
     flag("--write-quorum", std::to_string(settings.write_quorum));
     if (!own.ring.empty()) flag("--ring", own.ring);
   } else {
-    std::vector<std::string> contacts;  // each joining node asks another member first
+    std::vector<std::string> contacts;  // rotated, so that joining nodes begin with different members
     for (size_t i = 0; i < members; ++i) {
       const Host& member = hosts[(index + i) % members];
       contacts.push_back(fmt::format("{}:{}", member.ip, member.port));
@@ -124,7 +124,7 @@ class Dynamo : public System {
             }};
   }
 
-  // These get more time than the requests of clients, because the disks may be slow.
+  // The probe's requests get more time than those of clients, because the disks may be slow.
   std::vector<Request> probe_requests(const std::string& key) const override {
     return {{"SET", key, "probe", "TIMEOUT", "5000"}, {"GET", key, "TIMEOUT", "5000"}};
   }

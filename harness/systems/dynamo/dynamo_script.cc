@@ -159,7 +159,7 @@ class RegisterWrite : public Script {
 
   Operation operation_;
   bool has_read_;
-  Attempts attempts_;               // of the present step
+  Attempts attempts_;               // the attempts at the current step
   mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
   Versions versions_;
 };
@@ -234,7 +234,8 @@ Parsed<Value> read_member_added(const Operation& operation, const Reply& reply) 
   return operation.value;
 }
 
-// SREM names no tags: with a context it removed exactly those, without one it may have removed any that it found.
+// The reply to SREM does not name the removed tags. With a context, exactly the observed tags were removed. Without
+// one, any tags that the node found may have been removed.
 Parsed<Value> read_member_removed(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> removed = parse_integer(reply);
   if (!removed) return tl::unexpected(removed.error());

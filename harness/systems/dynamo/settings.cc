@@ -34,7 +34,8 @@ std::vector<FlagRow<DynamoSettings>> planted_flags() {
                    &Own::rare_paths)};
 }
 
-// It switches off what would repair the staleness that it measures. A mode that was typed is read later, and wins.
+// The flag --experiment switches off the repairs that would hide the staleness being measured. It sets the mode to
+// strict, unless the user types a mode, which is read later.
 FlagRow<ClusterSettings> experiment_flag() {
   return {.name = "experiment",
           .argument = "NAME",
@@ -169,7 +170,7 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
                             const std::string& kill_targets) {
   using nemesis::Nemesis;
   const auto any = [&nemeses](bool Nemesis::*kind) { return nemesis::any_of(nemeses, kind); };
-  const bool in_memory = cluster.storage == "memory";  // then a kill loses the node's disk
+  const bool in_memory = cluster.storage == "memory";  // in memory, a kill loses all of a node's data
   const bool loses_disks = any(&Nemesis::loses_disks) || (in_memory && any(&Nemesis::kills));
   if (loses_disks && !dynamo_of(cluster).anti_entropy) {
     return tl::unexpected(std::string(

@@ -60,7 +60,7 @@ Parsed read_steps(const Operation& operation, const Value& answer) {
   return Value(std::move(steps));
 }
 
-// Converts the answer to such an operation into a value of the history.
+// Converts the value in the answer to an operation into its form in the history.
 Parsed read_value(const Operation& operation, const Value& value) {
   switch (operation.kind) {
     case Kind::kAppend:

@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kLongestStart{10};
 
 class ProgramConnector::Process {
  public:
-  // `waits` is for pinging nodes that are starting, whose first answers are slow.
+  // With `waits`, a late answer does not end the program at once. That is for pinging nodes that are still starting.
   Process(event_base* base, const std::vector<std::string>& command, bool waits)
       : command_(command), waits_(waits), base_(base) {
     deadline_.reset(evtimer_new(
@@ -52,7 +52,7 @@ class ProgramConnector::Process {
     event_add(deadline_.get(), &tv);
   }
 
-  // Starts the program ahead of its first operation, which reports it if that failed.
+  // Starts the program ahead of its first operation. If the start fails, that operation reports the error.
   void prepare(const Host& host) {
     if (!program_) start(host);
   }
@@ -154,7 +154,7 @@ class ProgramConnector::Process {
   EventPtr deadline_;
   EventPtr deferred_;
   std::chrono::steady_clock::time_point started_;
-  bool has_answered_ = false;  // since it was started
+  bool has_answered_ = false;  // the program has answered at least once since it was started
   int to_drop_ = 0;            // late answers that are still to come
   std::chrono::milliseconds timeout_{0};
   Connection::Done done_;

@@ -29,7 +29,8 @@ class ProgramConnector : public Connector {
 
   event_base* base_;
   const std::vector<std::string> command_;
-  // One process per client, for all nodes. The harness itself (client 0) asks several nodes at once, so it shares none.
+  // Each client has one process for all nodes. The harness itself (client 0) asks several nodes at once, so each of its
+  // connections gets a separate process.
   std::map<uint64_t, std::shared_ptr<Process>> processes_;
 };
 

@@ -18,7 +18,8 @@ using Status = tl::expected<void, std::string>;
 using Words = std::vector<std::string>;
 using Protocol = Requests::Protocol;
 
-// As a shell finds it, with the folder of the target file for the current one. A placeholder is left alone.
+// Finds a program as a shell would if `folder` were its working directory. A name with a placeholder is returned as it
+// is.
 tl::expected<std::string, std::string> find_program_of(const std::filesystem::path& folder, const std::string& name) {
   if (name.find('{') != std::string::npos) return name;
   const std::string program = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
@@ -26,8 +27,8 @@ tl::expected<std::string, std::string> find_program_of(const std::filesystem::pa
   return tl::unexpected(program.empty() ? name + " is not on PATH" : program + " is no program that can be run");
 }
 
-// What makes a program take itself for that user. It is so in a user namespace of its own alone: what it writes belongs
-// to whoever runs the harness, who needs no rights for it and can clean up.
+// The words to put before a command so that the program believes it runs as `user`. That holds only inside its own user
+// namespace. Its files belong to whoever runs the harness, who needs no privileges and can delete them.
 tl::expected<Words, std::string> become_user(const std::string& user) {
   if (user.empty()) return Words{};
   const passwd* entry = ::getpwnam(user.c_str());
@@ -54,7 +55,8 @@ Traits traits_of(const TargetFile& target) {
                 .starts_one_by_one = target.one_by_one,
                 .starts_within = seconds(target.start_seconds),
                 .stops_within = seconds(target.stop_seconds),
-                // A linearizable store needs it too: a write without an answer may take effect between two final reads.
+                // Even a linearizable store needs time to settle: an unanswered write may take effect between two final
+                // reads.
                 .settles_within = seconds(target.settle_seconds)};
   for (const auto& [name, fault] : target.faults) traits.custom_faults.push_back({name, fault.node != "running"});
   traits.has_leader = !target.leader.empty();
@@ -116,7 +118,8 @@ class ProgramTarget : public System {
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
     return template_script(target_.requests, workloads::name_of(operation.kind), json_script(operation));
   }
-  // Over a protocol the node itself answers, so any answer shows that it is there.
+  // If the harness speaks the store's protocol, answers come from the node itself, so any answer shows that it is
+  // there.
   Question ping() const override {
     const Request request = json_ping(target_.workloads.front());
     if (target_.requests.protocol == Protocol::kNone) return {request, is_alive};
@@ -151,7 +154,7 @@ tl::expected<std::unique_ptr<System>, std::string> make_program_target(const std
   const auto bad = [&](const std::string& field, const std::string& why) {
     return tl::unexpected(fmt::format("{}: line {}: {}: {}", file.string(), target->lines.at(field), field, why));
   };
-  // Tried before anything starts: with a host that is nowhere.
+  // Fill in the placeholders for a dummy host, so that mistakes are found before anything starts.
   const Placeholders host = ProgramTarget::placeholders(*target, {Host{}}, 0);
   const Placeholders folder = {{host.values.back()}};
   const Placeholders client = client_placeholders(*target, target->timeout);

@@ -144,7 +144,7 @@ std::string read_requests(Fields& client, const std::string& data, Requests& req
   return client.error_so_far();
 }
 
-// The errors that say "nothing happened": those of the file, else the safe ones of the protocol.
+// Reads which errors mean that a request had no effect. Without that field, the protocol's defaults are used.
 void read_definite_errors(Fields& client, Requests& requests) {
   constexpr std::string_view kField = "definite_errors";
   const bool http = requests.protocol == Requests::Protocol::kHttp;

@@ -15,7 +15,7 @@ namespace harness {
 
 // A section [fault.NAME].
 struct TargetFault {
-  std::string node = "running";  // or "killed", "wiped": from before `begin` until after `end`
+  std::string node = "running";  // the node's state during the fault: "running", "killed" or "wiped"
   std::vector<std::string> begin;
   std::vector<std::string> end;
   std::vector<std::string> restart_with;  // further arguments of the node after `end`
@@ -26,9 +26,9 @@ struct TargetFile {
   std::filesystem::path file;
   int nodes = 3;
   std::vector<std::string> workloads;  // data that it keeps: counter, register, set, queue …
-  bool linearizable = false;           // else: what was acknowledged is there when all faults are over
+  bool linearizable = false;           // if false, it only promises to have all acknowledged writes after the faults
   std::string isolation;               // promised to transactions: a model's name; empty: nothing
-  int settle_seconds = 5;              // from the last fault until all nodes show the same
+  int settle_seconds = 5;              // the time from the last fault until all nodes show the same data
   bool survives_kill = true;           // an acknowledged write outlives kill -9 of all nodes
   int start_seconds = 30;              // the time that nodes have to get ready
   int stop_seconds = 2;                // from SIGTERM to SIGKILL
@@ -62,7 +62,7 @@ struct Placeholders {
     std::string name, ip, port;
   };
   std::vector<Peer> peers =
-      {};  // {peers:TEMPLATE}: the template for each, with its NAME, IP and PORT, and commas between
+      {};  // {peers:TEMPLATE} fills in NAME, IP and PORT for each peer, and joins the results with commas
 };
 // Returns `command` with its placeholders filled in. The error names an unknown placeholder.
 tl::expected<std::vector<std::string>, std::string> fill_in(const std::vector<std::string>& command,

@@ -19,7 +19,7 @@ class Fields {
   // `section` is the prefix of field names in errors, such as "client."
   Fields(const toml::table& table, std::string section) : table_(table), section_(std::move(section)) {}
 
-  // Each leaves `out` as it is where the field is missing.
+  // Each function with a parameter `out` reads a field into it, and leaves it unchanged if the field is missing.
   void text(std::string_view name, std::string& out);
   void one_of(std::string_view name, const std::vector<std::string>& words, std::string& out);
   void number(std::string_view name, int least, int most, int& out);
