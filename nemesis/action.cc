@@ -153,7 +153,7 @@ std::vector<Action> make_actions() {
        .by_runner = true},
       {.id = Id::kEndCustom, .name = "end", .operands = Operands::kCustom, .by_runner = true},
       {.id = Id::kRestart, .name = "restart", .operands = Operands::kNodes, .effect = Effect::kUp},
-      // What these do is recorded as the kill and the restart that they become.
+      // The next two actions are recorded as the kill and the restart that they turn into.
       {.id = Id::kKillAckers, .name = "kill-ackers", .operands = Operands::kVictims, .by_runner = true},
       {.id = Id::kRestartAckers, .name = "restart-ackers", .by_runner = true},
       {.id = Id::kJoin, .name = "join", .operands = Operands::kMembers, .effect = Effect::kJoins, .by_runner = true},

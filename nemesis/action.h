@@ -52,7 +52,7 @@ struct FaultEvent {
     kPause,  // SIGSTOP: the node keeps its connections and answers nothing
     kResume,
     kKillStorage,  // SIGKILL to the storage server under a node that lives on
-    kLoseStorage,  // the same, and its data is gone
+    kLoseStorage,  // like kKillStorage, and the server's data is lost too
     kRestartStorage,
     kStallStorage,  // Redis answers MISCONF, READONLY, NOREPLICAS or MASTERDOWN
     kLruStorage,    // Redis restarts with maxmemory-policy allkeys-lru
@@ -68,7 +68,7 @@ struct FaultEvent {
     kOldDisk,       // like kLoseDisk, then puts the last copies back
     kCutPower,      // kills nodes and storage servers, and undoes what they have not synced
     kFlipBit,       // kills nodes and storage servers, and damages one file of each node until its second restart
-    kTruncateFile,  // the same
+    kTruncateFile,  // like kFlipBit, but the damaged file is cut short
     kBeginCustom,   // runs a command of the target file
     kEndCustom,
     kRestart,  // starts the storage server, then the node, unless they run
@@ -83,17 +83,18 @@ struct FaultEvent {
   Action action = Action::kHeal;
   std::vector<std::string> nodes;
   int victims = 0;              // kill-ackers: how many nodes die
-  int lost_percent = 0;         // bad-network: of the messages between nodes
-  int doubled_percent = 0;      // bad-network
+  int lost_percent = 0;         // bad-network: the share of messages between nodes that are lost
+  int doubled_percent = 0;      // bad-network: the share of messages that are duplicated
   bool disordered = false;      // bad-network: messages overtake each other
   Millis delay{0};              // slow-links: added to each message
   int kilobits_per_second = 0;  // narrow-links
   Millis clock_skew{0};         // skew-clock: how far the wall clock is ahead
   int drift_millionths = 0;     // drift-clock: how much too fast the clocks run
-  // join, leave, remove: at the next acknowledged write. If no node is named, one that acknowledged it goes.
+  // For join, leave and remove: the change starts at the next acknowledged write. If no node is named, a node that
+  // acknowledged that write is the one that goes.
   bool at_ack = false;
   std::string custom;     // begin, end: the name of a fault of the target file
-  std::string shape;      // partition: its name, for people
+  std::string shape;      // partition: the name of its shape, for people
   std::vector<Cut> cuts;  // partition: these replace the cuts before; slow-links, narrow-links: the links
   // Partition: groups that still talk among themselves, where that is meaningful.
   std::vector<std::vector<std::string>> sides;
@@ -118,18 +119,21 @@ struct Action {
   };
 
   FaultEvent::Action id;
-  std::string_view name;  // in schedules
+  std::string_view name;  // the action's name in schedules
   Operands operands = Operands::kNone;
-  checkers::Effect effect = checkers::Effect::kNone;  // for the checkers
-  // The state that lasts until `undo`, with `{}` for the nodes or the shape: "{} paused". Empty if nothing lasts.
+  checkers::Effect effect = checkers::Effect::kNone;  // what the action means to the checkers
+  // Describes the state that lasts until the action `undo`, such as "{} paused". `{}` stands for the nodes or the
+  // shape. Empty if the action leaves no lasting state.
   std::string_view in_force = {};
   FaultEvent::Action undo = id;
   std::string_view in_history = {};  // its name in histories, if that differs
-  std::string_view said = {};        // for people, if its line in a schedule does not read well
-  bool by_runner = false;            // hosts never see it: it depends on what clients and members do
+  std::string_view said = {};        // a wording for people, if its line in a schedule does not read well
+  // The runner carries it out and not the hosts, because it depends on what clients and members do.
+  bool by_runner = false;
 };
 
-// In the order in which the faults that are in force at the end are undone: nodes come back to a whole network.
+// All actions. Faults that are still in force at the end of a run are undone in this order, so that the network is
+// whole again before nodes come back.
 const std::vector<Action>& all_actions();
 const Action& info(FaultEvent::Action action);
 const Action* find_action(std::string_view name);  // null: there is none

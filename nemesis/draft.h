@@ -45,8 +45,8 @@ class Draft {
   // No kill may strike between the loss of a disk and the end of its repair. If kills lose data themselves, none may
   // strike within one repair time before the loss either.
   std::vector<Span> no_kills() const;
-  // `spans`, plus the times at which all nodes are dead and none is left to strike. Each of those starts `before`
-  // earlier.
+  // Returns `spans`, plus the spans in which all nodes are dead and none is left to strike. Each added span is extended
+  // at its start by `before`.
   std::vector<Span> and_nobody_left(std::vector<Span> spans, Millis before = Millis(0)) const;
 
  private:

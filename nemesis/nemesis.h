@@ -20,15 +20,16 @@ struct CustomFault {
 };
 
 struct Settings {
-  std::vector<std::string> nemeses;  // out of all_nemeses(); "none" alone means no fault
+  std::vector<std::string> nemeses;  // names from all_nemeses(); "none" alone means no fault
   std::vector<std::string> nodes;
   uint64_t seed = 0;
   Millis time_limit{20'000};  // length of the main phase; every fault ends before it does
   Millis interval{4'000};     // mean time between the starts of two faults of one kind; a fault lasts about half of it
-  std::string partition_shape = {};         // fixed shape, or empty: drawn for each partition
-  std::string kill_targets = {};            // "one", "minority", "all", or empty: drawn for each kill
-  std::string aim = {};                     // out of all_aims(); empty: each nemesis draws its victims
-  std::optional<Millis> fault_length = {};  // mean; none: each nemesis has its own share of the interval
+  std::string partition_shape = {};  // fixed shape, or empty: drawn for each partition
+  std::string kill_targets = {};     // "one", "minority", "all", or empty: drawn for each kill
+  std::string aim = {};              // one of all_aims(); empty: each nemesis draws its victims
+  // The mean length of a fault. If it is not set, each nemesis uses its own share of the interval.
+  std::optional<Millis> fault_length = {};
   std::vector<CustomFault> custom_faults = {};
   // Nonzero if a kill loses the node's data (memory storage). Then at most this many nodes are killed at once, and each
   // kill is followed by a fault-free interval in which the cluster repairs the loss.
@@ -55,14 +56,14 @@ struct Nemesis {
   enum class InAll { kAlways, kOnRealHosts, kNever };
   InAll in_all = InAll::kAlways;
 
-  // What it may do, as far as promises and other faults depend on it.
+  // What the nemesis may do. Promises and other faults depend on these properties.
   bool kills = false;  // kills processes, so that data held only in memory is lost
   bool loses_disks = false;
   bool loses_too_many = false;  // loses more disks at once than an acknowledged write survives
   bool changes_members = false;
   bool strikes_alone = false;  // other faults keep out of its way (Draft::reserve)
 
-  // What it needs.
+  // What the nemesis needs from the store.
   bool needs_disk = false;            // storage that keeps something on a disk
   bool needs_storage_server = false;  // a separate storage process for each node
   bool needs_ackers = false;          // replies that name who acknowledged a write

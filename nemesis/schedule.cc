@@ -48,7 +48,7 @@ bool is_client(const std::string& word) {
   return word.front() == 'p' && word.size() <= 1 + kMostDigits && is_number(std::string_view(word).substr(1));
 }
 
-// "@1.5s", "@1.500s", "@2s"
+// Parses a time such as "@1.5s", "@1.500s" or "@2s".
 std::optional<Millis> parse_time(std::string_view word) {
   if (word.size() < 3 || word.front() != '@' || word.back() != 's') return std::nullopt;
   const Words parts = split(word.substr(1, word.size() - 2), '.');
@@ -151,7 +151,7 @@ Parsed parse_clock(FaultEvent event, const Words& words) {
   return event;
 }
 
-// join NODE … [at-ack]; leave NODE, leave at-ack; remove likewise
+// join NODE … [at-ack]; leave NODE; leave at-ack; remove NODE; remove at-ack
 Parsed parse_members(FaultEvent event, const std::string& action, Words operands) {
   event.at_ack = !operands.empty() && operands.back() == kAtAck;
   if (event.at_ack) operands.pop_back();
@@ -233,7 +233,7 @@ tl::expected<OperationEvent, std::string> parse_operation_event(Millis at, Words
   return event;
 }
 
-// # version=1
+// Checks the number in the comment "# version=1".
 tl::expected<void, std::string> check_version(std::string_view version) {
   constexpr int kMost = 1'000'000;
   const auto number = parse_int(version, 1, kMost);

@@ -45,8 +45,8 @@ const std::vector<WorkloadInfo>& all_workloads() {
       // For coordination services.
       lock(),
       queue(),
-      // For stores with transactions. The txn_list_append and txn_rw_register rows are Maelstrom's names for the first
-      // two.
+      // For stores with transactions. txn_list_append and txn_rw_register are Maelstrom's names for append and
+      // txn_register.
       append(),
       txn_register(),
       txn_list_append(),

@@ -53,7 +53,7 @@ WorkloadInfo broadcast() {
           }};
 }
 
-// The same workload under the name that Maelstrom uses for a grow-only set.
+// The workload `broadcast` under the name that Maelstrom uses for a grow-only set.
 WorkloadInfo g_set() {
   return {
       .name = "g-set",

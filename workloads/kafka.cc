@@ -16,8 +16,8 @@ constexpr int kAssignPercent = 12;
 constexpr int kSendPercent = 50;  // share of sends among the operations other than assign and commit
 constexpr int kUsualSends = 16;   // sends per key before it is retired
 constexpr uint64_t kMostAssigned = 4;
-// Limits the final polls of a key, per message and over all nodes, so that a node that ignores offsets is not polled
-// for ever.
+// A key gets at most this many final polls per message that was sent to it, over all nodes together. Otherwise a node
+// that ignores offsets would be polled for ever.
 constexpr int64_t kMostFinalPolls = 50;
 
 // The highest offset among the [offset, message] of a log; -1 if there are none.

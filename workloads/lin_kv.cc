@@ -55,7 +55,7 @@ class CasRegisters : public Workload {
   }
 
   std::unique_ptr<Workload> registers_;
-  // By key.
+  // The next two maps have an entry for each key.
   std::map<std::string, int64_t> latest_;  // the last acknowledged value
   std::map<std::string, int64_t> values_;  // the number of values sent
 };

@@ -22,7 +22,7 @@ struct Form {
   Kind kind;
   std::string_view f;
   std::string_view word;
-  std::string_view operands;      // after the key
+  std::string_view operands;      // the operands that follow the key
   std::string_view key = "KEY ";  // empty for operations on several keys, which the operands name
 };
 constexpr Form kForms[] = {

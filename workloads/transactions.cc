@@ -121,7 +121,8 @@ class Transactions : public Workload {
   const int writes_per_key_;  // 0 means no limit
   std::vector<InUse> in_use_;
   RecentWrites<int64_t> recent_;
-  WrittenOnce written_once_{1};  // such a write is an extra step of an ordinary transaction
+  // Decides when a transaction gets an extra step that writes a key which is never written again.
+  WrittenOnce written_once_{1};
   int64_t last_key_;
   KeyLog keys_;
   std::map<int64_t, int64_t> written_;  // the last value written to each key
@@ -150,7 +151,7 @@ WorkloadInfo txn_register() {
           .keys_per_client = 1};
 }
 
-// The same two workloads under Maelstrom's names.
+// The workloads `append` and `txn-register` under Maelstrom's names.
 WorkloadInfo txn_list_append() {
   WorkloadInfo info = append();
   info.name = "txn-list-append";

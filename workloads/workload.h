@@ -40,7 +40,8 @@ struct Operation {
   int64_t minus = 0;
   std::vector<std::string> observed;  // cart and set `remove`: the tags of its context
   bool has_observed = false;          // whether it has a context at all
-  bool blind = false;              // register `write`: supersedes nothing; `cas`: expects a value other than the last
+  // A blind register `write` supersedes nothing. A blind `cas` expects a value other than the last one.
+  bool blind = false;
   bool identified = false;         // register `write`: bind() gives it a session, if the registers are linearizable
   bool unidentified = false;       // counter `add`: bind() gives it no session, so it must not be retried
   bool retried = false;            // counter `add`: if the store accepts operation ids, it is sent with one and retried

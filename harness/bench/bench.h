@@ -12,25 +12,25 @@ namespace harness {
 
 class Terminal;
 
-// The flags of all benchmarks. A comment that begins with names says which benchmarks read the flag.
+// The flags of all benchmarks. Where a field's comment has names, they are the benchmarks that read the flag.
 struct BenchFlags {
-  std::optional<int> seeds;          // bugs, ring, fuzz
+  std::optional<int> seeds;          // for bugs, ring and fuzz: how many seeds to try
   std::string time_limit;            // the length of each run; empty: the benchmark's default
-  std::vector<std::string> bugs;     // empty: all
-  std::vector<std::string> nemeses;  // sla; empty: all that real clusters can have
-  double rate = 500;                 // sla: operations a second
-  std::optional<int> rounds;         // node, sim
-  bool speed_only = false;           // sim
-  bool overload = false;             // node
-  bool efficiency = false;           // node
-  uint64_t start_keys = 0;           // node: time a start with this many keys, unless 0
-  int64_t operations = 1'000'000;    // formats, files, transactions: the size of the history
-  int threads = 0;                   // formats; 0: one for each core
-  std::string browser;               // report: a program that opens a page and prints how fast it was
-  std::string program;               // maelstrom: the node to run; node: the version to compare with
-  std::string porcupine;             // checkers: a program that judges the same histories (beside.h)
-  std::string hosts;                 // hosts: the file that names them
-  std::string ssh_config;            // hosts
+  std::vector<std::string> bugs;     // the planted bugs to try; empty: all of them
+  std::vector<std::string> nemeses;  // for sla: the nemeses to try; empty: all that real clusters can have
+  double rate = 500;                 // for sla: operations a second
+  std::optional<int> rounds;         // how often a measurement is repeated; the median counts
+  bool speed_only = false;           // for sim: measure only the speed of the simulated world
+  bool overload = false;             // for node: measure the nodes under overload
+  bool efficiency = false;           // for node: measure the cost of an operation as nodes are added
+  uint64_t start_keys = 0;           // for node: if not 0, measure a start with this many keys
+  int64_t operations = 1'000'000;    // for formats, files and transactions: the size of the history
+  int threads = 0;                   // for formats: how many threads read; 0: one for each core
+  std::string browser;               // for report: a program that opens a page and prints how fast it was
+  std::string program;               // for maelstrom: the node to run; for node: the version to compare with
+  std::string porcupine;             // for checkers: a program that judges the same histories (beside.h)
+  std::string hosts;                 // for hosts: the file that lists the machines
+  std::string ssh_config;            // for hosts: the configuration file of ssh
 };
 int bench_hosts(const BenchFlags& flags);
 int bench_run(const BenchFlags& flags);

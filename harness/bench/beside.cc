@@ -16,7 +16,7 @@ namespace {
 namespace linear = checkers::linear;
 
 constexpr size_t kMostOperations = 1'000'000;
-constexpr const char* kLimit = "60";  // seconds
+constexpr const char* kLimit = "60";  // the seconds after which the other checker is killed
 
 const char* name_of(linear::Kind kind) {
   return kind == linear::Kind::kRead ? "read" : kind == linear::Kind::kWrite ? "write" : "cas";

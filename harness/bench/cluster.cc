@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Processor time of a process so far, in seconds; its resident memory in bytes.
+// The seconds of processor time that a process has used so far.
 double cpu_of(pid_t pid) {
   std::ifstream file(fmt::format("/proc/{}/stat", pid));
   std::string text((std::istreambuf_iterator<char>(file)), {});

@@ -26,11 +26,11 @@ constexpr int kConnections = 50;
 // One server, or several that belong together, on ports of 127.0.0.1.
 struct Servers {
   std::vector<int> ports;
-  std::vector<Server> processes;  // of the nodes, or the one redis-server
+  std::vector<Server> processes;  // the nodes' processes, or the one redis-server
   std::vector<Server> beneath;    // the Redis servers in which the nodes store, if any
 
   double cpu() const;     // seconds of processor time that all these servers have used
-  double memory() const;  // of the processes, resident, in bytes
+  double memory() const;  // the resident memory of `processes`, in bytes
 };
 
 Result<Servers> redis(const Scratch& scratch, bool synced);
@@ -52,7 +52,7 @@ Result<Rates> redis_benchmark(const Scratch& scratch, const Servers& servers, in
 
 // The counters that a node reports in DEBUG STATS, by name.
 std::map<std::string, double> stats_of(int port);
-// The sum of one such counter over all nodes.
+// The sum of one counter of DEBUG STATS over all nodes.
 double sum_of(const Servers& nodes, const std::string& counter);
 
 // Gives half of the processors to the nodes and the rest to the clients, so that generating load does not slow the

@@ -157,7 +157,7 @@ int64_t sweep_counter(int64_t operations) {
     } else {
       wrong += !checkers::interval_of(client.must, attempted).contains(value);
     }
-    client.delta = static_cast<int64_t>(random.below(4)) - 1;  // 0: a read
+    client.delta = static_cast<int64_t>(random.below(4)) - 1;  // a delta of 0 stands for a read
     client.must = acknowledged;
     attempted.add(client.delta);
     value += client.delta;

@@ -26,8 +26,10 @@ using namespace std::chrono_literals;
 constexpr int kSizes[] = {3, 5, 10, 20};
 constexpr int kConnectionsANode = 4;
 constexpr int kOpen[] = {1, 2, 4, 8, 16, 32, 64};  // requests on each connection
-constexpr size_t kUsual = 2;  // an index into kOpen: on three nodes, about the 50 clients of other benchmarks
-constexpr uint64_t kKeys[] = {1'000, 10'000, 100'000};  // in the whole cluster; the curve uses the last
+// The index in kOpen of the usual load. On three nodes it is close to the 50 clients of the other benchmarks.
+constexpr size_t kUsual = 2;
+// The numbers of keys that are tried, each for the whole cluster. The efficiency curve uses the last one.
+constexpr uint64_t kKeys[] = {1'000, 10'000, 100'000};
 constexpr double kHeld = 0.85;
 constexpr auto kIdleFor = 5s;
 constexpr auto kLength = 1500ms;
@@ -150,8 +152,8 @@ void row(Table& table, double first, const Figures& by_size) {
   table.text("  " + line);
 }
 
-// The fewest open requests per node from which on the efficiency is at least kHeld. Between two measured points it is
-// interpolated on a logarithmic scale.
+// How many open requests per node are needed for the efficiency to stay at or above kHeld. Between two measured points
+// the number is interpolated on a logarithmic scale.
 std::string fewest(const std::vector<double>& reached) {
   const auto open = [](size_t i) { return static_cast<double>(kConnectionsANode * kOpen[i]); };
   size_t first = reached.size();

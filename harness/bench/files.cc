@@ -77,7 +77,7 @@ void write_register_file(EventFile& file, int64_t operations) {
 // last operation is a read.
 void write_cart_file(EventFile& file, int64_t operations) {
   constexpr size_t kItems = 10, kClients = 10;
-  constexpr int64_t kOperations = 1'000;  // on one cart
+  constexpr int64_t kOperations = 1'000;  // how many operations each cart gets
   checkers::TestInfo test;
   test.workload = "cart";
   file.add(test);
@@ -118,7 +118,7 @@ struct LargeFile {
   void (*write)(EventFile& file, int64_t operations);
   std::vector<std::string> checkers;  // the checkers that `harness check` would run on this file
   double goal_seconds;
-  double goal_megabytes;  // 0: none
+  double goal_megabytes;  // 0 if there is no goal for memory
 };
 
 }  // namespace

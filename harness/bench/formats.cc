@@ -59,7 +59,7 @@ struct Sample {
 
 Sample sample(std::string name, int64_t operations, bool as_in_a_run, std::string (*write)(const Event&)) {
   Sample made{std::move(name), "", 0};
-  // In waves: every client has one operation open.
+  // Operations come in waves, in which every client has one operation open.
   for (int64_t first = 0; first < operations; first += kProcesses) {
     const int64_t last = std::min(operations, first + kProcesses);
     for (const EventType type : {EventType::kInvoke, EventType::kOk}) {

@@ -11,8 +11,8 @@ namespace harness {
 struct BenchShape {
   uint32_t operations = 1000;
   uint32_t keys = 1;
-  uint32_t clients = 10;  // of each key
-  uint32_t values = 0;    // 0: every write has a value of its own
+  uint32_t clients = 10;  // how many clients use each key
+  uint32_t values = 0;    // how many different values there are; 0: every write has its own
   bool cas = false;       // a third each of reads, writes and compare-and-sets; else half reads, half writes
   uint32_t crashed_percent = 0;
   bool stale_read = false;  // plant one stale read late in the history

@@ -20,7 +20,7 @@ double milliseconds_since_then(std::chrono::steady_clock::time_point then) {
   return std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - then).count();
 }
 
-// Prints the median time of each action. Returns whether a cut has reached its goal.
+// Prints the median time of each action. Returns whether cutting the network took no longer than its goal.
 tl::expected<bool, std::string> time_faults(RealHosts& hosts, int rounds, bench::Table& table) {
   using Id = nemesis::FaultEvent::Action;
   constexpr double kCutGoal = 50;  // ms

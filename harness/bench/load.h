@@ -11,17 +11,17 @@
 namespace harness {
 
 struct LoadPlan {
-  std::vector<int> ports;  // of 127.0.0.1; connections are spread over them
-  int connections = 50;    // to all ports together
+  std::vector<int> ports;  // ports on 127.0.0.1; the connections are spread over them
+  int connections = 50;    // the total over all ports
   double rate = 0;         // requests a second; 0: a closed loop
   // Closed loop: requests that each connection keeps open. Open loop: this many requests are sent together on one
   // connection, when the last of them is due.
   int pipeline = 1;
   uint64_t requests = 0;  // stop after so many; 0: after `length`
   std::chrono::milliseconds length{5'000};
-  int write_percent = 50;   // SET; the others are GET
-  uint64_t keys = 100'000;  // "key:000000000042"
-  bool each_once = false;   // keys in turn, from 0, instead of at random
+  int write_percent = 50;   // the share of SET requests; the others are GET
+  uint64_t keys = 100'000;  // how many keys there are, with names like "key:000000000042"
+  bool each_once = false;   // use the keys in order from 0, instead of at random
   size_t value_bytes = 100;
   // For each key, the index in `ports` to which its requests go. Every port must occur. Empty: any port.
   std::vector<size_t> route;
@@ -29,10 +29,10 @@ struct LoadPlan {
 
 struct LoadResult {
   uint64_t ok = 0;
-  uint64_t busy = 0;    // -BUSY
-  uint64_t errors = 0;  // any other error
+  uint64_t busy = 0;    // requests that were refused with -BUSY
+  uint64_t errors = 0;  // requests that got any other error
   std::string first_error;
-  double seconds = 0;  // until the last request was sent
+  double seconds = 0;  // the time from the start until the last request was sent
   // Open loop: how many requests were sent more than 10 ms late. If many were, the generator itself is too slow.
   double sent_late = 0;
   // In microseconds, sorted: from when a request was due (closed loop: sent) to its answer.

@@ -32,7 +32,8 @@ int bench_maelstrom(const BenchFlags& flags) {
     const nlohmann::json& facts = run->results["run"];
     const double carried = facts.value("messages", 0.0);
     operations.push_back(facts.value("operations_per_second", 0.0));
-    // The final reads send messages, too, but not in the time that is measured. An operation is two events.
+    // Messages a second are operations a second times messages per operation, where an operation is two events. The
+    // total of messages cannot be divided by the measured time, because the final reads send messages after it.
     messages.push_back(operations.back() * carried / (facts.value("events", 0.0) / 2));
     costs.push_back((processor_seconds_of_children() - before) / carried);
   }

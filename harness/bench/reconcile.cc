@@ -11,7 +11,7 @@ namespace harness {
 
 int bench_reconcile(const BenchFlags& flags) {
   constexpr int kHistories = 1000;
-  constexpr double kGoalSeconds = 5;  // for Python
+  constexpr double kGoalSeconds = 5;  // the time in which the Python starter should finish
   struct Starter {
     std::string language;
     std::vector<std::string> build;

@@ -153,7 +153,8 @@ int64_t copies_moved(const node::RoutingTable& before, const node::RoutingTable&
   return moved;
 }
 
-// The same without consistent hashing: among n nodes, key k is kept by node k mod n and the nodes after it.
+// Counts the copies that would move without consistent hashing, when `before` nodes become `after` nodes. Among n
+// nodes, key k is then kept by node k mod n and the nodes after it.
 int64_t copies_moved_by_modulo(int before, int after) {
   int64_t moved = 0;
   for (int key = 0; key < kScaledKeys; ++key) {

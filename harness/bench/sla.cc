@@ -31,7 +31,8 @@ constexpr nanoseconds kAgreed = std::chrono::milliseconds(300);
 constexpr double kAgreedShare = 0.999;
 // Each client waits for its answer. There are enough clients to keep up the rate while some of them are blocked.
 constexpr int kSlaClients = 200;
-// The number of operations in 20 s varies by about 15 % from seed to seed. With this seed it is 1 % below the rate.
+// The number of operations in 20 s varies by about 15 % from seed to seed. With this seed it is only 1 % below what the
+// requested rate should give.
 constexpr int kSlaSeed = 7;
 
 struct Waited {

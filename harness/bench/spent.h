@@ -22,7 +22,7 @@ Spent spent_on(const Work& work) {
           static_cast<double>(std::clock() - cpu) / CLOCKS_PER_SEC};
 }
 
-// Of all child processes that have ended so far, and of those that they had started.
+// The seconds of processor time used by all child processes that have ended so far, and by their descendants.
 inline double processor_seconds_of_children() {
   rusage used{};
   ::getrusage(RUSAGE_CHILDREN, &used);

@@ -25,12 +25,12 @@ using checkers::Value;
 struct TransactionShape {
   bool on_lists = true;
   int64_t transactions = 0;
-  int64_t writes_per_key = 32;  // after this many writes, a new key replaces the key
+  int64_t writes_per_key = 32;  // after this many writes, a key is replaced by a new one
   bool write_skew = false;      // plant one write skew in the middle of the history
 };
 
-// 20 clients on ten keys at a time, of which each is used half as often as the one before; one to four steps. Each
-// transaction takes effect at one moment between its call and its answer.
+// Makes a history of 20 clients, whose transactions have one to four steps. Ten keys are in use at a time, each half as
+// often as the one before. Each transaction takes effect at one moment between its call and its answer.
 class TransactionHistory {
  public:
   explicit TransactionHistory(const TransactionShape& shape) : shape_(shape) {

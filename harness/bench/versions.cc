@@ -1,5 +1,5 @@
-// Has the node become slower? Two versions take turns at the same short loads. A shared machine changes its speed by
-// more than versions differ, so ratios are taken turn by turn, and their median counts.
+// Finds out whether the node has become slower. Two versions take turns at the same short loads. The speed of a shared
+// machine varies by more than the versions differ, so a ratio is computed for each turn, and the median ratio counts.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -25,7 +25,7 @@ struct Gossiper {
 
 struct PlayCost {
   double virtual_seconds = 0;
-  double processor_seconds = 0;  // of the harness and the nodes
+  double processor_seconds = 0;  // used by the harness and the nodes together
 };
 
 tl::expected<PlayCost, std::string> cost_of_play(const std::string& program, const std::string& time_limit) {

@@ -21,12 +21,12 @@ namespace harness {
 // Carries out a command after its flags are parsed, and returns the exit code.
 using CarryOut = std::function<int()>;
 
-// Each adds its command's flags and help to `app`.
+// Each add_…() function adds the flags and the help of one command to `app`.
 CarryOut add_run(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_test(CLI::App& app, SteadyClock::time_point began);
 CarryOut add_fuzz(CLI::App& app);
-CarryOut add_reconcile(CLI::App& app);  // of `harness fuzz`
-CarryOut add_placement(CLI::App& app);  // of `harness fuzz`
+CarryOut add_reconcile(CLI::App& app);  // a subcommand of `harness fuzz`
+CarryOut add_placement(CLI::App& app);  // a subcommand of `harness fuzz`
 CarryOut add_matrix(CLI::App& app);
 CarryOut add_explore(CLI::App& app);
 CarryOut add_shrink(CLI::App& app);
@@ -57,7 +57,7 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
 // one.
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
 
-// Parses the arguments of `harness run` (without those two words).
+// Parses the arguments that follow `harness run` on a command line.
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments);
 
 // Parses the command line and carries out the command that it names. Exit codes: 0 valid (or done), 1 invalid, 2

@@ -78,7 +78,7 @@ const CLI::App& typed_command(const CLI::App& app) {
 // The error message for the first argument that no command took; empty if there is none.
 std::string leftover_argument(const CLI::App& app) {
   std::vector<std::string> unknown = app.remaining(true);
-  std::erase(unknown, "--");  // it ends the flags
+  std::erase(unknown, "--");  // "--" only marks the end of the flags
   return unknown.empty() ? "" : unknown_argument(typed_command(app), unknown.front());
 }
 
@@ -108,9 +108,10 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   std::vector<std::pair<const CLI::App*, CarryOut>> commands;
   for (const Command& each : all_commands(began)) {
     CLI::App* command = app.add_subcommand(each.name, each.what);
-    command->allow_extras();  // we refuse them below, with a better message
+    command->allow_extras();  // unknown arguments are refused later, with a better message
     commands.emplace_back(command, each.add(*command));
-    if (each.hidden) command->group("");  // only now, or its subcommands would be hidden too
+    // A command is hidden only after its subcommands were added. Otherwise they would be hidden too.
+    if (each.hidden) command->group("");
   }
 
   if (argc < 2) {

@@ -24,7 +24,7 @@ namespace {
 struct Candidates {
   enum class Kind { kAnything, kWords, kFiles, kFolders } kind = Kind::kAnything;
   std::vector<std::string> words;
-  bool several = false;  // with commas between them
+  bool several = false;  // several values may be given, separated by commas
 };
 
 template <typename Table>
@@ -65,7 +65,7 @@ Candidates candidates(const CLI::Option& option) {
   Candidates found{.words = words_of_name(value), .several = value == "LIST" || value.ends_with(",…")};
   if (found.words.empty()) found.words = words_of_table(name);
   if (!found.words.empty()) {
-    const std::string usual = option.get_default_str();  // "all" is in no table
+    const std::string usual = option.get_default_str();  // a default such as "all" may be in no table
     const bool new_word = !usual.empty() && usual.find(' ') == std::string::npos &&
                           std::count(found.words.begin(), found.words.end(), usual) == 0;
     if (new_word) found.words.push_back(usual);
@@ -87,7 +87,7 @@ std::vector<std::string> spellings(const CLI::Option& option) {
 
 // ---- bash
 
-// What to offer, as settings of the function in kBashEnd.
+// Shell code that tells the completion function in kBashEnd what to offer.
 std::string bash_offer(const Candidates& candidates) {
   switch (candidates.kind) {
     case Candidates::Kind::kWords:
@@ -103,7 +103,8 @@ std::string bash_offer(const Candidates& candidates) {
   return ":";
 }
 
-// Cases over "COMMAND OPTION" for values, and over "COMMAND" for everything else.
+// Appends the branches of the script's `case` statements for a command. Those in `values` match "COMMAND OPTION", and
+// complete the option's value. Those in `others` match "COMMAND", and complete everything else.
 void bash_cases(const CLI::App& command, const std::string& path, std::string& commands, std::string& values,
                 std::string& others) {
   std::vector<std::string> words;
@@ -189,10 +190,11 @@ std::string zsh_specification(const CLI::Option& option) {
   if (option.get_positional()) return shell_quoted((option.get_required() ? "1" : "1:") + value);
   const std::string text = "[" + zsh_text(option.get_description()) + "]" + value;
   const std::vector<std::string> names = spellings(option);
-  const std::string alone = fmt::format("({})", fmt::join(names, " "));  // not offered a second time
+  // This list keeps zsh from offering an option that has been typed already.
+  const std::string alone = fmt::format("({})", fmt::join(names, " "));
   std::string out;
   for (const std::string& name : names) {
-    const bool joined = takes_value(option) && name.starts_with("--");  // --option=value too
+    const bool joined = takes_value(option) && name.starts_with("--");  // zsh then accepts --option=value too
     out += (out.empty() ? "" : " ") + shell_quoted(alone + name + (joined ? "=" : "") + text);
   }
   return out;

@@ -9,9 +9,9 @@ class App;
 
 namespace harness {
 
-// A script to be sourced, or found by the package bash-completion under the program's name.
+// The completion script for bash. Source it, or install it under the program's name for the package bash-completion.
 std::string bash_completion(const CLI::App& program);
-// A function for a folder of zsh's fpath, as _PROGRAM.
+// The completion function for zsh. Install it as the file _PROGRAM in a folder of zsh's fpath.
 std::string zsh_completion(const CLI::App& program);
 
 }  // namespace harness

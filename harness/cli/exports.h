@@ -11,8 +11,8 @@ struct JudgedHistory {
   checkers::History history;  // at least the events that the flags ask to show
 };
 
-// An export is judged as its run was, unless the user names a model, or only checkers for foreign histories. Then it is
-// judged like any history of Jepsen's.
+// Decides how an exported run is judged. Normally it is judged as the run itself was. If the user names a model, or
+// names only checkers for foreign histories, it is judged like any history from Jepsen.
 Export export_asked_for(const checkers::Judging& how);
 
 // Withdraws the results that depend on records that the export lacks, and adds a note.

@@ -33,9 +33,9 @@ namespace {
 
 struct FuzzFlags {
   std::string target = "dynamo";
-  std::string program;  // with its arguments
+  std::string program;  // the user's program, with its arguments
   std::string workload = "all";
-  std::string nemesis = "all";  // or a comma list
+  std::string nemesis = "all";  // "all", or names separated by commas
   std::string bug;
   std::string mend;
   std::string mode;
@@ -49,7 +49,7 @@ struct FuzzFlags {
   std::string shrink_time = "30s";
   std::string store = "store";
   bool json = false;
-  TypedFlags of_runs;  // see is_for_all_seeds()
+  TypedFlags of_runs;  // the flags of `harness run` that apply to every seed
 };
 
 // True for the flags of `harness run` that `harness fuzz` accepts too. They apply to every seed.

@@ -56,7 +56,8 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
   return arguments;
 }
 
-// Shrinks one failure of each class, or notes in the class why that is not possible. An error is one of the flags.
+// Shrinks one failure of each class, or notes in the class why that is not possible. An error means that a flag is
+// wrong.
 tl::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
                                               Terminal& terminal) {
   const auto time = parse_duration(flags.shrink_time);

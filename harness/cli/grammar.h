@@ -10,14 +10,14 @@ namespace harness {
 std::vector<const CLI::App*> shown_commands(const CLI::App& app);
 std::vector<const CLI::Option*> shown_options(const CLI::App& app);
 
-// "harness fuzz reconcile"
+// The command with all its parents, such as "harness fuzz reconcile".
 std::string full_name(const CLI::App& command);
 
 bool takes_value(const CLI::Option& option);
 
-// The placeholder for its value in the help: "FILE", "on|off". For a positional argument, its name.
+// The placeholder for an option's value in the help: "FILE", "on|off". For a positional argument, returns its name.
 std::string value_name(const CLI::Option& option);
-// The range of numbers that it takes, "1 - 100"; empty if it has none.
+// The range of numbers that an option accepts, such as "1 - 100"; empty if it has none.
 std::string range_of(const CLI::Option& option);
 
 }  // namespace harness

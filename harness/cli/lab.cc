@@ -190,7 +190,8 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   }
   if (attempt.schedule.empty()) return 0;
   terminal.print_line("");
-  // The schedule names the program by a path relative to the work folder. It was built in the sandbox, not there.
+  // The printed commands first go to the work folder, because the schedule names the program by a path relative to it.
+  // They also build the program, which so far was built only in the sandbox.
   std::string before =
       fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
   if (!work.build.empty()) before += work.build + " && ";

@@ -85,7 +85,7 @@ void print_entries(Terminal& terminal, const std::vector<Entry>& all) {
     for (const auto& [name, value] : entry.more) {
       const bool command = name == "command";
       const std::string text = command ? value.string() : fmt::format("caught by {}:", value.string());
-      // Not wrapped, so that it can be copied.
+      // The text is not wrapped, so that it can be copied.
       terminal.print_line(indent + (command ? terminal.paint(Colour::kDim, text) : text));
     }
   }

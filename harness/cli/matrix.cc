@@ -33,7 +33,7 @@ struct MatrixFlags {
 struct Mode {
   std::string workload;
   std::string name;
-  std::vector<std::string> flags;  // of `harness run`, beside the workload
+  std::vector<std::string> flags;  // the flags of `harness run` other than the workload
 
   std::string title() const { return workload + ", " + name; }
 };

@@ -17,7 +17,7 @@ namespace harness {
 namespace {
 
 struct PlacementFlags {
-  std::string program;  // and its arguments
+  std::string program;  // the program to test, with its arguments
   PlacementSearch search;
   bool pure = false;
   std::string time_limit;

@@ -265,7 +265,7 @@ CarryOut add_reconcile(CLI::App& app) {
       ->type_name("PROGRAM");
   CLI::Option* local =
       app.add_flag("--local", f.local, "an update sees what its replica holds, as in most CRDT libraries");
-  // A saved history contains these settings, so --replay excludes them.
+  // These flags cannot be combined with --replay, because a saved history contains their settings.
   const std::vector<CLI::Option*> of_a_search = {
       local,
       app.add_flag("--contexts", f.contexts, "an update carries what its client read (default for values, cart)")

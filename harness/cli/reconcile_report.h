@@ -19,7 +19,7 @@ struct KindReport {
   std::string again = {};    // the command that replays that file
   std::string hint = {};
 
-  // 0, 1 or 2: right, wrong or unknown.
+  // 0 if the reconciler is right, 1 if it is wrong, and 2 if that is unknown.
   int exit_code() const;
 };
 

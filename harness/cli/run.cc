@@ -78,12 +78,13 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 
 namespace {
 
-// Plays the run again, and returns where its programs first write something else.
+// Plays the run again, and describes the first place where its programs write something different.
 std::string difference_when_repeated(const RunSettings& settings, const System& system,
                                      const std::vector<maelstrom::Said>& said, checkers::Verdict verdict) {
   if (said.empty() || Signals::interrupted()) return "";
-  constexpr std::chrono::seconds kShort{5};  // most programs that differ do so at once
-  // A timer that is slower than the time to settle would not have helped in real time either.
+  constexpr std::chrono::seconds kShort{5};  // programs that do not repeat usually differ early
+  // How long to wait for the programs' own timers. A timer that is slower than the convergence limit would not have
+  // helped in real time either.
   const Millis listen =
       verdict == checkers::Verdict::kValid ? Millis(0) : settings.convergence_limit + std::chrono::seconds(1);
   return first_difference(settings, system, said, kShort, listen);
@@ -155,7 +156,7 @@ tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::ve
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments) {
   CLI::App app("", "run");
   TypedFlags flags;
-  app.allow_extras();  // we refuse them below, with a better message
+  app.allow_extras();  // unknown arguments are refused later, with a better message
   add_run_flags(app, flags);
   try {
     std::reverse(arguments.begin(), arguments.end());

@@ -44,8 +44,9 @@ EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
   return run;
 }
 
-// A real run leaves its process in the namespaces of its nodes, so each run of a series gets a process of its own.
-// That process leaves our process group and gets signals only from us: a signal that came twice would end it unjudged.
+// A real run leaves its process in the namespaces of its nodes, so each run of a series gets a process of its own. That
+// process leaves our process group, and gets signals only from us. If it got a signal twice, it would end without a
+// verdict.
 EndedRun run_in_copy(const TypedFlags& flags) {
   const Scratch scratch("series");
   auto copy = Subprocess::start_copy(
@@ -80,7 +81,7 @@ checkers::TestInfo test_record_of(const EndedRun& run) {
   return history ? history->test : checkers::TestInfo{};
 }
 
-// "seed 8 (cart, convergence)": with the checkers whose verdict is that of the run.
+// The run's seed, and the checkers that gave the same verdict as the whole run: "seed 8 (cart, convergence)".
 std::string seed_and_checkers(const EndedRun& run) {
   std::vector<std::string> names;
   for (const Value& result : run.results["results"].list()) {
@@ -100,7 +101,7 @@ bool is_valid_with_losses(const EndedRun& run) {
          });
 }
 
-// "2: seed 8 (cart); seed 11 (cart)", or empty if no run has this exit code.
+// Counts and lists the runs with this exit code: "2: seed 8 (cart); seed 11 (cart)". Empty if there are none.
 std::string runs_with(const std::vector<EndedRun>& runs, int exit_code) {
   constexpr size_t kMostNamed = 10;
   std::vector<std::string> named;

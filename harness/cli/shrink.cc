@@ -35,10 +35,10 @@ namespace {
 struct ShrinkFlags {
   std::string what;     // a schedule, or the directory of a run
   std::string failure;  // CHECKER or CHECKER:ANOMALY; empty: the first that fails
-  std::string time;     // empty: 30s, or 10m if real
+  std::string time;     // the time for shrinking; empty: 30s, or 10m with --real
   bool real = false;    // run against real processes, not in the simulated world
   int repeats = 3;      // runs of each candidate, with --real
-  std::string out;      // empty: beside what is shrunk
+  std::string out;      // the folder for the result; empty: next to the input
   std::string bug;
   bool json = false;
 };
@@ -54,7 +54,7 @@ struct Task {
   fs::path out;
 };
 
-// The class that was asked for, or the first.
+// The class of failure that the user asked for. If the user named none, the first class.
 std::optional<FailureClass> chosen(const std::vector<FailureClass>& failures, const std::string& wanted) {
   for (const FailureClass& each : failures) {
     const bool named = wanted.empty() || wanted == each.checker || wanted == each.checker + ":" + each.anomaly ||

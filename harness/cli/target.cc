@@ -97,7 +97,7 @@ class TargetCheck {
       return trouble(kHarnessFailed, fmt::format("{}. Nothing listens at {}, the {{ip}}:{{port}} of {}",
                                                  started.error(), address, host.name));
     }
-    // [initialise] and [ready] fail for reasons of their own, before any client has asked.
+    // A failed [initialise] or [ready] command says nothing about [client], because no client has sent a request yet.
     if (listening.empty() || session_.phases().command_failed()) return trouble(kHarnessFailed, started.error());
     return trouble(kBadArguments, fmt::format("{}. It listens at {}: is [client] right?", started.error(), listening));
   }
@@ -143,7 +143,7 @@ class TargetCheck {
 
     // Fails if some kind of operation succeeds at no node.
     Tried operate() {
-      constexpr int kOperations = 50;  // at each node: enough to draw every kind
+      constexpr int kOperations = 50;  // per node; enough for every kind of operation to occur
       constexpr std::chrono::seconds kLimit{5};
       recorder.start_clock();
       recorder.phase("main");

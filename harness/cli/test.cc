@@ -76,7 +76,7 @@ tl::expected<std::string, std::string> strongest_model(const std::string& list) 
       fmt::format("--consistency-models \"{}\": none of them implies the others; test each by itself", list));
 }
 
-// With --node-count they are n0, n1, …; without, n1 to n5.
+// The names of the nodes. With --node-count they are n0, n1, …; without it, n1 to n5.
 tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& flags) {
   if (flags.node_count) return node_names(*flags.node_count, 0);
   if (flags.nodes.empty()) return node_names(5);
@@ -90,10 +90,11 @@ tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& fl
 // Our faults last half of --nemesis-interval and Maelstrom's all of it, so the interval is doubled.
 void add_nemesis(const TestFlags& flags, size_t nodes, TypedFlags& run) {
   std::vector<std::string> nemeses = flags.nemesis.empty() ? std::vector<std::string>() : comma_list(flags.nemesis);
-  if (nodes == 1) std::erase(nemeses, "partition");  // it cuts nothing
+  if (nodes == 1) std::erase(nemeses, "partition");  // a single node cannot be partitioned
   if (nemeses.empty()) return;
   run["nemesis"] = fmt::format("{}", fmt::join(nemeses, ","));
-  // Maelstrom's shapes. A ring leaves all nodes connected, so gossip that never retries would pass.
+  // These are Maelstrom's shapes of partitions. The gossip workloads get no ring: it leaves a path between all nodes,
+  // so gossip that never retries would pass.
   const bool gossips = flags.workload == "broadcast" || flags.workload == "g-set";
   if (std::count(nemeses.begin(), nemeses.end(), "partition") > 0)
     run["partition"] = gossips ? "isolate-one,halves" : "isolate-one,halves,majorities-ring";

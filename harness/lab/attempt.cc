@@ -29,7 +29,8 @@ constexpr int kPracticeDivisor = 5;  // practice makes a fifth of the runs
 
 using Millis = std::chrono::milliseconds;
 
-// Shrinking usually finishes sooner. The same program then gets the same smallest case every time.
+// The limit for shrinking. Shrinking usually finishes sooner, and then a program gets the same smallest case every
+// time.
 constexpr Millis kMostShrinkTime{12'000};
 constexpr Millis kTimeToReport{700};  // between the end of a search and the deadline
 
@@ -73,7 +74,7 @@ Attempt without_verdict(const Finished& finished) {
 
 std::string runs_of(const StepContext& context, const Step& step) {
   const int share =
-      context.exercise.kind == "mend" ? 3 * kPracticeDivisor : kPracticeDivisor;  // compiling a part takes time, too
+      context.exercise.kind == "mend" ? 3 * kPracticeDivisor : kPracticeDivisor;  // a part is slow to compile
   return std::to_string(context.practice ? std::max(1, step.runs / share) : step.runs);
 }
 

@@ -32,13 +32,14 @@ struct Attempt {
   std::string why;           // if not kept: the checker's explanation, or another error
   std::string schedule;      // the smallest schedule that shows the failure
   std::string story;         // what happened in that run, as text
-  std::string picture;       // the same as an HTML page
+  std::string picture;       // what happened in that run, as an HTML page
   bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
   std::string cost = {};     // the measured cost, if it is within its limit: "12 ms until …"
   std::string checker = {};  // the checker that found the failure, if `harness run` does not use it
 };
 
-// Runs in a sandbox (sandbox.h), and returns by the deadline with the smallest failure found until then.
+// Tests one step. Call it inside a sandbox (sandbox.h). It returns by the deadline, with the smallest failure found
+// until then.
 Attempt attempt(const StepContext& context, const Step& step);
 
 // Builds the work in its folder. Returns "", or the compiler's errors, or why a part does not fit the exercise.

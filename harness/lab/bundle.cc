@@ -110,7 +110,7 @@ tl::expected<void, std::string> add_this_program(Bundle& bundle) {
   if (program.filename() == "loader") program.replace_filename("harness");  // this harness runs from a bundle
   if (auto added = add_file(bundle, "program/harness", program); !added) return added;
   strip(bundle["program/harness"]);
-  // Only runs of real processes need the node.
+  // dynamo-node may be missing, because only runs of real processes need it.
   if (add_file(bundle, "program/dynamo-node", program.parent_path() / "dynamo-node"))
     strip(bundle["program/dynamo-node"]);
   for (const fs::path& library : loaded_libraries()) {
@@ -123,7 +123,7 @@ tl::expected<void, std::string> write_folder(const Bundle& bundle, const fs::pat
   constexpr auto kExecute = fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec;
   for (const auto& [name, bytes] : bundle) {
     const fs::path file = folder / name;
-    std::error_code ignored;  // an error shows when the file is written
+    std::error_code ignored;  // an error is noticed later, when the file is written
     fs::create_directories(file.parent_path(), ignored);
     if (auto written = write_bytes(file, bytes); !written) return written;
     if (is_executable(bytes)) fs::permissions(file, kExecute, fs::perm_options::add, ignored);

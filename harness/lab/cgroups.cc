@@ -50,7 +50,8 @@ void end_group(const fs::path& group) {
 }  // namespace
 
 Cgroups::Cgroups() {
-  std::ifstream lines("/proc/self/cgroup");  // "4:memory:/user.slice"; of version 2, and last, "0::/user.slice"
+  // Lines look like "4:memory:/user.slice". The line for version 2 comes last, and looks like "0::/user.slice".
+  std::ifstream lines("/proc/self/cgroup");
   for (std::string line; own_.empty() && std::getline(lines, line);) {
     const size_t path = line.find(":/");
     unified_ = line.starts_with("0::");

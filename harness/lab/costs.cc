@@ -83,7 +83,7 @@ class Scene {
     }
   }
 
-  // Those of the first `keys` keys that a node does not hold.
+  // The numbers of the keys that a node does not hold, among the first `keys` keys.
   std::vector<int> lacked_by(int node, int keys) const {
     std::vector<int> lacked;
     for (int number = 0; number < keys; ++number) {
@@ -247,7 +247,7 @@ Cost::Count tombstones_left(const mend::Plug* part) {
 
 // The next three functions are variants of the scene "copies". Each returns what went wrong, or null.
 
-// n4 must fetch from two of the old homes, and reaches only n1.
+// n4 joins, and must fetch from two of the old homes, but it reaches only n1.
 const char* join_that_stalls(const mend::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   scene.write(kSceneKeys);
@@ -265,17 +265,19 @@ const char* join_that_one_misses(const mend::Plug* part) {
   scene.write(kSceneKeys);
   scene.world().run_for(1s);
   scene.restart(part);
-  for (const int other : {0, 1, 3}) scene.world().cut(other, 2);  // a silent node would be sent the table anyway
+  // Only messages to n3 are cut. If n3 could not send either, the others would send it the table because it is silent.
+  for (const int other : {0, 1, 3}) scene.world().cut(other, 2);
   scene.world().start(3);
   scene.world().run_for(10s);
   scene.world().heal();
-  scene.world().cut(3, 2);  // n3 does not know n4, so n4 would take it for silent and send it the table
+  scene.world().cut(3, 2);  // n3 does not know n4, so n4 would find n3 silent and send it the table
   scene.world().run_for(3s);
   if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
   return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";
 }
 
-// After a join, n1 finds two records of which it is no home: the only copy of a write, and an old state.
+// After a join, n1 holds two records for which it is not a home. One is the only copy of a write, and the other is an
+// old state.
 const char* records_left_behind(const mend::Plug* part) {
   Scene scene(3, 1, without_hints(false));
   World& world = scene.world();

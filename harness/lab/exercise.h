@@ -27,7 +27,7 @@ inline const std::vector<std::string> kRoles = {"kRepair", "kJournal", "kHints",
 
 struct Exercise {
   int number = 0;
-  std::filesystem::path folder;  // NN-name
+  std::filesystem::path folder;  // its name has the form NN-name
   std::string title;
   std::string promise;
   std::string paper;  // section of the Dynamo paper

@@ -12,12 +12,12 @@ namespace harness::lab {
 // A grade in the format of Gradescope's results.json. `visibility` says when students see the tests.
 checkers::Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility);
 
-// The same for an autograder. `grade` comes from the hidden seed and gives the points. `check` comes from the public
-// seed, and students see it at once. Only the teacher sees the warnings.
+// Gradescope's results.json for an autograder. `grade` comes from the hidden seed and gives the points. `check` comes
+// from the public seed, and students see it at once. Only the teacher sees the warnings.
 checkers::Value to_autograder_results(const Grade& check, const Grade& grade, const Exercise& exercise,
                                       const std::string& visibility, const std::vector<std::string>& warnings);
 
-// A header, and a line for each grade.
+// The grades as CSV: a header line, then a line for each grade.
 std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, uint64_t seed);
 
 }  // namespace harness::lab

@@ -127,7 +127,7 @@ class Grader {
     if (!work) return report("problem", as_handed_in(work.error()));
     report("work",
            Map{{"prediction", read_prediction(work->folder)}, {"student", exercise_.personal() ? work->student : ""}});
-    std::error_code ignored;  // an error shows when the work is built
+    std::error_code ignored;  // an error is noticed later, when the work is built
     fs::current_path(work->folder, ignored);
     if (!header.empty()) {  // a part fits the node only if it is built with the original header
       fs::remove(kPartHeader, ignored);
@@ -136,12 +136,12 @@ class Grader {
     if (const std::string problem = build(exercise_, *work); !problem.empty())
       return report("problem", as_handed_in(problem));
 
-    const Scratch store("runs");  // made after the build, which could have prepared results in it
+    const Scratch store("runs");  // created only after the build, so that the build cannot put forged results in it
     if (store.path().empty()) return report("problem", "its build has left no room for the runs");
     StepContext context{exercise_,          *work, settings_.harness, settings_.seed,
                         settings_.practice, jobs_, store.path(),      {}};
     const Attempt not_counted{false, "This is counted once the promises before it are kept.", "", "", ""};
-    bool right = true;  // costs count only while all steps pass, because a wrong part is easily cheap
+    bool right = true;  // Costs count only while all steps pass, because it is easy to make a wrong part cheap.
     std::optional<Attempt> effect;
     for (const Step& step : exercise_.steps) {
       context.deadline = deadline_of(step, began);
@@ -212,7 +212,7 @@ class Grader {
   const int jobs_;                     // processes for each submission
   std::vector<fs::path> hidden_;       // folders that submissions must not see: solutions, other submissions
   std::vector<fs::path> submissions_;  // indexed by the number of the child
-  std::vector<Grade> grades_;          // indexed in the same way
+  std::vector<Grade> grades_;          // indexed by the number of the child
   Scratch scratch_{"lab"};             // declared before children_, so that it outlives them
   const bool namespaces_ = can_use_namespaces(scratch_.path());
   Cgroups cgroups_;

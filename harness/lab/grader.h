@@ -20,11 +20,11 @@ struct StepGrade {
 };
 
 struct Grade {
-  std::string name;     // of the folder or archive; the whole path if two submissions have one name
+  std::string name;     // the name of the folder or archive; the whole path if two submissions share a name
   std::string problem;  // why not all steps could be tested, for example a compiler error
-  std::string student;  // the student's name in lab.toml, if each student has another task
+  std::string student;  // the student's name in lab.toml, if the exercise gives each student a different task
   std::string prediction;
-  std::vector<StepGrade> steps;  // those that were tried, or ran out of time
+  std::vector<StepGrade> steps;  // the steps that were tried, or ran out of time
   int earned() const;
 };
 
@@ -32,7 +32,7 @@ constexpr uint64_t kPublicSeed = 1;  // students practise with it
 
 struct GradeSettings {
   uint64_t seed = kPublicSeed;
-  bool practice = false;              // few runs, and no further than the first step that fails
+  bool practice = false;              // make few runs, and stop at the first step that fails
   int jobs = 1;                       // processors to be used
   std::chrono::milliseconds time{0};  // wall time for each submission
   Harness harness;

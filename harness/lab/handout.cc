@@ -108,7 +108,7 @@ tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& 
   }
   Bundle bundle;
   if (auto added = add_for_students(bundle, "lab", lab); !added) return added;
-  for (const char* manual : kManuals) {  // they may be missing beside a teacher's own lab
+  for (const char* manual : kManuals) {  // a teacher's own lab may come without these manuals
     (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
   }
   for (auto& [name, text] : bundle) {

@@ -56,7 +56,7 @@ class Capture {
 int act_with_limits(const std::function<int()>& act) {
   const rlimit work{kMostWork, kMostWork + 1};
   ::setrlimit(RLIMIT_CPU, &work);
-  ::closefrom(STDERR_FILENO + 1);  // above all the pipe on which grades are reported
+  ::closefrom(STDERR_FILENO + 1);  // most importantly, this closes the pipe on which grades are reported
   int code = kHarnessFailed;
   try {
     code = act();

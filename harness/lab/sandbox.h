@@ -14,9 +14,10 @@ namespace harness::lab {
 
 struct Limits {
   std::chrono::milliseconds time{0};  // wall time, after which the calling process dies by SIGALRM
-  uint64_t memory = 1ull << 30;       // bytes of each process
-  uint64_t processes = 200;           // threads count too
-  uint64_t disk = 512ull << 20;       // bytes of all files together; without namespaces, of each file
+  uint64_t memory = 1ull << 30;       // the memory limit of each process, in bytes
+  uint64_t processes = 200;           // the most processes and threads together
+  // The limit in bytes on all files together. Without namespaces it applies to each file.
+  uint64_t disk = 512ull << 20;
 };
 
 struct Sandbox {
@@ -24,7 +25,7 @@ struct Sandbox {
   std::string problem;         // why the submission could not be copied completely, or empty
 };
 
-// False in many containers. The calling process must have one thread.
+// Whether this process may create namespaces, which many containers forbid. The calling process must have one thread.
 bool can_use_namespaces(const std::filesystem::path& any_folder);
 
 // Puts the calling process, which must have one thread, into a sandbox with a copy of `original`: a folder, or one

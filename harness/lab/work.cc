@@ -30,7 +30,8 @@ std::string read(const toml::table& table, Work& work) {
   fields.text("lab", work.lab);
   fields.text("student", work.student);
   int seed = 0;
-  fields.number("seed", 0, INT32_MAX, seed);  // only informs the student; grading derives it from the name
+  // The seed in lab.toml is only there for the student to read. Grading computes the seed from the student's name.
+  fields.number("seed", 0, INT32_MAX, seed);
   return fields.error();
 }
 

@@ -26,8 +26,8 @@ constexpr std::chrono::microseconds kWayToService{500};
 // A node that does not answer `topology` is taken to be ready after this time, unless the rules are strict.
 constexpr std::chrono::seconds kTopologyPatience{1};
 constexpr const char* kHarness = "c0";       // the client that initialises nodes
-constexpr int kInitId = 1, kTopologyId = 2;  // its msg_ids
-constexpr size_t kMostRemembered = 100'000;  // lines; runs that differ do so early
+constexpr int kInitId = 1, kTopologyId = 2;  // the msg_ids of the init and topology requests
+constexpr size_t kMostRemembered = 100'000;  // how many lines are kept; runs that differ usually do so early
 constexpr size_t kMostRememberedBytes = 64u << 20;
 
 // Wraps a line in a packet that the world can carry.
@@ -224,7 +224,7 @@ void Node::give_up(Effects& effects, const std::string& why, int code) {
   if (std::exchange(given_up_, true)) return;
   std::string words = process_ == nullptr ? "" : process_->last_words();
   if (!why.empty()) {
-    std::ofstream(log(), std::ios::app) << why << '\n';  // people look there, too
+    std::ofstream(log(), std::ios::app) << why << '\n';  // people look for the reason in the node's log, too
     words = words.empty() ? why : fmt::format("{}. The end of its standard error:\n{}", why, words);
   }
   cluster_.last_words(name()) = words;
@@ -406,13 +406,13 @@ void Node::answer(const std::string& dest, const Value& body, Effects& effects) 
 }
 
 void Node::serve(const std::string& service, const Value& body, Instant now) {
-  const Value& number = body["msg_id"];  // copied below
+  const Value& number = body["msg_id"];  // a reference is safe, because `reply` captures a copy
   const auto reply = [this, service, number](Value answer) {
     answer.set("in_reply_to", number);
     tell(service, std::move(answer));
   };
   if (service == "clock") {
-    if (body["type"].string() == "error") return;  // the node does not know sleep_ok
+    if (body["type"].string() == "error") return;  // a node that does not know sleep_ok answers it with an error
     const auto time = std::chrono::duration_cast<node::Duration>(std::chrono::duration<double, std::milli>(
         body["ms"].is_double() ? body["ms"].number() : static_cast<double>(body["ms"].integer())));
     later_.emplace(now + time, [reply](Instant) { reply(Map{{"type", "sleep_ok"}}); });

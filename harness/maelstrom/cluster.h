@@ -31,9 +31,9 @@ class Cluster {
     std::filesystem::path logs;  // a folder for what nodes write to their standard error; empty: it is not kept
     bool virtual_time = false;
     Dialect dialect;
-    int memory_mb = 0;  // of each node; 0: the default
+    int memory_mb = 0;  // the memory limit of each node; 0: the default
     std::string topology = "total";
-    sim::Delay delay = {};  // of messages to and from services
+    sim::Delay delay = {};  // the delay of messages to and from services
     bool strict = false;    // messages have no more fields than Maelstrom allows, and `topology` must be answered
   };
   explicit Cluster(Setup setup);
@@ -46,24 +46,24 @@ class Cluster {
   const Setup& setup() const { return setup_; }
   // Whether the programs' own clocks, threads and random numbers are virtual, too (harness/vtime/supervisor.h).
   bool supervises() const;
-  // For the random numbers of a node that is started now.
+  // The seed for the random numbers of a node that is being started.
   uint64_t seed_of_next_life(int number);
-  // Null: there is no such service.
+  // The service with this name, or null if there is none.
   Service* service(const std::string& name);
   void came(int number, Node* node) { running_[number] = node; }
   void went(int number) { running_.erase(number); }
   // The nodes that run, by their numbers.
   const std::map<int, Node*>& running() const { return running_; }
 
-  // Messages so far, each counted once when it was sent. Messages of the service clock count neither for servers nor
-  // for clients, because Maelstrom has no such service.
+  // How many messages were sent so far. Messages to and from the service `clock` count neither as server messages nor
+  // as client messages, because Maelstrom has no such service.
   uint64_t messages() const { return messages_; }
   uint64_t server_messages() const { return server_messages_; }
   uint64_t client_messages() const { return client_messages_; }
   // Counts a message, and returns its `id`.
   int64_t sent(const std::string& src, const std::string& dest);
   bool is_node(const std::string& name) const;
-  // Each client numbers its requests from 1.
+  // The msg_id for this client's next request. Each client numbers its requests from 1.
   int64_t next_request_of(const std::string& client) { return ++requests_[client]; }
   bool has_had_requests() const { return !requests_.empty(); }
 
@@ -91,7 +91,7 @@ class Cluster {
   std::map<int, Node*> running_;
   std::map<int, uint64_t> lives_;  // by node: how often it was started
   uint64_t messages_ = 0, server_messages_ = 0, client_messages_ = 0;
-  std::map<std::string, int64_t> requests_;  // by client
+  std::map<std::string, int64_t> requests_;  // how many requests each client has sent
   uint64_t malformed_ = 0;
   std::string first_malformed_;
   std::vector<Said> said_;
@@ -145,14 +145,14 @@ class Node : public sim::Program {
   const std::vector<std::string> command_;
   std::unique_ptr<LineProcess> process_;
   std::vector<std::string> lines_;
-  std::map<std::pair<std::string, int64_t>, Asked> asked_;              // by client and msg_id
+  std::map<std::pair<std::string, int64_t>, Asked> asked_;              // requests, by client and msg_id
   enum class Stage { kInit, kTopology, kReady } stage_ = Stage::kInit;  // which answer is awaited
   node::Instant topology_sent_{0};
   bool given_up_ = false;
-  std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // answers of services
+  std::multimap<node::Instant, std::function<void(node::Instant)>> later_;  // services' answers, by their time
   std::optional<node::Instant> own_alarm_;                                  // when a timer of the program is due
   uint64_t served_ = 0;
-  uint64_t unseen_messages_ = 0;  // to services and clients
+  uint64_t unseen_messages_ = 0;  // counts the messages to services and clients
 };
 
 }  // namespace harness::maelstrom

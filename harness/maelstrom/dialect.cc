@@ -44,8 +44,8 @@ bool is_map_of(const Value& value) {
 
 // The field that an answer must have.
 struct Dialect::Field {
-  std::string_view name = {};            // empty: nothing
-  bool (*fits)(const Value&) = nullptr;  // null: any value does
+  std::string_view name = {};            // empty: no field is required
+  bool (*fits)(const Value&) = nullptr;  // checks the field's value; null: any value is accepted
   std::string_view form = {};
 };
 
@@ -88,7 +88,8 @@ Dialect::Dialect(std::string_view workload, bool strict)
       numbers_(broadcast_ || workload == "g-set" || workload == "lin-kv"),
       stores_(workload != "retried-counter" && workload != "quorum-kv") {}
 
-// A name that is no integer, as a hand-written schedule may have, stays text.
+// Converts a name from the history into the integer that the node gets. A name that is not an integer, which may occur
+// in a hand-written schedule, stays text.
 Value Dialect::for_node(const Value& text, std::string_view prefix) const {
   if (!numbers_ || !text.string().starts_with(prefix)) return text;
   const auto number = node::parse_integer(text.string().substr(prefix.size()));

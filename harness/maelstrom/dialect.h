@@ -11,12 +11,13 @@ namespace harness::maelstrom {
 
 class Dialect {
  public:
-  // `strict`: by Maelstrom's rules. An answer may have no field beside those of the protocol, and a transaction may
-  // read 0 for null.
+  // With `strict`, Maelstrom's own rules apply: an answer may have only the fields of the protocol, and a 0 that a
+  // transaction reads counts as null.
   explicit Dialect(std::string_view workload, bool strict = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
-  // `asked`: the type of the request. The outcome of a malformed answer is unknown.
+  // The outcome that an answer stands for; `asked` is the type of its request. A malformed answer gives an unknown
+  // outcome.
   checkers::Value outcome_of(const checkers::Value& body, const std::string& asked) const;
   // What is wrong with the form of an answer; empty if nothing is, or if it is an error.
   std::string flaw_of(const checkers::Value& body, const std::string& asked) const;

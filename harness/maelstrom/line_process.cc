@@ -92,14 +92,14 @@ std::string LineProcess::last_words() const {
   std::string text(static_cast<size_t>(end - begin), '\0');
   text.resize(static_cast<size_t>(std::max<ssize_t>(0, ::pread(errors_.get(), text.data(), text.size(), begin))));
   text.erase(text.find_last_not_of(" \n") + 1);
-  if (begin > errors_begin_) text.erase(0, text.find('\n') + 1);  // of the first line only the end is there
+  if (begin > errors_begin_) text.erase(0, text.find('\n') + 1);  // drops the incomplete first line
   return text;
 }
 
 void LineProcess::stop(bool stopped) {
-  if (supervisor_ != nullptr) return;  // it runs only when it is told to
+  if (supervisor_ != nullptr) return;  // a supervised program runs only when it is told to
   if (!stopped) return program_.resume();
-  (void)program_.pause();  // a process that does not stop still gets no input, and is not heard
+  (void)program_.pause();  // if this fails, the program still gets no input, and its output is not read
 }
 
 void LineProcess::write(std::string_view line) {
@@ -134,7 +134,7 @@ bool LineProcess::read(std::vector<std::string>& lines) {
 }
 
 vtime::Supervisor::Rest LineProcess::run_until_rest(const vtime::Clocks& clocks, std::vector<std::string>& lines) {
-  if (supervisor_ == nullptr) return {};  // after ending()
+  if (supervisor_ == nullptr) return {};  // ending() has been called
   flush();
   return supervisor_->run(clocks, [&] {
     const bool sent = flush();
@@ -161,7 +161,7 @@ bool LineProcess::settle(std::vector<std::string>& lines, std::chrono::milliseco
     if (look == Look::kLookAgain) continue;
     rest_detector_->forget_last_look();
     if (std::chrono::steady_clock::now() > deadline) return false;
-    // Output ends the wait at once. Otherwise the looks get rarer, because the program needs the processor itself.
+    // Output ends the wait at once. Otherwise the checks become less frequent, to leave the processor to the program.
     pollfd output{output_.fd(), POLLIN, 0};
     patience = lines.size() > known ? kSoon : std::min<std::chrono::nanoseconds>(2 * patience, kLater);
     const timespec time{0, patience.count()};

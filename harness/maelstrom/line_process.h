@@ -22,9 +22,9 @@ namespace harness::maelstrom {
 class LineProcess {
  public:
   struct Options {
-    std::vector<std::string> environment = {};  // "NAME=value", beside that of the harness
+    std::vector<std::string> environment = {};  // "NAME=value", added to the environment of the harness
     std::filesystem::path log = {};             // its standard error is appended here; empty: it is kept in memory
-    int memory_mb = 0;                          // of all its processes; 0: the default
+    int memory_mb = 0;                          // the memory limit of all its processes; 0: the default
     // If this is set, the program runs on virtual time, and only during run_until_rest().
     std::optional<uint64_t> supervisor_seed = {};
   };
@@ -35,24 +35,24 @@ class LineProcess {
   LineProcess(const LineProcess&) = delete;
   LineProcess& operator=(const LineProcess&) = delete;
 
-  // Never waits: what the program does not take yet is kept. Lines wait for flush(), unless they are many: a program
-  // that is woken for several at once costs less.
+  // Queues a line for the program, and never waits. Lines are sent by flush(), or once many are queued, because waking
+  // the program for several lines at once is cheaper. What the program does not accept yet stays queued.
   void write(std::string_view line);
-  bool flush();  // whether any bytes were sent
+  bool flush();  // sends queued lines, and returns whether any bytes were sent
   // Adds the whole lines that are there by now, and returns whether any bytes were read. A program that lets `lines`
   // grow beyond kMostOutputMb is killed.
   static constexpr size_t kMostOutputMb = 64;
   bool read(std::vector<std::string>& lines);
-  void stop(bool stopped);  // with all its descendants
+  void stop(bool stopped);  // pauses or resumes the program and all its descendants
 
   // For a supervised program: runs it until all its threads wait, and adds what it writes.
   vtime::Supervisor::Rest run_until_rest(const vtime::Clocks& clocks, std::vector<std::string>& lines);
-  // For any other: waits until it has read all input and rests (rest_detector.h), and adds what it writes. False if it
-  // is still busy at the limit.
+  // For a program without a supervisor: waits until it has read all input and rests (rest_detector.h), and adds what it
+  // writes to `lines`. Returns false if it is still busy after `limit`.
   bool settle(std::vector<std::string>& lines, std::chrono::milliseconds limit);
 
   int output() const { return output_.fd(); }
-  // Whether nothing more will come from its standard output. Then call ending(), which kills what is left of it.
+  // Whether the program's standard output has ended. If so, call ending(), which kills what is left of the program.
   bool closed() const { return flooded_ || output_.closed(); }
   struct Ending {
     int code = 0;     // its exit code; 128 plus the number of a signal that ended it
@@ -70,12 +70,12 @@ class LineProcess {
   std::unique_ptr<vtime::Supervisor> supervisor_;  // null in real time; ends before program_
   std::optional<RestDetector> rest_detector_;
   const uint64_t memory_mb_;
-  const Fd input_;  // our ends of its standard streams
+  const Fd input_;  // our end of the program's standard input
   LineReader output_;
   const Fd errors_;  // a file; what this program wrote there begins at errors_begin_
   const off_t errors_begin_;
   std::string unsent_;
-  size_t bytes_in_lines_ = 0;  // that the caller has not taken yet
+  size_t bytes_in_lines_ = 0;  // the size of the lines that the caller has not taken yet
   bool flooded_ = false;
 };
 

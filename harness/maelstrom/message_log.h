@@ -14,9 +14,9 @@ class MessageLog {
   explicit MessageLog(const std::filesystem::path& file, size_t most_bytes = kMostBytes)
       : out_(file), room_(most_bytes) {}
 
-  // `type`: send or receive. `message`: a line of JSON.
+  // Logs a message. `type` is "send" or "receive", and `message` is a line of JSON.
   void add(std::chrono::nanoseconds time, std::string_view type, std::string_view message);
-  // An error if messages could not be written; else empty.
+  // Writes what is buffered. Returns an error if messages could not be written, and otherwise "".
   std::string flush();
 
  private:

@@ -24,15 +24,15 @@ class MessagePicture {
 
  private:
   struct Arrow {
-    size_t from = 0, to = 0;  // in lines_
-    size_t sent = 0;          // the row
+    size_t from = 0, to = 0;  // the indices of the sender and the receiver in lines_
+    size_t sent = 0;          // the row in which the message is sent
     std::optional<size_t> received;
     std::string label, body;
   };
   size_t line_of(const std::string& name);
 
   const size_t nodes_;
-  std::vector<std::string> lines_;   // the nodes first
+  std::vector<std::string> lines_;   // the names of the vertical lines, the nodes first
   std::map<int64_t, Arrow> arrows_;  // by the id of their message
   size_t rows_ = 0;
   size_t passed_over_ = 0;  // events that came after the picture was full

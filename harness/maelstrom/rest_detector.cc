@@ -51,7 +51,8 @@ void RestDetector::list_threads() {
   }
 }
 
-// Each process is a child of one thread, or of the keeper. A thread that has not run has not forked.
+// Counts the children of the keeper and of every thread, which together are all processes. A thread that has not run
+// cannot have forked, so its earlier count is reused.
 bool RestDetector::has_new_processes(const std::vector<long>& turns) {
   ProcText buffer;
   const auto count = [](std::string_view ids) { return static_cast<size_t>(std::count(ids.begin(), ids.end(), ' ')); };
@@ -91,7 +92,8 @@ std::vector<long> RestDetector::turns() {
   return {};
 }
 
-// New processes are looked for between the two looks: a later fork shows as a turn of its parent.
+// Checks for new processes between the two looks. A fork after that check is noticed too, because the parent must have
+// run.
 RestDetector::Look RestDetector::look() {
   std::vector<long> now = turns();
   if (!now.empty() && now == turns_before_) return Look::kRests;

@@ -20,13 +20,14 @@ class RestDetector {
 
  private:
   struct Thread {
-    std::string folder;  // in /proc, with a slash at its end
-    bool first = false;  // of its process
-    // Kept open, since they are read for each message; closed if there are too many threads.
+    std::string folder;  // the thread's folder in /proc, with a slash at its end
+    bool first = false;  // whether it is the first thread of its process
+    // These files of /proc are kept open, because they are read for each message. They are closed if there are too many
+    // threads.
     Fd status;
     Fd children;
     size_t child_count = 0;
-    long counted_at = -1;  // the thread's turns when its children were counted
+    long counted_at = -1;  // how often the thread had run when its children were last counted
   };
 
   // How often each thread has been on a processor. Empty if one of them is running, ready to run, or new.
@@ -36,7 +37,7 @@ class RestDetector {
 
   const Subprocess& program_;
   const Fd adopted_;      // the file of /proc that lists the children of the program's keeper
-  size_t processes_ = 0;  // when the threads were last listed
+  size_t processes_ = 0;  // how many processes there were when the threads were last listed
   std::vector<Thread> threads_;
   std::vector<long> turns_before_;
 };

@@ -16,7 +16,7 @@ Value error(int code, const std::string& text) { return Map{{"type", "error"}, {
 
 struct KvStep {
   Value answer;
-  const Value* written = nullptr;  // part of the request
+  const Value* written = nullptr;  // the value to store, which points into the request; null if there is none
 };
 
 // Carries out a read, write or cas on a key that holds `held`. `may_create`: a cas honours create_if_not_exists.

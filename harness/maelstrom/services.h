@@ -16,7 +16,8 @@ class Service {
  public:
   enum class Kind {
     kLinearizable,
-    kSequential,     // a request that changes nothing may act on an old state, but on none older than its client's last
+    // A request that changes nothing may see an old state, but none older than the last that its client saw.
+    kSequential,
     kLastWriteWins,  // two replicas that merge at random; a request goes to either
     kTimestamps,
   };
@@ -39,8 +40,9 @@ class Service {
 
   const Kind kind_;
   size_t writes_ = 0;
-  std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;  // with the number of the write
-  std::map<std::string, size_t> seen_;  // by client: the writes that it has seen
+  // For each key, its values, each with the number of the write that stored it.
+  std::map<std::string, std::vector<std::pair<size_t, checkers::Value>>> values_;
+  std::map<std::string, size_t> seen_;  // how many writes each client has seen
   std::array<Replica, 2> replicas_;
 };
 

@@ -12,10 +12,10 @@ namespace harness {
 
 struct Simulated {
   // The simulation is destroyed first, because its programs refer to the cluster.
-  std::unique_ptr<maelstrom::Cluster> cluster;  // null: nodes are cores
+  std::unique_ptr<maelstrom::Cluster> cluster;  // null if the nodes are the built-in node cores
   std::unique_ptr<sim::Simulation> simulation;
 };
-// `logs`: a folder for what programs write to their standard error; empty: it is lost.
+// Programs write their standard error to the folder `logs`. If `logs` is empty, that output is not kept.
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs);
 
 // For the end of the history: how many messages there were, and which limits they had (checkers/cluster/messages.h).

@@ -55,7 +55,8 @@ std::vector<std::string> targets_of(const History& history, const Value& value) 
   for (const Value& node : named.list()) {
     if (node.is_string()) targets.push_back(node.string());
   }
-  const bool other = !value["nodes"].is_list() && history.test.nodes.empty();  // our own maps have other keys
+  // Only in foreign histories are the keys of a map the names of nodes.
+  const bool other = !value["nodes"].is_list() && history.test.nodes.empty();
   for (const auto& [node, what] : named.map()) {
     if (other) targets.push_back(node);
   }
@@ -78,8 +79,9 @@ Cuts cuts_of(const Value& value) {
   return cuts;
 }
 
-// The side of each node, counted from the largest side. A side is a group of nodes that all hear each other, and that
-// have no contact both ways with any other node. Empty if the nodes do not fall into such groups, as with a bridge.
+// Gives each node the number of its side, starting with the largest side. The nodes of a side all hear each other, and
+// none of them has two-way contact with a node outside it. Empty if the nodes do not fall into such sides, as with a
+// bridge.
 std::map<std::string, int> sides_of(const std::vector<std::string>& nodes, const Cuts& cuts) {
   std::vector<std::vector<std::string>> groups;
   for (const std::string& node : nodes) {
@@ -133,7 +135,7 @@ class Bands {
     return nodes;
   }
 
-  // Exactly these cuts are in force from now on.
+  // Records a partition. Its cuts replace all earlier cuts.
   void cut(const Event& event) {
     const Cuts cuts = cuts_of(event.value);
     const std::map<std::string, int> sides = sides_of(nodes_, cuts);
@@ -221,7 +223,8 @@ std::vector<std::string> nodes_of(const checkers::History& history) {
 
 std::vector<FaultBand> fault_bands(const checkers::History& history) {
   Bands bands(history);
-  // Each action has two records. Ours mark the second as done; in foreign histories it is the next with the same name.
+  // Each action has two records. In our histories the second is marked as done. In foreign histories it is the next
+  // record with the same name.
   std::set<std::string> begun;
   for (const Event& event : history.events) {
     if (event.process != checkers::kNemesisProcess) continue;

@@ -13,7 +13,7 @@ struct FaultBand {
   std::string node;  // empty: no particular node
   std::string kind;  // the name of the effect ("cut", "down", "paused" …), or "fault" if it is unknown
   const checkers::Event* from = nullptr;
-  const checkers::Event* to = nullptr;  // null: until the end
+  const checkers::Event* to = nullptr;  // the event that ends the band; null: the band lasts until the end
   std::string text;                     // for people: "in touch with n2"
   // The node's side of a partition, the largest side first. Empty if the cuts do not divide the nodes into sides.
   std::optional<int> side = {};
@@ -22,8 +22,8 @@ struct FaultBand {
 // The nodes of the test record, then any others that faults name.
 std::vector<std::string> nodes_of(const checkers::History& history);
 
-// In order of their beginning. A band lasts from the command that begins the fault until the command that ends it has
-// finished.
+// The bands of a history, in order of their beginning. A band lasts from the command that begins the fault until the
+// command that ends it has finished.
 std::vector<FaultBand> fault_bands(const checkers::History& history);
 
 }  // namespace harness

@@ -13,7 +13,7 @@ using checkers::Value;
 
 namespace {
 
-// Null if the checker did not run.
+// The details of a checker's result, or null if the checker did not run.
 const Value& details_of(const checkers::Judgement& judgement, std::string_view checker) {
   static const Value kNone;
   for (const checkers::Result& result : judgement.results) {
@@ -59,7 +59,7 @@ std::string latency(const Value& quantiles, std::string_view name) {
 
 std::string percent(int64_t part, int64_t all) {
   if (all == 0) return "–";
-  // Never rounded up to 100 %.
+  // The share is never rounded up to 100 %.
   double share = static_cast<double>(part) * 100 / static_cast<double>(all);
   return fmt::format("{:.1f} %", part == all ? 100.0 : std::min(share, 99.9));
 }
@@ -107,7 +107,7 @@ void print_seconds(Terminal& terminal, const Value& seconds) {
       all += operations[second].integer();
       done += answered[second].integer();
     }
-    const size_t highest = blocks.size() - 1;  // only for 100 %
+    const size_t highest = blocks.size() - 1;  // the highest block is used only for 100 %
     const size_t height =
         all == done ? highest
                     : std::min(static_cast<size_t>(done) * blocks.size() / static_cast<size_t>(all), highest - 1);

@@ -11,7 +11,7 @@ namespace harness {
 namespace {
 
 constexpr std::chrono::milliseconds kRateWindow{1'000};
-constexpr int kPhaseColumn = 20;  // "stopping the nodes"
+constexpr int kPhaseColumn = 20;  // wide enough for "stopping the nodes"
 
 }  // namespace
 

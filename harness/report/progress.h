@@ -14,13 +14,13 @@ class Progress {
  public:
   struct State {
     std::string phase;                              // "main", "converging", …
-    std::optional<std::chrono::milliseconds> left;  // of the phase, if that is known
+    std::optional<std::chrono::milliseconds> left;  // the time left in the phase, if that is known
     int64_t operations = 0;                         // completed so far
     int64_t ok = 0;
     int64_t fail = 0;
     int64_t info = 0;
     std::string fault;   // the faults in force, if any
-    std::string detail;  // "3 keys differ", …
+    std::string detail;  // more about the phase, such as "3 keys differ"
   };
 
   // With Detail::kBrief a pipe gets a line only every kBriefInterval, and none when the phase changes.

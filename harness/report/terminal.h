@@ -14,7 +14,7 @@ namespace harness {
 
 enum class Colour { kNone, kBold, kDim, kGreen, kRed, kYellow, kCyan };
 
-enum class Detail { kBrief, kFull };  // of a run's output: the default, or with -v
+enum class Detail { kBrief, kFull };  // how much a run prints: kBrief by default, kFull with -v
 
 class Terminal {
  public:
@@ -24,8 +24,8 @@ class Terminal {
       : stream_(stream), interactive_(interactive), colours_(colours) {}
 
   bool interactive() const { return interactive_; }
-  int columns() const;  // of the window; kTextColumns for a file or a pipe
-  int width() const;    // at which text is wrapped: columns(), within kLeastColumns and kTextColumns
+  int columns() const;  // the width of the window; kTextColumns for a file or a pipe
+  int width() const;    // the width for wrapping: columns(), limited to kLeastColumns … kTextColumns
 
   // A status line may begin with "\r" or "\r\x1b[K", to replace the line that the cursor is on.
   void print(std::string_view text);
@@ -47,7 +47,7 @@ class Terminal {
 
 // The columns that a text takes: its UTF-8 characters, without colours.
 int width_of(std::string_view text);
-// Fills with spaces on the right (left) up to `width` columns.
+// Fills a text with spaces up to `width` columns: pad() on the right, and pad_left() on the left.
 std::string pad(std::string_view text, int width);
 std::string pad_left(std::string_view text, int width);
 // Cuts plain text to `width` columns, and ends it with "…" if something was cut.

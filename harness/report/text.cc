@@ -16,8 +16,8 @@ using checkers::Verdict;
 
 namespace {
 
-constexpr int kNameColumn = 13;     // names of checkers and facts
-constexpr int kVerdictColumn = 12;  // "✗ INVALID"
+constexpr int kNameColumn = 13;     // the width for the names of checkers and facts
+constexpr int kVerdictColumn = 12;  // wide enough for "✗ INVALID"
 constexpr int kTextColumn = 2 + kVerdictColumn + kNameColumn;
 
 struct Look {
@@ -119,7 +119,7 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
   heading(terminal, fmt::format("{} {}", name, invalid ? "is violated" : "saw this, but could not judge it"));
   if (!result.promise.empty())
     terminal.print_line("  " + terminal.paint(Colour::kDim, wrap("promise: " + result.promise, 2, width)));
-  constexpr int kShown = 2;  // the report and results.json have more
+  constexpr int kShown = 2;  // how many witnesses are shown; the report and results.json have more
   int number = 0;
   for (const checkers::Witness& witness : result.witnesses) {
     if (number == kShown) break;

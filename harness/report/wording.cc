@@ -13,7 +13,7 @@ namespace harness {
 namespace {
 
 struct KindOfLoss {
-  std::string_view detail;  // the count in a result's details
+  std::string_view detail;  // the name under which a result's details count this loss
   std::string_view one, several;
 };
 constexpr KindOfLoss kKindsOfLoss[] = {
@@ -30,7 +30,8 @@ int64_t allowed_count(const checkers::Result& result, const KindOfLoss& kind) {
 }  // namespace
 
 std::string shown_name(const std::string& checker, const checkers::TestInfo& test) {
-  const bool has_siblings = test.workload.empty() || test.has("contexts");  // a bare history does not say
+  // A history that names no workload is assumed to have siblings.
+  const bool has_siblings = test.workload.empty() || test.has("contexts");
   return checker == "siblings" && !has_siblings ? "values" : checker;
 }
 
@@ -42,7 +43,7 @@ bool has_allowed_loss(const checkers::Result& result) {
 std::string allowed_losses(const checkers::Judgement& judgement, const checkers::TestInfo& test) {
   std::vector<std::string> losses;
   for (const KindOfLoss& kind : kKindsOfLoss) {
-    int64_t count = 0;  // two checkers may count the same writes
+    int64_t count = 0;  // the maximum and not the sum, because two checkers may count the same writes
     for (const checkers::Result& result : judgement.results) count = std::max(count, allowed_count(result, kind));
     if (count > 0) losses.push_back(fmt::format("{} {}", with_commas(count), count == 1 ? kind.one : kind.several));
   }

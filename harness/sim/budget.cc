@@ -8,7 +8,7 @@
 #include <cassert>
 #include <fstream>
 
-// Of jemalloc; null where the program is not linked with it.
+// A function of jemalloc. It is null if the program is not linked with jemalloc.
 extern "C" [[gnu::weak]] int mallctl(const char* name, void* old_value, size_t* old_size, void* new_value,
                                      size_t new_size);
 
@@ -16,11 +16,14 @@ namespace harness::sim {
 
 namespace {
 
-// What a second of virtual time pays for: a timer of 1 ms at each node, and 200 messages over each link.
+// The allowance that a second of virtual time earns. It is enough for a timer of 1 ms at each node, and for 200
+// messages over each link.
 constexpr double kEventsPerNodeSecond = 4'000, kEventsPerLinkSecond = 400;
-// What a request pays for: every node may tell every other about it, with an answer, twice.
+// The allowance that a request earns. It is enough for every node to send every other node two messages about the
+// request, and to get the answers.
 constexpr double kEventsPerRequest = 100, kEventsPerRequestAndPair = 8;
-// A leader that sends its next batch when the last is acknowledged has long exchanges while clients keep it busy.
+// A request also allows some messages in long exchanges. A leader has such exchanges if clients keep it busy, and it
+// sends each batch when the one before is acknowledged.
 constexpr double kLateMessagesPerRequestAndNode = 4;
 // By how much each request raises the limits: after a fault, nodes may catch up on all requests at once or one by one.
 constexpr double kBacklogEvents = 20, kBacklogEventsPerNode = 4, kBacklogLateMessages = 10;
@@ -31,8 +34,8 @@ constexpr double kBacklogMessageBytes = 4 << 10, kProcessBytesPerRequest = 32 <<
 constexpr uint32_t kFollowedToItsEnd = 100;
 
 constexpr uint64_t kBytesPerEvent = 64 << 10;   // a large message counts as several events
-constexpr uint64_t kBytesBesideMessage = 128;   // its entry in the queue of events
-constexpr uint64_t kChecksPerMemoryLook = 256;  // a look is a system call
+constexpr uint64_t kBytesBesideMessage = 128;   // added to each message's size, for its entry in the event queue
+constexpr uint64_t kChecksPerMemoryLook = 256;  // memory is measured this rarely because it takes a system call
 
 std::string whole(double number) { return std::to_string(static_cast<uint64_t>(number)); }
 std::string in_mib(double bytes) { return whole(bytes / BudgetSetup::kMib) + " MiB"; }

@@ -17,9 +17,9 @@ struct BudgetSetup {
   static constexpr uint64_t kMib = uint64_t{1} << 20;
 
   // The limits of a run without requests. An event is a step of a node, or a message that it sends.
-  uint64_t events = 2'000'000;           // beyond the allowance
-  uint64_t late_messages = 5'000;        // in exchanges that are longer than Budget::kLongExchange
-  uint64_t message_bytes = 256 * kMib;   // under way at one time
+  uint64_t events = 2'000'000;           // events beyond the allowance
+  uint64_t late_messages = 5'000;        // messages in exchanges longer than Budget::kLongExchange
+  uint64_t message_bytes = 256 * kMib;   // bytes of all messages that are under way at one time
   uint64_t process_bytes = 2048 * kMib;  // resident memory of this process
 
   // For nodes that are programs: each of their steps wakes a process, and takes a hundred times as long.
@@ -39,7 +39,7 @@ class Budget {
   void on_departure(uint64_t bytes, uint32_t depth);
   void on_arrival(uint64_t bytes, uint32_t depth);
 
-  // Called after each step of a node. Returns which limit is passed, as in "events: …"; empty: none.
+  // Called after each step of a node. Returns which limit is exceeded, as in "events: …", or "" if none is.
   std::string check(node::Instant now);
 
   bool has_long_exchange() const { return late_under_way_ > 0; }

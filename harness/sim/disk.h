@@ -85,7 +85,8 @@ class Disk {
   using Items = std::map<Where, std::string>;
   Items durable_;
   Items kept_;
-  std::map<Where, std::optional<std::string>> unsynced_;  // the old values of keys that a crash left unsynced
+  // For each key whose write survived a crash without being synced: the value that it had before.
+  std::map<Where, std::optional<std::string>> unsynced_;
   std::vector<Persist> waiting_;
   std::vector<Persist> syncing_;
   bool held_ = false;

@@ -16,7 +16,8 @@ namespace {
 
 constexpr size_t kCopiesRemembered = 4096;  // per key
 
-// The start of the last 64 copies. Nearly every write is answered before 64 more copies of its key are sent.
+// An iterator to the first of the last 64 copies. Nearly every write is answered before 64 more copies of its key are
+// sent.
 auto recent(const std::deque<std::string>& copies) {
   return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies));
 }

@@ -41,7 +41,8 @@ class SimConnection : public Connection {
     timeout_ = timeout;
     done_ = std::move(done);
     written_ = false;
-    if (behind_ && behind_->sent) behind_.reset();  // nobody waits for that earlier reply any more
+    // Nobody waits any more for the reply to an earlier pipelined request.
+    if (behind_ && behind_->sent) behind_.reset();
     // A schedule identifies an operation by its client and its time, so the cause is a hash of those. Requests that
     // belong to no operation have cause 0.
     cause_ =

@@ -13,7 +13,7 @@ namespace harness::sim {
 
 namespace {
 
-constexpr uint64_t kOneReplyOf = 20;  // as the real hosts lose them (harness/hosts/firewall.h)
+constexpr uint64_t kOneReplyOf = 20;  // one reply in this many is lost, as on real hosts (harness/hosts/firewall.h)
 constexpr uint16_t kPort = 7000;
 constexpr uint16_t kRedisPort = 6379;
 
@@ -59,7 +59,7 @@ SimHosts::Status SimHosts::start(const std::string& host, const std::vector<std:
     world_.start(node);
     return {};
   }
-  if (host.ends_with(storage_of(""))) return {};  // comes with its node
+  if (host.ends_with(storage_of(""))) return {};  // a storage server is started together with its node
   std::vector<const char*> words;
   for (const std::string& word : argv) words.push_back(word.c_str());
   auto parsed = node::parse_command_line(static_cast<int>(words.size()), words.data());
@@ -278,7 +278,7 @@ void SimHosts::set_clock(int node, nemesis::Millis skew, int drift_millionths) {
 }
 
 void SimHosts::set_disk(int node, Action action) {
-  constexpr int kSlowness = 100;  // times as long as usual: some ten to a hundred milliseconds
+  constexpr int kSlowness = 100;  // a slow sync takes this many times as long: about 10 to 100 ms
   world_.slow_down_disk(node, action == Action::kSlowDisk ? kSlowness : 1);
   const bool fails = action == Action::kFailDisk || action == Action::kFillDisk;
   world_.break_disk(node, fails ? "No space left on device" : "");

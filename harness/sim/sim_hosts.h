@@ -23,7 +23,7 @@ class SimHosts : public Hosts {
   // Makes the program of a node from its command. Null if the commands are dynamo-node's.
   using MakeProgram = std::function<std::unique_ptr<Program>(int node, const std::vector<std::string>& command)>;
 
-  // `on_exit`: told of every node that ends, by itself or killed.
+  // `on_exit` is called for every node that exits or is killed.
   SimHosts(World& world, MakeProgram program, bool real_time, std::function<void(const ProcessEnd&)> on_exit);
   ~SimHosts() override;
 
@@ -70,16 +70,16 @@ class SimHosts : public Hosts {
   const bool real_time_;
   const std::function<void(const ProcessEnd&)> on_exit_;
   std::vector<Host> hosts_;
-  std::set<int> forgetful_;                          // storage memory: a kill loses what they hold
-  std::map<int, std::unique_ptr<RedisHost>> redis_;  // by node
+  std::set<int> forgetful_;                          // nodes that store in memory, and lose their data in a kill
+  std::map<int, std::unique_ptr<RedisHost>> redis_;  // each node's Redis
   std::set<int> silenced_;
   std::vector<nemesis::Cut> slow_;
-  uint64_t lost_replies_ = 0;    // since the last pass-acks
+  uint64_t lost_replies_ = 0;    // how many replies were lost since the last pass-acks
   std::set<int> without_redis_;  // nodes whose Redis was killed, and has not been started since
   std::map<int, std::pair<nemesis::Millis, int>> clocks_;  // by node: skew and drift
   bool evictions_asked_ = false;
   uint64_t reported_cut_messages_ = 0;
-  nemesis::Measurements measurements_;  // of the event that is being applied
+  nemesis::Measurements measurements_;  // the measurements of the event that is being applied
 };
 
 }  // namespace harness::sim

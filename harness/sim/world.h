@@ -212,7 +212,9 @@ class World {
     enum class Kind : uint8_t { kDeliver, kLinkBroken, kLinkUp, kAlarm, kSynced, kGone, kCall };
     Kind kind = Kind::kCall;
     int node = 0;
-    uint64_t starts = 0;  // the node's start count, so that a restart voids the event; for kCall, the timer's id
+    // The node's start count when the event was scheduled, so that a restart voids the event. For kCall it is the
+    // timer's id instead.
+    uint64_t starts = 0;
     uint64_t number = 0;  // the alarm's or sync's number, the client's id, or the timer's `armed` count
     int from = 0;
     uint64_t from_starts = 0;
@@ -223,7 +225,7 @@ class World {
   // An entry of the queue. It is small, so that heap operations are cheap; the event itself stays in events_.
   struct Due {
     Instant at;
-    uint64_t order;  // rank, then the order of scheduling
+    uint64_t order;  // breaks ties: first by rank, then by the order of scheduling
     size_t event;
     friend bool operator<(const Due& a, const Due& b) {  // reversed, so that the earliest entry tops the heap
       return a.at != b.at ? a.at > b.at : a.order > b.order;
@@ -282,7 +284,7 @@ class World {
   uint64_t cause_ = 0;      // the operation that caused the current step
   Remembered causes_;       // hash of a request id -> the operation that caused the request
   Remembered occurrences_;  // counts an operation's messages that are otherwise identical
-  // The same count for messages that no operation caused. It covers only the current time, so the list stays short.
+  // Counts identical messages that no operation caused. It covers only the current time, so the list stays short.
   std::vector<std::pair<uint64_t, uint32_t>> occurrences_now_;
   Instant moment_{-1};
 

@@ -58,7 +58,8 @@ function box({ name, text }, { x, y }) {
  */
 function arrow({ edge, reason }, from, to, lift) {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const inBox = Math.min((BOX.width / 2 + 3) / Math.abs(dx), (BOX.height / 2 + 3) / Math.abs(dy)); // a share of the way
+  // The share of the distance between the two centres that lies inside one box.
+  const inBox = Math.min((BOX.width / 2 + 3) / Math.abs(dx), (BOX.height / 2 + 3) / Math.abs(dy));
   const at = (/** @type {number} */ share) => ({ x: from.x + dx * share, y: from.y + dy * share - lift });
   const [start, middle, end] = [at(inBox), at(0.5), at(1 - inBox)];
   const angle = (Math.atan2(dy, dx) * 180) / Math.PI;

@@ -22,7 +22,7 @@ let mark;
 /** @type {{ at: number, operations: number }[]} */
 const counted = [];
 
-/** Over the last two seconds. @param {State} now */
+/** The rate of operations over the last two seconds. @param {State} now */
 function operationsASecond(now) {
   const at = performance.now() / 1000;
   counted.push({ at, operations: now.operations });

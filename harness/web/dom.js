@@ -14,7 +14,7 @@ export function h(name, attributes = {}, ...children) {
 }
 
 /**
- * The same for SVG.
+ * An SVG element with attributes; those that begin with "on" are listeners.
  * @param {string} name
  * @param {Record<string, any>} [attributes]
  * @param {...Child} children

@@ -69,7 +69,7 @@ export function unpackHistory(packed) {
   const returned = big("returned");
   for (let i = 0; i < count; ++i) {
     end[i] += start[i];
-    // In a foreign history times may run backwards; then its order counts.
+    // In a foreign history, times may run backwards. The order of its events then takes precedence.
     if (i > 0 && start[i] < start[i - 1]) start[i] = start[i - 1];
     if (end[i] < start[i]) end[i] = start[i];
     returned[i] += invoked[i];
@@ -123,7 +123,7 @@ export function operationOf(history, event) {
  */
 export function timeText(history, time) {
   if (!history.timed) return `event ${Math.round(time)}`;
-  // Short histories have short operations.
+  // A history of less than a second has short operations, so its times get more digits.
   const short = history.start[history.count - 1] - history.start[0] < 1e6;
   return `${(time / 1e6).toFixed(short ? 5 : 3)} s`;
 }

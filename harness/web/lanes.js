@@ -6,7 +6,8 @@
 const mostLanes = 100;
 
 /**
- * Operations in the order in which lanes are drawn: lane by lane, each by time. At most `atOnce` of a lane go on at the same time.
+ * Sorts the operations for drawing: lane by lane, and by time within a lane. In the result, `atOnce` limits how many
+ * operations of one lane overlap.
  * @param {History} history
  */
 export function inLanes(history) {

@@ -8,7 +8,7 @@ import { sideNumber, sideLook } from "sides";
 /** @typedef {import("live_cluster").State} State */
 /** @typedef {import("live_cluster").NodeState} NodeState */
 
-// Only the built-in store reports them.
+// The columns with figures. Only the built-in store reports these figures.
 const FIGURES = page.inspected ? ["share", "items", "hints", "requests/s", "epoch"] : [];
 
 /**
@@ -55,7 +55,7 @@ function choicesFor(state, node) {
 
 /**
  * @param {string} name
- * @param {number} place among all nodes
+ * @param {number} place the node's position among all nodes
  * @param {(doing: Promise<string>) => void} say shows the result of a button
  */
 function makeRow(name, place, say) {

@@ -18,7 +18,8 @@ struct Asset {
 };
 const std::vector<Asset>& assets();
 
-// `module` ("report") finds `json` in the element #data: data() of dom.js reads it.
+// Builds a page that runs the script `module`, such as "report". The page holds `json` in its element #data, where
+// data() of dom.js reads it.
 std::string page(std::string_view title, std::string_view module, std::string_view json);
 
 // For binary data in a page.

@@ -22,8 +22,9 @@ import { sideNumber, sideLook } from "sides";
 const FULL = 2 * Math.PI;
 
 /**
- * Hues a golden angle apart: neighbours never look alike, however many there are. Dark enough for white letters.
- * @param {number} place of the node among all
+ * The colour of a node. Hues are a golden angle apart, so that neighbours never look alike, however many there are. All
+ * are dark enough for white letters.
+ * @param {number} place the node's position among all nodes
  */
 export function colourOf(place) {
   return `hsl(${Math.round(place * 137.51 + 215) % 360} 60% 34%)`;
@@ -38,14 +39,15 @@ function point(turn, radius) {
 }
 
 /**
- * The part of a ring from one turn to another; of a disc, if the inner radius is 0.
+ * The outline of a sector of a ring, or of a disc if the inner radius is 0. `from` and `to` are fractions of a full
+ * turn.
  * @param {number} from
  * @param {number} to
  * @param {number} inner
  * @param {number} outer
  */
 function sector(from, to, inner, outer) {
-  const end = Math.min(to, from + 0.9999); // an arc from a point to itself is no arc
+  const end = Math.min(to, from + 0.9999); // SVG draws nothing for an arc that ends where it begins
   const large = end - from > 0.5 ? 1 : 0;
   const arc = (/** @type {number} */ radius, /** @type {number} */ sweep, /** @type {number} */ turn) =>
     `A${radius},${radius} 0 ${large} ${sweep} ${point(turn, radius)}`;

@@ -2,15 +2,18 @@
 
 import { h, s } from "dom";
 
-/** @typedef {{from: number, to: number, homes: string[]}} Arc shares of the circle; the first home first */
+/**
+ * An arc of the ring. `from` and `to` are fractions of the circle, and `homes` begins with the first home.
+ * @typedef {{from: number, to: number, homes: string[]}} Arc
+ */
 
 const width = 1000;
 const gutter = 60;
 const rowHeight = 18;
 
 /**
- * @param {Arc[]} arcs in order
- * @param {Record<string, number>} places of some keys
+ * @param {Arc[]} arcs in their order around the ring
+ * @param {Record<string, number>} places where some keys lie on the ring
  */
 export function ringPicture(arcs, places) {
   if (arcs.length === 0) return null;

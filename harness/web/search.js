@@ -25,10 +25,10 @@ export function parseQuery(query) {
       try {
         text = JSON.parse(quoted);
       } catch {
-        text = quoted.slice(1, -1); // typed by hand
+        text = quoted.slice(1, -1); // text that was typed by hand need not be valid JSON
       }
     }
-    // "cart:17" is no field, but a word with a colon.
+    // If the part before the colon names no field, as in "cart:17", the whole is an ordinary word.
     words.push({
       field: known ? field : "",
       exact: known && sign === "=",
@@ -47,7 +47,7 @@ export function queryOfKey(key) {
 }
 
 /**
- * 1 for each text that matches the word.
+ * An array with 1 for each text that matches the word, and 0 for the others.
  * @param {string[]} texts
  * @param {Word} word
  */
@@ -59,7 +59,7 @@ function fitting(texts, word) {
 }
 
 /**
- * 1 for each operation that fits.
+ * An array with 1 for each operation that matches the query, and 0 for the others.
  * @param {History} history
  * @param {string} query
  */

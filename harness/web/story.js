@@ -16,7 +16,7 @@ import { labelOf, shadeOf, sideNumber } from "sides";
 
 const kHeader = 34;
 
-/** By kind: its sign, and the class that colours it. */
+/** For each kind of moment: its sign, and the CSS class that colours it. */
 const kSigns = /** @type {Record<string, [string, string]>} */ ({
   asked: ["→", "asks"],
   answered: ["✓", "good"],

@@ -75,7 +75,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
   element.style.height = `${height}px`;
   const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { alpha: false }));
 
-  const look = new Uint8Array(history.count); // in `order`
+  const look = new Uint8Array(history.count); // how each operation is drawn, indexed like `order`
   /** @type {Mark[]} */
   let marks = [];
   let chosen = -1;
@@ -265,7 +265,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     const wide = run.to - run.from + 1;
     if (wide <= 0) return;
     const left = gutter + run.from;
-    const bar = wide > 3 ? wide - 1 : wide; // a gap to the next
+    const bar = wide > 3 ? wide - 1 : wide; // leaves a gap before the next bar
     const room = laneHeight - 1;
     switch (run.look) {
       case looks.hidden:
@@ -276,7 +276,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
         context.fillStyle = colours["--good"];
         context.fillRect(left, top + room * 0.3, bar, Math.max(room * 0.4, 1));
         break;
-      case looks.failed: // a full one
+      case looks.failed: // a bar of full height
         context.fillStyle = colours["--bad"];
         context.fillRect(left, top, bar, room);
         break;
@@ -406,7 +406,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     );
   }
 
-  // The wheel alone scrolls the page.
+  // Handles the mouse wheel. Without a modifier key, turning it scrolls the page.
   /** @param {WheelEvent} event */
   function turned(event) {
     if (event.ctrlKey || event.metaKey) {

@@ -8,8 +8,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// Damage may go unnoticed for long, so it strikes the same few nodes all through the run. A node is restarted twice: on
-// the damaged file, and, if it has refused that, on the repaired one.
+// Damage may go unnoticed for a long time, so it strikes the same few nodes all through the run. A node is restarted
+// twice. The first restart finds the damaged file. The second finds it repaired, in case the node has refused to start.
 void draw_damage(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("damaged-files", settings.seed);

@@ -28,7 +28,7 @@ void draw_power_losses(Draft& draft) {
     const Millis lead = std::min(kTearingLead, settings.interval / 8);
     if (random.chance(50)) tears.push_back({{span->from - lead, span->from}, cuts.back().nodes});
   }
-  // In this order: of two events at one moment, the cut must come before the end of the tearing.
+  // The cuts are added first, so that a cut comes before the end of its tearing when both have the same time.
   draft.add(cuts, Id::kCutPower, Id::kRestart);
   draft.add(tears, Id::kTearDisk, Id::kGoodDisk);
 }

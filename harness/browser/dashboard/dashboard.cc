@@ -186,8 +186,9 @@ http::Answer Dashboard::switch_load(bool on) {
   return {.body = on ? "the clients are working\n" : "the clients have stopped\n"};
 }
 
-// Accepts any action of a schedule that takes only nodes, and cut-off and reconnect. Those two name the nodes to move
-// and not the new sides, because the page may not have seen the result of the previous click yet.
+// Reads the fault that a request asks for. It may be any action of a schedule whose only operands are nodes, or
+// cut-off, or reconnect. The last two name the nodes to move and not the new sides, because the page may not have seen
+// the result of the previous click yet.
 tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
   using Operands = nemesis::Action::Operands;
   std::string name = request.field("action");

@@ -28,8 +28,8 @@ class Dashboard {
     HostsWorker& worker;
     std::vector<Host> hosts;
     Phases& phases;
-    std::string title;      // "cart under partition"
-    std::string about;      // "5 nodes of dynamo, N=3 …"
+    std::string title;      // the page's heading, such as "cart under partition"
+    std::string about;      // describes the cluster: "5 nodes of dynamo, N=3 …"
     std::string why_whole;  // the reason why the network cannot be cut here, or empty
     bool playground = false;
   };
@@ -38,7 +38,7 @@ class Dashboard {
 
   std::string url() const { return server_.url(); }
 
-  void show(const Progress::State& state) { state_ = state; }  // cheap
+  void show(const Progress::State& state) { state_ = state; }  // only stores the state, so it may be called often
   void note(const std::string& text);
   // Sends the state to all open pages before it returns. Call it before the event loop stops for a while.
   void show_now(const Progress::State& state);

@@ -31,9 +31,9 @@ class Watch {
   bool has_looked() const;  // every node has been polled once
 
   struct Seen {
-    bool asked = false;  // and it answered or timed out
+    bool asked = false;  // the node has been polled, and has answered or timed out
     bool answers = false;
-    checkers::Value report;  // the last one (Inspector::report); null: none yet
+    checkers::Value report;  // the node's latest report (Inspector::report); null before the first
   };
   const Seen& seen(const std::string& node) const { return looks_.at(node)->seen; }
   // Which node owns which slots, by the newest routing table of any node (Inspector::ranges).
@@ -43,7 +43,7 @@ class Watch {
 
   static constexpr std::chrono::milliseconds kInterval{200};
   static constexpr std::chrono::milliseconds kPatience{400};
-  // Siblings are found by dumping the nodes, one page of some hundred records in this interval.
+  // Siblings are found by dumping the nodes. One page of some hundred records is fetched per interval.
   static constexpr std::chrono::milliseconds kPageInterval{1'000};
 
  private:
@@ -56,7 +56,8 @@ class Watch {
     std::vector<Reply> replies;
     std::string cursor = "0";
     SteadyClock::time_point next_page{};
-    std::map<std::string, int64_t> siblings, found;  // in the last complete dump; in the current one so far
+    // The keys with siblings: `siblings` is from the last complete dump, and `found` from the dump that is under way.
+    std::map<std::string, int64_t> siblings, found;
   };
   void ask(Look& look);
   void told(Look& look, const Connection::Outcome& outcome);

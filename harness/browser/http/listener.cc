@@ -26,7 +26,7 @@ struct Address {
   sockaddr* any() { return reinterpret_cast<sockaddr*>(&bytes); }
 };
 
-// "10.0.0.1:80", "[::1]:80"
+// Parses an address such as "10.0.0.1:80" or "[::1]:80".
 std::optional<Address> parse(const std::string& text) {
   const size_t colon = text.rfind(':');
   if (colon == std::string::npos) return std::nullopt;

@@ -9,8 +9,8 @@ namespace harness::http {
 
 class Listener {
  public:
-  // "127.0.0.1:8420", "[::1]:8420"; port 0: any that is free. Empty: 127.0.0.1 and kPort, or the next port that is
-  // free. The error names the address and the reason.
+  // Listens at an address such as "127.0.0.1:8420" or "[::1]:8420". Port 0 means any free port. An empty address means
+  // 127.0.0.1 with kPort, or with the next port that is free. The error names the address and the reason.
   static tl::expected<Listener, std::string> open(const std::string& address);
   ~Listener();
   Listener(Listener&& other) noexcept;
@@ -18,8 +18,8 @@ class Listener {
 
   static constexpr int kPort = 8420;
 
-  const std::string& address() const { return address_; }  // with the port that it got
-  std::string url() const;                                 // for a browser on this machine
+  const std::string& address() const { return address_; }  // includes the port that is actually used
+  std::string url() const;                                 // the URL to open in a browser on this machine
   // Is this Host header ("127.0.0.1:8420") acceptable? Other names are refused to prevent DNS rebinding, by which a
   // foreign site could become the origin of these pages.
   bool answers_to(const std::string& host) const;

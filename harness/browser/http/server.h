@@ -25,9 +25,9 @@ struct evhttp_request;
 namespace harness::http {
 
 struct Request {
-  std::string path;                           // decoded
-  std::map<std::string, std::string> fields;  // of the query, and of a form that was posted
-  // Empty if there is none.
+  std::string path;                           // with its %-escapes decoded
+  std::map<std::string, std::string> fields;  // from the URL's query, and from a posted form
+  // The value of the field with this name, or "" if there is none.
   std::string field(const std::string& name) const {
     const auto found = fields.find(name);
     return found == fields.end() ? "" : found->second;
@@ -48,7 +48,8 @@ Answer refusal(int status, std::string sentence);
 class Server {
  public:
   using Handler = std::function<Answer(const Request&)>;
-  // Call it once, now or later, while the server exists. The client may have gone meanwhile.
+  // Sends the answer to a request. Call it once, now or later, while the server exists. The client may have gone
+  // meanwhile.
   using Reply = std::function<void(const Answer&)>;
   using Action = std::function<void(const Request&, const Reply&)>;
 
@@ -74,7 +75,7 @@ class Server {
   void say_goodbye();
   bool sent() const;  // all that was published has left this process
 
-  static constexpr int64_t kMostBody = 64 << 10;  // bytes of a POST
+  static constexpr int64_t kMostBody = 64 << 10;  // the largest body of a POST, in bytes
 
  private:
   struct Exchange {
@@ -93,7 +94,7 @@ class Server {
   std::map<std::string, Action> posts_;
   std::string stream_;
   std::map<std::string, std::string> last_;                            // the latest event of each kind
-  std::map<evhttp_connection*, std::shared_ptr<Exchange>> exchanges_;  // the unfinished ones
+  std::map<evhttp_connection*, std::shared_ptr<Exchange>> exchanges_;  // the requests that are not finished
   std::vector<std::shared_ptr<Exchange>> streams_;
   evhttp* http_ = nullptr;
 };

@@ -15,7 +15,7 @@ class Runs {
  public:
   explicit Runs(std::filesystem::path store) : store_(std::move(store)) {}
 
-  // Their folders in the store, "cart-partition/20261122T151033.042Z", the newest first.
+  // The runs' folders in the store, newest first. An example is "cart-partition/20261122T151033.042Z".
   std::vector<std::string> list() const;
   // {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, operations, report}. `verdict` is null
   // until the run has ended; `report` says whether there is a report.html.

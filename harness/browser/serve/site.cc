@@ -17,7 +17,8 @@ constexpr std::string_view kFiles = "/store/";
 // The number of runs that one request reads. That takes some hundredths of a second.
 constexpr size_t kBatch = 500;
 
-// A browser displays these types, and downloads any other.
+// The content type of a file, by its name. A browser displays the types that are listed here, and downloads other
+// files.
 std::string type_of(std::string_view name) {
   const std::string_view ending = name.substr(std::min(name.rfind('.'), name.size()));
   if (ending == ".html") return "text/html; charset=utf-8";

@@ -46,7 +46,7 @@ class TextTable {
     checkers::append_json_string(json_ += number == 0 ? "" : ",", text);
     return number;
   }
-  const std::string& json() const { return json_; }  // elements of a list
+  const std::string& json() const { return json_; }  // the strings as JSON, separated by commas
 
  private:
   struct Hash : std::hash<std::string_view> {
@@ -73,7 +73,7 @@ class Lanes {
  private:
   struct Left {
     int64_t lane;
-    int64_t at;  // index of the event
+    int64_t at;  // the index of the event after which the lane is free
   };
 
   // A client's next process number is its old one plus the number of clients.
@@ -90,12 +90,13 @@ class Lanes {
     return lane;
   }
 
-  std::map<int64_t, int64_t> lanes_;  // by process
-  std::map<int64_t, Left> left_;      // by the process that ended there
+  std::map<int64_t, int64_t> lanes_;  // the lane of each process
+  std::map<int64_t, Left> left_;      // free lanes, by the process that used them last
   int64_t count_ = 0;
 };
 
-// Values are cut to share a budget, so that a page of a million operations can still be opened.
+// The length to which each value is cut. All values share one budget, so that a page of a million operations can still
+// be opened.
 size_t longest_value(size_t operations) {
   constexpr size_t kBudget = 30'000'000, kLeast = 40, kMost = 200;
   return std::clamp(kBudget / std::max<size_t>(operations, 1), kLeast, kMost);

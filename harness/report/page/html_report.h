@@ -14,9 +14,9 @@ namespace harness {
 // What the page shows besides the history and the judgement. Every part is optional.
 struct ReportFacts {
   std::string title = {};               // "cart under partition", or the name of a file
-  std::vector<Fact> facts = {};         // "again": the command
+  std::vector<Fact> facts = {};         // for example "again", with the command that repeats the run
   std::vector<std::string> notes = {};  // shown below the verdict
-  std::string schedule = {};            // of the faults, as text
+  std::string schedule = {};            // the schedule of the faults, as text
   std::vector<WitnessStory> stories = {};
   checkers::Value ring = {};    // a list of arcs: {"from", "to", "homes"}
   checkers::Value places = {};  // where the keys of witnesses lie on the ring: {"key": 0.25}
@@ -26,7 +26,7 @@ struct ReportFacts {
 std::string html_report(const checkers::History& history, const checkers::Judgement& judgement,
                         const ReportFacts& facts);
 
-// The data of that page, as JSON.
+// The data that html_report() embeds in its page, as JSON.
 std::string report_json(const checkers::History& history, const checkers::Judgement& judgement,
                         const ReportFacts& facts);
 

@@ -60,7 +60,8 @@ std::vector<Count> counts_of(const KeyLife& life, const std::vector<const Operat
   for (const Operation* write : writes) {
     if (write->ok()) claim_acknowledged(*write, counts);
   }
-  // Each remaining step belongs to the latest open attempt that matches, or else to a request that was duplicated.
+  // Each step that has no increment yet is assigned to the latest matching attempt with an unknown outcome. If there is
+  // none, it is assigned to a request that was duplicated.
   std::map<std::pair<const Operation*, std::string>, int64_t> claimed;
   for (Count& count : counts) {
     if (count.write != nullptr) continue;

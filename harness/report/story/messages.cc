@@ -79,7 +79,8 @@ class MessageReader {
   Messages log_;
   std::map<int64_t, size_t> under_way_;                    // by a message's id: its index in log_
   std::map<std::string, std::optional<size_t>> handling_;  // by node: the request that it is working on
-  std::map<std::pair<std::string, int64_t>, std::optional<size_t>> service_calls_;  // by node and msg_id: the request
+  // The client's request that led to each call of a service, by the calling node and the msg_id.
+  std::map<std::pair<std::string, int64_t>, std::optional<size_t>> service_calls_;
 };
 
 // Does the JSON text hold `value` as a whole number or string?
@@ -101,7 +102,7 @@ bool is_request_for(const Message& message, const Operation& operation) {
   return value.empty() || names_value(message.fields, value);
 }
 
-// The first request of an operation, and those with which its client repeated it. Indices of the log.
+// The indices in the log of an operation's first request, and of the requests with which its client repeated it.
 std::vector<size_t> requests_of(const Messages& log, const Operation& operation) {
   std::vector<size_t> requests;
   const auto first = std::find_if(log.begin(), log.end(), [&](const Message& message) {

@@ -18,8 +18,8 @@ struct Message {
   checkers::Nanos sent{0};
   std::optional<checkers::Nanos> received = {};  // empty: it never arrived
   bool from_client = false;
-  // The client's request that led to it, as an index of the log. A node's message counts as caused by the last message
-  // that the node received. Empty if that was a timer.
+  // The index in the log of the client's request that led to this message. A node's message counts as caused by the
+  // last message that the node received. Empty if a timer caused it.
   std::optional<size_t> request = {};
 };
 // Clients' requests and the messages among nodes and services, in the order in which they were sent.
@@ -40,14 +40,16 @@ struct Deliveries {
   size_t left_out = 0;
 };
 
-// The messages from the first of `operations` until `end`, and requests that a client repeated. Equal messages are
-// shown twice at most. If more than kMostDeliveries remain, it keeps the first of those that the operations caused or
-// that name an element that they added.
+// deliveries_for() selects the messages between the start of the first of `operations` and `end`. Of the clients'
+// requests, it takes only those that repeat one of `operations`. Equal messages are shown at most twice.
+//
+// If more than kMostDeliveries messages remain, it keeps only those that `operations` caused or that name one of their
+// items, and of these the first kMostDeliveries.
 inline constexpr size_t kMostDeliveries = 40;
 Deliveries deliveries_for(const Messages& log, const std::vector<const checkers::Operation*>& operations,
                           checkers::Nanos end);
 
-// `sold {"delta":3}`, cut if it is long.
+// A message as text, such as `sold {"delta":3}`. A long text is cut.
 std::string text_of(const Message& message);
 
 }  // namespace harness

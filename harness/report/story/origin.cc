@@ -15,7 +15,7 @@ using checkers::Value;
 
 namespace {
 
-// [old, new] for a cas, else null.
+// The pair [old, new] of a compare-and-set; null for any other operation.
 const checkers::List* exchange_of(const Operation& operation) {
   return is_cas(operation) ? &operation.argument().list() : nullptr;
 }
@@ -41,7 +41,7 @@ bool contains(const std::vector<Value>& values, const Value& value) {
 // All values that the register may hold after `shown`, if only these writes change it.
 std::vector<Value> possible_since(const Operation& shown, const std::vector<const Operation*>& writes) {
   std::vector<Value> values{*value_shown(shown)};
-  for (size_t before = 0; before != values.size();) {  // one cas may need another
+  for (size_t before = 0; before != values.size();) {  // repeats, because one cas may make another possible
     before = values.size();
     for (const Operation* write : writes) {
       const Value put = *value_written(*write);

@@ -10,8 +10,8 @@
 namespace harness {
 
 struct Origin {
-  // Registers: the write of the value, and an operation that shows it was replaced. Counters: the earlier increments,
-  // unless there are too many.
+  // The operations that explain the value. For a register, these are the write of the value and an operation that shows
+  // that it was replaced. For a counter, they are the earlier increments, unless there are too many.
   std::vector<const checkers::Operation*> operations;
   std::string conclusion;  // why the value is wrong; empty if there is no simple reason
 };
@@ -19,7 +19,7 @@ struct Origin {
 // The value that a write or a cas puts in a register; empty for other operations.
 std::optional<checkers::Value> value_written(const checkers::Operation& operation);
 
-// `all` are the operations of the key. Empty unless `found` saw exactly one value.
+// Explains what `found` saw; `all` are the operations on its key. Returns nothing unless `found` saw exactly one value.
 std::optional<Origin> origin_of(const checkers::Operation& found, const checkers::KeyOperations& all);
 
 }  // namespace harness

@@ -77,7 +77,7 @@ class NodeLog {
           const auto known = by_hash_.find({item.table, item.key});
           if (known != by_hash_.end()) found_[known->second] = item.value;
         }
-        continue;  // more may follow
+        continue;  // more Held entries may follow
       }
       settle_start();
       if (const auto* changed = std::get_if<ChangeLog::Changed>(&*entry)) {
@@ -138,10 +138,10 @@ class NodeLog {
   const std::string node_;
   Lives& lives_;
   const Nanos zero_;
-  std::map<std::pair<Table, std::string>, Copy> copies_;  // by key of storage
+  std::map<std::pair<Table, std::string>, Copy> copies_;  // by table and storage key
   std::map<std::pair<Table, uint64_t>, Copy*> by_hash_;
   std::optional<Nanos> began_;             // the time of the start whose Held entries are being read
-  std::map<const Copy*, uint64_t> found_;  // the hashes that those entries give for our keys
+  std::map<const Copy*, uint64_t> found_;  // the hashes that the Held entries give for our keys
 };
 
 void find_homes(const RoutingTables& tables, const std::string& key, KeyLife& life) {

@@ -22,10 +22,10 @@ struct Change {
   node::Cause cause;
   bool restart = false;         // the node found this state on its disk when it started
   checkers::Versions versions;  // the live versions after the change, as a dump shows them
-  node::Record record;          // the same in the node's own form
+  node::Record record;          // the state after the change, as the node stores it
 };
 
-// The nodes that should store the key from that time on.
+// The nodes that should store the key from a given time on.
 struct Homes {
   checkers::Nanos from{0};
   std::vector<std::string> nodes;

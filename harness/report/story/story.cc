@@ -109,7 +109,7 @@ class Teller {
   // For a register or counter without change logs: adds the writes that explain what the reads returned.
   void explain(const checkers::KeyOperations& of_key) {
     const std::vector<const Operation*> witnesses = chosen_;
-    std::set<std::string> explained;  // values; many reads may return the same one
+    std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
     for (const Operation* operation : witnesses) {
       const std::optional<Origin> origin = origin_of(*operation, of_key);
       if (!origin) continue;
@@ -203,7 +203,8 @@ class Teller {
       what = missing.empty() ? "finds " + all_of(there)
                              : fmt::format("{} {} missing", all_of(missing), missing.size() == 1 ? "is" : "are");
     }
-    const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();  // a witness names it
+    // A sum counts as wrong only if a witness names the read.
+    const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();
     const bool wrong = wrong_sum || is_back || !missing.empty() || wrong_.count(&operation) > 0;
     const std::string place = place_of(operation, operation.node());
     std::string text =
@@ -246,7 +247,7 @@ class Teller {
       const std::string what = text_of(message), peer = message.from_client ? "" : message.from;
       for (const std::string& name : {peer, message.to}) {
         if (!name.empty() && std::find(story_.nodes.begin(), story_.nodes.end(), name) == story_.nodes.end())
-          story_.nodes.push_back(name);  // a service
+          story_.nodes.push_back(name);  // a name that is not listed yet is a service
       }
       if (!message.received) {
         add(message.sent, Moment::Kind::kUndelivered, message.to, peer,
@@ -263,7 +264,7 @@ class Teller {
 
   // ---- What replicas did
 
-  // Null if the store has no change logs.
+  // What the nodes held for the key of this write. Null if the store has no change logs.
   const KeyLife* life_of(const Operation& write) const {
     if (lives_ == nullptr) return nullptr;
     const auto life = lives_->find(stored_key(history_, write));
@@ -273,7 +274,7 @@ class Teller {
   void follow(const Operation& write) {
     life_ = life_of(write);
     const Trace trace(write);
-    std::map<Place, bool> has;  // for each place that ever had the write
+    std::map<Place, bool> has;  // for each place that ever had the write: whether it still has it
     std::map<Place, const Change*> before_it;
     std::string last_loss;
     if (trace.readable()) {
@@ -307,7 +308,7 @@ class Teller {
     conclude(trace, has, last_loss);
   }
 
-  // `first`: no node has had the write before.
+  // Records that a node has got the write. `first` means that no node has had it before.
   void gained(const Trace& trace, const Change& change, bool first) {
     using Why = node::Cause::Kind;
     const std::string it = trace.removal() ? "the " + trace.name() : trace.name();
@@ -381,7 +382,7 @@ class Teller {
         fmt::format("{} gets {}{}, and {} is no longer there", node, news_of(change, earlier), from, whose(trace)));
   }
 
-  // Names the process too, because other processes may have written the same value.
+  // A name for the write that includes its process, because other processes may have written the same value.
   static std::string whose(const Trace& trace) {
     return fmt::format("process {}'s {}", trace.write().invocation->process, trace.name());
   }
@@ -547,7 +548,7 @@ class Teller {
   const checkers::History& history_;
   const Subject& subject_;
   const Lives* const lives_;
-  const KeyLife* life_ = nullptr;            // of the write that is being followed
+  const KeyLife* life_ = nullptr;            // what the nodes held for the key of the current write
   std::vector<const Operation*> writes_;     // all writes to the key
   std::vector<const Operation*> chosen_;     // the operations that the story is about
   std::set<const Operation*> wrong_;         // those of chosen_ that returned a wrong value
@@ -557,7 +558,7 @@ class Teller {
   bool of_transactions_ = false;
   int about_ = -1;
   int64_t messages_left_out_ = 0;
-  std::string reassuring_;  // a conclusion that names no cause, and so comes last
+  std::string reassuring_;  // a conclusion that names no cause of the failure, and is therefore listed last
   Nanos end_{0};            // the end of the last chosen read, or of the run
   Story story_;
 };

@@ -19,10 +19,11 @@ namespace harness {
 // What a story is about.
 struct Subject {
   std::string key;
-  std::string item = {};             // of a cart or set; empty: all items
-  std::vector<int64_t> events = {};  // the operations of these events; empty: all writes and the final reads
-  std::string found = {};            // the anomaly that a checker found: "lost addition"
-  bool of_replicas = false;          // the checker found it by comparing replicas, not in a read
+  std::string item = {};  // an item of a cart or set; empty: all items
+  // The events whose operations the story is about. Empty: all writes and the final reads.
+  std::vector<int64_t> events = {};
+  std::string found = {};    // the anomaly that a checker found: "lost addition"
+  bool of_replicas = false;  // the checker found it by comparing replicas, not in a read
   std::vector<checkers::Dependency> cycle = {};
 };
 
@@ -47,10 +48,10 @@ struct Moment {
   checkers::Nanos time{0};
   Kind kind = Kind::kAsked;
   std::string node = {};  // where it happens; empty: at no particular node
-  std::string peer = {};  // where it came from
+  std::string peer = {};  // the node that it came from
   std::string text;
   int64_t event = -1;    // its index in the history, if it is there
-  int about = -1;        // for changes at nodes: which of the story's writes, counted from 0
+  int about = -1;        // for a change at a node: the index of the write among the story's writes
   bool of_hint = false;  // the change concerns a hint, not the node's own copy
 };
 std::string_view to_string(Moment::Kind kind);
@@ -65,7 +66,8 @@ struct CycleStep {
 
 struct Story {
   std::string title;  // "2 x apples in cart:2"
-  // The columns of the picture: nodes and services, or with `among_clients` the numbers of client processes.
+  // The columns of the picture: nodes and services. If `among_clients` is set, they are the numbers of client
+  // processes.
   std::vector<std::string> nodes;
   bool among_clients = false;
   bool timed = true;  // false: the history has only an order, no times
@@ -76,7 +78,7 @@ struct Story {
   std::vector<std::string> conclusions;  // where the write was in the end, and what became of it
 };
 
-// Of a longer story the middle is left out, and a remark says so.
+// A story with more moments than this loses its middle, and a remark says so.
 inline constexpr size_t kMostMoments = 200;
 
 // A history, and what all its stories share.
@@ -93,7 +95,8 @@ struct Background {
 // The keys under which the store keeps `key`: a segregated cart has one for each item.
 std::set<std::string> stored_keys(const Background& background, const std::string& key);
 
-// `lives` are those of stored_keys(), or null if the nodes left no change logs.
+// Tells the story of a subject. `lives` holds the changes of the keys of stored_keys(), or is null if the nodes left no
+// change logs.
 Story tell(const Background& background, const Subject& subject, const Lives* lives);
 
 checkers::Value to_value(const Story& story);

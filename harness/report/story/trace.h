@@ -11,7 +11,7 @@ namespace harness {
 
 // A string as it is, null as "nothing", anything else as JSON. Long texts are cut.
 std::string text_of(const checkers::Value& value);
-// "+3", "2 x apples", "removal of apples", "w17"
+// A short name for a write, such as "+3", "2 x apples", "removal of apples" or "w17".
 std::string name_of(const checkers::Operation& write);
 // The item of a cart or the member of a set; empty for other operations.
 std::string item_of(const checkers::Operation& operation);
@@ -39,7 +39,7 @@ class Trace {
   std::vector<std::string> tags_;  // carts and sets: the tag added, or the tags removed
   std::string session_;            // counters: the session of the increment
   int64_t seq_ = 0;                // counters: its sequence number in that session
-  checkers::Value value_;          // registers
+  checkers::Value value_;          // registers: the value that was written
 };
 
 }  // namespace harness

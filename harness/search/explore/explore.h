@@ -28,7 +28,8 @@ struct TinyStep {
   int node = 0;  // the node that gets the request, from 0
   friend bool operator==(const TinyStep&, const TinyStep&) = default;
 };
-// "w1 =2 r1": write at n1, the same again at n2, read at n1. Steps without a number go to the nodes in turn.
+// Parses a script such as "w1 =2 r1": write at n1, retry that write at n2, read at n1. Steps without a number go to the
+// nodes in turn.
 tl::expected<std::vector<TinyStep>, std::string> parse_script(const std::string& text, int nodes);
 std::string to_text(const std::vector<TinyStep>& script);
 

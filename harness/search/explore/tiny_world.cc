@@ -26,7 +26,7 @@ constexpr node::WallTime kWall{1'700'000'000'000};
 constexpr node::WallTime kHour{3'600'000};
 constexpr node::ClientId kObserver = 1;
 constexpr node::ClientId kFirstClient = 2;         // one client per operation, because a connection orders its requests
-constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from here on belong to ask()
+constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from this number on are those of ask()
 
 std::string name(int node) { return "n" + std::to_string(node + 1); }
 
@@ -295,7 +295,7 @@ void TinyWorld::answered(Operation& operation, const std::string& reply) {
 uint64_t TinyWorld::fingerprint() const {
   uint64_t hash = fault_left_;
   for (const Member& m : members_) hash = draw(hash, {m.inputs_hash, m.disk.first_pending(), uint64_t{m.clock_behind}});
-  uint64_t messages = 0;  // in whatever order
+  uint64_t messages = 0;  // a sum, so that the order of the messages does not matter
   for (const Message& m : under_way_) messages += draw(m.hash, {static_cast<uint64_t>(m.to)});
   hash = draw(hash, {messages});
   for (const Operation& operation : operations_) {

@@ -49,8 +49,8 @@ class TinyWorld {
   };
   struct Operation {
     TinyStep step;
-    std::string name;      // of the update, such as "u1"; a retry has the name of the original
-    int64_t sent_at = -1;  // the number of the step, or -1
+    std::string name;      // the update's name, such as "u1"; a retry has the name of the original
+    int64_t sent_at = -1;  // the number of the step in which it was sent, or -1
     int64_t answered_at = -1;
     std::string reply;
     bool refused = false;
@@ -92,7 +92,7 @@ class TinyWorld {
   bool meeting_ = false;
   bool met_ = false;
   bool fault_left_ = false;
-  int64_t disk_lost_at_ = -1;  // the number of the step, or -1
+  int64_t disk_lost_at_ = -1;  // the number of the step in which a disk was lost, or -1
 };
 
 }  // namespace harness

@@ -208,7 +208,7 @@ class SeedSearch {
   Clock::time_point saved_ = began_;
   Children children_;
   std::vector<Job> jobs_;  // by the number of the child
-  SeedSet finished_;       // as distances from the first seed
+  SeedSet finished_;       // the finished seeds, each as its distance from the first seed
   CampaignState state_;
 };
 

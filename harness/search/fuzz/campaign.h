@@ -43,7 +43,7 @@ struct FoundClass {
 void add_found(std::vector<FoundClass>& all, const FoundClass& found);
 
 struct CampaignState {
-  int64_t seeds = 0;  // how many have finished
+  int64_t seeds = 0;  // how many seeds have finished
   // How many seeds from the first one on have finished without a gap. Less than `seeds` while some workers are ahead.
   int64_t consecutive_seeds = 0;
   int64_t failed_seeds = 0;

@@ -14,15 +14,17 @@ namespace harness {
 
 namespace {
 
-// A search makes a thousand worlds a minute. Each reuses the memory of the last, without asking the kernel.
+// Keeps freed memory in the process. A search makes a thousand worlds a minute, and each can then reuse the memory of
+// the one before without asking the kernel.
 bool keep_memory() {
   constexpr int kMuch = 1 << 30;
   return mallopt(M_MMAP_THRESHOLD, kMuch) == 1 && mallopt(M_TRIM_THRESHOLD, kMuch) == 1;
 }
 
-// Orders failures by how well they explain a bug. A program's crash explains everything after it. For a core, `crashes`
-// only reports rules of the simulator, which say less than what clients saw. Unanswered clients and replicas that
-// differ are usually consequences of another failure.
+// Orders failures by how well they explain a bug; the lowest number explains best. If the nodes are programs, a crash
+// explains everything after it. If they are the built-in node cores, the checker `crashes` only reports broken rules of
+// the simulator, which say less than what clients saw. Unanswered clients and replicas that differ are usually
+// consequences of another failure.
 int distance_from_cause(const FailureClass& failure, bool programs) {
   if (failure.checker == "crashes") return programs ? 0 : 3;
   return failure.checker == "availability" || failure.checker == "recovery" || failure.checker == "convergence" ? 2 : 1;
@@ -66,7 +68,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   [[maybe_unused]] static const bool kKept = keep_memory();
   auto schedule = schedule_of(settings);
   if (!schedule) return tl::unexpected(schedule.error());
-  maelstrom::Cluster* programs = nullptr;  // stays null if the nodes are cores
+  maelstrom::Cluster* programs = nullptr;  // stays null if the nodes are the built-in node cores
   const auto enough = [&] { return programs != nullptr && options.enough && options.enough(programs->said()); };
   Session::Options setup{.schedule = std::move(*schedule)};
   setup.watcher.interrupted = enough;
@@ -93,7 +95,8 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   played.history = std::move(*history);
   checkers::Judging how;
   if (!options.only.empty()) how.only = {options.only};
-  played.judgement = session.judge(played.history, 1, how);  // a search runs one process per processor already
+  // One thread judges, because a search already runs one process per processor.
+  played.judgement = session.judge(played.history, 1, how);
   if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
   played.failures = classes_of(played.judgement, programs != nullptr);
   played.schedule = executed_schedule(settings, played.history, session.phases().faults().executed());

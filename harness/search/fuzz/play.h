@@ -37,12 +37,12 @@ std::string to_text(const FailureClass& failure);    // "cart: lost addition"
 std::string to_folder(const FailureClass& failure);  // "cart-lost-addition"
 
 struct Played {
-  std::vector<FailureClass> failures;  // each once, the most telling first; empty: none found
+  std::vector<FailureClass> failures;  // each class once, the one that best explains the bug first
   checkers::Judgement judgement;
   checkers::History history;
   nemesis::Schedule schedule;  // as executed; running it repeats this run
   uint64_t trace_hash = 0;
-  uint64_t events = 0;                       // steps of nodes
+  uint64_t events = 0;                       // how many steps the nodes took
   std::chrono::nanoseconds virtual_time{0};  // of the whole run
   double budget_used = 0;                    // Budget::most_used()
   std::vector<maelstrom::Said> said;         // where nodes are programs: what they wrote (maelstrom/cluster.h)
@@ -57,8 +57,9 @@ struct PlayOptions {
   std::function<void(maelstrom::Cluster&)> at_the_end = nullptr;
 };
 
-// `settings` are valid and simulated. A run that passes its budget has failed, and is judged as far as it came. An
-// error means that the harness failed, the run was ended early, or a program cannot run on virtual time.
+// Plays one run. `settings` must be valid, and for a simulated run. A run that exceeds its budget has failed, and is
+// judged as far as it came. An error means that the harness failed, the run was ended early, or a program cannot run on
+// virtual time.
 tl::expected<Played, std::string> play(const RunSettings& settings, const System& system,
                                        const PlayOptions& options = {});
 

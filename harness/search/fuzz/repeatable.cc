@@ -23,7 +23,7 @@ std::string excerpt(const std::string& line, const std::string& other) {
   const auto [here, there] = std::mismatch(line.begin(), line.end(), other.begin(), other.end());
   const auto differs = static_cast<size_t>(here - line.begin());
   size_t begin = line.size() <= kWidth || differs <= kBefore ? 0 : differs - kBefore;
-  while (begin > 0 && (line[begin] & 0xC0) == 0x80) --begin;  // not within a character
+  while (begin > 0 && (line[begin] & 0xC0) == 0x80) --begin;  // do not cut a UTF-8 character
   return (begin > 0 ? "…" : "") + clip(std::string_view(line).substr(begin), kWidth);
 }
 

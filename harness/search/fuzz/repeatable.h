@@ -19,7 +19,7 @@ std::string first_difference(const RunSettings& settings, const System& system,
                              const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most,
                              std::chrono::milliseconds listen = {});
 
-// For the author of a program that does not repeat.
+// Advice for the author of a program that does not repeat.
 inline constexpr const char* kHowToRepeat =
     "On virtual time a program repeats unless it reads what changes on the real machine, such as files or "
     "/proc/uptime (docs/maelstrom.md)";

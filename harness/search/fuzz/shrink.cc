@@ -72,8 +72,8 @@ class Shrinker {
       settings_ = std::move(full_limit);
       return result();
     }
-    // The small run fails only under the short limit: its replicas converge, but slowly. Start again with the full
-    // limit.
+    // The small run fails only under the shortened convergence limit: its replicas do converge, but slowly. Start again
+    // with the full limit.
     settings_ = failing;
     lines_ = all;
     make_small();
@@ -162,7 +162,7 @@ class Shrinker {
     settings.schedule = schedule_of(lines);
     settings.cluster.spares = spares_needed(settings);  // as `harness run --schedule` will compute it
     const std::string text = schedule_header(settings) + "\n" + nemesis::to_text(*settings.schedule);
-    if (!tried_.insert(text).second) return false;  // tried before: it passed, or it was taken already
+    if (!tried_.insert(text).second) return false;  // this candidate was tried before
     ++so_far_.runs;
     if (!still_fails_(settings)) return false;
     settings_ = std::move(settings);
@@ -482,7 +482,7 @@ class Shrinker {
     kNotTried,
     kOnTrial,  // they are tried, but none has helped yet
     kAllowed,
-    kNoHelp,  // none helped in `trials_` attempts, so the second start is given up
+    kNoHelp,  // none helped in `trials_` attempts, so shrinking with other seeds is given up
   };
   OtherSeeds other_seeds_ = OtherSeeds::kNotTried;
   int trials_ = 2;

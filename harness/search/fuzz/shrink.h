@@ -21,7 +21,7 @@ namespace harness {
 using StillFails = std::function<bool(const RunSettings&)>;
 
 struct Shrunk {
-  RunSettings settings;  // with the small schedule
+  RunSettings settings;  // the run's settings, with the small schedule
   size_t lines_before = 0;
   size_t lines_after = 0;
   int runs = 0;  // how many candidates were run

@@ -43,7 +43,7 @@ void draw_programs(RunSettings& s, const SwarmFrame& frame, Random& random) {
   s.nodes = static_cast<int>(2 + random.below(4));
   if (const std::string_view mode = mode_of_workload(s); !mode.empty()) {
     s.cluster.mode = mode;
-    s.nodes = std::max(s.nodes, 3);  // a majority of two nodes survives no fault
+    s.nodes = std::max(s.nodes, 3);  // if one of two nodes fails, no majority is left
   }
   s.convergence_limit = std::chrono::seconds(5);  // the harness cannot see a program's replicas
   count_replicas(s);
@@ -177,7 +177,8 @@ RunSettings draw_swarm(const SwarmFrame& frame, const System& system, uint64_t s
     dynamo_of(s.cluster).mend = frame.mend;
     s.require_availability = frame.require_availability;
     s.workload = frame.workload.empty() ? any_workload(system, random) : frame.workload;
-    if (frame.workload.empty() && frame.mode.empty() && random.chance(15)) s.workload = "register";  // for MODE lin
+    // Registers get an extra chance, so that MODE lin is drawn more often.
+    if (frame.workload.empty() && frame.mode.empty() && random.chance(15)) s.workload = "register";
     if (frame.program.empty()) {
       draw_cluster(s, frame, random);
     } else {

@@ -20,11 +20,11 @@ using Placement = std::function<tl::expected<std::vector<Names>, std::string>(co
 tl::expected<Placement, std::string> make_program_placement(
     const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
-// The same, but each call starts a new process, so that the program cannot remember earlier calls.
+// Like make_program_placement(), but each call starts a new process, so that the program cannot remember earlier calls.
 Placement make_forgetful_placement(const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
 struct PlacementSearch {
-  int clusters = 5;  // each has its own node names and keys
+  int clusters = 5;  // how many clusters are tried; each has its own node names and keys
   int members = 10;  // each cluster grows from three members to this many, one at a time
   int keys = 1000;
   double fullest = 0;  // no member may keep more than this multiple of the mean; 0: no limit

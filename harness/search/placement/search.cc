@@ -22,7 +22,7 @@ Names sorted(Names names) {
   return names;
 }
 
-// "n1, n2 and n3"
+// Joins names as in "n1, n2 and n3".
 std::string listed(const Names& names) {
   if (names.size() < 2) return fmt::format("{}", fmt::join(names, ""));
   return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
@@ -101,7 +101,7 @@ class Cluster {
         const Names& had = homes_[key];
         if (std::find(had.begin(), had.end(), home) != had.end()) continue;
         ++moved;
-        if (home == newcomer || ++needless > 1) continue;  // the first will do as an example
+        if (home == newcomer || ++needless > 1) continue;  // only the first needless move is described
         wrong =
             fmt::format("{} joins {}\n{} was at {}, and is now at {}\n{} needs a new copy, and only {} should\n",
                         newcomer, listed(sorted(before)), keys_[key], listed(had), listed(homes[key]), home, newcomer);
@@ -133,7 +133,7 @@ class Cluster {
   std::mt19937_64 random_;
   Names members_;
   Names keys_;
-  std::vector<Names> homes_;  // of each key, as the previous check() found them; empty before the first one
+  std::vector<Names> homes_;  // the homes of each key at the previous check(); empty before the first one
 };
 
 }  // namespace

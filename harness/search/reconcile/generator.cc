@@ -16,7 +16,8 @@ constexpr int kOneInSoManyIsWide = 50;
 constexpr int kMostActors = 40;  // in a history of wide_history()
 constexpr uint32_t kAnyChoice = 1 << 20;
 
-// From 0 to `end` - 1. Without the resize, RapidCheck would draw from a part of the range that grows with its size.
+// Draws a number from 0 to `end` - 1. Without resize(), RapidCheck would use only a part of that range, depending on
+// its size parameter.
 template <typename T>
 T below(T end) {
   return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange<T>(0, end));

@@ -11,7 +11,8 @@ namespace {
 
 constexpr const char* kFormat = "reconcile-history";
 constexpr int kVersion = 1;
-constexpr int kDeepestFile = 1010;                    // an operation may be nested as deeply as an answer (1000)
+// An operation may be nested as deeply as an answer (1000 levels), and the file adds a few levels around it.
+constexpr int kDeepestFile = 1010;
 constexpr size_t kMostUpdatesInFile = 400;            // the rest of kMostUpdates is kept for --state-limit
 constexpr int64_t kLargestAmount = int64_t{1} << 44;  // a sum of kMostUpdates such amounts is exact in a double
 constexpr const char* kStepNames[] = {"update",  "remove",  "read",  "merge",

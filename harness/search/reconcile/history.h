@@ -27,7 +27,8 @@ std::optional<Deltas> deltas_named(const std::string& name);
 struct Rules {
   std::string kind;
   int replicas = 3;
-  // True: an update sees what its replica holds. False: it sees what a client last read, perhaps at another replica.
+  // If true, an update sees what its replica holds. If false, it sees what its client last read, perhaps at another
+  // replica.
   bool local = false;
   Deltas deltas = Deltas::kNone;
   bool merges = true;                 // false: replicas exchange deltas only
@@ -37,8 +38,8 @@ struct Rules {
 
 struct Step {
   enum class Do {
-    kUpdate,   // at `replica`; unless the rules are local, by a client that last read at `other`
-    kRemove,   // the same, with an operation that removes something
+    kUpdate,   // an update at `replica`; unless the rules are local, its client last read at `other`
+    kRemove,   // like kUpdate, but the operation removes something
     kRead,     // a client reads at `replica`
     kMerge,    // `replica` merges the state of `other`, or an earlier one that arrives late
     kDeliver,  // `replica` applies a delta
@@ -56,7 +57,7 @@ struct Step {
   Json operation = {};
   // The `number` of the step that produced the delta to deliver, or the earlier state to merge. 0: `choice` decides.
   int source = 0;
-  int number = 0;  // from 1, in the replay that recorded this step
+  int number = 0;  // the step's position, from 1, in the replay that recorded it
 };
 
 struct History {

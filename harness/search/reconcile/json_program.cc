@@ -17,7 +17,7 @@ using nlohmann::json;
 namespace {
 
 constexpr size_t kLongestAnswerMb = 16;
-constexpr int kDeepestAnswer = 1000;  // copying and printing JSON recurse
+constexpr int kDeepestAnswer = 1000;  // the deepest nesting allowed, because copying and printing JSON are recursive
 constexpr int kPollMs = 20;           // how soon a cancellation or a time-out is noticed
 
 bool is_nested_too_deep(const std::string& text) {

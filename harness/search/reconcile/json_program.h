@@ -34,7 +34,7 @@ class JsonProgram {
 
   // The answer is a JSON object. The error names the program and what it did wrong.
   tl::expected<nlohmann::json, std::string> ask(const nlohmann::json& request);
-  // The same for a request that is JSON text already. With `last`, the program's input is closed after it.
+  // Like ask(), for a request that is JSON text already. With `last`, the program's input is closed after the request.
   tl::expected<nlohmann::json, std::string> ask_line(const std::string& request, bool last = false);
   // The error for an answer with the wrong content: "PROGRAM answered ANSWER to REQUEST: why".
   std::string complaint(const nlohmann::json& answer, const nlohmann::json& request, const std::string& why) const;

@@ -82,8 +82,8 @@ bool is_present(Bias bias, const std::vector<Known>& known, bool shown) {
   if (bias == Bias::kAddWins || bias == Bias::kGrowOnly) return added;
   if (!added || removed) return false;
   if (bias == Bias::kRemovedForEver) return true;
-  // Every removal was seen by some addition. Published remove-wins sets differ on whether that is enough, or one
-  // addition must have seen them all.
+  // Every removal was seen by some addition. In some published remove-wins sets the item is then present. In others it
+  // is present only if a single addition has seen all removals. Both are allowed.
   return shown || std::any_of(known.begin(), known.end(), [&removals](const Known& each) {
            return each.live && (removals & ~each.update->saw).none();
          });
@@ -202,7 +202,8 @@ class FlagModel : public Model {
     return value.is_boolean() ? std::optional<Json>(std::in_place, value) : std::nullopt;
   }
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
-    if (known.empty() && bias_ == Bias::kRemoveWins) return shown;  // some start on, some off
+    // A flag that was never updated is on in some libraries, and off in others.
+    if (known.empty() && bias_ == Bias::kRemoveWins) return shown;
     return is_present(bias_, known, shown.get<bool>());
   }
   Operations operations(const Json& shown) const override {

@@ -14,7 +14,7 @@ namespace harness::reconcile {
 struct Update {
   Json operation;      // the fields of its request: "op", "item", "path" …
   Updates saw;         // the updates that its author had seen
-  Updates supersedes;  // those of `saw` that no longer count wherever this update is known
+  Updates supersedes;  // the updates in `saw` that no longer count wherever this update is known
 };
 
 // An update that a replica knows.
@@ -48,7 +48,7 @@ class Model {
   virtual Json empty() const = 0;  // the value of a key that nobody wrote
   // The normal form of a value that was read; none if it does not have the shape().
   virtual std::optional<Json> normalise(const Json& value) const = 0;
-  virtual std::string shape() const = 0;  // "a list of strings"
+  virtual std::string shape() const = 0;  // describes the form of a value, such as "a list of strings"
   // The value that the replica must show. If several values are allowed and `shown` is one of them, returns `shown`.
   virtual Json expected(const std::vector<Known>& known, const Json& shown) const = 0;
   virtual std::string text(const Json& value) const;
@@ -62,8 +62,8 @@ class Model {
 
   // True if reads return tags, and a removal names the tags that its author saw. Updates then need no context.
   virtual bool removes_by_tags() const { return false; }
-  // True if reads return Dynamo's causal context. Every update carries it, even under local rules. It also covers the
-  // writes that the values it came with have replaced, and it has at most one entry per actor.
+  // True if reads return Dynamo's causal context. Every update then carries a context, even under local rules. A
+  // context covers the values that were read and the writes that they replaced. It has at most one entry per actor.
   virtual bool has_causal_context() const { return false; }
 };
 
@@ -87,7 +87,7 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
 
-// The kind of the rules must exist.
+// Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);
 // A map whose keys hold `values`. It is nested in `depth` other maps.
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);

@@ -20,7 +20,7 @@ struct Failure {
   };
   Cause cause;
   std::string text;
-  std::string law = {};    // kLaw: one of those in laws.h
+  std::string law = {};    // for kLaw: the broken law, one of those in laws.h
   std::string state = {};  // JSON text of the state that was read, if one was
   Json expected = {};
   Json shown = {};
@@ -50,7 +50,7 @@ struct Coverage {
 };
 
 struct Outcome {
-  std::vector<TakenStep> steps;  // up to the failure; those that were not possible are left out
+  std::vector<TakenStep> steps;  // the steps up to the failure, without those that were not possible
   std::optional<Failure> failure;
 };
 

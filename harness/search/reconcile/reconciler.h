@@ -34,7 +34,7 @@ class Reconciler {
 std::unique_ptr<Reconciler> make_node_reconciler();
 
 struct ProgramOptions {
-  std::chrono::milliseconds timeout = std::chrono::seconds(10);  // of one request
+  std::chrono::milliseconds timeout = std::chrono::seconds(10);  // how long to wait for the answer to one request
   // Requests are spread over two processes, which are replaced now and then: a program then cannot remember
   // anything outside the states.
   bool pure = false;

@@ -68,7 +68,7 @@ class Replay {
     std::vector<Produced<State>> past;   // every state that the replica has held; the last one is `state`
     std::optional<State> before_update;  // the state before the replica's latest update
     int lives = 0;
-    int additions = 0;  // since the last restart
+    int additions = 0;  // how many additions the replica has made since its last restart
   };
 
   bool can_merge() const { return rules_.merges && replicas_.size() > 1; }
@@ -215,7 +215,7 @@ class Replay {
                 (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
       }
     }
-    // The context of siblings also covers what their authors had read, which this replica may never have held.
+    // A causal context also covers the writes that its values replaced, even if this replica never held those writes.
     if (model.has_causal_context()) {
       for (const Known& each : saw) update.saw |= each.update->supersedes;
     }

@@ -62,7 +62,7 @@ class States {
 
   Json ask(const std::string& request, const char* field);
   std::string request(const Json& fields, const State& state) const;
-  // These two are only for states without gaps.
+  // check_against_model() and check_convergence() are only for states without gaps.
   void check_against_model(const State& state);
   void check_convergence(const State& state);
 
