@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 struct Folder {
   std::string_view name;
   std::vector<std::string_view> may_include;
-  bool layered = false;  // layers.txt has a section for it
+  bool layered = false;  // true if layers.txt has a section for this folder
 };
 const std::vector<Folder>& folders() {
   static const std::vector<Folder> kFolders = {
@@ -31,7 +31,7 @@ const std::vector<Folder>& folders() {
 
 // One entry of layers.txt.
 struct Part {
-  std::string name;  // from the top of the tree
+  std::string name;  // a path, relative to the top of the tree
   int layer = 0;
 };
 
@@ -63,7 +63,7 @@ bool starts_with(std::string_view text, std::string_view start) { return text.su
 
 std::string_view folder_of(std::string_view path) { return path.substr(0, path.find('/')); }
 
-// The part that names the file, else the one that names its folder, else null.
+// Returns the entry of layers.txt for this file, or else the entry for its folder. Returns null if there is neither.
 const Part* part_of(std::string_view path) {
   static const std::vector<Part> kParts = read_parts();
   for (const std::string_view name : {path.substr(0, path.rfind('.')), path.substr(0, path.rfind('/') + 1)}) {
@@ -141,7 +141,7 @@ std::vector<fs::path> sources(const fs::path& root) {
   return found;
 }
 
-// The header named in a line `#include <…>` or `#include "…"`, with its brackets; nothing in other lines.
+// Returns the header that an #include line names, with its brackets or quotes. Returns nullopt for any other line.
 std::optional<std::string> included(std::string_view line) {
   const auto skip = [&line](std::string_view word) {
     line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));

@@ -11,8 +11,8 @@
 namespace architecture {
 namespace {
 
-// Names as nm --demangle prints them, without the version (@GLIBC_…). A name that ends in '*' stands for all that begin
-// like it; any other is compared as a whole: `read` is the system call, `RespReader::read` is none of our business.
+// A group of forbidden symbols, named as nm --demangle prints them, without the version (@GLIBC_…). A name that ends in
+// '*' is a prefix. Any other name must match exactly: `read` matches the system call, but not `RespReader::read`.
 struct Kind {
   std::string_view what;
   std::vector<std::string_view> names;

@@ -8,8 +8,8 @@
 
 namespace architecture {
 
-// One line a finding: "server.cc.o asks the time: clock_gettime".
-// Throws std::runtime_error if nm cannot read the library.
+// Returns one line per forbidden symbol, such as "server.cc.o asks the time: clock_gettime". Throws std::runtime_error
+// if nm cannot read the library.
 std::vector<std::string> impure_symbols(const std::filesystem::path& library);
 
 // How many symbols the library defines: a check of an empty library has proved nothing.

@@ -32,7 +32,7 @@ TEST(TheJudge, LinksNoIoLibraryAndNothingOfTheAccused) {
                                     Not(HasSubstr("node"))));
 }
 
-// The check must bite: planted/ is a library that does everything that the core must not.
+// Shows that the check can fail: the library in planted/ does everything that the core must not do.
 class APlantedLibrary : public testing::Test {
  protected:
   const std::vector<std::string> found_ = impure_symbols(PLANTED);

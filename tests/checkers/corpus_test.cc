@@ -165,7 +165,7 @@ TEST(Corpus, EveryCheckerHasABadHistoryOfItsOwn) {
   for (const std::string& name : names("bad")) caught.push_back(load("bad", name).test["checker"].get<std::string>());
   for (const CheckerInfo& checker : all_checkers()) {
     if (checker.name == "clock" || checker.name == "staleness" || checker.name == "faults")
-      continue;  // these only report
+      continue;  // these checkers only report figures, and never reject a history
     EXPECT_NE(std::find(caught.begin(), caught.end(), checker.name), caught.end()) << checker.name;
   }
 }

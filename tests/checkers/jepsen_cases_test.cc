@@ -46,7 +46,7 @@ const std::map<std::string, Difference> kDifferences = {
 
 struct JepsenCase {
   std::string group;
-  std::string name;  // its number, and that of its variant
+  std::string name;  // the number of the case, and of its variant
   json history;
   json expected;
 };

@@ -15,7 +15,7 @@ namespace {
 struct Known {
   std::string file;
   std::string model;
-  std::string initial;  // EDN
+  std::string initial;  // the initial value, as EDN
   std::string operations;
   std::string verdict;
 };

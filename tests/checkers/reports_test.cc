@@ -92,12 +92,12 @@ TEST(Availability, WithoutSidesTheCutsTellWhatANodeReaches) {
 }
 
 TEST(QuorumReads, StalenessIsDescribedInVersionsAndInTime) {
-  Scenario s("register");  // sloppy
+  Scenario s("register");  // uses sloppy quorums
   const auto parents = [](const std::vector<std::string>& values) { return Value(Map{{"parents", texts(values)}}); };
-  s.invoke(1, "write", "k", Value("a"), parents({})).ok(1);     // events 0, 1
-  s.invoke(1, "write", "k", Value("b"), parents({"a"})).ok(1);  // 2, 3: acknowledged at 40 ms
-  s.invoke(1, "write", "k", Value("c"), parents({"b"})).ok(1);  // 4, 5
-  s.read(2, "k", texts({"a"})).read(2, "k", texts({"c"}));      // the first begins at 70 ms
+  s.invoke(1, "write", "k", Value("a"), parents({})).ok(1);     // events 0 and 1
+  s.invoke(1, "write", "k", Value("b"), parents({"a"})).ok(1);  // events 2 and 3: acknowledged at 40 ms
+  s.invoke(1, "write", "k", Value("c"), parents({"b"})).ok(1);  // events 4 and 5
+  s.read(2, "k", texts({"a"})).read(2, "k", texts({"c"}));      // the first read begins at 70 ms
   const Result result = check(s.history, "quorum-reads");
   EXPECT_EQ(result.verdict, Verdict::kReported);
   EXPECT_EQ(result.violations, 0);

@@ -59,8 +59,8 @@ def commands_below(program: str, command: str) -> list[str]:
 
 
 def row(entry: Entry) -> str:
-    """One table row. CLI11 prints ranges, defaults and dependencies beside the flag; they move after the
-    description."""
+    """Formats one table row. CLI11 prints ranges, defaults and dependencies beside the flag; the row puts them after
+    the description."""
     left, what = entry
     notes = []
     for word, note in (("Excludes", "not with"), ("Needs", "needs")):

@@ -1,4 +1,4 @@
-// EDN with `:key` in each operation.
+// Fuzzes the reader of EDN histories in which each operation has a `:key`.
 #include "tests/fuzz/history_rules.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -15,7 +15,7 @@ targets=("$@")
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz --target "${targets[@]/#/fuzz_}"
 
-search() { # TARGET
+search() { # usage: search TARGET
   local target=$1 corpus=build/fuzz/corpus/$1 found=build/fuzz/found/$1
   local program=("build/fuzz/bin/fuzz_$target") per_second=8000
   local options=(-max_len=4096 -timeout=10 -rss_limit_mb=2048 -artifact_prefix="$found/" -print_final_stats=1)

@@ -127,7 +127,7 @@ complete_line() {
   function=$(complete -p "${COMP_WORDS[0]}" | sed 's/.*-F \([^ ]*\).*/\1/')
   "$function"
 }
-expect_completions() { # LINE WORD…
+expect_completions() { # usage: expect_completions LINE WORD…
   complete_line "$1"
   [[ ${COMPREPLY[*]:-} == "${*:2}" ]] || fail "$1: offered are ${COMPREPLY[*]:-none}"
 }

@@ -31,7 +31,7 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
     expected = tomllib.loads((folder / "solutions" / "points.toml").read_text())
     shows = expected.pop("skeleton-shows")
     starts = sorted((folder / "start").iterdir(), key=lambda start: start.name != "python")
-    if one_language:  # python, where there is a choice
+    if one_language:  # keep only one skeleton, in Python if there is one
         others = {start.name for start in starts[1:]}
         starts = starts[:1]
         expected = {name: points for name, points in expected.items() if name not in others}
@@ -54,7 +54,7 @@ def try_exercise(harness: str, lab: pathlib.Path, number: int, one_language: boo
             wrong.append(f"exercise {number}, {name}: {points} points expected, not {json.dumps(grades[name], indent=2)}")
     for start in starts:
         skeleton = grades[f"start-{start.name}"]
-        # The first test is the prediction.
+        # tests[0] grades the student's prediction, so tests[1] is the exercise's first step.
         if not any(shows in " ".join(step["output"].split()) for step in skeleton["tests"][1:2]):
             wrong.append(f'exercise {number}, skeleton in {start.name}: no "{shows}" in {json.dumps(skeleton, indent=2)}')
     return wrong

@@ -17,7 +17,7 @@ root=$folder/root groups=()
 trap 'rm -rf --one-file-system "$folder"; for group in "${groups[@]}"; do rmdir "$group"; done' EXIT
 make_debian "$suite" "$root"
 
-# limit CONTROLLER FILE VALUE
+# limit CONTROLLER FILE VALUE: sets one limit of the test's control group.
 limit() {
   local group
   group=/sys/fs/cgroup/$1$(sed -n "s/^[0-9]*:$1[^:s]*://p" /proc/self/cgroup | head -1)/lab-gradescope-$$

@@ -49,7 +49,7 @@ def is_caught(harness: str, exercise: pathlib.Path, mistake: dict[str, Any]) -> 
         step = make_lab(exercise, mistake["step"], lab)
         make_work(exercise, mistake, work)
         result = grade(harness, lab, number, [work], HIDDEN_SEED)["work"]
-    tests = result["tests"][step:]  # the prediction comes first
+    tests = result["tests"][step:]  # tests[0] grades the prediction, so step n is tests[n]
     caught = bool(tests) and tests[0]["score"] == 0 and mistake["shows"] in " ".join(tests[0]["output"].split())
     print(f"{'caught' if caught else 'MISSED'}  {number:2}  step {mistake['step']}  {mistake['what']}: {mistake['shows']}")
     if not caught:

@@ -104,7 +104,7 @@ def try_row(harness: str, name: str, only: list[str]) -> bool:
     cases = [(lie, "all") for lie in ("honest", *ROWS[name])]
     if "keeps-nothing" in ROWS[name]:
         cases.append(("refuses-writes", "all"))
-    if name in TARGET_FILES:  # stores in which one node answers for a key
+    if name in TARGET_FILES:  # also try the layouts in which only one node answers for a key
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
     with ThreadPoolExecutor(2) as pool:  # runs spend most of their time waiting

@@ -28,7 +28,7 @@ def key_numbers(operation: Json) -> list[int]:
 
 
 class Data:
-    """What one copy of the store holds after these operations."""
+    """The data that one copy of the store holds after a given sequence of operations."""
 
     def __init__(self, operations: list[Json]) -> None:
         self.values: dict[Any, Any] = {}

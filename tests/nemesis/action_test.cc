@@ -16,7 +16,8 @@ TEST(Actions, EachStandsAtThePlaceOfItsNumber) {
   EXPECT_EQ(info(Id::kRemove).name, "remove") << "the last one";
 }
 
-// Otherwise heal() would leave a fault in force, or would never finish undoing.
+// Every action that starts a fault needs an undo action that starts none. Otherwise heal() would leave a fault in
+// force, or would never finish.
 TEST(Actions, WhatBeginsSomethingIsEndedByAnActionThatBeginsNothing) {
   for (const Action& action : all_actions()) {
     if (action.in_force.empty()) continue;
@@ -34,7 +35,7 @@ TEST(Nemeses, HaveNamesOfTheirOwnAndAllButNoneDrawSomething) {
   }
 }
 
-// Hosts are asked about Nemesis::actions before anything is drawn.
+// Before a schedule is drawn, the hosts are asked whether they support Nemesis::actions. So that list must be exact.
 TEST(Nemeses, DrawExactlyTheActionsThatTheyName) {
   for (const Nemesis& nemesis : all_nemeses()) {
     std::set<Id> named(nemesis.actions.begin(), nemesis.actions.end());

@@ -125,7 +125,7 @@ TEST(Draw, EveryNemesisStrikesInTheFirstIntervalAndAgain) {
       const auto starts = only(drawn(settings), {action});
       ASSERT_GE(starts.size(), 3U) << name << ", seed " << seed;
       EXPECT_GE(starts[0].at, settings.interval / 8) << name << ", seed " << seed;
-      // Kills start later than other faults, so that they hit work that those have left half done.
+      // Kills start later than the other faults, so that they hit work that the other faults have left half done.
       const bool kills = name.rfind("kill", 0) == 0;
       EXPECT_LE(starts[0].at, kills ? settings.interval : settings.interval / 2) << name << ", seed " << seed;
     }
@@ -274,7 +274,7 @@ TEST(Draw, WhereMembersComeAndGoTheDisksOfAMajorityAreNeverWiped) {
   EXPECT_GE(losses, 10 * kSeeds);
 }
 
-// The same limits hold for disks that lose-disk wipes, in combination with any other nemeses.
+// With any combination of nemeses, lose-disk wipes at most W-1 disks before repair is complete.
 TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
     Settings settings = settings_for(kAll, seed, 3 + seed % 4);
@@ -361,7 +361,8 @@ TEST(Draw, SoManyAckersAreKilledAsAWriteCanSpare) {
   }
 }
 
-// The node that goes is known only when the fault strikes. The nodes that join are known in advance.
+// The schedule cannot name the node that leaves, because it is chosen only when the fault strikes. It does name the
+// nodes that join.
 TEST(Draw, ChangesAtAnAcknowledgementNameNobodyWhoGoes) {
   int joins = 0, others = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {

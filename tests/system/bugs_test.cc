@@ -12,7 +12,7 @@
 #include "tests/system/program.h"
 
 namespace harness {
-void PrintTo(const BugInfo& bug, std::ostream* out) { *out << bug.flags; }  // found by GoogleTest
+void PrintTo(const BugInfo& bug, std::ostream* out) { *out << bug.flags; }  // GoogleTest calls this to print a bug
 }  // namespace harness
 
 namespace system_test {

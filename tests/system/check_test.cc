@@ -115,7 +115,7 @@ bool catches_sigint(pid_t pid) {
 
 TEST_F(Check, InterruptedWhileItReadsIsUnknown) {
   ASSERT_EQ(shell("mkfifo pipe").exit_code, 0);
-  // Its input never ends.
+  // This check reads from a pipe that never ends.
   Background check({"/bin/sh", "-c", "exec 3<>pipe; exec bin/harness check - <pipe"}, workshop_.path());
   ASSERT_TRUE(await([&check] { return catches_sigint(check.pid()); }, std::chrono::seconds(30)));
   check.signal(SIGINT);

@@ -115,12 +115,12 @@ TEST_F(Nemeses, UpgradeReplacesTheProgramOfEachNode) {
   EXPECT_EQ(starts, 5u) << "each node once, and never after its upgrade";
 }
 
-// tests/harness/sim/measured_faults_test.cc tests the same in the simulator.
+// Uses real nodes. tests/harness/sim/measured_faults_test.cc checks the measurements of simulated faults.
 TEST(LongNemeses, NoneLeavesAFaultOfRealNodesWithoutAMeasurement) {
   const Workshop workshop;
   for (const json& listed : json::parse(workshop.run({"list", "nemeses", "--json"}).output)) {
     const std::string name = listed.at("name");
-    if (name == "none" || name == "custom") continue;  // custom: tests/harness/faults/runs_test.py
+    if (name == "none" || name == "custom") continue;  // tests/harness/faults/runs_test.py covers `custom`
     std::vector<std::string> flags = {"run",          "-v", "--nemesis",          name, "--storage", "redis",
                                       "--time-limit", "4s", "--nemesis-interval", "1s", "--seed",    "1"};
     if (name == "upgrade") flags.insert(flags.end(), {"--upgrade-from", NODE_PROGRAM});

@@ -12,7 +12,7 @@ end() {
 trap end EXIT
 cd "$dir" || exit 2
 dynamo-node() { exec "$program" "$@"; }
-expect() {  # TEXT COMMAND
+expect() {  # usage: expect TEXT COMMAND
   local got
   for _ in {1..200}; do
     got=$(eval "$2" 2>&1 | head -n 1)

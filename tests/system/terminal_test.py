@@ -107,7 +107,7 @@ class Terminal(unittest.TestCase):
         key, value = "k\x1b[2J\x1b[35m", "a\x1b]0;title\x07\x9b\n  ✓ valid"
         operations = [("write", value), ("write", "b"), ("read", value)]
         events: list[dict[str, object]] = [{"type": kind, "process": 0, "f": f, "key": key, "value": v} for f, v in operations for kind in ("invoke", "ok")]
-        events[4]["value"] = None  # a read asks for nothing
+        events[4]["value"] = None  # the invocation of a read has no value
         (self.folder / "h.jsonl").write_text("\n".join(map(json.dumps, events)))
         for command, code in (("check --explain --junit h.xml", 1), ("story", 0), ("story --key nothing", 254)):
             shown = self.harness(f"{command} h.jsonl", code)

@@ -1,4 +1,5 @@
-// Nodes with timers of their own under --sim, and what becomes of those that cannot run there.
+// Tests nodes that use their own timers under --sim, and what the harness does with programs that cannot run on virtual
+// time.
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -26,7 +27,7 @@ class OwnTimers : public testing::Test {
     if (!harness::vtime::why_unavailable().empty()) GTEST_SKIP() << harness::vtime::why_unavailable();
   }
 
-  // The example gossip.py, with another text at one place.
+  // A copy of the example gossip.py, with the text `from` replaced by `to`.
   std::string gossip(const std::string& from = "", const std::string& to = "") const {
     std::string text = contents_of(std::string(EXAMPLES) + "/maelstrom/gossip.py");
     const std::filesystem::path file = workshop_.path() / "gossip.py";
@@ -98,7 +99,8 @@ TEST_F(OwnTimers, PausesAndWrongClocksReachTheProgram) {
   EXPECT_THAT(logs_under("clock"), HasSubstr("jumped"));
 }
 
-// This node does not repeat, and it gossips only in real time: virtual time is in the year 2023.
+// This node behaves differently in every run. It also gossips only in real time, which it recognises by the date:
+// virtual time is in the year 2023.
 TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
   const std::string program = gossip("    while peers:", R"(    with lock:
         send(name, name, {"type": "gossip", "messages": [], "id": open("/proc/sys/kernel/random/uuid").read()})

@@ -75,7 +75,7 @@ Driven drive(const Drive& options) {
   std::vector<int64_t> processes;
   for (int i = 0; i < options.processes; ++i) processes.push_back(i);
 
-  // Every process has one operation open; which one ends next is drawn.
+  // Every process has one open operation. A random choice decides which operation ends next.
   std::vector<Operation> open;
   for (const int64_t process : processes) open.push_back(workload->next(process, random));
   while (driven.steps.size() < static_cast<size_t>(options.operations)) {

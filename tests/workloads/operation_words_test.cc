@@ -14,7 +14,7 @@ std::vector<std::string> split(const std::string& text) {
   return words;
 }
 
-// A schedule's line must restore all that was drawn of an operation. What bind() adds is not in the line.
+// An operation's line in a schedule must hold all of its randomly drawn fields. It omits the fields that bind() adds.
 TEST(OperationWords, SayAllThatWasDrawnOfEveryWorkloadsOperations) {
   for (const WorkloadInfo& info : all_workloads()) {
     const Driven run = drive(

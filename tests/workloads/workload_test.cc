@@ -95,7 +95,7 @@ TEST_P(EveryWorkload, NamesEveryKeyItWroteOnceAndReadsItFinally) {
 TEST_P(EveryWorkload, PutsKeysIntoSlotsTogetherAndRetiresThemSoonIfAsked) {
   const Driven run = drive({.workload = GetParam(), .seed = 4, .shape = {.keys_a_slot = 3, .key_life = 5}});
   EXPECT_GT(run.written_keys.size(), 3'000U);
-  std::map<std::string, int> keys;  // by tag
+  std::map<std::string, int> keys;  // how many keys share each part in braces
   for (const std::string& key : run.written_keys) ++keys[key.substr(0, key.find('}'))];
   for (const auto& [tag, count] : keys) {
     EXPECT_EQ(tag.front(), '{');

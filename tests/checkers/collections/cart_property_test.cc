@@ -116,7 +116,7 @@ int64_t brute_violations(const Operations& operations) {
       if (add.f() != "add") continue;
       const std::string& tag = add.argument()["tag"].string();
       if (is_read && shown.count(tag) > 0) {
-        // The first acknowledged removal that named it counts.
+        // A tag that is shown after its acknowledged removal is one violation, however many removals named it.
         for (const Operation& removal : operations.all()) {
           if (removal.f() == "remove" && removal.ok() && removal.returned < observer.invoked &&
               lists(removal.result()["removed"], tag)) {

@@ -17,7 +17,7 @@ GrowingSet random_set(Choices& choices, size_t most) {
   };
   GrowingSet set;
   std::vector<Open> open;
-  std::vector<std::vector<bool>> shown;  // by read
+  std::vector<std::vector<bool>> shown;  // for each read: which elements it showed
   std::vector<bool> content(most), earlier(most);
   int64_t now = 0;
   while (choices.more() || !open.empty()) {

@@ -57,7 +57,7 @@ class OneClient {
   History history_;
 };
 
-// Offsets need not be dense.
+// Sends three messages, at offsets 10, 20 and 30. A log may have such gaps between its offsets.
 OneClient three_sends() { return OneClient("kafka").sends(0, 10).sends(1, 20).sends(2, 30); }
 constexpr const char* kWholeLog = "[[10,0],[20,1],[30,2]]";
 
@@ -96,7 +96,8 @@ TEST(Kafka, IsJudgedUntilANodeLosesItsMemory) {
   EXPECT_EQ(three_sends().polls(0, kWholeLog).record("kill", R"({"nodes":["n1"]})").sends(3, 10).kafka(), "valid");
 }
 
-// Four operations. The element is acknowledged at 1 ms, and last missed by the read that begins at 4 ms.
+// Runs the checker `messages` on a history of one addition and three reads. The addition is acknowledged at 1 ms, and
+// the last read that misses it begins at 4 ms.
 Result figures_with(const std::string& limits, Nanos lateness = {}) {
   const std::string element = R"({"member":"0"})";
   OneClient run("set");

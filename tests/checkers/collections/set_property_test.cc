@@ -20,8 +20,9 @@ Value added(const std::string& member, const std::string& tag) { return Map{{"me
 // Replicas of an observed-remove set. Each knows some tags per member, and which of them are live.
 class Replicas {
  public:
-  // `own` is null for a plain addition, which supersedes what the replica holds. An identified addition may be made at
-  // several replicas, so it supersedes only `own`, its session's tags; otherwise two such could supersede each other.
+  // Adds a member. If `own` is null, the addition has no ID and supersedes all of the member's tags at this replica. An
+  // addition with an ID supersedes only `own`, the tags of its session. It may be retried at several replicas, so
+  // without this limit two such additions could supersede each other.
   void add(size_t replica, const std::string& member, const std::string& tag, const std::set<std::string>* own) {
     State& state = states_[replica];
     if (state.known.count(tag) > 0) return;  // a retry
@@ -157,7 +158,8 @@ RC_GTEST_PROP(Sets, ThatMergeAsTheyShouldAreNeverCondemned, ()) {
   RC_ASSERT(result.verdict != Verdict::kInvalid);
 }
 
-// The additions that may be gone: those that a removal may have taken, and those that one of these may have superseded.
+// Returns the additions that may be missing at the end: those that a removal may have removed, and those that such a
+// missing addition may have superseded.
 std::set<const Operation*> may_be_gone(const Operations& operations) {
   std::set<const Operation*> gone;
   const auto named = [](const Value& list, const Value& tag) {

@@ -1,4 +1,5 @@
-// The counter's bounds against brute force: all subsets of what may have counted.
+// Compares the bounds that the checker computes for a counter with brute force, which tries every subset of the adds
+// that may have counted.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -41,7 +42,7 @@ Scenario random_counter(Choices choices) {
   return s;
 }
 
-// Smallest and largest sum of the adds that must count and any of those that may.
+// The smallest and the largest possible sum of all the adds in `must` and any subset of those in `may`.
 std::pair<int64_t, int64_t> brute_bounds(const std::vector<int64_t>& must, const std::vector<int64_t>& may) {
   int64_t base = 0;
   for (const int64_t delta : must) base += delta;

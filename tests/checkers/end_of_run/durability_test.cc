@@ -45,7 +45,7 @@ std::set<int64_t> last_of_all_orders(const History& history, int writes) {
   std::vector<int64_t> order(static_cast<size_t>(writes));
   std::iota(order.begin(), order.end(), 1);
   do {
-    for (auto end = order.begin();; ++end) {  // those before `end` took effect
+    for (auto end = order.begin();; ++end) {  // the writes before `end` took effect
       bool legal = std::none_of(end, order.end(), [&](int64_t write) { return is(write, EventType::kOk); });
       for (auto a = order.begin(); a != end; ++a) {
         const auto over_before = [&](int64_t b) { return is(b, EventType::kOk) && ended[b]->index < began[*a]->index; };
@@ -141,7 +141,7 @@ struct Transfer {
 };
 using Accounts = std::array<int64_t, 8>;
 
-// `times`: how often each transfer takes effect.
+// The accounts after the transfers, if transfer i takes effect times[i] times.
 Accounts accounts_after(const std::vector<Transfer>& transfers, const std::vector<int>& times, int64_t opening = 100) {
   Accounts accounts;
   accounts.fill(opening);

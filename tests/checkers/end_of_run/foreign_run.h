@@ -7,7 +7,7 @@
 
 namespace checkers {
 
-// Three nodes that promise `eventual`, and to survive a kill.
+// Starts a history of three nodes that promise eventual consistency, and that their data survives a kill.
 inline Scenario foreign_run(const std::string& workload) {
   Scenario s(workload);
   TestInfo& test = s.history.test;
@@ -21,7 +21,7 @@ inline Scenario foreign_run(const std::string& workload) {
 inline Value through(const std::string& node) { return Map{{"node", node}}; }
 inline Value finally_through(const std::string& node) { return Map{{"node", node}, {"final", true}}; }
 
-// The anomaly of the first proof; without one, the verdict.
+// Runs the checker, and returns the anomaly of its first witness. Returns the verdict if there is no witness.
 inline std::string finding_of(const Scenario& s, const std::string& checker) {
   const Result result = check(s.history, checker);
   return result.witnesses.empty() ? std::string(to_string(result.verdict)) : result.witnesses.front().anomaly;

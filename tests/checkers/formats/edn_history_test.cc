@@ -354,7 +354,7 @@ TEST(JepsenHistory, PiecesReadApartAreTheSameHistory) {
                               "{\"type\" :invoke, :process 5, :f :write, :value [\"k1\" 1]}\n",
                               "{:type :invoke, :process 5, :f :write, :key 7, :value 1}\n",
                               "{:type :invoke, :process 5, :f :write, :value \"{:type\n" + pair + "\"}\n",
-                              pair + "  " + pair,  // two open at once
+                              pair + "  " + pair,  // two operations open at once
                               "{:type :invoke, :process 5, :value 1}\n",
                               "{:type :invoke, :process 5, :f :write, :value }\n",
                               "{:type :invoke, :process 5, :f :write, :value [1 2}\n",

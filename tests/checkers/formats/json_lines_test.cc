@@ -153,7 +153,7 @@ TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
 
   text += "{\"type\":oops}\n";
   EXPECT_EQ(error_of(text), "h:120002:9: expected a value, found 'o'");
-  // The next block is parsed before this one is added, yet the first error is reported.
+  // The reader parses the second block before it has finished with the first. It must still report the earlier error.
   ASSERT_GT(text.size(), TextInput::kBlock);
   EXPECT_EQ(error_of(text.insert(text.find('\n') + 1, "\n7\n")), "h:3:1: expected a JSON object");
 }

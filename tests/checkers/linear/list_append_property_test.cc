@@ -61,7 +61,7 @@ History random_lists(Random& random) {
     }
     const size_t chosen = random.below(static_cast<uint32_t>(open.size()));
     Open& txn = open[chosen];
-    if (txn.done.empty()) {  // it takes effect
+    if (txn.done.empty()) {  // the transaction takes effect now
       txn.done = executed(txn.steps, lists);
       if (!good) spoil(txn.done, random);
       continue;

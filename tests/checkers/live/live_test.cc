@@ -276,7 +276,7 @@ TEST(Live, WhatItRemembersDoesNotGrowWithTheHistory) {
          s.invoke(1, "write", "k", "v" + std::to_string(n)).ok(1, {}, Map{{"parents", before}});
          s.read(2, "k", List{"v" + std::to_string(n)});
        }},
-      {"register", "strict",  // some write is always open, and each builds on the last but one
+      {"register", "strict",  // some write is always open, and write n builds on write n - 2
        [](Scenario& s, int64_t n) {
          const int64_t process = 1 + n % 2;
          s.invoke(process, "write", "k", "v" + std::to_string(n));

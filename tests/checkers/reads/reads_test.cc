@@ -14,7 +14,8 @@ namespace {
 
 using Shows = ReadFacts::Shows;
 
-// Processes that write few values, or each one once, and read values that are mostly recent.
+// A random history of registers. The writes either repeat a few values or are all different. Most reads return a recent
+// value.
 History random_registers(uint64_t seed) {
   Random random(seed);
   const bool unique = random.one_in(2);
@@ -56,7 +57,7 @@ Expected by_definition(const Operation& read, const Operations& operations) {
     writes.push_back(&operation);
     expected.alone = expected.alone && (operation.invoked > read.returned || operation.returned < read.invoked);
   }
-  // The read is as many versions behind as the most favourable write of its value implies.
+  // If several writes wrote the value that was read, use the one that makes the read the fewest versions behind.
   std::vector<int64_t> behind;
   const auto between = [&](int64_t since) {
     int64_t count = 0;
@@ -149,7 +150,7 @@ TEST(Staleness, IsReportedInVersionsAndInTime) {
   EXPECT_EQ(result.verdict, Verdict::kReported);
   EXPECT_EQ(result.details["versions_behind"]["max"].integer(), 2);
   EXPECT_EQ(result.details["versions_behind"]["p50"].integer(), 1);
-  // b was over at 40 ms, the read of a began at 90 ms.
+  // The write of b returned at 40 ms, and the read of a began at 90 ms.
   EXPECT_EQ(result.details["nanoseconds_behind_of_stale_reads"]["max"].integer(), 50'000'000);
   const List& within = result.details["within_versions"].list();
   ASSERT_EQ(within.size(), 5u);

@@ -73,8 +73,8 @@ class BruteRegister {
   }
 
  private:
-  // True if `write` wrote `value`, is an ancestor of it, or may have been superseded by one of these that had no
-  // context.
+  // True if a read of `value` accounts for `write`. That is so if `write` wrote the value or one of its ancestors, or
+  // if the value or an ancestor was written without a context and may have superseded `write`.
   bool covers(const std::string& value, const Operation& write) const {
     const Operation& own = *writes_.at(value);
     if (&own == &write) return true;

@@ -40,7 +40,7 @@ bool breaks_a_rule(const Operation& read, const Writes& writes) {
   for (const Value& value : read.result().list()) {
     if (std::find(distinct.begin(), distinct.end(), value) == distinct.end()) distinct.push_back(value);
   }
-  return known < distinct.size();  // a value that nobody wrote
+  return known < distinct.size();  // true if the read shows a value that nobody wrote
 }
 
 bool must_be_there(const Operation& write, const Writes& writes) {

@@ -1,5 +1,5 @@
-// Causal consistency against its definition, by brute force: causal order as a closure, and for CCv every order of the
-// writes tried.
+// Compares the check of causal consistency with brute force, which computes causal order as a transitive closure. For
+// causal convergence (CCv), it also tries every order of the writes.
 #include "checkers/sessions/causal_order.h"
 
 #include <algorithm>
@@ -69,7 +69,8 @@ Relation causal_order(const SessionHistory& history) {
   return before;
 }
 
-// By the definition of CC: what a read shows is not replaced within its causal past.
+// Checks causal consistency (CC) by its definition: no read shows a value that was overwritten in the read's causal
+// past.
 bool causal(const SessionHistory& history, const Relation& before) {
   if (before.empty() && !history.steps.empty()) return false;
   for (size_t r = 0; r < history.steps.size(); ++r) {
@@ -88,8 +89,8 @@ bool causal(const SessionHistory& history, const Relation& before) {
   return true;
 }
 
-// By the definition of CCv: some order of the writes extends causal order, and each read shows the last, in that order,
-// of those that are in its causal past.
+// Checks causal convergence (CCv) by its definition. There must be an order of all writes that respects causal order,
+// such that each read shows the last of the writes in its causal past.
 bool convergent(const SessionHistory& history, const Relation& before) {
   if (before.empty() && !history.steps.empty()) return false;
   std::vector<size_t> writes;

@@ -59,7 +59,7 @@ struct BruteGuarantees {
     const std::vector<uint32_t> all = shown(read);
     return std::find(all.begin(), all.end(), write) != all.end();
   }
-  // Everything that the read shows had happened before `write` began.
+  // True if everything that the read shows had happened before `write` began.
   bool too_old(const SessionStep& read, uint32_t write) const {
     for (const uint32_t w : shown(read)) {
       int64_t happened = history.writes[w].operation->returned;

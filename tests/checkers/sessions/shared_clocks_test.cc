@@ -10,7 +10,8 @@ namespace {
 
 using Row = std::vector<uint32_t>;
 
-// Some sessions set their own number, keep their clock, and merge what another one kept.
+// Sessions randomly advance their own entry of a clock, save their clock, and merge saved clocks into their own. Each
+// shared clock must equal a plain array that went through the same steps.
 TEST(SharedClocks, HoldWhatWholeRowsHold) {
   for (const uint32_t sessions : {1U, 16U, 17U, 300U, 5'000U}) {
     Random random(sessions);

@@ -73,8 +73,8 @@ class Orders {
     return false;
   }
 
-  // A transaction that has started: the values that it will commit, its written keys, and the keys that others wrote
-  // since.
+  // A transaction that has started: the values that it will commit, the keys that it writes, and the keys that other
+  // transactions have written since its start.
   struct Running {
     State leaves;
     unsigned wrote = 0, since = 0;

@@ -26,11 +26,11 @@ struct Tried {
 // The transactions of a history that did not fail.
 std::vector<Tried> tried(const History& history);
 
-// Is there an order of the transactions, one after another, in which each read saw what it saw?
+// True if the transactions can run one after another, in some order, so that every read returns its recorded value.
 bool has_serial_order(const std::vector<Tried>& all, bool on_lists, Order order);
 
-// Is there an order of starts and commits, where a transaction reads what was committed when it started, and commits
-// only if nobody wrote one of its keys since?
+// True if some order of starts and commits explains the transactions under snapshot isolation. Each transaction reads
+// what was committed at its start, and may commit only if no other has written one of its keys since then.
 bool has_snapshot_order(const std::vector<Tried>& all, bool on_lists, Order order);
 
 }  // namespace checkers::transactions

@@ -15,9 +15,10 @@ namespace {
 
 struct Labelled {
   std::string file;
-  std::string anomalies;    // under strict serializability; "a|b" accepts either, and "a?" is optional
-  std::string by_sessions;  // the same under strong-session serializability
-  std::string strongest;    // models that hold
+  // The anomalies expected under strict serializability. "a|b" accepts either one, and "a?" is optional.
+  std::string anomalies;
+  std::string by_sessions;  // the anomalies expected under strong-session serializability
+  std::string strongest;    // the strongest models that hold
   std::string why;
 };
 

@@ -1,4 +1,4 @@
-// The verdict for each model against brute force, on small random histories.
+// Compares the verdict for each isolation model with brute force, on small random histories.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -55,7 +55,7 @@ class Comparison {
       SCOPED_TRACE(std::string(name_of(model)) + ": " + result.summary);
       const bool holds = contains(holding, model);
       broken_[name_of(model)] += !holds;
-      // Evidence 2 is the number of reads.
+      // evidence[2] counts the reads. Without any read, the verdict is unknown instead of valid.
       const Verdict kept = result.evidence.at(2).count > 0 ? Verdict::kValid : Verdict::kUnknown;
       ASSERT_EQ(to_string(result.verdict), to_string(holds ? kept : Verdict::kInvalid));
       expect_all(result.details["strongest_that_holds"], holding, true);
@@ -107,7 +107,7 @@ void compare_with_executions(bool on_lists) {
 TEST(Isolation, OfListsHoldsExactlyIfSomeExecutionFits) { compare_with_executions(true); }
 TEST(Isolation, OfRegistersHoldsExactlyIfSomeExecutionFits) { compare_with_executions(false); }
 
-// Every other history gets a write skew, which only the serializable levels forbid.
+// Every second history gets a write skew, which only the serializable levels forbid.
 void compare_with_version_orders(bool on_lists) {
   const std::vector<Model> models = models_where(can_be_decided);
   Comparison comparison(on_lists, models);

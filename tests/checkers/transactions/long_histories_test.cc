@@ -1,4 +1,5 @@
-// Thousands of transactions: correct stores stay valid, and one fault among them is one violation.
+// Tests histories of thousands of transactions. Those of a correct store must be valid, and one planted error must give
+// one violation.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -62,7 +63,7 @@ TEST(LongHistories, WithOneWrongReadAreDecided) {
   Scenario s("");
   Random random(1);
   SnapshotStore().run(s, random, 800);
-  std::map<int64_t, std::vector<Value>> shown;  // by key
+  std::map<int64_t, std::vector<Value>> shown;  // for each key: the values that reads showed
   int broken = 0, tried = 0;
   for (size_t i = 0; i < s.history.events.size() && tried < 40; ++i) {
     List steps = s.history.events[i].value.list();
@@ -83,7 +84,8 @@ TEST(LongHistories, WithOneWrongReadAreDecided) {
   EXPECT_GT(broken, 5);
 }
 
-// Each read may show the initial value or a write of it, and the first guess is wrong for each.
+// Each read shows nil, which is both the initial value and a value that a transaction writes. The checker's first guess
+// between the two is wrong for every read, so it has to search.
 TEST(LongHistories, AreUnknownIfTheTimeBudgetIsSpent) {
   Scenario s("");
   for (int key = 0; key < 1'000; key += 2) {

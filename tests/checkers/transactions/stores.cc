@@ -106,7 +106,7 @@ std::vector<List> shuffled_transactions(Random& random, bool on_lists, uint32_t 
   std::vector<List> all(transactions);
   for (const char* key : {"x", "y", "z"}) {
     List values;
-    std::vector<size_t> before;  // per transaction: the number of versions before it
+    std::vector<size_t> before;  // for each transaction: how many versions were written before it
     for (uint32_t i = 0; i < transactions; ++i) {
       before.push_back(values.size());
       if (random.below(5) < 2 && values.size() < kMostVersions) values.emplace_back(int64_t{i} + 1);
@@ -156,7 +156,7 @@ class SnapshotRun {
  private:
   struct Key {
     List values;
-    std::vector<uint32_t> commits;  // the commit of each value
+    std::vector<uint32_t> commits;  // for each value: the number of the commit that wrote it
   };
   struct Open {
     uint32_t snapshot;

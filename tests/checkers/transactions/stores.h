@@ -17,8 +17,8 @@ History sloppy_history(Random& random, bool on_lists, uint32_t transactions);
 // transaction is consistent in itself, as version_orders.h requires.
 History shuffled_history(Random& random, bool on_lists, uint32_t transactions);
 
-// Registers with two blind writes each and a reader of each write. Readers also show writers of other keys, so that the
-// order of one key's writes bears on those of others, and cases have to be tried.
+// A history of registers that each get two blind writes, and one reader for each write. The readers also read other
+// keys, so the order of one key's writes restricts the orders of the others. This forces the checker to try cases.
 History tangled_history(Random& random);
 
 // A correct store with snapshot isolation, in which the first to commit wins.

@@ -1,6 +1,7 @@
 #!/bin/bash
-# nothing_is_left.sh HARNESS: each kind of program that the harness starts is a wrapper whose child has a session of its
-# own and no parent. The harness is interrupted or killed while it waits for the wrapper. No child may be left.
+# nothing_is_left.sh HARNESS: checks that no process outlives the harness. The test replaces each kind of program that
+# the harness starts with a wrapper, which leaves an orphaned child in a separate session. It then interrupts or kills
+# the harness while the harness waits for the wrapper.
 set -eu
 harness=$1
 work=$(mktemp -d)

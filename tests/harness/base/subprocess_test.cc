@@ -97,7 +97,8 @@ TEST_F(SubprocessTest, PausesResumesAndKillsOrphansAndOtherSessions) {
   EXPECT_TRUE(all_have_ended());
 }
 
-// One chain of processes that each fork and exit at once, and threads that start programs by vfork().
+// The paused program keeps making children: a chain of processes that each fork and exit at once, and threads that
+// start programs with vfork().
 TEST_F(SubprocessTest, APauseCatchesChildrenThatAreBornMeanwhile) {
   Subprocess program = python(R"(
 import os, threading
@@ -192,7 +193,7 @@ time.sleep(60)
   EXPECT_TRUE(all_have_ended());
 }
 
-// Go, Java and the sanitizers reserve much memory, and PostgreSQL shares it.
+// Real stores need this: Go, Java and the sanitizers reserve much memory, and PostgreSQL's processes share theirs.
 TEST_F(SubprocessTest, ReservedMemoryDoesNotCountAndSharedMemoryCountsOnce) {
   const std::string program = R"(
 import mmap, os, time

@@ -1,4 +1,4 @@
-"""The faulty disk, as a program on it and a reader of the real folder see it."""
+"""Tests the faulty disk: what a program that uses it sees, and what ends up in the real folder beneath it."""
 import os
 import signal
 import socket
@@ -8,7 +8,7 @@ from pathlib import Path
 
 from engine import PROGRAM, ServerTest, await_that, main
 
-# Runs each line of its input, and answers with its value `result` or the name of the error.
+# A program that executes each input line as Python, and prints the variable `result` or the name of the error.
 NODE = """
 import errno, mmap, os, sys, time
 def put(name, data, at=None, sync=False):

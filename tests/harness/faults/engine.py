@@ -23,7 +23,7 @@ def await_that(condition: Callable[[], bool]) -> None:
 
 
 class ServerTest(unittest.TestCase):
-    """Has a folder, and a server for it."""
+    """A test that gets a temporary folder and a server of harness-faults."""
 
     def setUp(self) -> None:
         self.assertEqual(libc.unshare(CLONE_NEWNET), 0)

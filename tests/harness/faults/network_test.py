@@ -37,14 +37,14 @@ class Network(ServerTest):
         self.sender.sendto(str(number).encode().ljust(size), (HERE, 5000))
 
     def one_way(self) -> float:
-        """Milliseconds."""
+        """Sends one packet, and returns how many milliseconds it took to arrive."""
         start = time.monotonic()
         self.send(0)
         self.receiver.recv(99)
         return (time.monotonic() - start) * 1000
 
     def exchange(self, count: int, quiet: float = 0.3) -> list[int]:
-        """Sends numbered packets, and returns those that arrive until none has for `quiet` seconds."""
+        """Sends numbered packets, and returns the numbers that arrive. Stops after `quiet` seconds without a packet."""
         arrived: list[int] = []
         for number in range(count + 1):
             if number < count:

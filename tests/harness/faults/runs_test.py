@@ -82,7 +82,7 @@ class Run(unittest.TestCase):
         return next(result for result in results if result["checker"] == checker)
 
     def faults(self) -> list[Any]:
-        """The second record of each action, which has its measurements."""
+        """Returns the history's records of completed fault actions, which hold the measurements."""
         records = map(json.loads, (self.latest / "history.jsonl").read_text().splitlines())
         done = [record for record in records if record.get("process") == "nemesis" and record.get("done")]
         self.assertEqual([record["error"] for record in done if "error" in record], [])

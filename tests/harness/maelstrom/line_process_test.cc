@@ -54,7 +54,7 @@ for line in sys.stdin:
   expect_answers(*process, 20);
 }
 
-// The script sleeps all the time; its grandchild works.
+// The wrapper script only sleeps, while its grandchild does the work.
 TEST(LineProcess, IsWaitedForBehindAWrapperScript) {
   const std::string program = "import sys\nfor line in sys.stdin: sum(range(100_000)); sys.stdout.write(line)";
   for (const char* script : {"python3 -u -c \"$0\"; exit", "setsid --fork python3 -u -c \"$0\""}) {

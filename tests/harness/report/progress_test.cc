@@ -37,7 +37,7 @@ TEST_F(ProgressTest, APipeGetsOnePlainLineForEachPhase) {
   Terminal terminal(file_, false, false);
   Progress progress(terminal);
   progress.update(state());
-  progress.update(state());  // too soon to say the same again
+  progress.update(state());  // too soon to repeat an unchanged line
   Progress::State next = state();
   next.phase = "healing";
   next.left.reset();
@@ -62,7 +62,7 @@ TEST_F(ProgressTest, ATerminalHasOneLineThatIsOverprintedAndNotesThatStay) {
     Progress progress(terminal);
     progress.update(state());
     progress.note("kill n2");
-    progress.update(state());  // redrawn at the earliest after kRedraw
+    progress.update(state());  // the line is not redrawn until kRedraw has passed
   }
   EXPECT_EQ(printed(),
             "\r\x1b[K  main                  12 s left    2,405 ops  ok 2,400  fail 3  info 2  │ partition halves"

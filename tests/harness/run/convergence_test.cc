@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 class QuietTest : public testing::Test {
  protected:
-  // Waits for two fake nodes to converge. Each function returns what its node holds at each dump.
+  // Waits for two fake nodes to converge. `first` and `second` supply the nodes' answers to each request for a dump.
   Convergence wait(fake::Node::Answer first, fake::Node::Answer second, std::chrono::milliseconds limit) {
     fake::Node n1(loop_, std::move(first));
     fake::Node n2(loop_, std::move(second));

@@ -100,7 +100,8 @@ std::unique_ptr<Script> FakeSystem::script(const workloads::Operation& operation
 
 namespace {
 
-// A dump is a status with keys, separated by commas. Each key is a record whose version is its own name.
+// A fake dump is a status reply with a comma-separated list of keys. Each key becomes a record with one version, whose
+// id and value are the key's name.
 class FakeDumps : public Dumps {
  public:
   Request page_request(const std::string& cursor) const override { return {"DUMP", cursor}; }
@@ -108,7 +109,7 @@ class FakeDumps : public Dumps {
     if (reply.kind == Reply::Kind::kError) return tl::unexpected(reply.text);
     std::istringstream keys(reply.text);
     for (std::string key; std::getline(keys, key, ',');) {
-      if (key.ends_with('!')) {  // belongs to another node
+      if (key.ends_with('!')) {  // marks a key that belongs to another node
         ++dump.strays;
         key.pop_back();
       }
@@ -118,7 +119,7 @@ class FakeDumps : public Dumps {
       version.set("id", key);
       version.set("value", key);
       record.versions = {version};
-      if (const size_t home = key.find('>'); home != std::string::npos) {  // a hint
+      if (const size_t home = key.find('>'); home != std::string::npos) {  // "key>home" is a hint
         record.home = key.substr(home + 1);
         record.key = key.substr(0, home);
         dump.hints.push_back(std::move(record));

@@ -1,5 +1,5 @@
-// What the runner needs around it, without a cluster: nodes that are sockets of this process, a system whose operations
-// are one request each, a workload that does as it is told, hosts that log what is done to them.
+// Fakes that let the runner be tested without a cluster. The nodes are sockets of this process, the system sends one
+// request per operation, the workload repeats a given operation, and the hosts only log their faults.
 #pragma once
 
 #include <filesystem>
@@ -20,7 +20,7 @@ struct bufferevent;
 
 namespace harness::fake {
 
-// Instead of a reply: closes the connection on which the request came.
+// A fake node that gives this answer closes the connection instead of replying.
 inline const std::string kHangUp = "(hangs up)";
 
 // Listens on 127.0.0.1 and answers each request with what `answer` says: a RESP reply, nothing, or kHangUp.
@@ -47,8 +47,9 @@ class Node {
   int requests_ = 0;
 };
 
-// Operations as requests {f, key}; a status is ok, an error is fail. What got no answer is tried at another node when
-// the operation has a session, else it is info (a read: fail).
+// Sends each operation as the request {f, key}. A status reply means `ok`, and an error reply means `fail`. An
+// unanswered operation is retried at another node if it has a session. Otherwise it ends as `info`, or as `fail` if it
+// is a read.
 class FakeSystem : public System {
  public:
   FakeSystem();
@@ -79,8 +80,9 @@ class FakeWorkload : public workloads::Workload {
 class FakeHosts : public Hosts {
  public:
   std::vector<std::string> log;  // the events as in a schedule, without their times: "kill n2 n3"
-  std::string failure;           // not empty: every fault fails with it
-  std::map<std::string, nemesis::Measurements> measures;  // what an event measures, by its line in `log`
+  std::string failure;           // if not empty, every fault fails with this error
+  // The measurements to return for an event, keyed by its line in `log`.
+  std::map<std::string, nemesis::Measurements> measures;
 
   std::string why_not(nemesis::FaultEvent::Action) const override { return ""; }
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;
@@ -96,7 +98,7 @@ class FakeHosts : public Hosts {
 
 std::vector<Host> hosts_of(const std::vector<const Node*>& nodes);
 
-// A directory that goes with the object.
+// A temporary directory, which the destructor removes.
 class Scratch {
  public:
   Scratch();

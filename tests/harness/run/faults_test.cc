@@ -33,10 +33,10 @@ FaultEvent partition(std::chrono::milliseconds at) {
   return event;
 }
 
-// On virtual time: a slow machine must not put off a fault until the next one is due.
+// These tests run on virtual time. In real time, a slow machine could delay a fault until the next one is due.
 class FaultsTest : public testing::Test {
  protected:
-  // `acknowledged`: a write, by these nodes in turn, every few milliseconds.
+  // Plays the schedule. If `acknowledged` names nodes, they acknowledge a write every 5 ms meanwhile.
   void run(std::vector<FaultEvent> schedule, bool heal, const checkers::List& acknowledged = {}) {
     sim::PromptWorker worker(hosts_, loop_);
     Faults faults(loop_, worker, *recorder_, nemesis::Schedule{"", std::move(schedule), {}},

@@ -1,5 +1,5 @@
-// Every way in which a write can end, through real connections, the clients and each system's own scripts: the history
-// says `fail` only where no replica can have it, and `info` wherever one may.
+// Tests every way in which a write can end, with real connections, clients and scripts. The history must say `fail`
+// only if no replica can have the write, and `info` whenever one may have it.
 #include <gtest/gtest.h>
 
 #include "harness/run/clients.h"
@@ -74,7 +74,7 @@ struct Path {
   const char* name;
   MakeScript system;
   Operation (*operation)();
-  std::vector<std::string> answers;  // of the nodes in the order in which they are asked
+  std::vector<std::string> answers;  // the nodes' answers, in the order in which the nodes are asked
   EventType outcome;
 };
 

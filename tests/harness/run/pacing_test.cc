@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 TEST(Pacing, GapsHaveTheMeanThatTheRateAsksFor) {
   workloads::Random random(1);
-  Pacer pacer(200, 10);  // each of ten clients: every 50 ms
+  Pacer pacer(200, 10);  // each of the ten clients sends every 50 ms
   SteadyClock::time_point start{};
   auto due = start;
   constexpr int kOperations = 20'000;
@@ -28,10 +28,10 @@ TEST(Pacing, AnOutageIsNotFollowedByAFlood) {
   workloads::Random random(1);
   Pacer pacer(1'000, 1);
   SteadyClock::time_point now{100s};
-  auto due = SteadyClock::time_point{1s};  // was due long ago
+  auto due = SteadyClock::time_point{1s};  // the client is 99 s behind its schedule
   int at_once = 0;
   while ((due = pacer.next(due, now, random)) <= now) ++at_once;
-  EXPECT_LT(at_once, 200);  // the last 100 ms, not 99 s
+  EXPECT_LT(at_once, 200);  // it catches up on the last 100 ms only, not on all 99 s
 }
 
 }  // namespace

@@ -78,7 +78,7 @@ Connection::Outcome route(int64_t epoch, const std::vector<std::string>& nodes) 
 
 class RoutesTest : public testing::Test {
  protected:
-  // The node of the key's route that is chosen, or "".
+  // Returns the name of the node that the cache chooses for the key, or "" if it chooses none.
   std::string chosen(const std::string& key, const std::vector<size_t>& asked = {}) {
     const auto choice = routes_.choose(key, asked);
     return choice ? hosts_[choice->node].name : "";

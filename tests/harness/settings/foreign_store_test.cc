@@ -1,5 +1,5 @@
-// The user of another store than the built-in one never chose N, R or W. They must fit whatever the user asks for, and
-// appear in no description.
+// Users of a foreign store never choose N, R or W. So these values must adapt to the other settings, and must not
+// appear in any description of the run.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -61,7 +61,7 @@ TEST_F(SettingsTest, ModeLinTakesMajoritiesAndKeepsOneValueAKey) {
   EXPECT_EQ(error(), "read_quorum 1 and write_quorum 2 have no effect: mode lin takes majorities, 2 of 3 replicas");
 }
 
-// `--nemesis all`, for each store, real and simulated.
+// Tests what `--nemesis all` selects for each store, in real and in simulated runs.
 TEST(PossibleNemeses, AreAllThatFitTogether) {
   for (const auto& system : {make_dynamo("dynamo-node", ""), make_redis("redis-server")}) {
     const std::string target(system->name());
@@ -295,7 +295,7 @@ TEST_F(SettingsTest, LostDisksNeedSomethingThatBringsBackWhatTheyHeld) {
       "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised");
 }
 
-// A change is agreed on by a majority of the members that remembers what it voted for.
+// A membership change needs a majority of members that remember their votes, and a wiped disk forgets them.
 TEST_F(SettingsTest, MembersDoNotChangeWhereMostDisksAreWipedAtOnce) {
   const std::string nothing = "nothing is promised";
   const auto refused = [&] { return dynamo_error().find(nothing) != std::string::npos; };

@@ -38,7 +38,8 @@ checkers::Value measured_of(const std::string& lines, const std::string& storage
 // This test covers a new nemesis automatically.
 TEST(MeasuredFaults, NoNemesisLeavesAFaultWithoutAMeasurement) {
   for (const nemesis::Nemesis& each : nemesis::all_nemeses()) {
-    if (each.name == "none" || each.needs_old_program) continue;  // upgrade: tests/system/nemeses_test.cc
+    // Tests/system/nemeses_test.cc covers the nemesis `upgrade`.
+    if (each.name == "none" || each.needs_old_program) continue;
     if (!nemesis::why_impossible(each, kSimulatedHosts.why_not).empty()) continue;
     RunSettings settings;
     settings.nemeses = {std::string(each.name)};

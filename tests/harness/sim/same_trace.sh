@@ -10,14 +10,14 @@ trap 'rm -rf "$scratch"' EXIT
 cd "$scratch"
 
 nemeses=partition,kill,pause,lose-disk,drop-acks,kill-ackers,membership,bad-network,slow-links,clock,disk,old-disk
-play() { # HARNESS NAME FLAGS…: writes NAME.trace and NAME.history
+play() { # usage: play HARNESS NAME FLAGS…; writes NAME.trace and NAME.history
   local harness=$1 name=$2 status=0
   shift 2
   "$harness" run --sim --store "$name" --trace "$name.trace" "$@" >"$name.log" 2>&1 || status=$?
   ((status <= 2)) || { cat "$name.log"; exit 1; }
   cp "$name/latest/history.jsonl" "$name.history"
 }
-compare() { # WORKLOAD SEED RING
+compare() { # usage: compare WORKLOAD SEED RING
   local flags=(--workload "$1" --nemesis "$nemeses" --time-limit 8s --nemesis-interval 2s --seed "$2" --ring "$3") line
   mkdir "$1-$2" && cd "$1-$2"
   play "$one" one "${flags[@]}"

@@ -1,4 +1,4 @@
-// The table of outcomes, rule by rule.
+// Tests each rule that decides an operation's outcome from the results of its attempts.
 #include "harness/systems/attempts.h"
 
 #include <gtest/gtest.h>

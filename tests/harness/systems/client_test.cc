@@ -18,13 +18,13 @@ namespace {
 using namespace std::chrono_literals;
 using Loss = Script::Loss;
 
-constexpr auto kSoon = 60ms;  // a deadline that is to pass
-constexpr auto kLong = 10s;   // one that must not
+constexpr auto kSoon = 60ms;  // a deadline that the test expects to expire
+constexpr auto kLong = 10s;   // a deadline that must never expire
 constexpr auto kTick = 10ms;  // libevent reads a coarse clock, so a deadline may pass this much early
 
 class ClientTest : public testing::Test {
  protected:
-  // Sends and runs the loop until the outcome is there.
+  // Sends the request, and runs the event loop until its outcome is known.
   Client::Outcome ask(Client& client, const Request& request, std::chrono::milliseconds timeout = kLong) {
     std::optional<Client::Outcome> outcome;
     client.send(request, timeout, [&outcome](Client::Outcome arrived) { outcome = std::move(arrived); });
@@ -189,7 +189,7 @@ TEST_F(ClientTest, AConnectionThatBrokeWhileIdleIsMadeAnew) {
   ScriptedServer server(loop_.get(), {"+one\r\n"}, false);
   Client c = client(server.port());
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
-  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);  // lets the client see that it was closed
+  event_base_loop(loop_.get(), EVLOOP_NONBLOCK);  // lets the client see that the connection was closed
   EXPECT_EQ(ask(c, {"PING"}).reply.text, "one");
   EXPECT_EQ(server.connections(), 2);
 }

@@ -15,7 +15,8 @@ Reply integer(int64_t value);
 Reply null();
 Reply array(std::vector<Reply> elements);
 
-// `reply` as a node sends it with META ON: from n2, R=2, W=2, sloppy, held by n2 and n3 and by n4 as a hint for n1.
+// Wraps `reply` in the metadata that a node sends with META ON. The coordinator is n2, with R=2, W=2 and sloppy
+// quorums. n2 and n3 hold the write, and n4 holds it as a hint for n1.
 Reply from_n2(Reply reply);
 
 }  // namespace harness

@@ -33,7 +33,7 @@ class RefusingPort {
   uint16_t port_ = 0;
 };
 
-// Accepts on the loop and hands each connection to `on_accept`, which owns it.
+// Accepts connections on the event loop, and passes ownership of each to `on_accept`.
 class Listener {
  public:
   Listener(event_base* base, std::function<void(int fd)> on_accept);
@@ -48,8 +48,8 @@ class Listener {
   uint16_t port_ = 0;
 };
 
-// Reads whatever arrives and answers the i-th piece of it with answers[i]; after the last it closes the connection, or
-// says no more if `then_silent`.
+// A server that answers the i-th piece of data that it reads with answers[i]. After the last answer it closes the
+// connection, or stays silent if `then_silent` is set.
 class ScriptedServer {
  public:
   ScriptedServer(event_base* base, std::vector<std::string> answers, bool then_silent);
@@ -79,7 +79,7 @@ class ScriptedServer {
   Listener listener_;
 };
 
-// The program found on PATH, in memory, in a directory of its own; ended with this object.
+// Runs the redis-server from PATH in its own directory, with its data in memory only. The destructor stops it.
 class RedisServer {
  public:
   RedisServer();
@@ -89,9 +89,9 @@ class RedisServer {
   uint16_t port() const { return port_; }
   void pause() const;
   void resume() const;
-  void kill();   // SIGKILL, and waits for its end
-  void start();  // again, on the same port
-  bool ended();  // by itself: it could not be started
+  void kill();   // sends SIGKILL, and waits for the server to end
+  void start();  // starts the server again, on the same port
+  bool ended();  // true if the server has exited by itself, because it could not start
 
  private:
   std::filesystem::path directory_;

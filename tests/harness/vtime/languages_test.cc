@@ -13,7 +13,7 @@ struct Language {
   const char* name;
   const char* tool;
   const char* file;
-  const char* build;  // for the shell, in the folder of the file
+  const char* build;  // the shell command that builds the program, run in the folder of `file`
   const char* run;
   const char* source;
 };

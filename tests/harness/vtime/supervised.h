@@ -33,7 +33,7 @@ class Supervised {
     ASSERT_GT(::write(input_.writer.get(), (line + "\n").data(), line.size() + 1), 0);
   }
 
-  // What the program writes during so much virtual time.
+  // Runs the program for this much virtual time, and returns the lines that it wrote.
   Lines run_for(std::chrono::nanoseconds time) {
     Lines lines;
     const auto end = now + time;
@@ -50,7 +50,7 @@ class Supervised {
   Subprocess& program() { return started_.program; }
 
   std::chrono::nanoseconds now{0};
-  std::chrono::nanoseconds skew{0};  // of the wall clock
+  std::chrono::nanoseconds skew{0};  // the offset of the program's wall clock
   std::string refusal;
 
  private:

@@ -1,4 +1,4 @@
-// Each way in which a program waits, starts others, or learns of the machine.
+// Tests the supervisor with each way in which a program can wait, start other programs, or ask about the machine.
 #include <gmock/gmock.h>
 
 #include <csignal>
@@ -13,7 +13,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// at(…) prints its arguments after the whole seconds since the start.
+// The command that runs this Python program. The program can call at(…), which prints the whole seconds since the start
+// and then its arguments.
 std::vector<std::string> python(const std::string& program) {
   return {"/usr/bin/python3", "-uSc", R"(
 import ctypes, os, select, signal, sys, threading, time

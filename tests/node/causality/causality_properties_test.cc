@@ -402,7 +402,7 @@ Record siblings_alone() {
 RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   const Record older = siblings_alone();
   Record newer = siblings_alone();
-  // Otherwise `newer` would seldom have seen all of `older`.
+  // Without this, `newer` would seldom have seen all of `older`.
   if (*rc::gen::arbitrary<bool>()) newer.context.add(older.context);
   if (*rc::gen::arbitrary<bool>()) newer.merge(older);  // otherwise one dot would often have two different contents
   const std::string older_bytes = older.encode(), newer_bytes = newer.encode();

@@ -58,7 +58,7 @@ inline rc::Gen<Content> some_content() {
       },
       some_bytes(), generators::any_number<int64_t>());
   rc::Gen<Content> line = rc::gen::map(a_line(), [](CartLine l) { return Content(std::move(l)); });
-  // Gives equal contents under different dots.
+  // A fixed value, so that different dots sometimes have equal contents.
   const auto usual = rc::gen::element<Content>(PlainValue{"same", 1}, CartLine{"same", 1});
   rc::Gen<CartEntry> entry = rc::gen::apply(
       [](Dot tag, CartLine l) {

@@ -1,4 +1,4 @@
-// How stale reads are under quorums that do not expand, against the closed form of Bailis et al., "Probabilistically
+// Compares the staleness of reads under non-expanding quorums with the formula of Bailis et al., "Probabilistically
 // Bounded Staleness for Practical Partial Quorums" (VLDB 2012), section 3.1: a read shows one of the last k versions
 // with probability 1 - (C(N-W, R) / C(N, R))^k.
 #include <cmath>
@@ -26,7 +26,7 @@ double closed_form(const Quorums& q, int k) { return 1 - std::pow(choose(q.n - q
 
 class PublishedStaleness : public testing::TestWithParam<Quorums> {};
 
-// Rows Q2 and S6: stale reads as PBS predicts, none at R+W > N.
+// Rows Q2 and S6: reads are stale as often as the formula predicts, and never if R+W > N.
 TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
   const Quorums q = GetParam();
   constexpr int kWarmUp = 100;  // enough writes for every replica to have been drawn
@@ -41,7 +41,7 @@ TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
              .hints = false,
              .anti_entropy = false,
              .non_expanding = true});
-  std::vector<int> within(kMostVersions + 1);  // reads that showed one of the last k versions
+  std::vector<int> within(kMostVersions + 1);  // within[k] counts the reads that showed one of the last k versions
   for (int version = 1; version <= kWarmUp + kReads; ++version) {
     ASSERT_EQ(t.set(0, "key", std::to_string(version)), "OK");
     const Answer read = t.get(1, "key");
@@ -55,7 +55,7 @@ TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
     const double published = closed_form(q, k);
     std::cout << "  one of the last " << std::setw(2) << k << std::fixed << std::setprecision(3) << ": measured "
               << measured << ", published " << published << "\n";
-    // Four standard deviations; neighbouring reads share replicas, hence the factor 2.
+    // Allow four standard deviations, and double that because successive reads share replicas.
     EXPECT_NEAR(measured, published, 2 * 4 * std::sqrt(published * (1 - published) / kReads) + 0.001) << "k=" << k;
   }
 }

@@ -240,7 +240,7 @@ TEST_F(AdmissionInAConnection, OtherNodesPassIt) {
   let_nobody_in();
   std::string bytes;
   resp::words(bytes, {"PEER", "n2", "life"});
-  resp::words(bytes, {"SET"});  // from a peer, this is just a packet
+  resp::words(bytes, {"SET"});  // from a peer, "SET" is a message and not a client command
   client->send(bytes);
   turn();
   ASSERT_EQ(inbox.first.size(), 2u);

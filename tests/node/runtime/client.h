@@ -12,7 +12,7 @@ namespace node {
 class Client {
  public:
   explicit Client(int port);   // connects to 127.0.0.1
-  explicit Client(Fd socket);  // already connected
+  explicit Client(Fd socket);  // takes a socket that is already connected
 
   void send(std::string_view bytes);
   // Sends what the socket takes without waiting; returns how much that was.
@@ -27,11 +27,11 @@ class Client {
   // Reads until the end of the stream, and returns what was read.
   std::string read_to_end();
 
-  bool has_input();  // would read_reply() find something at once?
+  bool has_input();  // true if read_reply() would find input without waiting
   int fd() const { return fd_.get(); }
 
  private:
-  bool more();  // false: end of stream
+  bool more();  // reads more input; returns false at the end of the stream
   std::string take_line();
   std::string take(size_t bytes);
 
@@ -39,7 +39,7 @@ class Client {
   std::string buffer_;
 };
 
-// A listening socket on 127.0.0.1, and its port. `port` 0: any free one.
+// Returns a socket that listens on 127.0.0.1 at `*port`. If `*port` is 0, picks a free port and stores it there.
 Fd listen_on_loopback(int backlog, int* port);
 // An unused port below the kernel's ephemeral range, so that no outgoing connection takes it.
 int free_port();

@@ -55,8 +55,8 @@ class FakeCore {
   Links links_;  // the links to request at start-up
   Instant now_{0};
   Effects effects_;
-  std::map<std::string, std::string> data_;       // on disk
-  std::map<uint64_t, ClientRequest> persisting_;  // SETs by number
+  std::map<std::string, std::string> data_;       // the values that are on disk
+  std::map<uint64_t, ClientRequest> persisting_;  // the SETs that wait for the disk, by the number of their write
   std::multimap<Instant, Waiting> later_;
   std::vector<Waiting> held_;
   std::string heard_;

@@ -1,4 +1,4 @@
-// All that storage holds, at once.
+// Loads everything that a storage holds in one call.
 #pragma once
 
 #include <string>

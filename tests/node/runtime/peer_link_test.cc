@@ -42,7 +42,7 @@ TEST(PeerLink, ComesUpWithinItsRetryOnceThePeerListens) {
   const Fd listener = listen_on_loopback(10, &port);
   const auto listening = steady_clock::now();
   Client peer(accept_one(listener));
-  EXPECT_LT(steady_clock::now() - listening, milliseconds(5000));  // 200 ms, plus slack for a busy machine
+  EXPECT_LT(steady_clock::now() - listening, milliseconds(5000));  // expect 200 ms, plus slack for a busy machine
   EXPECT_EQ(peer.read_reply(), kGreeting);
   EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "arrives"}), "OK");
   EXPECT_EQ(peer.read_reply(), "[arrives]");
@@ -83,7 +83,7 @@ TEST(PeerLink, IsGivenUpWhenThePeerTakesNothing) {
   RunningNode node(of_n1(), link_to("n2", port));
   const Client stuck(accept_one(listener));
   Client client(node.port());
-  // More than the buffers of both sockets hold.
+  // Send more than the buffers of both sockets can hold.
   for (int i = 0; i < 64; ++i) ASSERT_EQ(client.ask({"TELL", "n2", std::string(1 << 20, 'x')}), "OK");
   Client next(accept_one(listener));
   EXPECT_EQ(next.read_reply(), kGreeting);

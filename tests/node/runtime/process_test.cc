@@ -90,7 +90,7 @@ class DurableProcess : public ProcessTest, public testing::WithParamInterface<st
 INSTANTIATE_TEST_SUITE_P(On, DurableProcess, testing::Values("lmdb", "redis"),
                          [](const auto& tested) { return tested.param; });
 
-// Row T1: on LMDB and on Redis.
+// Row T1: an acknowledged write survives SIGKILL, both on LMDB and on Redis.
 TEST_P(DurableProcess, AnAcknowledgedWriteSurvivesSigkill) {
   std::optional<RedisServer> redis;
   std::vector<std::string> arguments = {"--listen", "127.0.0.1:0", "--data", directory_};

@@ -19,7 +19,7 @@ RedisServer::RedisServer(const std::string& sync) : sync_(sync) {
   std::string pattern = testing::TempDir() + "redis-XXXXXX";
   if (mkdtemp(pattern.data()) == nullptr) throw std::runtime_error("no directory " + pattern);
   directory_ = pattern;
-  std::signal(SIGPIPE, SIG_IGN);  // as in dynamo-node; hiredis writes to closed sockets
+  std::signal(SIGPIPE, SIG_IGN);  // as dynamo-node does, because hiredis may write to a closed socket
   start();
 }
 

@@ -11,7 +11,7 @@ namespace node {
 
 class RedisServer {
  public:
-  // `sync`: its appendfsync, or "" for no append-only file.
+  // `sync` is the server's setting `appendfsync`. If it is "", the server keeps no append-only file.
   explicit RedisServer(const std::string& sync = "always");
   ~RedisServer();
   RedisServer(const RedisServer&) = delete;

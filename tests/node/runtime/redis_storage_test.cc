@@ -238,7 +238,7 @@ TEST(RedisStorage, WhatIsDeletedBeneathItComesBack) {
   EXPECT_EQ(server.ask("HLEN dynamo:records"), "2");
 }
 
-// Redis may not have the memory for a second copy of the data.
+// The node must not write all its data again, because Redis may not have the memory for a second copy.
 TEST(RedisStorage, ARestartedRedisThatHasAllIsWrittenNothing) {
   RedisServer server;
   const auto storage = open(server);

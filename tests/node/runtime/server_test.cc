@@ -117,7 +117,7 @@ TEST(Server, AClientThatReadsNothingIsReadNoFurtherAndLosesNothing) {
   options.limits.max_unsent_bytes = 1 << 20;
   RunningNode node(std::move(options));
   Client slow(node.port());
-  // Without back-pressure all of the 64 MiB would be taken.
+  // Without back-pressure, the node would accept all 64 MiB.
   constexpr size_t kRequests = 64;
   std::string bytes;
   for (size_t i = 0; i < kRequests; ++i) bytes += encoded({"ECHO", std::string(1 << 20, static_cast<char>('A' + i))});
@@ -153,7 +153,7 @@ TEST(Server, AClientThatAsksForTooMuchWithoutReadingIsCutOff) {
   int whole_replies = 0;
   try {
     while (greedy.read_reply() != "(closed)") ++whole_replies;
-  } catch (const std::runtime_error&) {  // closed inside a reply
+  } catch (const std::runtime_error&) {  // the connection was closed in the middle of a reply
   }
   EXPECT_LT(whole_replies, 100);
 }

@@ -269,7 +269,7 @@ class DurableStorage : public testing::TestWithParam<Kind> {
     const auto image = load_all(**storage);
     if (!image) return image.error();
     for (const StoredItem& item : *image) {
-      static constexpr std::array kKinds = {"record ", "hint ", "state "};  // by table
+      static constexpr std::array kKinds = {"record ", "hint ", "state "};  // indexed by table
       lines.insert(kKinds[static_cast<size_t>(item.table)] + item.key + "=" + item.value + "; ");
     }
     return std::accumulate(lines.begin(), lines.end(), std::string());

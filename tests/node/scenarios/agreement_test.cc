@@ -85,13 +85,13 @@ TEST(Electorate, ALostDiskDoesNotVoteASecondTime) {
   Changing t(with_spares(5, 0));
   t.partition({0, 1, 2}, {3, 4});
   t.let_suspect();
-  ASSERT_EQ(t.admin(0, {"LEAVE", "n5"}), "OK");  // three of five have agreed, and n1 knows
+  ASSERT_EQ(t.admin(0, {"LEAVE", "n5"}), "OK");  // three of the five members agree, and n1 knows it
   ASSERT_EQ(t.status(3)["epoch"], "2");
   t.isolate(0);
   lose_disks(t, {1, 2});
   t.heal();
   t.isolate(0);
-  t.run_for(5s);  // they recover from n4 and n5, which have not heard of the change
+  t.run_for(5s);  // n2 and n3 recover from n4 and n5, which have not heard of the change
   EXPECT_TRUE(t.admin(3, {"LEAVE", "n4"}).is("TIMEOUT")) << "it would be another table of the same epoch";
   EXPECT_EQ(t.status(3)["epoch"], "2");
   t.heal();

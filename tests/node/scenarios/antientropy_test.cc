@@ -13,7 +13,7 @@ struct AntiEntropyTest : testing::Test {
   std::string key = t.key_with_homes({0, 1, 2});
 };
 
-// Row C3: anti-entropy alone, cold keys that nobody reads.
+// Row C3: anti-entropy alone repairs keys that nobody reads.
 TEST_F(AntiEntropyTest, AReplicaThatMissedWritesIsBroughtUpToDateWithoutHintsAndReads) {
   t.isolate(0);
   t.let_suspect();
@@ -67,7 +67,7 @@ TEST_F(AntiEntropyTest, MoreThanOneMessageCanCarryIsExchangedInSeveralRounds) {
   EXPECT_TRUE(two.settle());
 }
 
-// Row F11: all differences in one round.
+// Row F11: one round repairs all differences.
 TEST_F(AntiEntropyTest, OneExchangeBringsBothSidesUpToDate) {
   Cluster one({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   one.partition({0}, {1});

@@ -38,7 +38,8 @@ TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
 
 // ---- Row G4: once a fault is detected, sloppy writes succeed
 
-// Sends 700 writes through these nodes, and returns how many fail. No failure in 15 such cases means over 99.99 %.
+// Sends 700 writes through these nodes, and returns how many fail. If none fails in 15 such calls, more than 99.99 % of
+// writes succeed.
 int refused_of_700(Cluster& t, const Nodes& through, const Words& options = {}) {
   int refused = 0;
   for (int i = 0; i < 700; ++i) {
@@ -122,8 +123,8 @@ struct LostPrimary {
   bool news_of_broken_links() {
     return t.await([&] { return news.count() == 4; }, 50ms);
   }
-  // Sends the request to n4, and crashes the first home after the request was forwarded to it, before other homes get
-  // it.
+  // Sends the request to n4, which forwards it to the first home. Crashes that home before the other homes get the
+  // write.
   Answer lost_under_way(Words words) {
     bool forwarded = false;
     t.watch([&](int, int to, const Packet& packet) { forwarded |= to == 0 && kind_of(packet) == "FORWARD"; });

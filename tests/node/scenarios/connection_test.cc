@@ -239,7 +239,7 @@ TEST_F(ConnectionTest, MultiWatchAndDiscardAnswerAsInRedis) {
 
 // ---- The rest
 
-// Redis sends no brackets either; clients split the address at the last colon.
+// Like Redis, the node puts no brackets around an IPv6 address. Clients split the address at the last colon.
 TEST(Moved, HasNoBracketsAroundAnIPv6Address) {
   Options options = one_node();
   options.peers.push_back({"n2", "[::1]:7002"});

@@ -1,4 +1,5 @@
-// Counters: an increment with an ID counts once however often it is retried; one without counts once per attempt.
+// Counters: an increment with an ID counts once, however often it is retried. An increment without an ID counts once
+// per attempt.
 #include <limits>
 
 #include "tests/node/sim/cluster.h"

@@ -151,7 +151,7 @@ TEST_F(FrontTest, AnswersWhatRedisClientsAskFirst) {
   EXPECT_EQ(t.call(0, {"QUIT"}), "OK");
 }
 
-// Row O2: CONFIG GET n.
+// Row O2: CONFIG GET shows settings such as N.
 TEST_F(FrontTest, ConfigGetShowsEverySettingByPattern) {
   const auto get = [&](const Words& patterns) {
     Words words = {"CONFIG", "GET"};
@@ -211,7 +211,7 @@ TEST_F(FrontTest, InfoTellsHowLongEachCommandTook) {
   EXPECT_LE(p99, 90'000);
 }
 
-// Row F9: WHERE.
+// Row F9: WHERE shows a key's preference list.
 TEST_F(FrontTest, WhereNamesTheHomesAndThenTheFallbacks) {
   std::vector<std::string> names = t.call(3, {"WHERE", key}).texts();
   ASSERT_EQ(names.size(), 5u);

@@ -65,7 +65,7 @@ TEST_F(LivenessTest, ANodeThatIsBackBeforeItIsMissedStaysUp) {
 }
 
 TEST_F(LivenessTest, AOneWayCutMakesBothEndsSilentToEachOtherAndToNobodyElse) {
-  t.cut(0, 1);  // n2 does not hear n1; n1 hears n2 saying so
+  t.cut(0, 1);  // n2 stops hearing n1, and n1 learns that from n2's heartbeats
   t.let_suspect();
   EXPECT_FALSE(t.up(1, 0));
   EXPECT_FALSE(t.up(0, 1));
@@ -88,7 +88,7 @@ TEST_F(LivenessTest, AWriteGoesAroundAOneWayCut) {
 
 TEST_F(LivenessTest, ANodeThatWasPausedDoesNotSuspectTheOthersForItsOwnSilence) {
   t.pause(0);
-  t.isolate(0);  // so that no queued heartbeat tells it that the others are alive
+  t.isolate(0);  // so that n1 finds no queued heartbeats when it resumes
   t.run_for(10s);
   t.heal();
   t.resume(0);

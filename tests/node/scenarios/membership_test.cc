@@ -14,13 +14,13 @@ TEST(Membership, ANodeThatJoinsThroughAnyNodeBecomesAnOwnerOfItsShareWithItsData
   const std::vector<std::string> keys = t.write_keys(300, 5);
   t.join_through(5, 3);
   EXPECT_EQ(t.ask_now(5, {"PING"}), "PONG");
-  EXPECT_TRUE(t.get(5, "key1").is("UNAVAIL"));  // it is in no table yet
+  EXPECT_TRUE(t.get(5, "key1").is("UNAVAIL"));  // the new node is in no routing table yet
   ASSERT_TRUE(t.until([&] { return t.status(5)["epoch"] == "4"; }, 10s));
   ASSERT_TRUE(t.calm());
   t.expect_placed(keys);
   for (int i = 0; i < 300; ++i) EXPECT_EQ(t.get(5, keys[static_cast<size_t>(i)]), "value" + std::to_string(i));
   const double share = static_cast<double>(t.records(5).size()) / (300 * 3);
-  EXPECT_NEAR(share, 1.0 / 6, 0.2 / 6 + 0.05);  // its share of all copies
+  EXPECT_NEAR(share, 1.0 / 6, 0.2 / 6 + 0.05);  // the new node holds about a sixth of all copies
 }
 
 TEST(Membership, TwoNodesThatJoinAtOnceBothBecomeMembersOneAfterTheOther) {

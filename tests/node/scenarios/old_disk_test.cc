@@ -99,8 +99,9 @@ void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
 TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten_deletion_holds(false); }
 TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
-// The old image holds a key, as a record or a hint, whose tombstone has been erased everywhere. Its node starts while
-// cut off, so its first Hellos are lost and the next come late. `then` runs once it hears the other nodes.
+// Restores a node's disk from an old image that holds a key, as a record or a hint, whose tombstone has since been
+// erased everywhere. The node starts while it is cut off, so its first Hellos are lost and the next ones come late.
+// `then` runs once the node hears the others.
 void expect_that_nothing_spreads_before_a_greeting(int old,
                                                    const std::function<void(Cluster&, const std::string&)>& then) {
   Cluster t({.max_hint_age = 2s, .reap_after = 5s});
@@ -149,7 +150,7 @@ TEST(OldDisks, DoNotVoteASecondTime) {
   t.run_for(2s);
   t.isolate(2);
   t.let_suspect();
-  ASSERT_EQ(t.admin(0, {"QUORUMS", "3", "2", "3"}), "OK");  // two of three have agreed
+  ASSERT_EQ(t.admin(0, {"QUORUMS", "3", "2", "3"}), "OK");  // two of the three members agree
   const std::string epoch = t.status(2)["epoch"];
   t.crash(0);
   t.put_back_disk(0);

@@ -73,7 +73,7 @@ TEST_F(OverloadTest, ATransactionThatLostACommandIsNotCarriedOut) {
   open_requests = 1;
   node = std::make_unique<Node>(options());
   step(Start{{1, 2}, {}});
-  const std::string key = key_of("n2");  // forwarded, and never answered
+  const std::string key = key_of("n2");  // requests for this key are forwarded to n2, which never answers
   now += 10ms;
   step(PeerMessage{encode(Message{"n2", {}, Heartbeat{true}, 1})});
   std::string replies;
@@ -99,7 +99,7 @@ TEST_F(OverloadTest, NoMoreRequestsAreOpenThanTheNodeHasRoomFor) {
   open_requests = 3;
   node = std::make_unique<Node>(options());
   step(Start{{1, 2}, {}});
-  const std::string key = key_of("n2");  // forwarded, and never answered
+  const std::string key = key_of("n2");  // requests for this key are forwarded to n2, which never answers
   now += 10ms;
   for (int i = 0; i < 3; ++i) {
     step(PeerMessage{encode(Message{"n2", {}, Heartbeat{true}, 1})});
@@ -107,7 +107,7 @@ TEST_F(OverloadTest, NoMoreRequestsAreOpenThanTheNodeHasRoomFor) {
   }
   EXPECT_EQ(ask({"SET", key, "v"}), "-BUSY 3 requests are open, and no more are taken\r\n");
   now += 2s;
-  step(Alarm{});  // they have timed out
+  step(Alarm{});  // the open requests time out
   step(PeerMessage{encode(Message{"n2", {}, Heartbeat{true}, 1})});
   EXPECT_EQ(ask({"SET", key, "v"}), "");
 }

@@ -8,7 +8,7 @@ namespace {
 
 using Values = std::vector<std::string>;
 
-// What was acknowledged in strict mode is read in strict mode, also without the node that acknowledged it.
+// A strict read sees an acknowledged strict write, even without the node that acknowledged it.
 bool acknowledged_is_read(Bug bug) {
   Cluster t({.mode = Mode::kStrict, .bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -56,7 +56,7 @@ bool retries_count_once(Bug bug) {
   return t.count(2, "n") == 5;
 }
 
-// All homes are cut off, and the fallbacks that took the write are killed and restarted.
+// A write survives if all homes are cut off, and the fallbacks that took it are killed and restarted.
 bool hints_survive(Bug bug) {
   Cluster t({.bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -235,7 +235,7 @@ bool stale_tables_are_refused(Bug bug) {
   return false;
 }
 
-// A client pipelines an addition and its removal.
+// If a client pipelines an addition and its removal, they take effect in that order.
 bool requests_take_their_turns(Bug bug) {
   Cluster t({.bug = bug});
   constexpr ClientId kClient = 7;
@@ -257,7 +257,7 @@ bool hints_of_one_node_count_once(Bug bug) {
   return !acknowledged;
 }
 
-// The coordinating home executes a forwarded increment, its answer is lost, and it dies.
+// A forwarded increment counts only once, even if the home that executed it dies and its answer is lost.
 bool an_increment_counts_once(Bug bug) {
   Cluster t({.bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -286,7 +286,7 @@ bool equal_records_are_compared(Bug bug) {
   return t.homes_equal(one) && t.homes_equal(two);
 }
 
-// The second write is made while the first still waits for the disk.
+// Two writes to one key both survive, even if the second is made while the first still waits for the disk.
 bool writes_build_on_each_other(Bug bug) {
   Cluster t({.bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -299,8 +299,8 @@ bool writes_build_on_each_other(Bug bug) {
   return t.vget(1, key).values == Values{"one", "two"};
 }
 
-// One of the two nodes that hold a write is restored from an older disk image. A strict read then asks that node and
-// the one that never had the write.
+// One of the two nodes that hold a write is restored from an older disk image. A strict read must not miss the write by
+// asking only the restored node and the home that never had it.
 bool old_disks_are_noticed(Bug bug) {
   Cluster t({.hints = false, .anti_entropy = false, .bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});

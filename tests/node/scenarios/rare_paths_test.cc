@@ -1,4 +1,5 @@
-// With a seed for rare paths, these paths are really taken, and no promise is broken.
+// Tests that a seed for rare paths makes the node take its rarely used code paths, and that it still keeps its
+// promises.
 #include "node/test_hooks.h"
 
 #include <set>

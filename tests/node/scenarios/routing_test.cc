@@ -187,7 +187,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
     }
   };
   const Nodes all = {0, 1, 2, 3, 4};
-  std::vector<uint64_t> messages, bytes;  // before the load
+  std::vector<uint64_t> messages, bytes;  // what each node had sent before the load
   for (int node : all) {
     messages.push_back(t.stat(node, "messages_sent"));
     bytes.push_back(t.stat(node, "message_bytes_sent"));
@@ -203,7 +203,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
   };
   expect_alike("keys", [&](int node) { return t.stat(node, "records"); });
   expect_alike("bytes kept", [&](int node) { return t.stat(node, "record_bytes"); });
-  // A node coordinates its own clients' writes unless it forwards them, and the writes forwarded to it.
+  // A node coordinates the writes that are forwarded to it, and those of its own clients that it does not forward.
   expect_alike("writes coordinated", [&](int node) { return t.stat(node, "writes") - t.stat(node, "forwards"); });
   expect_alike("reads coordinated", [&](int node) { return t.stat(node, "reads"); });
   expect_alike("messages",
@@ -225,7 +225,7 @@ TEST(EqualRing, KeepsWhatItAcknowledgedThroughAPartition) {
 
 // ---- Old tables
 
-// Row RT4: a node whose table is older than the one that the client has seen.
+// Row RT4: a node answers -STALE if the client has seen a newer table than the node has.
 TEST_F(RoutingTest, ANodeWithAnOlderTableThanTheClientsSaysSoAndDoesNothing) {
   EXPECT_EQ(t.set(0, key, "v", {"TABLE", "3"}).text.substr(0, 8), "STALE 2 ");
   t.call(0, {"SESSION", "TABLE", "7"});
@@ -314,7 +314,7 @@ TEST_F(RoutingTest, AForwardAndARoutePassOverAHomeThatIsSlow) {
   EXPECT_EQ(nth_of_route(1), "n1");
 }
 
-// Row L1: the pie in a terminal.
+// Row L1: the ring's pie chart can be shown in a terminal.
 TEST_F(RoutingTest, ThePieOfATerminalHasASliceForEachNode) {
   const Answer pie = t.call(0, {"RING", "PIE"});
   ASSERT_EQ(pie.elements.size(), 5u);

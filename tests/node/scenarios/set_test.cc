@@ -110,7 +110,7 @@ TEST_F(SetTest, ARemovalWithTagsRemovesTheseAdditionsOnly) {
   EXPECT_NE(tags(), Members{seen});
 }
 
-// Otherwise a set to which the same member is added every second would grow for ever.
+// If each addition were kept, a set to which the same member is added every second would grow for ever.
 TEST_F(SetTest, AddingAMemberAgainKeepsOneAdditionOfIt) {
   for (int i = 0; i < 100; ++i) add(i % t.size(), "x");
   ASSERT_TRUE(t.settle());

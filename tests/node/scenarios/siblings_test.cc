@@ -89,7 +89,7 @@ TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundr
   EXPECT_EQ(t.held(2, key).siblings, 2u);
 }
 
-// Row A3: from 25 siblings on INFO counts the writes, and above 100 they are refused.
+// Row A3: INFO counts the writes that leave 25 or more siblings, and a write that would leave more than 100 is refused.
 TEST_F(SiblingsTest, AClientMayNotMakeMoreThanAHundredSiblings) {
   const Words all = {"W", "3"};
   for (int i = 0; i < 100; ++i) ASSERT_TRUE(t.vput(i % t.size(), key, std::to_string(i), "", all).ok());
@@ -199,7 +199,7 @@ TEST_F(SiblingsTest, AForgedTokenCannotMakeARecordUnreadable) {
   EXPECT_EQ(t.get(3, key), "after");
 }
 
-// With such numbers, the node's next dot, tally or tag would overflow.
+// A restored record with numbers near their maximum would make the node's next dot, tally or tag overflow.
 TEST_F(SiblingsTest, ARestoredRecordThatLeavesNoRoomToCountOnIsRefused) {
   Context own;
   ASSERT_TRUE(Context::from_token(t.vput(0, key, "v").text, own));

@@ -29,7 +29,8 @@ using harness::sim::Random;
 using harness::sim::World;
 using Nodes = std::vector<int>;
 
-// The kind of ring in the environment variable DYNAMO_RING, by default tokens. So every scenario can run on both kinds.
+// Returns the kind of ring that the environment variable DYNAMO_RING names, by default tokens. This lets every scenario
+// run on both kinds of ring.
 RingKind usual_ring();
 
 struct Setup {
@@ -68,7 +69,7 @@ struct Held {
   std::string key;
   std::string versions;  // JSON
   std::string context;
-  std::string home;  // for a hint: its home
+  std::string home;  // for a hint: the node that it is meant for
   size_t siblings = 0;
   friend bool operator==(const Held& a, const Held& b) { return a.versions == b.versions && a.context == b.context; }
 };
@@ -156,8 +157,8 @@ class Cluster : public World {
   std::string key_with_homes(const Nodes& homes);
   std::vector<Held> records(int node);
   std::vector<Held> hints(int node);
-  size_t hint_count();  // on all running nodes
-  // What the node holds under the key; versions are empty if nothing.
+  size_t hint_count();  // the number of hints on all running nodes together
+  // What the node holds under the key. If it holds nothing, `versions` is empty.
   Held held(int node, const std::string& key);
   // Whether all running homes of the key hold the same versions, and at least one.
   bool homes_equal(const std::string& key);
@@ -168,8 +169,8 @@ class Cluster : public World {
   uint64_t stat(int node, const std::string& field);
   std::string opinion(int node, int peer);  // the peer's state in the node's RING: up, cut, down or recovering
   bool up(int node, int peer);
-  bool recovered(int node);  // the node has finished recovery
-  bool recovered();          // all running nodes have
+  bool recovered(int node);  // true if the node has finished recovery
+  bool recovered();          // true if all running nodes have finished recovery
 
   static constexpr Duration kPatience = 30s;
 
@@ -179,7 +180,7 @@ class Cluster : public World {
   Answer call_as(ClientId client, int node, Words words, const Words& options);
 
   const Setup setup_;
-  std::vector<std::string> members_;  // in the order of the table
+  std::vector<std::string> members_;  // the members' names, in the order of the routing table
   int newest_ = 0;                    // the node with the newest routing table
   Instant newest_at_{-1};             // when newest_ was determined
   Ring ring_;

@@ -14,7 +14,8 @@ class Search {
   explicit Search(const std::vector<RegisterOperation>& history) : history_(history), done_(history.size(), false) {}
 
   bool from(const std::string& value) {
-    uint64_t bound = UINT64_MAX;  // the earliest end of a remaining operation; the next one must begin before it
+    // The earliest end of any remaining operation. The operation that goes next must begin before this time.
+    uint64_t bound = UINT64_MAX;
     for (size_t i = 0; i < history_.size(); ++i) {
       if (!done_[i]) bound = std::min(bound, history_[i].ended);
     }

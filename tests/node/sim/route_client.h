@@ -24,7 +24,7 @@ class RouteClient {
   };
   // Sends a command on one key along the key's route. If no node accepts it, retries up to kRetries times.
   Answer ask(const Words& words);
-  const std::vector<Attempt>& attempts() const { return attempts_; }  // those of the last ask(), in order
+  const std::vector<Attempt>& attempts() const { return attempts_; }  // the attempts of the last ask(), in order
   uint64_t epoch() const { return epoch_; }                           // the newest epoch seen in a route
   int routes_asked() const { return routes_asked_; }
 

@@ -9,7 +9,7 @@
 
 namespace node::sim {
 
-// What all shoppers together were told about the carts.
+// What the replies to all shoppers say about the carts.
 struct CartLedger {
   enum class Fate { kUnknown, kAcknowledged, kRefused };
   struct Addition {
@@ -21,7 +21,7 @@ struct CartLedger {
     std::map<std::string, Addition> additions;  // by tag
     std::set<std::string> removed;              // tags that a removal named
     std::set<std::string> perhaps_removed;      // tags named by a removal with unknown outcome
-    std::set<std::string> perhaps_emptied;      // items of a removal without tags, with unknown outcome
+    std::set<std::string> perhaps_emptied;      // items named by a removal that had no tags and an unknown outcome
   };
   std::map<std::string, Cart> carts;
 

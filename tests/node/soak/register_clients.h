@@ -17,7 +17,7 @@ struct RegisterLedger {
     bool refused = false;
   };
   struct Register {
-    std::map<std::string, Write> writes;    // by value
+    std::map<std::string, Write> writes;    // keyed by the value written
     std::vector<std::string> acknowledged;  // values, in the order of their replies
   };
   bool strict = false;  // all requests use strict quorums, so every read is checked

@@ -110,11 +110,15 @@ TEST(Soak, KeepsItsPromisesUnderRandomFaults) {
   }
 }
 
-// The bugs that the soak is not expected to find; the fuzzer or a scenario covers each. The soak hardly ever cuts off
-// all homes and then kills the fallbacks (forget-hints), restarts a node while another is paused (reuse-request-ids),
-// reads in MODE lin (show-early), lasts for a scan of all slots (reap-early), or joins two nodes while a copy is
-// missing (join-loses-range). The same goes for the bugs from begin-early on. Under stale-table some nodes never learn
-// the cluster's first agreed table, so the final reads fail.
+// The bugs that the soak is not expected to find; the fuzzer or a scenario covers each. They need situations that the
+// soak hardly ever produces:
+//   forget-hints       all homes are cut off, and then the fallbacks are killed
+//   reuse-request-ids  a node restarts while another is paused
+//   show-early         a client reads in MODE lin
+//   reap-early         the run lasts for a scan of all slots
+//   join-loses-range   two nodes join while a copy is missing
+// The bugs from Bug::kBeginEarly on also need such rare situations. The bug stale-table is left out because some nodes
+// then never learn the cluster's first agreed table, so the final reads fail.
 bool is_for_the_fuzzer(Bug bug) {
   return bug >= Bug::kBeginEarly || bug == Bug::kForgetHints || bug == Bug::kReuseRequestIds ||
          bug == Bug::kShowEarly || bug == Bug::kReapEarly || bug == Bug::kJoinLosesRange || bug == Bug::kStaleTable;

@@ -12,7 +12,7 @@ class Storm {
   Storm(Cluster& t, uint64_t seed);
 
   void blow();  // sometimes injects a fault; call it repeatedly
-  void end();   // everything is healed, restarted and resumed
+  void end();   // heals the network, and restarts or resumes all nodes
 
  private:
   void cut();

@@ -19,7 +19,7 @@ constexpr int kHosts = 3;
 // What a forked harness reports to the test before it ends.
 struct Traces {
   pid_t nodes[kHosts] = {};
-  ino_t networks[kHosts + 1] = {};  // of the nodes, and the hub's
+  ino_t networks[kHosts + 1] = {};  // the network namespaces of the nodes and of the hub
 };
 
 ino_t network_of(const std::string& process) {
@@ -118,7 +118,7 @@ TEST_P(Cleanup, CtrlCDoesNotReachTheNodesBehindTheHarness) {
     EXPECT_TRUE(t.answers("n1"));
     EXPECT_TRUE(t.answers("n2"));
     EXPECT_TRUE(t.hosts().reap().empty());
-    EXPECT_TRUE(t.apply(Action::kKill, {"n1"}));  // and the warden still serves
+    EXPECT_TRUE(t.apply(Action::kKill, {"n1"}));  // the warden still carries out actions
   });
 }
 
@@ -129,7 +129,7 @@ TEST_P(Cleanup, ADeadWardenTakesTheNodesAlongAndTheHarnessHearsOfIt) {
     Parrots t(GetParam(), 2, directory.path());
     const pid_t nodes[] = {t.hosts().pid("n1"), t.hosts().pid("n2")};
     ASSERT_TRUE(t.apply(Action::kPause, {"n2"}));
-    ASSERT_EQ(::kill(parent_of(parent_of(nodes[0])), SIGKILL), 0);  // a keeper stands between them
+    ASSERT_EQ(::kill(parent_of(parent_of(nodes[0])), SIGKILL), 0);  // kills the warden, the node's grandparent
     std::vector<ProcessEnd> ends;
     ASSERT_TRUE(eventually([&] { return !(ends = t.hosts().reap()).empty(); }));
     ASSERT_EQ(ends.size(), 2U);

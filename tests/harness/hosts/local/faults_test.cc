@@ -45,7 +45,7 @@ TEST_P(Faults, APausedNodeAnswersOnlyAfterItResumes) {
     EXPECT_EQ(t.ask("n1", "kept", milliseconds(0)), "");
     ASSERT_TRUE(t.apply(Action::kResume, {"n1"}));
     EXPECT_TRUE(t.answers("n1"));
-    EXPECT_EQ(t.ask("n1", "heard"), "kept");  // it waited in the socket
+    EXPECT_EQ(t.ask("n1", "heard"), "kept");  // the datagram waited in the socket during the pause
     EXPECT_EQ(t.hosts().pid("n1"), pid);
     EXPECT_TRUE(t.hosts().reap().empty());
   });
@@ -53,7 +53,7 @@ TEST_P(Faults, APausedNodeAnswersOnlyAfterItResumes) {
 
 using nemesis::Measurements;
 
-// The node is a script, and its parrot an orphan in a session of its own.
+// Starts the node as a script that runs the parrot as an orphan, in a separate session.
 void start_behind_a_script(Parrots& t, const std::string& name) {
   ASSERT_TRUE(t.apply(Action::kKill, {name}));
   std::vector<std::string> command = {"/bin/sh", "-c", "(setsid \"$@\" &); exec sleep 100", "sh"};
@@ -116,7 +116,7 @@ TEST_P(Faults, ANodeThatPassesItsLimitOfMemoryIsEndedAndToldSo) {
     const auto hosts =
         LocalHosts::create({.count = 1, .directory = directory.path(), .way = GetParam(), .memory_mb = 20});
     ASSERT_TRUE(hosts) << hosts.error();
-    // tail keeps the unfinished line.
+    // tail buffers the 40 MB in memory, because they contain no newline.
     ASSERT_TRUE((*hosts)->start("n1", {"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 100) | setsid tail"}));
     std::vector<ProcessEnd> ends;
     ASSERT_TRUE(eventually([&] { return !(ends = (*hosts)->reap()).empty(); }));
@@ -242,7 +242,7 @@ TEST_P(Faults, WithoutGraceNodesAreKilled) {
   });
 }
 
-// A parrot in the place of a storage server.
+// Starts a parrot as the node's storage server.
 void start_storage(Parrots& t, const std::string& name) {
   const Host& host = t.host(name);
   ASSERT_TRUE(t.hosts().start(

@@ -43,8 +43,7 @@ class ScratchDirectory {
   std::filesystem::path path_;
 };
 
-// State letter of /proc/PID/stat: R, S, T …; '-' if there is no such process, or only its status is left for a parent
-// to read.
+// Returns the state letter from /proc/PID/stat: R, S, T … Returns '-' if the process does not exist or is a zombie.
 char process_state(pid_t pid);
 
 class Parrots {
@@ -56,7 +55,7 @@ class Parrots {
   // Applies an action, and keeps what it has measured for measured().
   Status apply(Action action, std::vector<std::string> nodes);
   const nemesis::Measurements& measured() const { return measured_; }
-  Status cut(std::vector<nemesis::Cut> cuts);  // none: heals
+  Status cut(std::vector<nemesis::Cut> cuts);  // an empty list heals the network
   Firewall& firewall() { return *hosts_->sites().front().firewall; }
   const Host& host(const std::string& name) const;
   std::vector<std::string> command_of(const Host& host) const;
@@ -65,7 +64,7 @@ class Parrots {
   std::string ask(const std::string& name, const std::string& request, std::chrono::milliseconds patience = kPatience);
   bool answers(const std::string& name) { return ask(name, "hello") == "hello from " + name; }
 
-  // `from` sends the datagram `word` to `to`; returns when it was sent.
+  // Makes the parrot `from` send the datagram `word` to the parrot `to`, and waits until it has been sent.
   void tell(const std::string& from, const std::string& to, const std::string& word);
   bool eventually_heard(const std::string& name, const std::string& words);
 
@@ -74,7 +73,7 @@ class Parrots {
   nemesis::Measurements measured_;
 };
 
-// Scenarios run in both kinds of namespaces, where this user may make them.
+// The kinds of namespaces that this user may create. Each scenario runs once for each kind.
 std::vector<LocalHosts::Way> ways_with_namespaces();
 std::string name_of_way(const testing::TestParamInfo<LocalHosts::Way>& info);
 

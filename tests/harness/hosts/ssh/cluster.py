@@ -34,7 +34,7 @@ def await_true(condition: Callable[[], object], what: str, patience: float = PAT
 
 
 def isolate() -> Path:
-    """Starts this program again in namespaces of its own. Returns there, with a folder that is removed at the end."""
+    """Restarts this program in new namespaces. Returns only in the restarted program, with a temporary folder."""
     if os.getpid() == 1 and "SSH_TEST_FOLDER" in os.environ:
         return Path(os.environ["SSH_TEST_FOLDER"])
     os.environ["PATH"] += ":/usr/sbin:/sbin"
@@ -84,7 +84,7 @@ class Cluster:
         return ["--hosts", str(self.hosts_file), "--ssh-config", str(self.config)]
 
     def make_users(self) -> None:
-        """Covers the machine's lists of users, for this mount namespace only."""
+        """Hides the machine's lists of users behind the test's own, in this mount namespace only."""
         sh("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", "/run")
         os.mkdir("/run/sshd", 0o755)
         sh("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.folder / "key")
@@ -144,7 +144,7 @@ class Cluster:
         for pid in sh("ip", "netns", "pids", name).split():
             try:
                 head, _, tail = Path(f"/proc/{pid}/stat").read_text().rpartition(") ")
-            except OSError:  # it has just ended
+            except OSError:  # the process has just ended
                 continue
             found[int(pid)] = (head.partition("(")[2], tail[0])
         return found
@@ -157,7 +157,7 @@ class Cluster:
         return sorted(os.listdir(self.folder / name / "tmp"))
 
     def state(self, name: str) -> list[str]:
-        """All that a run could leave behind. A dead connection's sshd is not the harness's to end."""
+        """Lists the host's programs, files and firewall rules. Omits sshd, which the harness need not clean up."""
         programs = sorted(program for program, _ in self.processes(name).values() if not program.startswith("sshd"))
         return programs + self.files(name) + self.rules(name)
 

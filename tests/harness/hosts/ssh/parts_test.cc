@@ -1,4 +1,4 @@
-// The parts of hosts over ssh that need no host.
+// Tests those parts of the support for ssh hosts that work without a real host.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>

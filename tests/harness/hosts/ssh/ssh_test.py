@@ -34,7 +34,7 @@ class Lab(Cluster):
 
     @staticmethod
     def finish(harness: subprocess.Popen[str], code: int) -> str:
-        """Checks the exit code, and returns the output with its white space made plain."""
+        """Checks the exit code, and returns the output with each run of white space replaced by one space."""
         output = harness.communicate()[0]
         print(output, flush=True)
         assert harness.returncode == code, f"exit code {harness.returncode}, not {code}"
@@ -42,7 +42,7 @@ class Lab(Cluster):
 
     def call(self, code: int, *words: object) -> str:
         output = self.finish(self.start(*words), code)
-        assert not self.leftovers(), self.leftovers()  # at once: the harness waits for its agents
+        assert not self.leftovers(), self.leftovers()  # no waiting needed: the harness has waited for its agents
         return output
 
     def run(self, code: int, flags: str) -> str:
@@ -55,7 +55,7 @@ class Lab(Cluster):
         return sum(int(count) for count in re.findall(rf'"{name}":(\d+)', (self.latest / "history.jsonl").read_text()))
 
     def start_in_fault(self, lines: str, struck: Callable[[], object], *flags: str) -> subprocess.Popen[str]:
-        """Starts a run whose faults last, and returns when they are in force."""
+        """Starts a run with long-lasting faults, and returns once they are in force."""
         (self.folder / "schedule.txt").write_text(f"# workload=cart nodes=3 time-limit=600s\n{lines}\n")
         harness = self.start("run", *self.flags(), "--schedule", "schedule.txt", *flags)
         await_true(lambda: harness.poll() is not None or struck(), "the fault is in force")
@@ -177,7 +177,7 @@ def hosts_clean_up_when_the_harness_vanishes(lab: Lab) -> None:
     harness = lab.start_in_fault(f"{CUT}\n@0.2s pause n1", lab.is_paused, "--ssh-lease", "5s")
     for name in lab.names:
         lab.plug(name, False)
-    harness.kill()  # no host hears of it
+    harness.kill()  # the hosts are unplugged, so they do not notice
     harness.wait()
     lab.await_clean()
 
@@ -201,7 +201,7 @@ def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
     assert "the host db1 (n1) was lost" in lab.finish(harness, 2)
     await_true(lambda: all(name != "dynamo-node" for name, _ in lab.processes("db1").values()), "the node is dead")
     assert lab.is_cut() and lab.files("db1")
-    lab.run(0, "--time-limit 1s --rate 20")  # which needs no root for itself
+    lab.run(0, "--time-limit 1s --rate 20")  # this run cleans up, although it needs no root itself
 
 
 @on_hosts(3)
@@ -263,7 +263,7 @@ def the_check_names_what_a_host_lacks(lab: Lab) -> None:
 
 @on_hosts(5)
 def the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
-    """Runs the provisioning steps of the Vagrantfile: root is the user of the control machine, admin that of the nodes."""
+    """Runs the Vagrantfile's provisioning steps, as root on the control machine and as admin on the nodes."""
     sh("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", lab.folder / "cluster_key")
     public_key = (lab.folder / "cluster_key.pub").read_text().strip()
     for name in lab.names:

@@ -28,7 +28,7 @@ nlohmann::json report_of(const checkers::History& history) {
   return nlohmann::json::parse(report_json(history, checkers::judge(history), {.title = "t"}));
 }
 
-// Columns as harness/web/history.js reads them.
+// Decodes a column of numbers in the way that harness/web/history.js does.
 std::vector<int64_t> numbers(const std::string& base64) {
   std::string bytes;
   uint32_t bits = 0;
@@ -74,7 +74,7 @@ TEST(HtmlReport, CarriesEachOperationOnce) {
   EXPECT_THAT(columns["keys"], ElementsAre("a", "b"));
   EXPECT_THAT(columns["values"], ElementsAre("\"1\"", "\"2\""));
   EXPECT_THAT(columns["errors"], ElementsAre("", "timeout"));
-  // Process 2 is the client of process 0, whose last operation never ended.
+  // Process 2 replaced process 0, whose last operation had an unknown outcome, so the two share a lane.
   EXPECT_THAT(numbers(columns["lane"]), ElementsAre(0, 1, 0));
 }
 
@@ -97,7 +97,7 @@ TEST(HtmlReport, TakesEventsForTimesWhereThereAreNone) {
   EXPECT_THAT(numbers(columns["length"]), ElementsAre(1, 1));
 }
 
-// Whatever clients wrote stays text: nothing in it ends the element that holds the data.
+// Values that clients wrote must be escaped, so that they cannot close the HTML element that holds the data.
 TEST(HtmlReport, HoldsTextsOfHistoriesAsText) {
   const std::string key = "<script>alert(1)</script><!--\"'&\x01\x7f\\u003c\n";
   checkers::History history = read(kRegister);

@@ -73,7 +73,7 @@ TEST(Origin, SaysNothingWhereTheValueMayHaveComeBack) {
   EXPECT_NE(said_of_the_last_read(kWritten + impossible + kOneIsRead), "") << "nobody wrote what the cas needs";
 }
 
-// 67 may well follow 34: a counter grows.
+// A counter's value is a sum, so a read may show a number that no single operation wrote.
 TEST(Origin, OfACounterIsTheSumOfItsIncrements) {
   const std::string increments = R"(
 {:process 0, :type :invoke, :f :add, :value 30}

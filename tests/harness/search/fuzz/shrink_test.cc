@@ -71,7 +71,7 @@ TEST(Shrink, KeepsTheLinesThatTheFailureNeedsAndNoOthers) {
 }
 
 TEST(Shrink, AFaultAndItsEndGoTogether) {
-  // Each kill needs its restart, as if a node that stays dead would hide the failure.
+  // Here the failure shows only if every killed node is restarted.
   const Shrunk shrunk = shrink(
       long_run(),
       [](const RunSettings& run) {
@@ -140,7 +140,7 @@ TEST(Shrink, BeginsWithTheKeyThatTheCheckerNamed) {
       long_run(),
       [&tried](const RunSettings& run) {
         tried.push_back(run);
-        return has_item(*run.schedule, "item30");  // of key cart:2
+        return has_item(*run.schedule, "item30");  // item30 belongs to the key cart:2
       },
       {.suspect = "cart:2"}, nullptr);
   // The first candidate has all lines, and a shorter convergence limit.

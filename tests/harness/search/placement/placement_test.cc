@@ -58,7 +58,7 @@ TEST(PlacementSearch, TheNodesOwnRingMovesNothingNeedlessly) {
   EXPECT_EQ(search(ring, {.fullest = 1.5}), "");
 }
 
-// With four members at most one copy of a key can move, and that to the newcomer.
+// With four members, even hashing modulo N passes: at most one copy of a key can move, and only to the new member.
 TEST(PlacementSearch, HashModuloNIsFoundOutAsSoonAsItCanBe) {
   EXPECT_EQ(search(by_modulo, {.members = 4}), "");
   const std::string wrong = search(by_modulo, {.members = 10, .keys = 100});

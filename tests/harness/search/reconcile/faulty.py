@@ -13,7 +13,7 @@ MEMORY: list[Any] = []
 
 
 def counter(request: Json) -> Json:
-    """Right, but for the faults named here. An actor's entry is [increments, sum]."""
+    """A counter that is correct unless FAULT selects a bug. Each actor's entry is [increments, sum]."""
     assert request["kind"] == "counter"
     if FAULT == "keeps-states-in-memory":
         request |= {name: dict(MEMORY[request[name]]) for name in ("state", "a", "b") if request.get(name) is not None}
@@ -51,7 +51,7 @@ def counter(request: Json) -> Json:
 
 
 def operations(request: Json) -> Json:
-    """A counter that sends its increments: right if each arrives once."""
+    """A counter that sends its increments as deltas. It is correct only if each delta arrives exactly once."""
     total = request["state"] or 0
     if request["op"] == "read":
         return {"value": total}
@@ -60,7 +60,7 @@ def operations(request: Json) -> Json:
 
 
 def textbook(request: Json) -> Json:
-    """An observed-remove set and a multi-value register whose updates see what their replica holds, and no context."""
+    """An observed-remove set and a multi-value register. Updates ignore contexts and use their replica's state."""
     state = request.get("state") or request.get("a") or {"made": [], "gone": []}
     live = [entry for entry in state["made"] if entry[0] not in state["gone"]]
     if request["op"] == "read":

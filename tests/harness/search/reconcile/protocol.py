@@ -8,7 +8,7 @@ Json = dict[str, Any]
 
 
 def serve(description: Json | None, answer: Callable[[Json], Json]) -> None:
-    """Without a description, "describe" goes to `answer` too, as in a program that does not know that request."""
+    """Answers requests from standard input. If `description` is None, `answer` gets the "describe" request too."""
     for line in sys.stdin:
         request = json.loads(line)
         described = description if request["op"] == "describe" else None

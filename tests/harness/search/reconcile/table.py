@@ -5,12 +5,13 @@ from dataclasses import dataclass, field
 
 @dataclass
 class Row:
-    program: str  # a file of this folder, of docs/examples/reconcile or of tests/crdts, with arguments; "": the node
+    # The program and its arguments: a file in this folder, docs/examples/reconcile or tests/crdts. "" means the node.
+    program: str
     flags: str = ""
     exit_code: int = 0
     says: list[str] = field(default_factory=list)  # texts that must be printed; lines are joined by a space
-    most_steps: int = 0  # limit on the smallest history, which must fail again when its file is replayed
-    mended: str = ""  # a fixed program, which must pass the same search and that history
+    most_steps: int = 0  # the most steps that the shrunk history may have; replaying its file must fail again
+    mended: str = ""  # a corrected program, which must pass both the search and the shrunk history
 
 
 def wrong(program: str, flags: str, most_steps: int, *says: str, mended: str = "") -> Row:

@@ -1,4 +1,5 @@
-// Conversations with a node, against replies written by hand: what is sent, and what each ending means.
+// Tests the client's scripts against hand-written replies: which requests they send, and which outcome each reply leads
+// to.
 #include "harness/systems/dynamo/dynamo_script.h"
 
 #include <gtest/gtest.h>
@@ -234,7 +235,7 @@ TEST(DynamoCart, ARemovalWithAContextIsRepeatedWithTheSameContext) {
   EXPECT_EQ(script->request(), first);
 }
 
-// A repetition would read again, and might remove what was added after the first.
+// A retry would read the cart again, and might remove items that were added after the first attempt.
 TEST(DynamoCart, ARemovalWithoutAContextIsNotRepeated) {
   const Request expected = {"CART.REMOVE", "cart:1", "milk"};
   EXPECT_EQ(dynamo_script(removal({}))->request(), expected);

@@ -1,4 +1,4 @@
-// Requests out of templates, and what answers mean (docs/targets.md).
+// Tests how requests are built from templates, and how answers are interpreted (docs/targets.md).
 #include "harness/systems/program/requests.h"
 
 #include <gtest/gtest.h>
