@@ -13,7 +13,7 @@ std::string seconds(Nanos time);   // formats a time since the start of the run,
 std::string duration(Nanos time);  // formats with three digits and a fitting unit, as in "12.5 ms"
 std::string percent(int64_t part, int64_t whole);
 std::string count(int64_t n, std::string_view noun);  // returns, for example, "1 read" or "2 reads"
-// For example "2 of 340 additions that had to be there at the end are lost".
+// Returns a sentence such as "2 of 340 additions that had to be there at the end are lost".
 std::string lost_of(int64_t lost, int64_t all, std::string_view noun);
 std::string join(const std::vector<std::string>& words, std::string_view separator = ", ");
 // The maximum length of a list in a result's details.
@@ -32,7 +32,7 @@ std::string before(std::string_view a, const Operation& first, std::string_view 
 
 Witness make_witness(std::string anomaly, const std::vector<const Operation*>& operations, std::string explanation);
 
-// Collects violations: it counts all of them, and keeps the witnesses of the first few.
+// Collects violations. All violations are counted, but only the first few keep their witnesses.
 class Findings {
  public:
   template <typename MakeWitness>

@@ -1,6 +1,7 @@
 // The history of a run, which is all that the checkers see. These structs mirror the file format in docs/files.md.
 //
-// The harness appends to a History while it runs and writes it to a file; `harness check` reads one back.
+// During a run, the harness appends to a History and writes that History to a file. `harness check` reads such a file
+// back.
 #pragma once
 
 #include <chrono>
@@ -21,7 +22,7 @@ using Nanos = std::chrono::nanoseconds;
 
 enum class EventType { kInvoke, kOk, kFail, kInfo };
 
-// The name that all file formats use, for example "invoke".
+// The name of the event type in all file formats, for example "invoke".
 std::string_view to_string(EventType type);
 
 inline constexpr int64_t kNemesisProcess = -1;
@@ -50,13 +51,14 @@ struct Promise {
   std::string text;
 };
 
-// The first record of a history: the settings under which it was made.
+// The first record of a history: the settings under which the history was recorded.
 struct TestInfo {
   int version = 1;
   std::string workload;  // the kind of data, which selects the checkers: cart, counter, lock …
   std::string drawn_by;  // the workload that generated the operations, if its name differs from `workload`
   std::vector<std::string> nemesis;
-  // The possible effects of the nemeses (common/effects.h); if empty, derived from their names.
+  // The possible effects of the nemeses (common/effects.h). If this list is empty, the effects are derived from the
+  // names of the nemeses.
   std::vector<std::string> effects;
   std::string system = "dynamo";
   uint64_t seed = 0;
@@ -125,7 +127,7 @@ struct Record {
   std::string key;
   Versions versions;
   std::string context;
-  std::string home;  // only for a hint: the node that it is kept for
+  std::string home;  // set only for a hint: the node that the hint is kept for
 };
 
 struct Dump {
@@ -135,10 +137,11 @@ struct Dump {
   std::vector<Record> records;
   std::vector<Record> hints;
   std::string error;     // why the node could not be dumped, or empty
-  int64_t unsynced = 0;  // writes that are missing from this dump because they were not on disk yet
-  int64_t strays = 0;    // records in this dump that belong to other nodes and are being moved there
-  // How far this node lagged behind, with one count for each poll before this dump. A count is the number of differing
-  // keys for which this node's copy was not the one that most of the key's holders have now.
+  int64_t unsynced = 0;  // the number of writes missing from this dump because they were not on disk yet
+  int64_t strays = 0;    // the number of records in this dump that are being moved to the nodes that own them
+  // How far this node lagged behind, with one count for each poll before this dump. A count covers the keys whose
+  // replicas differed at that poll. It says for how many of those keys this node's copy was not the copy that most
+  // holders of the key have now.
   std::vector<int64_t> behind = {};
 };
 
@@ -150,7 +153,7 @@ struct NodeExit {
   bool expected = false;  // whether the harness itself killed the node
   std::string report;     // the sanitizer report or failed assertion in the node's log, if any
 
-  // A `report` with this prefix means that the node broke a rule of the simulator. The node has not exited.
+  // A `report` with this prefix means that the node broke a rule of the simulator, not that the node exited.
   static constexpr const char* kBrokenRule = "A rule is broken: ";
   static NodeExit broken_rule(std::string node, const std::string& words) {
     return {Nanos(0), std::move(node), 0, 0, true, kBrokenRule + words};
@@ -164,7 +167,7 @@ struct History {
   std::vector<Poll> polls;
   std::vector<Dump> dumps;
   std::vector<NodeExit> exits;
-  Nanos lateness{0};                     // largest lateness of the harness's own timers
+  Nanos lateness{0};                     // the longest delay with which a timer of the harness itself fired
   bool null_reads_tell_nothing = false;  // always false (null is the initial value); kept for third-party checkers
   // The original form of keys that are not strings (5, :x), indexed by the text in Event::key.
   std::map<std::string, Value> keys;

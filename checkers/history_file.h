@@ -25,12 +25,13 @@ std::string to_string(const ReadError& error, std::string_view file);
 
 struct Reading {
   std::string format = {};  // a name from history_formats(); if empty, detected from the start of the file
-  // Treats every value as a pair [key value], and each key as an independent object. If false, the reader still does so
-  // when every client operation has such a pair and nothing suggests otherwise.
+  // If true, the reader treats every value as a pair [key value], and each key as an independent object. If false, the
+  // reader does so only when every client operation has such a pair and nothing suggests otherwise.
   bool keyed = false;
-  // Lets the reader parse parts of a large file in parallel (see Judging::for_each). If empty, it uses one thread.
+  // Lets the reader parse parts of a large file in parallel (see Judging::for_each). If this function is empty, the
+  // reader uses one thread.
   std::function<void(size_t count, const Judging::Work& work)> for_each = {};
-  // The reader calls this regularly. If it returns true, reading ends with an error.
+  // The reader calls `stop` regularly. If `stop` returns true, reading ends with an error.
   std::function<bool()> stop = {};
   // Called regularly with the number of bytes read, and with the total if that is known.
   ProgressMeter::Progress progress = {};
@@ -38,7 +39,7 @@ struct Reading {
 
 struct HistoryFormat {
   std::string_view name;
-  std::string_view what;  // one line for --help
+  std::string_view what;  // a one-line description of the format, for --help
 };
 const std::vector<HistoryFormat>& history_formats();
 
@@ -49,8 +50,8 @@ tl::expected<History, ReadError> read_history(std::istream& in, const Reading& h
 struct PackedHistory;
 tl::expected<PackedHistory, ReadError> read_packed_history(std::istream& in, const Reading& how = {});
 
-// Each returns one line of history.jsonl, ending in '\n'. The harness writes the lines as things happen, so that a run
-// that is killed leaves a readable file.
+// Each to_line() returns one line of history.jsonl, ending in '\n'. The harness writes the lines as things happen, so
+// that a run that is killed leaves a readable file.
 std::string to_line(const TestInfo& test);
 std::string to_line(const Event& event);
 std::string to_line(const Phase& phase);

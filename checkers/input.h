@@ -15,8 +15,8 @@
 
 namespace checkers {
 
-// If the harness's own timers were later than this, it was short of processor time ("starved"), and cannot tell a slow
-// store from a slow machine.
+// If the harness's own timers fired more than this much too late, the harness was short of processor time ("starved").
+// It then cannot tell a slow store from a slow machine.
 inline constexpr Nanos kStarved = std::chrono::seconds(1);
 
 // The disks lost during the run. An acknowledged write must survive as long as fewer than W of the nodes that
@@ -27,8 +27,8 @@ class LostDisks {
   // `faults` are the events of the nemesis.
   LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas, bool kill_loses_disk);
 
-  // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the
-  // acknowledging nodes, any node counts as one.
+  // True if enough disks were lost by `until` that `write` may legally be gone. If the reply did not name the nodes
+  // that acknowledged the write, every node counts as having acknowledged it.
   bool excuse(const Operation& write, Nanos until) const;
   bool any() const { return !losses_.empty(); }
   // The time at which more than `nodes` nodes had lost their disks, if ever. A node that lost its disk twice counts

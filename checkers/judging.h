@@ -1,5 +1,5 @@
 // Options for checking a history: the flags of `harness check`, and the resources that the checkers may use. The
-// checkers start no thread and read no clock themselves; the caller supplies both.
+// checkers start no thread and read no clock themselves; the caller supplies the threads and the clock.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ struct NodeLog {
   std::string text;
 };
 
-// For a history without a test record: the strict quorums that all its operations used.
+// For a history without a test record: the strict quorums that all operations of the history used.
 struct Quorums {
   int replicas = 0;
   int read = 0;
@@ -38,7 +38,8 @@ struct Judging {
   std::optional<Value> initial = {};
   std::optional<Quorums> quorums = {};  // if empty, no read quorum is assumed to overlap a write quorum
   bool negative_balances = false;       // accounts of a bank may be overdrawn
-  // The budgets of one search, for all keys together. What is undecided when a budget runs out is unknown.
+  // The budgets of one search, shared by all keys. A key that is undecided when a budget runs out gets the verdict
+  // unknown.
   std::chrono::nanoseconds time_budget = std::chrono::seconds(60);
   size_t memory_budget_bytes = size_t{4} << 30;
 
@@ -52,7 +53,8 @@ struct Judging {
   std::function<void(size_t count, const Work& work)> for_each = {};
   // A monotonic clock with any origin. If empty, time stands still and the time budget never runs out.
   std::function<std::chrono::nanoseconds()> clock = {};
-  // Returns true once the caller wants checking to end early (ctrl-C), and from then on. Called from any thread.
+  // Returns true once the caller wants checking to end early (ctrl-C), and must keep returning true after that. May be
+  // called from any thread.
   std::function<bool()> stop = {};
   // Receives the progress of each checker. Called from any thread.
   ProgressMeter::Progress progress = {};

@@ -15,7 +15,7 @@ inline constexpr uint32_t kNoNumber = 0xffffffff;
 // Other integers go into a hash table.
 class IntegerTable {
  public:
-  // Returns the number of `value`. If the value is new, assigns it `fresh` first.
+  // Returns the number of `value`. A value that is new gets the number `fresh`.
   uint32_t number(int64_t value, uint32_t fresh) {
     const auto offset = static_cast<uint64_t>(value);
     if (offset < dense_.size() && dense_[offset] != kNoNumber) return dense_[offset];
@@ -45,7 +45,7 @@ class IntegerTable {
     uint32_t number = kNoNumber;
   };
 
-  // The slot that holds `value`, or the empty slot where it belongs.
+  // The slot that holds `value`, or the empty slot where `value` belongs.
   size_t slot(int64_t value) const {
     const uint64_t mixed = static_cast<uint64_t>(value) * 0x9E3779B97F4A7C15u;
     for (size_t i = mixed ^ mixed >> 32;; ++i) {
@@ -61,8 +61,8 @@ class IntegerTable {
     }
   }
 
-  std::vector<uint32_t> dense_;  // indexed by value
-  std::vector<Entry> hashed_;    // the size is a power of two; at most half full
+  std::vector<uint32_t> dense_;  // the numbers of the small integers, indexed by the integer
+  std::vector<Entry> hashed_;    // a hash table, at most half full; its size is a power of two
   size_t count_ = 0;
   size_t hashed_count_ = 0;
 };
@@ -106,7 +106,7 @@ class TextTable {
     }
   }
 
-  std::vector<Entry> entries_;  // the size is a power of two; at most half full
+  std::vector<Entry> entries_;  // a hash table, at most half full; its size is a power of two
   size_t count_ = 0;
 };
 

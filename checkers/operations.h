@@ -26,24 +26,25 @@ struct Operation {
   const Event* completion = nullptr;  // null if the history ends before the operation completes
 
   int64_t invoked = 0;        // index of the invocation
-  int64_t returned = kNever;  // index of an ok or fail completion; kNever if it may still take effect
+  int64_t returned = kNever;  // index of an ok or fail completion; kNever if the operation may still take effect
   uint32_t key_number = 0;    // position of the key in Operations::by_key()
   uint32_t client = 0;        // number of the process, counted in order of first use
   uint32_t name_number = 0;   // position of f() in Operations::names()
-  int r = 0;                  // the operation's own quorums if it names any, else the cluster's
+  int r = 0;                  // `r` and `w` are the operation's own quorums if it names any, else the cluster's
   int w = 0;
   bool strict = false;
   Outcome outcome = Outcome::kInfo;
 
   bool ok() const { return outcome == Outcome::kOk; }
-  bool failed() const { return outcome == Outcome::kFail; }  // surely had no effect
+  bool failed() const { return outcome == Outcome::kFail; }  // true if the operation surely had no effect
 
   const std::string& f() const { return invocation->f; }
   const std::string& key() const { return invocation->key; }
   const Value& argument() const { return invocation->value; }
   const Value& result() const;  // the returned value; null unless the outcome is ok
   List values_read() const;     // for a read of a register: all siblings, the one value, or none
-  // Returns the named field of the completion or, if it is not there, of the invocation. Null if neither has it.
+  // Returns the field `name` of the completion or, if the completion lacks it, of the invocation. Null if neither has
+  // the field.
   const Value& field(std::string_view name) const;
   std::string session() const { return field("session").string(); }
   int64_t seq() const { return field("seq").integer(); }
@@ -56,10 +57,11 @@ struct Operation {
   Nanos end() const { return completion != nullptr ? completion->time : invocation->time; }
 };
 
-// The settings by which a history is judged: those of its test record or, if it has none, those in `judging`.
+// The settings by which a history is judged. They come from the history's test record or, if there is none, from
+// `judging`.
 TestInfo settings_of(const History& history, const Judging& judging);
 
-// The quorums and mode of operations that do not name their own.
+// The quorums and mode that apply to an operation that does not name quorums or a mode itself.
 struct Defaults {
   explicit Defaults(const TestInfo& test);
   int r = 0;

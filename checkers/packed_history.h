@@ -1,6 +1,6 @@
-// A compact form of a history, which the file readers produce. An operation on a register takes about 30 bytes here,
-// against 256 bytes for its two Events. Checkers that visit each operation once use this form directly (sweep.h); for
-// the others it is unpacked.
+// A compact form of a history, which the file readers produce. An operation on a register takes about 30 bytes in this
+// form, against 256 bytes for its two Events. Checkers that visit each operation once use this form directly (sweep.h);
+// for all other checkers, the history is unpacked.
 #pragma once
 
 #include <cstdint>
@@ -17,19 +17,20 @@ namespace checkers {
 // The two events of one client operation. Take process, f and key from the invocation: the completion may lack them.
 struct EventPair {
   Event invocation;
-  Event completion;         // means nothing unless completed()
+  Event completion;         // valid only if completed() is true
   size_t invoked_at = 0;    // position of the invocation among all events
-  size_t completed_at = 0;  // position of the completion; 0 if the history ends before it
+  size_t completed_at = 0;  // position of the completion; 0 if the history ends before the operation completes
 
   bool completed() const { return completed_at != 0; }
 };
 
-// The client operations in order of invocation. Numbers are stored as varints, and each name and key only once. Values
-// other than null, integers and pairs of those are kept unpacked, so their strings live as long as this object.
+// The client operations in order of invocation. Numbers are stored as varints, and each name and key is stored only
+// once. Null, integers and pairs of those are packed. All other values are kept unpacked, so their strings live as long
+// as this object.
 class PackedOperations {
  public:
   size_t size() const { return records_.size(); }
-  // Small numbers that identify an operation's f and key. They have no gaps and no particular order.
+  // Small numbers that identify an operation's f and key. The numbering has no gaps and no particular order.
   struct Numbers {
     uint32_t name, key;
   };
@@ -38,7 +39,7 @@ class PackedOperations {
 
   // Reserves the position of one more operation. Call put() for that position before get() or take().
   size_t make_room();
-  // May move the values out of `pair`.
+  // Stores the operation `pair` at `position`. The values may be moved out of `pair`.
   void put(size_t position, EventPair& pair);
   Numbers get(size_t position, EventPair& pair) const;
   // Like get(), but moves the values out, so the position cannot be read again.
@@ -47,7 +48,7 @@ class PackedOperations {
  private:
   struct Texts {
     std::deque<std::string> all;
-    TextTable numbers;  // the number of each text; its keys point into `all`
+    TextTable numbers;  // the number of each text; the table's keys point into `all`
 
     uint32_t number(const std::string& text);
   };
@@ -66,7 +67,7 @@ class PackedOperations {
 };
 
 struct PackedHistory {
-  History rest;  // everything except the client operations; its events are the nemesis's
+  History rest;  // everything except the client operations; `rest.events` holds only the events of the nemesis
   PackedOperations operations;
   size_t events = 0;  // the number of client and nemesis events together
 };

@@ -32,7 +32,8 @@ class ProgressMeter {
     report(done_);
     return !stopped();
   }
-  // Reports progress directly. For loops that several threads share, which keep their own count.
+  // Reports that `done` units are done in total. Meant for loops that several threads share, and that keep their own
+  // count.
   void report(size_t done) const {
     if (progress_) progress_(what_, done, of_);
   }

@@ -17,8 +17,8 @@ struct Terms {
   bool dumps = false;   // the target shows what each replica holds
   // The harness does not know how the store replicates, and judges it only by what its target file promises.
   bool black_box = false;
-  // Any store but the built-in Dynamo: a black box, or Maelstrom's nodes. Messages never describe such a store by N, R,
-  // W, siblings or sloppy quorums. This changes only wording, never a verdict.
+  // True for any store but the built-in Dynamo: a black box, or Maelstrom's nodes. Messages never describe such a store
+  // by N, R, W, siblings or sloppy quorums. This flag changes only wording, never a verdict.
   bool foreign = false;
   bool contexts = false;    // writes name the versions that they supersede; otherwise a write supersedes all
   bool by_clock = false;    // timestamps resolve conflicts of plain values, so a later write may lose to an earlier one
@@ -26,10 +26,11 @@ struct Terms {
   bool kill_loses_disk = false;
   // True if replicas catch up without being read (anti-entropy), or if no replica can have missed a write.
   bool mended = true;
-  // True if every final read must show all acknowledged writes: when `mended` holds, or when R+W > N. Unless `mended`
-  // holds, an unacknowledged write may still show through one node and not through another.
+  // True if every final read must show all acknowledged writes, which is the case when `mended` is true or when R+W >
+  // N. If `mended` is false, an unacknowledged write may still show through one node and not through another.
   bool finals_complete = true;
-  // In MODE lin: how many nodes may lose their disks. Such a node is refilled from a majority before it answers again.
+  // In MODE lin: how many nodes may lose their disks. A node that lost its disk is refilled from a majority before it
+  // answers again.
   int spare_disks = 0;
 
   Promise convergence;

@@ -118,7 +118,7 @@ void PackedOperations::put(size_t position, EventPair& pair) {
 
 template <typename Self>
 PackedOperations::Numbers PackedOperations::read(Self& self, size_t position, EventPair& pair) {
-  // How many records to prefetch ahead. They are stored in order of completion, but read in order of invocation.
+  // How many records to prefetch ahead. Records are stored in order of completion, but read in order of invocation.
   constexpr size_t kAhead = 16;
   if (position + kAhead < self.size()) __builtin_prefetch(self.records_[position + kAhead]);
   const uint8_t* at = self.records_[position];
@@ -157,7 +157,7 @@ History unpack(PackedHistory packed) {
     if (at >= events.size()) events.resize(at + 1);
     return events[at];
   };
-  // The positions that no operation has filled still have an empty `f`. The faults go there.
+  // The faults go into the positions of `events` that no operation has filled. Such positions still have an empty `f`.
   auto fault = packed.rest.events.begin();
   size_t filled = 0;
   const auto fill_until = [&](size_t end) {

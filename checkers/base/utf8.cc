@@ -8,7 +8,7 @@ size_t utf8_sequence(std::string_view text) {
   const auto byte = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
   const unsigned char first = text.empty() ? 0 : byte(0);
   size_t length = 0;
-  unsigned char low = 0x80, high = 0xBF;  // bounds of the second byte
+  unsigned char low = 0x80, high = 0xBF;  // the lowest and highest value allowed for the character's second byte
   if (first >= 0xC2 && first <= 0xDF) {
     length = 2;
   } else if (first >= 0xE0 && first <= 0xEF) {

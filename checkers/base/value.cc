@@ -199,13 +199,14 @@ bool same_entries(const Map& a, const Map& b) {
   return std::equal(in_a.begin(), in_a.end(), in_b.begin(), [&](const auto* x, const auto* y) { return same(*x, *y); });
 }
 
-// Compares the original keys of two EDN maps, so that the keys 1 and "1" differ although their text is the same.
+// Compares the original keys of two EDN maps, so that the keys 1 and "1" differ although both have the text "1".
 bool same_keys(const Notation& a, const Notation& b) {
   return std::all_of(a.keys.begin(), a.keys.end(),
                      [&b](const Value& key) { return std::find(b.keys.begin(), b.keys.end(), key) != b.keys.end(); });
 }
 
-// Returns the value's notation if it matters for equality, else null. (1 2) equals [1 2], and 3N equals 3.
+// Returns the value's notation if that notation matters for equality, else null. For example, the notations of (1 2)
+// and 3N do not matter, because (1 2) equals [1 2] and 3N equals 3.
 const Notation* telling(const Value& value) {
   const Notation* notation = value.notation();
   if (notation == nullptr || notation->kind == Notation::Kind::kSequence) return nullptr;

@@ -160,7 +160,7 @@ Result check_availability(const CheckerInput& input) {
     bool paused;  // the node was paused at some moment during the operation
   };
   constexpr size_t kUnansweredShown = 6;
-  std::vector<int64_t> refused;  // events of the first operations that were not answered
+  std::vector<int64_t> refused;  // the event indices of the first few operations that were not answered
   std::map<NetworkPlace, Share> by_place;
   Seconds by_second;
   std::map<int64_t, Open> open;
@@ -193,7 +193,7 @@ Result check_availability(const CheckerInput& input) {
       continue;
     }
     if (event.type == EventType::kInvoke) {
-      if (event.fields["final"].boolean()) continue;  // final reads come after the faults
+      if (event.fields["final"].boolean()) continue;  // skip final reads, which come after the faults
       const std::string& node = event.fields["node"].string();
       open[event.process] = {&event, node, faults.place(node), faults.paused(node)};
     } else if (const auto found = open.find(event.process); found != open.end()) {

@@ -13,7 +13,8 @@
 namespace checkers {
 namespace {
 
-// A node exits with this code when its disk fails or is full, or memory runs out. That counts as a kill, not a crash.
+// A node exits with this code when its disk fails or is full, or when memory runs out. Such an exit counts as a kill,
+// not as a crash.
 constexpr int kDiskFailed = 75;
 
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
@@ -74,7 +75,8 @@ Result check_crashes(const CheckerInput& input) {
                         fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
       : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
                   : "no node was watched";
-  // The harness chose the limit, which may be too low for a correct store. So the verdict is unknown, not invalid.
+  // A node exceeded a limit that the harness chose. That limit may be too low even for a correct store, so the verdict
+  // is unknown, not invalid.
   if (over_limit != nullptr) {
     if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
     result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),

@@ -17,7 +17,7 @@ bool names_node(const Event& fault, const std::string& node) {
 }  // namespace
 
 bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults) {
-  // The storage server under a node shares its disk.
+  // A node and its storage server (named NODE-storage) share one disk.
   const std::string node = exit.node.substr(0, exit.node.rfind("-storage"));
   bool failing = false;
   for (const Event* fault : faults) {

@@ -16,8 +16,8 @@ namespace {
 struct FaultMeasure {
   std::string_view field;
   std::string_view words;
-  // The names of the records that can begin the fault. Set only if the measurement is in the record that ends the
-  // fault.
+  // The names of the records that can begin the measured fault. The list is filled only if the measurement is in the
+  // record that ends the fault.
   std::array<std::string_view, 5> begun_by = {};
 
   bool comes_at_the_end() const { return !begun_by.front().empty(); }
@@ -26,7 +26,7 @@ struct FaultMeasure {
   }
 };
 
-// If a record has several measurements, the first in this table decides whether the fault had an effect.
+// If a record has several measurements, the one listed first in this table decides whether the fault had an effect.
 constexpr FaultMeasure kFaultMeasures[] = {
     {kDroppedPackets, "packets dropped", {"start-partition"}},
     {kLostReplies, "replies lost", {"start-drop-acks"}},
@@ -85,9 +85,9 @@ std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
                      nodes.empty() ? "" : " of " + join(nodes, " "), seconds(begin.time), measure.words);
 }
 
-// Removes from `open` the faults that the record `end` ends. Returns the first of them, or null.
+// Removes from `open` the faults that are ended by the record `end`. Returns the first removed fault, or null.
 const Event* take_ended(std::vector<const Event*>& open, const Event& end, const FaultMeasure& measure) {
-  const List& healed = end.value["nodes"].list();  // empty means all nodes
+  const List& healed = end.value["nodes"].list();  // the nodes that the record heals; an empty list means all nodes
   const auto ended = [&](const Event* begin) {
     const List& struck = begin->value["nodes"].list();
     return measure.is_of(*begin) && (healed.empty() || std::find_first_of(struck.begin(), struck.end(), healed.begin(),
@@ -113,7 +113,7 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
       if (!number.is_null()) effects.totals[&measure] += number.integer();
     }
     const Event* begin = deciding->comes_at_the_end() ? take_ended(open, *event, *deciding) : event;
-    if (begin == nullptr) continue;  // the record ended no fault, like a heal of a network that was not cut
+    if (begin == nullptr) continue;  // the record ended no fault; for example, it healed a network that was not cut
     ++effects.measured;
     if (event->value[deciding->field].integer() <= 0) {
       effects.idle.push_back({event->index, idle_fault_text(*begin, *deciding)});

@@ -18,7 +18,7 @@ inline constexpr std::string_view kResetConnections = "reset_connections";
 inline constexpr std::string_view kCustomCommands = "custom_commands";
 inline constexpr std::string_view kChangedClocks = "changed_clocks";
 inline constexpr std::string_view kChangedMembers = "changed_members";
-// These measurements are known only when the fault is over, so they are in the record that ends it.
+// The names of measurements that are known only when a fault is over. They are in the record that ends the fault.
 inline constexpr std::string_view kDroppedPackets = "dropped_packets";
 inline constexpr std::string_view kLostReplies = "lost_replies";
 inline constexpr std::string_view kDisturbedMessages = "disturbed_messages";
@@ -26,13 +26,14 @@ inline constexpr std::string_view kDelayedMessages = "delayed_messages";
 inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
 inline constexpr std::string_view kFailedTries = "failed_tries";
-// An eviction has no ending record that could carry this measurement. So the measurement gets a record of its own when
-// the cluster is healed (common/looks.h).
+// The name of the measurement that counts evictions. No record ends an eviction, so this measurement gets a record of
+// its own when the cluster is healed (common/looks.h).
 inline constexpr std::string_view kEvictions = "evictions";
 
 // A fault had an effect if its main measurement is above 0. For example, wiping an empty disk had no effect, although
-// the node was killed for it. Faults that one record ends count as one, such as partitions that replace each other
-// without a heal. The verdict is always `reported`, so it never changes the verdict of the run.
+// the node was killed for the wipe. Several faults that are ended by the same record count as one fault, such as
+// partitions that replace each other without a heal. The checker's verdict is always `reported`, which never changes
+// the verdict of the run.
 bool has_measured_faults(const CheckerInput& input);
 Result check_fault_effects(const CheckerInput& input);
 

@@ -61,7 +61,7 @@ Result check_messages(const CheckerInput& input) {
   };
   const struct {
     std::string_view field;
-    Value figure;  // null if it could not be measured
+    Value figure;  // the measured figure, or null if it could not be measured
     const char *anomaly, *words, *unit;
   } limits[] = {
       {kMostMessagesPerOperation, per_operation, "too many messages",

@@ -1,6 +1,6 @@
 // The checker `stats`. It reports counts and latencies per kind of operation, and promises nothing. If some kind of
-// operation never succeeded, a run is unknown, because that kind was not tested. On an imported history the same case
-// is invalid if the user named this checker, as in Jepsen.
+// operation never succeeded, that kind was not tested, so the verdict of a run is unknown. For an imported history the
+// verdict is then invalid, as in Jepsen, provided that the user named this checker.
 #include <fmt/format.h>
 
 #include <algorithm>

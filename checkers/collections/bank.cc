@@ -19,8 +19,8 @@ class Accounts {
   }
 
   int64_t total() const { return total_; }
-  // empty() names an account that has no balance, and negative() one whose balance is negative. Each returns an empty
-  // string if there is no such account.
+  // empty() returns the name of an account that has no balance, and negative() the name of an account whose balance is
+  // negative. Each returns an empty string if there is no such account.
   const std::string& empty() const { return empty_; }
   const std::string& negative() const { return negative_; }
   const std::string& unfit() const { return unfit_; }  // why the value is not a set of accounts, or empty
@@ -70,7 +70,8 @@ class Banks {
   Result result_;
   Findings findings_;
   std::string unfit_;
-  const Operation* first_ = nullptr;  // the current key's first read, which sets the total unless --initial does
+  // The first read of the current key. It sets the expected total, unless --initial gives the total.
+  const Operation* first_ = nullptr;
   std::optional<int64_t> total_;
   int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0;
 };
@@ -84,7 +85,7 @@ std::optional<int64_t> Banks::given_total() {
   return accounts.total();
 }
 
-// Judges the reads of one key. Returns false if its operations are not those of a bank.
+// Judges the reads of one key. Returns false if the key's operations are not those of a bank.
 bool Banks::judge(const KeyOperations& key) {
   first_ = nullptr;
   total_ = given_total();

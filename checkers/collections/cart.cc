@@ -61,18 +61,18 @@ class CartChecker {
     }
   };
   std::vector<FinalRead> finals_;  // the final reads of the current cart
-  // A map of tags that has already passed is_in_order(). Reads that show the same tags share one Map, so the cache is
-  // keyed by its address.
+  // A cache entry for a map of tags that has already passed is_in_order(). Reads that show the same tags share one Map,
+  // so the cache is keyed by the address of the Map.
   struct Shown {
     std::string_view item;
     int64_t sum = 0;
-    int64_t returned = kNever;  // the return of the read for which this map was checked
+    int64_t returned = kNever;  // when the read returned for which the map of tags was checked
   };
   std::unordered_map<const Map*, Shown> in_order_;
 };
 
 // A fast check that a read has none of the violations that check_contents() reports. Nearly every read passes, and most
-// of its entries are cached from earlier reads. A tag belongs to one item, so it suffices to look for duplicate tags
+// entries of a read are cached from earlier reads. A tag belongs to one item, so it suffices to look for duplicate tags
 // within each item.
 bool CartChecker::is_in_order(const CartHistory& cart, const Operation& read) {
   std::unordered_set<std::string_view> items;
@@ -223,8 +223,9 @@ void CartChecker::check_returned(const Addition& addition) {
   }
 }
 
-// Checks removals of a store without tags, which does not say which additions a removal found. A removal must have
-// found the additions acknowledged before it began, if the store is linearizable or the same node acknowledged them.
+// Checks the removals of a store without tags. Such a store does not say which additions a removal found. A removal
+// must have found an addition that was acknowledged before the removal began, if the store is linearizable or if the
+// same node acknowledged both.
 void CartChecker::check_removed_members(const KeyOperations& key) {
   struct Member {
     std::vector<const Operation*> additions;  // the additions that may have taken effect
@@ -317,7 +318,8 @@ void CartChecker::name(List& list, const Addition& addition) const {
   list.push_back(std::move(named));
 }
 
-// Returns ", for example 2 x milk in …". Expected losses have no witness, so the summary gives an example.
+// Returns a phrase such as ", for example 2 x milk in …". Expected losses have no witness, so the summary gives an
+// example instead.
 std::string example(const List& named) {
   if (named.empty()) return "";
   const Value& first = named.front();
@@ -340,7 +342,7 @@ void CartChecker::summarize() {
   result_.details.set("returned", returned_names_);
   const bool lost_judged = input_.terms.lost_additions.status == Promise::Status::kPromised;
   const bool returned_judged = input_.terms.returned_items.status == Promise::Status::kPromised;
-  dishonest_.move_into(result_);  // report these first, because they may be the cause of the others
+  dishonest_.move_into(result_);  // report invented and wrong items first, because they may cause other violations
   violations_.move_into(result_);
   if (result_.verdict != Verdict::kInvalid) {
     if (judged_ > 0) result_.verdict = lost_judged ? Verdict::kValid : Verdict::kReported;

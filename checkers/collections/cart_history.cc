@@ -67,8 +67,9 @@ void CartHistory::note_removal(const Operation& operation) {
   blind_removals_[item].emplace_back(operation.returned, operation.invoked);
 }
 
-// A removal is blind if it is not known which additions it found. It may hide every addition of its item that began
-// before it returned. This lowers each addition's `hidden_from` to the start of the earliest such removal.
+// A removal is "blind" if it is not known which additions it found. A blind removal may hide every addition of its item
+// that began before the removal returned. This function lowers each addition's `hidden_from` to the start of the
+// earliest blind removal that may hide the addition.
 void CartHistory::hide_by_blind_removals() {
   for (auto& entry : blind_removals_) {
     auto& removals = entry.second;
@@ -86,16 +87,17 @@ void CartHistory::hide_by_blind_removals() {
   }
 }
 
-// A set keeps one addition per member. A new addition supersedes those that its coordinator holds, so removing the new
-// one removes them too. This function groups a member's additions into stretches that overlap in time. It then sets
-// each addition's `hidden_from` to the earliest one found in its own stretch or in a later stretch.
+// A set keeps one addition per member. A new addition supersedes the additions that its coordinator holds, so removing
+// the new addition removes the older ones too. This function groups a member's additions into stretches that overlap in
+// time. It then sets each addition's `hidden_from` to the earliest `hidden_from` in the same stretch or in a later
+// stretch.
 void CartHistory::hide_with_those_that_superseded() {
   struct Member {
     std::vector<std::vector<Addition*>> stretches;  // groups of additions that overlap in time
     int64_t until = -1;                             // the latest return of any addition so far
   };
   std::unordered_map<std::string_view, Member> members;
-  for (Addition& addition : additions_) {  // in order of invocation
+  for (Addition& addition : additions_) {  // the additions are in order of invocation
     if (addition.operation->failed()) continue;
     Member& member = members[addition.item];
     if (member.stretches.empty() || addition.operation->invoked > member.until) member.stretches.emplace_back();

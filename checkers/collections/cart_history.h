@@ -1,5 +1,5 @@
-// The history of one cart or set: its additions by tag, and the removals that may have hidden each. The checkers cart,
-// set and quorum-reads share it.
+// The history of one cart or set: its additions by tag, and the removals that may have hidden each addition. The
+// checkers cart, set and quorum-reads all use this history.
 #pragma once
 
 #include <map>
@@ -18,9 +18,9 @@ struct Addition {
   const Operation* operation = nullptr;
   std::string_view tag;
   std::string_view item;
-  int64_t quantity = 0;                   // always 1 for the member of a set
-  const Operation* removed_by = nullptr;  // the first acknowledged removal that named it
-  int64_t hidden_from = kNever;           // the invocation of the first removal that may have hidden it
+  int64_t quantity = 0;                   // the quantity added; always 1 in a set
+  const Operation* removed_by = nullptr;  // the first acknowledged removal that named this addition
+  int64_t hidden_from = kNever;           // the invocation of the first removal that may have hidden this addition
 
   bool may_be_hidden() const { return hidden_from != kNever; }
 };
@@ -33,12 +33,12 @@ class CartHistory {
 
   const std::vector<Addition>& additions() const { return additions_; }  // in order of invocation
   const std::vector<const Operation*>& reads() const { return reads_; }  // the reads that were answered
-  // Acknowledged removals without a context whose reply names all the additions that they removed.
+  // The acknowledged removals that had no context, and whose replies name all the additions that were removed.
   const std::vector<const Operation*>& looking_removals() const { return looking_removals_; }
-  // Acknowledged removals without a context whose reply does not name what they removed.
+  // The acknowledged removals that had no context, and whose replies do not name the additions that were removed.
   const std::vector<const Operation*>& silent_removals() const { return silent_removals_; }
-  // True if another removal of the same item was concurrent with `removal`. An addition that `removal` did not find may
-  // then have been removed by the other one, which not every replica has seen yet.
+  // True if another removal of the same item was concurrent with `removal`. If `removal` did not find some addition,
+  // the other removal may then have removed that addition, although not every replica knows that yet.
   bool beside_another(const Operation& removal) const;
   int64_t acknowledged_removals() const { return acknowledged_removals_; }
   int64_t removals_of(std::string_view item) const;  // The number of removals of `item` that may have taken effect.
@@ -65,7 +65,8 @@ class CartHistory {
   // The removals of each item, except those that failed.
   std::unordered_map<std::string_view, std::vector<const Operation*>> removals_;
   std::unordered_map<std::string_view, int64_t> first_attempts_;
-  // Per item, the "blind" removals, which may have hidden any addition that they found: (returned, invoked).
+  // Per item, the pair (returned, invoked) of each "blind" removal: a removal of which it is not known which additions
+  // it found.
   std::unordered_map<std::string_view, std::vector<std::pair<int64_t, int64_t>>> blind_removals_;
   std::map<std::pair<std::string_view, int64_t>, int64_t> untagged_;
   int64_t acknowledged_removals_ = 0;

@@ -18,7 +18,7 @@ Result check_echo(const CheckerInput& input) {
     ++sent;
     if (!operation.ok()) continue;
     ++answered;
-    // Maelstrom records the whole body of the answer.
+    // The answer may be a map with the field "echo", because Maelstrom records the whole body of a reply.
     const Value &answer = operation.result(), &asked = operation.argument();
     if (answer == asked || (answer.is_map() && answer["echo"] == asked)) continue;
     findings.add([&] {

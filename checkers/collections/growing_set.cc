@@ -22,7 +22,7 @@ std::vector<size_t> by_acknowledgement(const std::vector<GrowingSet::Add>& adds)
   return sorted(adds.size(), [&](size_t a, size_t b) { return adds[a].acknowledged < adds[b].acknowledged; });
 }
 
-// The bits of the i-th word that stand for elements below `end`.
+// Returns a mask for word `i` of a bitmap. The mask selects the elements whose number is below `end`.
 uint64_t below(size_t end, size_t i) {
   if (end <= i * 64) return 0;
   return end >= (i + 1) * 64 ? ~uint64_t{0} : (uint64_t{1} << (end - i * 64)) - 1;
@@ -47,9 +47,10 @@ void note_known(const GrowingSet& set, std::vector<Fate>& fates) {
   }
 }
 
-// Sets `last_present` and `last_absent`. It goes through the reads backwards, so the first match is the last read.
+// Sets `last_present` and `last_absent` of each element. The function goes through the reads backwards, so the first
+// match is the last read.
 void note_last(const GrowingSet& set, std::vector<Fate>& fates) {
-  // The elements whose `last_present`, and those whose `last_absent`, has been set already.
+  // `present` marks the elements whose `last_present` is set already, and `absent` those whose `last_absent` is.
   Bitmap present(set.adds.size()), absent(set.adds.size());
   for (size_t r = set.reads.size(); r-- > 0;) {
     const GrowingSet::Read& read = set.reads[r];
@@ -64,8 +65,8 @@ void note_last(const GrowingSet& set, std::vector<Fate>& fates) {
   }
 }
 
-// For each read and each word i, calls visit(read, i, word). `word` holds the elements shown by reads that returned
-// before this read began.
+// For each read and each word index i, calls visit(read, i, word). `word` is word i of a bitmap of the elements that
+// earlier reads showed. A read is earlier if it returned before `read` began.
 template <typename Visit>
 void for_each_read_after_others(const GrowingSet& set, Visit visit) {
   const std::vector<size_t> over = by_return(set.reads);
@@ -94,7 +95,7 @@ class Strong {
   }
 
  private:
-  // The element of read `r` whose addition began last; kNone if the read is empty.
+  // Among the elements that read `r` shows, the one whose addition began last. kNone if the read is empty.
   size_t youngest(size_t r) const {
     const Bitmap& shown = set_.reads[r].shown;
     for (size_t i = shown.words(); i-- > 0;) {
@@ -103,8 +104,8 @@ class Strong {
     return Fate::kNone;
   }
 
-  // Finds reads that miss an element that was acknowledged before the read began (kMissesKnown), or before the addition
-  // of the read's youngest element began (kOutOfOrder).
+  // Finds reads that miss an acknowledged element. With kMissesKnown, the element was acknowledged before the read
+  // began. With kOutOfOrder, it was acknowledged before the addition of the read's youngest element began.
   void find_acknowledged_but_missing(NotStrong::Reason reason) {
     const bool out_of_order = reason == NotStrong::Reason::kOutOfOrder;
     // Pairs of an event and a read. The read must show every element that was acknowledged before that event.

@@ -37,8 +37,8 @@ void for_each_bit(uint64_t word, size_t i, Visit visit) {
 
 struct GrowingSet {
   struct Add {
-    int64_t invoked = 0;            // the invocation of the first attempt that may have taken effect
-    int64_t acknowledged = kNever;  // the first acknowledgement
+    int64_t invoked = 0;            // the invocation of the first attempt to add that may have taken effect
+    int64_t acknowledged = kNever;  // the first acknowledgement of the addition
   };
   struct Read {
     int64_t invoked = 0;
@@ -61,7 +61,7 @@ struct Fate {
   enum class Outcome { kNeverRead, kStable, kLost } outcome = Outcome::kNeverRead;
   int64_t known = kNever;
   size_t last_present = kNone;  // the last read, by invocation, that showed the element
-  size_t last_absent = kNone;   // the last read that missed it although its addition had begun
+  size_t last_absent = kNone;   // the last read that missed the element although its addition had begun
   // Some read missed the element after an earlier read had shown it.
   bool flickered = false;
 
@@ -87,8 +87,9 @@ struct NotStrong {
 // Returns at most one violation per read and reason. An empty result means that the set is linearizable, provided that
 // every shown element's addition began before the read returned.
 //
-// The test is exact. Inclusion forces the order of the reads, and that forces the order of the additions. This order is
-// a linearization unless some pair in it contradicts real time, and the four reasons cover all such pairs.
+// The test is exact. A read must come before every read that shows a superset of its elements, and the order of the
+// reads fixes the order of the additions. The resulting order is a linearization unless some pair of operations in it
+// contradicts real time. The four values of NotStrong::Reason cover all such pairs.
 std::vector<NotStrong> not_strong(const GrowingSet& set);
 
 }  // namespace checkers

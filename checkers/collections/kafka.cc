@@ -37,15 +37,15 @@ class LogJudge {
   int64_t unjudged() const { return unjudged_; }
 
  private:
-  // A message at an offset, and the first operation that reported it there.
+  // A message at an offset, and the first operation that reported the message at that offset.
   struct Placed {
     int64_t offset = 0;
-    std::string message;  // as JSON
+    std::string message;  // the message as JSON text
     const Operation* by = nullptr;
   };
 
-  // Reports a violation. Its explanation begins with "Let A = …, B = …. In the log KEY, ", and `explain` returns the
-  // rest.
+  // Reports a violation. The explanation begins with "Let A = …, B = …. In the log KEY, ", and `explain` returns the
+  // rest of the text.
   template <typename Explain>
   void report(const char* anomaly, const std::vector<const Operation*>& operations, const Explain& explain) {
     findings_.add([&] {
@@ -140,8 +140,7 @@ class LogJudge {
   void judge_survival(const Operation& send) {
     if (!is_acknowledged(send)) return;
     const int64_t offset = send.result()["offset"].integer();
-    // Look for a final poll that had to show the message, because the range of offsets that it covered includes the
-    // message's offset.
+    // Look for a final poll that had to show the message: a poll whose range of offsets includes the message's offset.
     const auto passes = std::find_if(operations_.polls.begin(), operations_.polls.end(), [&](const Operation* poll) {
       if (!poll->final() || poll->argument()[key_].integer() > offset) return false;
       const List& shown = poll->result()[key_].list();

@@ -1,5 +1,6 @@
-// The checkers `queue` and `total-queue`, which demand no order. `queue`: an element comes out only after it was put
-// in, and no more often. `total-queue`: every acknowledged element comes out.
+// The checkers `queue` and `total-queue`. Neither demands that elements come out in order. `queue` demands that an
+// element comes out only after it was put in, and no more often than it was put in. `total-queue` demands that every
+// acknowledged element comes out.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,9 +17,10 @@ namespace {
 struct Element {
   const Value* value = nullptr;
   std::vector<const Operation*> in;  // enqueues that may have taken effect, in order of invocation
-  // The dequeues and drains that returned the element. An operation is listed once for each time that it returned it.
+  // The dequeues and drains that returned the element. An operation that returned the element several times is listed
+  // as many times.
   std::vector<const Operation*> out;
-  const Operation* failed = nullptr;  // the first enqueue that did not take effect
+  const Operation* failed = nullptr;  // the element's first enqueue that did not take effect
   int64_t acknowledged = 0;
 };
 
@@ -69,7 +71,7 @@ void Queues::check(const KeyOperations& key) {
     return elements[id];
   };
   int64_t open = 0;  // the number of dequeues that may have taken an element without reporting it
-  // A user who names this checker thereby states that the queue was emptied.
+  // A user who selects the checker by name thereby states that the queue was emptied.
   const auto& only = input_.judging.only;
   bool emptied = std::find(only.begin(), only.end(), result_.checker) != only.end();
   const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
@@ -123,7 +125,7 @@ void Queues::judge(Element& element) {
   if (const auto& initial = input_.judging.initial)
     at_first = static_cast<size_t>(std::count(initial->list().begin(), initial->list().end(), *element.value));
   bool unexpected = false, duplicated = false;
-  size_t undone = 0;  // dequeues that a lost disk may have undone, so that the element is back
+  size_t undone = 0;  // the number of dequeues that a lost disk may have undone, putting the element back in the queue
   for (size_t k = 0; k < element.out.size(); ++k) {
     const Operation& out = *element.out[k];
     const size_t before = at_first + begun(out) + undone;
@@ -147,7 +149,8 @@ void Queues::judge(Element& element) {
   }
 }
 
-// Reports that dequeue number `k` (from 0) of the element returned when it had been enqueued at most `before` times.
+// Reports that dequeue number `k` (from 0) of the element returned too early: by then, the element had been enqueued at
+// most `before` times.
 void Queues::report_early(const Element& element, size_t k, size_t before) {
   findings_.add([&] {
     const Operation& out = *element.out[k];
@@ -173,8 +176,9 @@ void Queues::report_early(const Element& element, size_t k, size_t before) {
   });
 }
 
-// Reports acknowledged elements that never came out of an emptied queue. Each of the `open` dequeues of unknown outcome
-// may have taken one of them, so only a larger number is a violation.
+// Reports acknowledged elements that never came out of an emptied queue. `open` is the number of dequeues of unknown
+// outcome. Each such dequeue may have taken one element, so there is a violation only if more than `open` elements are
+// missing.
 void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied) {
   int64_t missing = 0;
   for (const Element* element : lost) {

@@ -27,7 +27,7 @@ class GrowingSets {
   }
 
   Result check();
-  // Reads the history as a run of the workload `set`: an element is a member, and its tags are ignored.
+  // Treats the history as a run of the workload `set`: each member of the set is an element, and tags are ignored.
   void take_members() { members_ = true; }
 
  private:
@@ -60,7 +60,7 @@ class GrowingSets {
   Result result_;
   Findings findings_;
 
-  // The state of the current key.
+  // The members below describe the key that is being judged.
   ValueIds ids_;
   std::vector<size_t> places_;  // per id, the element's position in `elements_`
   std::vector<Element> elements_;
@@ -82,7 +82,7 @@ void GrowingSets::name(std::string_view list, const Value& value) {
 }
 
 bool GrowingSets::fits(const KeyOperations& key) {
-  // Registers have writes too, so only a read that returns a list shows that this is a set.
+  // Registers have writes too. So a history with writes counts as a set only if some read returns a list.
   bool writes = false, lists = false;
   for (const Operation* operation : key.operations) {
     if (!adds(*operation) && operation->f() != "read") {
@@ -107,7 +107,7 @@ void GrowingSets::load(const KeyOperations& key) {
   elements_.clear();
   reads_.clear();
   set_ = {};
-  std::vector<Element> found;  // indexed by id
+  std::vector<Element> found;  // the elements, indexed by id
   for (const Operation* operation : key.operations) {
     if (!adds(*operation)) continue;
     const size_t id = ids_.id(element_in(operation->argument()));
@@ -180,7 +180,7 @@ void GrowingSets::load_read(const Operation& read) {
   }
 }
 
-// The nanoseconds from `known` until just after `from`, the start of a read. 0 if the read began earlier.
+// The nanoseconds from `known` until just after `from`, the start of a read. 0 if the read began before `known`.
 int64_t since_known(Nanos from, Nanos known) { return std::max<int64_t>(0, (from - known).count() + 1); }
 
 void GrowingSets::judge_fates() {

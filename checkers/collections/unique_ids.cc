@@ -14,7 +14,7 @@ Result check_unique_ids(const CheckerInput& input) {
   Result result = result_of("unique-ids", "no id is handed out twice");
   Findings findings;
   ValueIds ids;
-  // Per id: the first operation that got it, and how many got it.
+  // Per id: the first operation that received the id, and how many operations received the id.
   std::vector<std::pair<const Operation*, int64_t>> first;
   int64_t attempted = 0, acknowledged = 0, duplicates = 0;
   Value low, high;

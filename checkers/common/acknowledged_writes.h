@@ -1,5 +1,5 @@
-// An index of the acknowledged writes of one key. Among the writes that began after a given event, it finds the one
-// that returned first, in O(log n).
+// An index of the acknowledged writes of one key. Among the writes that began after a given event, the index finds the
+// write that returned first, in O(log n).
 #pragma once
 
 #include <algorithm>
@@ -41,7 +41,7 @@ class AcknowledgedWrites {
  private:
   struct Begun {
     const Operation* write = nullptr;
-    const Operation* first = nullptr;  // of this write and all that began later, the one that returned first
+    const Operation* first = nullptr;  // among `write` and all writes that began later, the first to return
   };
   std::vector<Begun> begun_;
 };
@@ -52,7 +52,7 @@ class WritesOver {
   explicit WritesOver(const AcknowledgedWrites& writes)
       : writes_(writes), by_return_(writes.by_return()), over_(by_return_.size()) {}
 
-  void advance(int64_t index) {  // moves to event `index`, which must not decrease
+  void advance(int64_t index) {  // moves the sweep to event `index`, which must not decrease between calls
     for (; count_ < by_return_.size() && by_return_[count_]->returned < index; ++count_) {
       over_.add(writes_.begun_by(by_return_[count_]->invoked - 1));
     }

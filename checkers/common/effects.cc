@@ -35,7 +35,8 @@ constexpr Named kNames[] = {
     {Effect::kDiskGood, "disk-good"},
 };
 
-// The effects of faults by name, for histories without the field `effect`. Only effects that checkers use are listed.
+// The effect of each fault, by the fault's name. This table serves histories without the field `effect`, and lists only
+// the effects that checkers use.
 constexpr Named kFaults[] = {
     {Effect::kCut, "start-partition"},
     {Effect::kWhole, "stop-partition"},
@@ -51,7 +52,7 @@ constexpr Named kFaults[] = {
     {Effect::kRemoved, "remove"},
 };
 
-// The effects of nemeses by name, for test records without the field `effects`.
+// The effects of each nemesis, by the name of the nemesis. This table serves test records without the field `effects`.
 constexpr Named kNemeses[] = {
     {Effect::kDown, "kill"},           {Effect::kDown, "kill-ackers"},
     {Effect::kDiskLost, "lose-disk"},  {Effect::kDiskLost, "lose-many-disks"},

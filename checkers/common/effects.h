@@ -35,10 +35,12 @@ enum class Effect {
 // The name that histories use in the field `effect` of a fault.
 std::string_view to_string(Effect effect);
 
-// The effect of a nemesis record. Without the field `effect` (older histories, and Jepsen's) the fault's name decides.
+// The effect of a nemesis record. Older histories and Jepsen's histories lack the field `effect`; then the effect is
+// derived from the fault's name.
 Effect effect_of(const Event& event);
 
-// True if the run's faults can have this effect. Older test records list no effects; there the nemeses' names decide.
+// True if the run's faults can have `effect`. If an older test record lists no effects, they are derived from the names
+// of the nemeses.
 bool expects(const TestInfo& test, Effect effect);
 
 }  // namespace checkers

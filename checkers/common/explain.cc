@@ -44,7 +44,7 @@ std::string excerpt(std::string text) {
 std::string describe(const Operation& operation) {
   const Event& began = *operation.invocation;
   const std::string what = began.value.is_null() ? "" : fmt::format(" of {}", excerpt(to_json(began.value)));
-  // Imported histories may have no times and no keys.
+  // An imported history may have no times and no keys; the description then leaves them out.
   const bool timed = operation.end() != Nanos{0};
   std::string when = fmt::format("event {}", began.index);
   if (timed) when += fmt::format(", from {}", seconds(began.time));

@@ -7,12 +7,12 @@ namespace checkers {
 
 inline constexpr std::string_view kTableRecord = "routing-table";  // which routing table a node has
 inline constexpr std::string_view kProbeRecord = "probe";          // whether a node answered after the last fault
-// Whether some node accepted a write after the final reads.
+// The record that says whether some node accepted a write after the final reads.
 inline constexpr std::string_view kWriteProbeRecord = "write-probe";
 inline constexpr std::string_view kMeasurementRecord = "measurement";  // the measurements of faults that no record ends
 inline constexpr std::string_view kMessagesRecord = "messages";        // how many messages Maelstrom's nodes have sent
 
-// True if a nemesis record with this `f` is one of the observations above.
+// True if a nemesis record with this `f` is an observation of the nodes, not a fault.
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
          f == kMessagesRecord;

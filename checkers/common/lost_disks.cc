@@ -8,8 +8,8 @@
 namespace checkers {
 namespace {
 
-// When a node's storage server comes back empty, the node writes its in-memory copy back. This is the longest that may
-// take. If the node exits earlier, its data is lost.
+// The longest time that a node may need to write its in-memory data back to a storage server that came back empty. If
+// the node exits within this time, its data counts as lost.
 constexpr Nanos kWriteBack = std::chrono::seconds(5);
 // The longest time that a starting node needs to load its data, including the wait for its previous process to go
 // silent.
@@ -17,8 +17,8 @@ constexpr Nanos kStarted = std::chrono::seconds(10);
 
 using NodeFaults = std::vector<const Event*>;  // the faults of one node, in order
 
-// The time by which the node has surely finished work that starts at `from` and needs `takes`. The node makes no
-// progress while it is paused or its disk is bad.
+// The time by which the node has surely finished work that starts at `from` and lasts for the duration `takes`. The
+// node makes no progress while it is paused or its disk is bad.
 Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   bool paused = false, disk_bad = false;
   Nanos done = from + takes;
@@ -32,8 +32,8 @@ Nanos surely_done(const NodeFaults& faults, Nanos from, Nanos takes) {
   return paused || disk_bad ? Nanos::max() : done;
 }
 
-// The time by which the node has surely finished work that needs `takes`. The work starts at the first completed fault
-// with `effect` at or after `since`. Returns Nanos::max() if there is no such fault.
+// The time by which the node has surely finished work that lasts for the duration `takes`. The work starts at the first
+// completed fault with `effect` at or after `since`. Returns Nanos::max() if there is no such fault.
 Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos takes) {
   for (const Event* fault : faults) {
     const bool begins = fault->time >= since && effect_of(*fault) == effect && fault->fields["done"].boolean();
@@ -47,7 +47,7 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
                      bool kill_loses_disk)
     : replicas_(replicas) {
-  std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which its process exited
+  std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited
   for (const NodeExit& exit : history.exits) {
     ends[exit.node].push_back(exit.time);
     if (kill_loses_disk) losses_.emplace_back(exit.time, exit.node);
@@ -66,11 +66,11 @@ LostDisks::LostDisks(const History& history, const std::vector<const Event*>& fa
       faults_of[node].push_back(fault);
     }
   }
-  // An emptied storage server counts as a lost disk, unless the node kept its data in memory until it had written it
-  // back.
+  // An emptied storage server counts as a lost disk, unless its node stayed up long enough to write the data back from
+  // memory.
   for (const auto& [since, node] : emptied) {
     const Nanos written = done_after(faults_of[node], since, Effect::kStorageBack, kWriteBack);
-    std::optional<Nanos> before;  // the node's last exit before the server was emptied
+    std::optional<Nanos> before;  // the node's last exit before its storage server was emptied
     for (const Nanos end : ends[node]) {
       if (end < since) before = end;
       if (end >= since && end <= written) losses_.emplace_back(end, node);
@@ -90,9 +90,9 @@ std::optional<Nanos> LostDisks::beyond(int nodes) const {
   return std::nullopt;
 }
 
-// The loss of a write is excused once W of the nodes that acknowledged it have lost their disks. If one of them held
-// the write only as a hint, the write may have moved to an unknown home node, so any W lost disks excuse its loss. Any
-// N lost disks always excuse it, because they may have belonged to all its home nodes.
+// The loss of a write is excused once W of the nodes that acknowledged the write have lost their disks. If one of those
+// nodes held the write only as a hint, the write may have moved to an unknown home node; then any W lost disks excuse
+// the loss. Any N lost disks always excuse the loss, because they may have belonged to all home nodes of the write.
 bool LostDisks::excuse(const Operation& write, Nanos until) const {
   if (losses_.empty()) return false;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };

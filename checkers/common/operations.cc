@@ -11,8 +11,8 @@ namespace {
 
 const Value kNull;
 
-// The value of `returned` for operations whose invocation is missing from the history. It lies after all invocations,
-// so that such an operation precedes no other.
+// The value of `returned` for operations whose invocation is missing from the history. The value lies after all
+// invocations, so that such an operation precedes no other operation.
 constexpr int64_t kAfterAllBegan = kNever / 2;
 
 bool is_strict(std::string_view mode) { return mode == "strict" || mode == "lin"; }  // both modes count only home nodes
@@ -94,7 +94,7 @@ Operations::Operations(const History& history, const Judging& judging) {
   IntegerTable clients;
   TextTable key_numbers;
   std::vector<std::string_view> keys;
-  std::vector<size_t> open;  // per client, the position of its open operation in all_
+  std::vector<size_t> open;  // per client, the position in all_ of the client's open operation
   const Defaults defaults(settings_of(history, judging));
   // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
   all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);

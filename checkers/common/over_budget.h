@@ -5,10 +5,10 @@
 
 namespace checkers {
 
-// A simulated run exceeded its budget of events or memory, and was ended. In the report, this text comes right after
-// the prefix NodeExit::kBrokenRule.
+// Says that a simulated run exceeded its budget of events or memory, and was ended. In a NodeExit's report, this text
+// comes right after the prefix NodeExit::kBrokenRule.
 inline constexpr std::string_view kOverBudget = "the run passed its budget of ";
-// The harness ended a node that exceeded a limit.
+// The prefix of a report which says that the harness ended a node for exceeding a limit.
 inline constexpr std::string_view kPassedLimit = "The harness ended this node: ";
 
 }  // namespace checkers

@@ -1,4 +1,5 @@
-// Helpers for checkers that only ask where a value came from. They treat a compare-and-set as a write of its new value.
+// Helpers for checkers that only ask where a value came from. The helpers treat a compare-and-set as a write of its new
+// value.
 #pragma once
 
 #include "checkers/operations.h"

@@ -14,7 +14,7 @@ class RunningCounts {
     for (size_t i = position + 1; i < sums_.size(); i += i & (~i + 1)) ++sums_[i];
     ++all_;
   }
-  int64_t from(size_t position) const {  // the number of items at this position or later
+  int64_t from(size_t position) const {  // the number of items at `position` or later
     int64_t before = 0;
     for (size_t i = position; i > 0; i -= i & (~i + 1)) before += sums_[i];
     return all_ - before;

@@ -19,7 +19,7 @@ using Names = std::set<std::string_view>;
 struct Row {
   std::string_view subject;
   std::vector<std::string_view> operations;
-  // The history must have at least one of these operations, unless the list is empty.
+  // Unless this list is empty, the history must contain at least one of the operations listed here.
   std::vector<std::string_view> one_of = {};
 };
 
@@ -56,15 +56,16 @@ std::string_view guess_by_names(const Names& seen) {
 bool is_client(const Event& event) { return event.process != kNemesisProcess; }
 
 std::vector<std::string_view> operations_seen(const History& history) {
-  std::vector<std::string_view> seen;  // there are only a few distinct names
+  std::vector<std::string_view> seen;  // a vector suffices, because there are only a few distinct names
   for (const Event& event : history.events) {
     if (is_client(event) && !contains(seen, event.f)) seen.push_back(event.f);
   }
   return seen;
 }
 
-// A sample value of the operation `f`: that of its first invocation, or of its first completion that is not null. One
-// sample suffices, because all values of an operation have the same shape within a history.
+// A sample value of the operation `f`. Depending on `type`, the sample is the value of the first invocation, or the
+// first value of a completion that is not null. One sample suffices, because all values of an operation have the same
+// shape within a history.
 const Value& first_value(const History& history, std::string_view f, EventType type) {
   static const Value kNone;
   for (const Event& event : history.events) {
@@ -89,8 +90,8 @@ bool is_transaction(const Value& value) {
   return !value.list().empty() && std::all_of(value.list().begin(), value.list().end(), is_step);
 }
 
-// Returns a transaction step that is neither a read nor one of `writes`, or null. It looks only at the start of the
-// history; the transaction checkers later look at all steps.
+// Returns a transaction step that is neither a read nor one of `writes`, or null. Only the start of the history is
+// searched; the transaction checkers later look at all steps.
 const Value* other_step(const History& history, const std::vector<std::string_view>& writes) {
   constexpr size_t kLookedAt = 20'000;
   for (const Event& event : std::span(history.events).first(std::min(history.events.size(), kLookedAt))) {
@@ -134,7 +135,7 @@ bool taken_again_by_its_owner(const History& history) {
 
 std::string in_words(const Value& value) { return excerpt(to_json(value)); }
 
-// True if the invocation of a read has a real argument. Some programs put 0, "" or [] there as a placeholder.
+// True if the invocation of a read has a real argument. Some programs pass 0, "" or [] as a mere placeholder.
 bool asks_for_something(const Value& asked) {
   return asked.integer() != 0 || !asked.string().empty() || !asked.list().empty() || !asked.map().empty();
 }
@@ -146,7 +147,7 @@ bool has_same_shape(const Value& a, const Value& b) {
 
 // Checks that the values of a history fit the subject that the operation names suggest. Many tests use the same names
 // for other things: semaphores, fenced locks, versioned rows, bags. Each unlike_…() function returns an empty string if
-// the values fit. Otherwise it says how they differ, and which option overrides the guess.
+// the values fit. Otherwise the function says how the values differ, and which option overrides the guessed subject.
 class Shapes {
  public:
   explicit Shapes(const History& history) : history_(history) {}
@@ -154,8 +155,8 @@ class Shapes {
   const Value& asked(std::string_view f) const { return first_value(history_, f, EventType::kInvoke); }
   const Value& answered(std::string_view f) const { return first_value(history_, f, EventType::kOk); }
 
-  // Says why the values do not fit a register, or returns an empty string. It uses only the first value of each kind of
-  // operation, because judge_packed() supplies no others.
+  // Says why the values do not fit a register, or returns an empty string. Only the first value of each kind of
+  // operation is used, because judge_packed() supplies no other values.
   std::string unlike_register(std::string_view read, std::string_view write) const {
     const Value &written = asked(write), &shown = answered(read);
     if (!written.is_null() && !written.is_list() && shown.is_list())
@@ -177,7 +178,7 @@ class Shapes {
   // In a plain lock, an operation's value is empty or is the name of the calling process.
   std::string unlike_mutex() const {
     constexpr std::string_view kHint = ": --model mutex judges it as a plain lock";
-    // The name that each process uses. After a process has crashed, another one may take over its name.
+    // The name that each process uses. After a process has crashed, another process may take over that name.
     std::map<int64_t, const Value*> name_of;
     for (const Event& event : history_.events) {
       if (!is_client(event)) continue;

@@ -11,7 +11,7 @@ Operation operation_of_pair(const EventPair& pair, const Defaults& defaults) {
   return operation;
 }
 
-// Numbers things in order of first use, as the class Operations does.
+// Gives each distinct integer a number, in order of first use, as the class Operations does.
 class InOrderOfUse {
  public:
   uint32_t operator()(int64_t thing) {

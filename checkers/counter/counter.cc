@@ -70,7 +70,7 @@ void CounterChecker::index_dumps() {
 
 void CounterChecker::check_bounds(const CounterHistory& counter) {
   for (const Operation* read : counter.reads()) {
-    if (read->final()) continue;  // check_finals() applies a stricter rule
+    if (read->final()) continue;  // final reads are judged by the stricter rule in check_finals()
     ++reads_;
     const Bounds bounds = counter.attempted(*read);
     const int64_t value = read->result().integer();
@@ -172,8 +172,8 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
     if (!final->allows(value) && reported.insert(value).second) report_final(counter, *read, *final);
     if (reads.front()->result().integer() != value && differing == nullptr) differing = read;
   }
-  // Imported histories are exempt: one node of an unknown store may have seen an indeterminate increment and another
-  // not.
+  // Final reads must agree, except in imported histories: in an unknown store, one node may have seen an indeterminate
+  // increment that another node has not seen.
   if (differing != nullptr && !imported_ && input_.terms.mended && !input_.starved()) {
     findings_.add([&] {
       const Operation& first = *reads.front();
@@ -186,7 +186,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
 }
 
-// Finds a replica whose total, in its dump before the final reads, equals the value of `read`. Returns that replica's
+// Finds a replica whose dump before the final reads has a total equal to the value of `read`. Returns that replica's
 // sum of increments and its sum of decrements, or nullopt if there is no such replica.
 std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   const auto dumped = dumped_.find(read.key());
@@ -202,8 +202,9 @@ std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
   return {};
 }
 
-// Returns an acknowledged increment (or decrement) that no dumped replica has counted: its sequence number is higher
-// than the one that any dump has for its session. Null if there is none, or if the dumps cannot tell.
+// Returns an acknowledged increment (or decrement) that no dumped replica has counted. That is the case if its sequence
+// number is higher than every number that the dumps hold for its session. Null if there is no such increment, or if the
+// dumps cannot tell.
 const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
   const auto dumped = dumped_.find(read.key());
   if (!input_.terms.identified || dumped == dumped_.end()) return nullptr;
@@ -269,8 +270,8 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
   });
 }
 
-// With identified increments, each replica's dump has its totals per session. Comparing those is exact, whereas the
-// final sum leaves room for indeterminate increments.
+// If increments carry ids, each replica's dump holds totals per session. Comparing these totals is exact, whereas a
+// check of the final sum must leave room for indeterminate increments.
 void CounterChecker::check_sessions(const CounterHistory& counter, std::string_view key) {
   const auto dumped = dumped_.find(key);
   if (!input_.terms.identified || dumped == dumped_.end()) return;
@@ -288,8 +289,8 @@ void CounterChecker::check_sessions(const CounterHistory& counter, std::string_v
   }
 }
 
-// Judges an imported history as a linearizable counter. If that fails, guesses from the first read whether the counter
-// started at a value other than 0.
+// Judges an imported history as a linearizable counter. If a violation is found, guesses from the first read whether
+// the counter started at a value other than 0.
 void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHistory& counter) {
   const int64_t known = findings_.count();
   check_counter_reads(counter, findings_, judged_);

@@ -11,8 +11,8 @@ namespace {
 
 constexpr size_t kMostNamed = 3;
 
-// One possible cause of the wrong value, with the operations that it would involve. If some operation alone explains
-// the exact error, only such operations are kept.
+// One possible cause of a counter's wrong value, with the operations that the cause would involve. If a single
+// operation can explain the exact error, only operations that can do so are kept.
 struct Cause {
   std::string anomaly;
   std::string words;
@@ -59,7 +59,7 @@ CounterBlame blame(const CounterHistory& counter, const CounterFault& fault) {
     const bool first = blame.words.empty();
     blame.anomaly = first ? cause->anomaly : above ? "sum too high" : "sum too low";
     blame.words += (first ? " Perhaps " : "; or ") + cause->words;
-    // Too many candidates to name: any of them may be the lost one.
+    // Name no suspects if there are too many adds that may have been lost.
     if (cause == &lost && lost.suspects.size() > kMostNamed) continue;
     if (cause != &lost) blame.words += ": " + named(cause->suspects);
     for (const Operation* suspect : cause->suspects) {

@@ -1,6 +1,6 @@
-// Explains a counter value that no sum of increments allows. The value shows how far off it is, but not why: a value
-// that is too low may mean a lost increment or a doubled decrement. So only operations that can be the cause are named,
-// and a specific anomaly is named only if no other one fits.
+// Explains a counter value that no sum of increments allows. The size of the error is known, but not its cause: a value
+// that is too low may mean a lost increment or a doubled decrement. So the explanation names only operations that can
+// be the cause, and names a specific anomaly only if no other anomaly fits.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 namespace checkers {
 
 struct CounterFault {
-  int64_t off = 0;          // how far the value is above (> 0) or below (< 0) the possible range
+  int64_t off = 0;          // how far the counter's value is above (> 0) or below (< 0) the possible range
   int64_t began = 0;        // adds that returned before this event had to count
   int64_t ended = 0;        // adds that began after this event cannot have counted
   bool surplus = true;      // whether an add may have counted that should not have

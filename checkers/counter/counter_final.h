@@ -19,7 +19,7 @@ struct CounterFinal {
   CounterSums possible;           // the sums of the adds that may count
   std::vector<int64_t> optional;  // the deltas of the adds that may count
   int64_t definite_adds = 0;
-  std::optional<std::set<int64_t>> sums;  // all subset sums of `optional`; empty if there are too many to list
+  std::optional<std::set<int64_t>> sums;  // all subset sums of `optional`; nullopt if there are too many to list
 
   int64_t low() const { return definite.total() + possible.down; }
   int64_t high() const { return definite.total() + possible.up; }
@@ -28,8 +28,8 @@ struct CounterFinal {
   bool allows(int64_t value) const { return off(value) == 0 && (!sums || sums->count(value - definite.total()) > 0); }
 };
 
-// Computes what the final `reads` may show. An add must count if it was acknowledged before the first of them began and
-// `lasts(add)` is true. An add that began after the last of them returned cannot count.
+// Computes what the final `reads` may show. An add must count if it was acknowledged before the first final read began
+// and `lasts(add)` is true. An add that began after the last final read returned cannot count.
 CounterFinal final_of(const CounterHistory& counter, const std::vector<const Operation*>& reads,
                       const std::function<bool(const Operation& add)>& lasts);
 

@@ -1,8 +1,8 @@
 // The history of one counter, and the bounds that its increments put on a read. The checkers counter and quorum-reads
-// share it.
+// both use this history.
 //
-// A read may show an add once the add has begun; a strict read must show it once it has returned. Increments and
-// decrements are summed separately, because a read may have seen all of one kind and none of the other.
+// A read may show an add once the add has begun; a strict read must show the add once the add has returned. Increments
+// and decrements are summed separately, because a read may have seen all of one kind and none of the other.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +44,8 @@ class CounterHistory {
   // The largest total that `add` may have contributed, with the sign of its delta.
   int64_t most(const Operation& add) const;
 
-  // The bounds for any read: it cannot show more increments or decrements than had begun before it returned.
+  // The bounds that hold for any read: a read can show only the increments and decrements that began before it
+  // returned.
   Bounds attempted(const Operation& read) const;
 
  private:

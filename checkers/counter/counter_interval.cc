@@ -12,8 +12,8 @@
 namespace checkers {
 namespace {
 
-constexpr size_t kMostOpen = 24;   // the exact test is skipped with more concurrent adds than this
-constexpr int64_t kWidest = 4096;  // the exact test is skipped if the interval is this wide
+constexpr size_t kMostOpen = 24;   // if more adds than this are concurrent with a read, the exact test is skipped
+constexpr int64_t kWidest = 4096;  // if a read's interval of possible values is this wide, the exact test is skipped
 
 // A sweep over the moments at which operations begin and end.
 class Sweep {
@@ -33,7 +33,7 @@ class Sweep {
     std::vector<const Operation*> open;  // the adds that were open when the read began; filled only if `few` is true
     bool few = true;
     size_t begun = 0;                    // the number of adds that began before the read
-    const Operation* earlier = nullptr;  // the completed read that gives the highest lower bound
+    const Operation* earlier = nullptr;  // the completed read that gives the highest lower bound for this read
     int64_t at_least = 0;                // the lower bound that the read `earlier` gives
   };
 
@@ -53,12 +53,12 @@ class Sweep {
   std::vector<const Operation*> open_;   // open adds that will be acknowledged
   std::vector<const Operation*> never_;  // open adds that will never be acknowledged
   std::unordered_map<const Operation*, Under> under_way_;
-  // A completed read, which gives a lower bound for later reads. `earlier_` lists these oldest first, with rising
-  // bounds. An older read is kept only while open increments could still lift its bound above that of a newer read. So
-  // the list has at most one read per client, plus one.
+  // A completed read, which gives a lower bound for later reads. `earlier_` lists such reads oldest first, with rising
+  // bounds. An older read is kept only while open increments could still lift its bound above the bound of a newer
+  // read. Each open increment belongs to a different client, so the list has at most one read per client, plus one.
   struct Earlier {
     const Operation* read = nullptr;
-    int64_t at_least = 0;  // the read's value, plus the acknowledged increments that began after it returned
+    int64_t at_least = 0;  // the read's value, plus the acknowledged increments that began after the read returned
   };
   void measure_by(const Operation& read);
   std::vector<Earlier> earlier_;
@@ -155,7 +155,8 @@ void Sweep::judge(const Operation& read, const Under& under) {
   });
 }
 
-// True if `rest`, the part of the read's value beyond the adds that must count, is the sum of some concurrent adds.
+// True if `rest` is the sum of some adds that are concurrent with the read. `rest` is the read's value minus the adds
+// that must count.
 bool Sweep::reachable(int64_t rest, const CounterInterval& interval, const Under& under) const {
   const size_t during = begun_.size() - under.begun;
   if (!under.few || under.open.size() + during > kMostOpen || interval.high - interval.low >= kWidest) return true;

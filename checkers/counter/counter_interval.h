@@ -20,7 +20,7 @@ struct CounterReadsJudged {
   int64_t against_an_earlier_one = 0;
 };
 
-// O(n log n) for a key of n operations. Final reads are left to counter.cc.
+// Takes O(n log n) for a key with n operations. Final reads are not checked here, but in counter.cc.
 void check_counter_reads(const CounterHistory& counter, Findings& findings, CounterReadsJudged& judged);
 
 }  // namespace checkers

@@ -1,4 +1,4 @@
-// The interval that a read of a counter must lie in. It needs only a few running sums, not the history.
+// The interval that a read of a counter must lie in. Computing it needs only a few running sums, not the history.
 //
 //   low    increments that had to count when the read began + decrements that may have counted when it returned
 //   high   increments that may have counted when the read returned + decrements that had to count when it began

@@ -1,5 +1,5 @@
-// Durability for banks: the final balances must result from all acknowledged transfers, plus some of those of unknown
-// outcome. The checker `bank` cannot see this, because losing a whole transfer does not change the total.
+// Durability for banks: the final balances must result from all acknowledged transfers, plus some transfers of unknown
+// outcome. The checker `bank` cannot notice a lost transfer, because losing a whole transfer does not change the total.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,7 +17,7 @@ constexpr size_t kBankAccounts = 8;
 constexpr int64_t kOpeningBalance = 100;
 constexpr int64_t kLargestSum = int64_t{1} << 40;  // larger balances are rejected, so that sums cannot overflow
 // All combinations of the transfers of unknown outcome are tried, as long as they give at most this many different
-// results. Beyond that, each account is judged by itself.
+// results. If there are more results, each account is judged by itself.
 constexpr size_t kMostCombinations = 100'000;
 
 using Balances = std::array<int64_t, kBankAccounts>;
@@ -51,8 +51,8 @@ std::optional<Balances> balances_of(const Operation& read) {
   return balances;
 }
 
-// For every subset of `transfers`, the total change that it makes to the balances. `part` is applied to each change
-// first, to select the accounts of interest. The result is empty if there are too many different totals.
+// For every subset of `transfers`, the total change that the subset makes to the balances. `part` is applied to each
+// change first, to select the accounts of interest. The result is empty if there are too many different totals.
 template <typename Part>
 std::set<Balances> combinations(const Transfers& transfers, Part part) {
   std::set<Balances> sums = {Balances{}};

@@ -10,7 +10,7 @@
 namespace checkers {
 namespace {
 
-// The promise for a workload. Empty if another checker judges its durability.
+// The wording of the durability promise for a workload. Empty if another checker judges the workload's durability.
 std::string_view durability_rule(const std::string& workload, const Terms& terms) {
   if (workload == "append")
     return "final reads show every element that a committed transaction appended, once, and none of a failed one";
@@ -155,7 +155,7 @@ Result check_durability(const CheckerInput& input) {
       tally.final_reads += static_cast<int64_t>(end.reads.size());
       tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
                                           [](const KeyEnd::Access& write) { return write.operation->ok(); });
-      if (end.reads.empty()) continue;  // the checker `recovery` reports such keys
+      if (end.reads.empty()) continue;  // keys without a final read are reported by the checker `recovery`
       workload == "append" ? judge_list_end(key, end, tally) : judge_register_end(key, end, tally);
     }
   }

@@ -1,8 +1,8 @@
 // The checker `durability`: after the last fault, final reads show everything that was acknowledged and nothing that
-// failed. No isolation or consistency model demands this: a store that keeps nothing is serializable.
+// failed. No isolation or consistency model demands durability: even a store that keeps nothing is serializable.
 //
-// It judges single-valued registers, transactions and banks. Carts, sets, counters, queues and registers with siblings
-// have their own checkers for the same promise.
+// This checker judges single-valued registers, transactions and banks. The durability of carts, sets, counters, queues
+// and registers with siblings is judged by their own checkers.
 #pragma once
 
 #include <vector>

@@ -1,4 +1,5 @@
-// Durability for lists: a list ends with each element of a committed transaction once, and with none of a failed one.
+// Durability for lists: at the end, a list must contain each element of a committed transaction exactly once, and no
+// element of a failed transaction.
 #include <fmt/format.h>
 
 #include "checkers/durability/tally.h"
@@ -7,7 +8,7 @@
 namespace checkers {
 namespace {
 
-// One element of a list: its append, and how the final reads show it.
+// One element of a list: the operation that appended the element, and how the final reads show the element.
 struct ListElement {
   const Value* value = nullptr;
   const Operation* append = nullptr;  // the first append that did not fail, if there is one

@@ -37,8 +37,8 @@ class KeyRecovery {
     });
   }
 
-  // True if some node must answer for this key. A lock that may still be held need not be granted, and a final acquire
-  // of unknown outcome may have taken it.
+  // True if some node must answer for this key. That is not so for a lock that may still be held, for example because a
+  // final acquire of unknown outcome may have taken the lock.
   bool needs_answer() const {
     if (finals_.empty()) return written_;
     if (finals_.front()->f() != "acquire") return true;
@@ -200,7 +200,7 @@ Result check_recovery(const CheckerInput& input) {
     std::vector<std::string> idle;
     std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),
                  [&answering](const std::string& node) { return !answering.contains(node); });
-    // Idle nodes are normal for locks: only the first node that is asked can grant one.
+    // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
     if (!idle.empty() && input.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
   }
   result.details.set("unanswered", std::move(named));

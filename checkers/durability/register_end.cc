@@ -11,7 +11,7 @@ namespace {
 using Access = KeyEnd::Access;
 
 // Last-write-wins timestamps are often in milliseconds. So two nodes may give the same timestamp to writes that are at
-// most this far apart.
+// most kClockTick apart.
 constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
 // The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
@@ -24,9 +24,9 @@ const Value* value_shown(const Access& read) {
 // True if `last` must have overwritten `write`. Both are writes of the same key.
 bool must_replace(const Access& last, const Access& write, const Operation& read, const DurabilityTally& tally) {
   const Operation &later = *last.operation, &earlier = *write.operation;
-  if (&later == &earlier) return &last != &write;  // a transaction that wrote the key twice
+  if (&later == &earlier) return &last != &write;  // both writes are steps of one transaction
   // A retried write need not be overwritten, because one of its unanswered attempts may arrive at any later time. A
-  // write that lost disks excuse may reappear later, too.
+  // write whose loss would be excused by lost disks may also reappear later.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
   const bool same_time =
       tally.input.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;

@@ -1,5 +1,5 @@
 // The state that the durability rules for registers, lists and banks share: which writes must survive, and how many
-// did.
+// writes did survive.
 #pragma once
 
 #include <set>
@@ -14,21 +14,22 @@ namespace checkers {
 struct DurabilityTally {
   explicit DurabilityTally(const CheckerInput& t) : input(t) {}
 
-  // True if `write` was acknowledged before `read` began, and no lost disk excuses its loss.
+  // True if `write` was acknowledged before `read` began, and no lost disk excuses the loss of `write`.
   bool must_last(const Operation& write, const Operation& read) const {
     return write.ok() && write.returned < read.invoked && !input.lost_disks.excuse(write, read.end());
   }
 
-  // Records a lost write. `reads` is the number of final reads of the key, and `missed` lists those that do not show
-  // the write; it must not be empty. `what_it_did` completes the sentence "A …" in the explanation. `older` is the
-  // write whose value is shown instead, if any.
+  // Records a lost write. `reads` is the number of final reads of the key. `missed` lists the final reads that do not
+  // show the write, and must not be empty. `what_it_did` completes the sentence "A …" in the explanation. `older` is
+  // the write whose value is shown instead, if any.
   void add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                 const std::vector<const Operation*>& missed, size_t reads, const Operation* older = nullptr);
   // Records that a final read shows `value`, although `write` failed. `write` is null if nobody tried to write that
   // value.
   void add_phantom(const std::string& key, const Operation* write, const Value& value, const Operation& read);
-  // Says whether it is a certain violation that `wrong` of the `reads` final reads are wrong. It is not if some reads
-  // are right and the harness was short of processor time, because the harness may then have read too early.
+  // Says whether there is surely a violation, given that `wrong` out of `reads` final reads are wrong. The violation is
+  // not certain if some reads are right and the harness was short of processor time, because the harness may then have
+  // read too early.
   bool is_certain(size_t wrong, size_t reads);
 
   const CheckerInput& input;
@@ -36,8 +37,8 @@ struct DurabilityTally {
   int64_t acknowledged = 0, judged = 0, lost = 0, final_reads = 0;
   int64_t lost_as_expected = 0;  // losses that the promise table allows
   bool in_doubt = false;
-  std::set<const Operation*> losers;  // the operations of which some write was lost
-  std::string unfit;                  // why nothing can be judged; or empty
+  std::set<const Operation*> losers;  // the operations that had at least one write lost
+  std::string unfit;                  // why nothing can be judged; empty if judging is possible
 };
 
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);

@@ -18,8 +18,8 @@ namespace checkers {
 
 class EdnReader {
  public:
-  // `text` is UTF-8. If it is a part of a file, `first_line` is the number of its first line. Reading begins at
-  // `offset` in that line. `repeats` is an optional cache of values read earlier from the file.
+  // `text` must be UTF-8. If `text` is a part of a file, `first_line` is the file's line number at which `text` begins.
+  // Reading begins at `offset` in that line. `repeats` is an optional cache of values read earlier from the file.
   explicit EdnReader(std::string_view text, int64_t first_line = 1, size_t offset = 0, Repeats* repeats = nullptr)
       : text_(text), next_(offset), line_(first_line), repeats_(repeats) {}
 
@@ -73,7 +73,7 @@ class EdnReader {
   size_t line_start_ = 0;
   Repeats* repeats_;
   int depth_ = 0;  // the nesting depth, counting discarded forms too
-  // The offset of the last `#_` whose form is malformed, and the error in that form. They are cached so that peek()
+  // The offset of the last `#_` whose form is malformed, and the error in that form. Both are cached so that peek()
   // does not parse the form again at every call.
   size_t broken_discard_ = std::string_view::npos;
   ReadError why_broken_;
@@ -86,7 +86,7 @@ Value edn_number(std::string_view text);
 void append_edn(std::string& out, const Value& value);
 void append_edn_keyword(std::string& out, std::string_view name);
 
-// A text that two values share if and only if they are equal.
+// Returns a text for `value` such that two values have the same text if and only if they are equal.
 std::string canonical_text(const Value& value);
 
 // True if `name` can be written as a keyword and read back unchanged.

@@ -2,8 +2,8 @@
 // Porcupine's key-value tests use the same form, with `:key` in every operation.
 //
 // Nearly all operations are "plain": a map on one line whose keys are distinct keywords. If the caller supplies
-// threads, plain lines are parsed in parallel, in pieces. From the first other operation on, the rest of the file goes
-// through the sequential reader, which handles all of EDN and reports errors.
+// threads, plain lines are parsed in parallel, in pieces. From the first operation that is not plain, the rest of the
+// file goes through the sequential reader, which handles all of EDN and reports errors.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@ using Reason = std::string;
 
 // The offset of the start of the line that contains `offset`.
 size_t line_start(std::string_view text, size_t offset) {
-  return offset == 0 ? 0 : text.rfind('\n', offset - 1) + 1;  // npos + 1 is 0
+  return offset == 0 ? 0 : text.rfind('\n', offset - 1) + 1;  // if there is no newline, npos + 1 wraps to 0
 }
 
 // A piece of the file that consists of whole lines, and the operations read from it. Reading stops at the first
@@ -35,7 +35,7 @@ struct EdnPiece {
   std::string_view text;
   Repeats repeats;  // the cache of repeated values; it is kept when the piece is reused for the next block
   std::vector<Event> events;
-  std::vector<Place> places;  // the place of each event
+  std::vector<Place> places;  // the line and column of each event
   size_t until = 0;           // the offset at which reading stopped
   int64_t line = 1;           // the line number at `until`
 
@@ -76,23 +76,24 @@ class EdnHistory {
   tl::expected<PackedHistory, ReadError> read(TextInput& in);
 
  private:
-  // Where the reader is: before the history, among bare operations, in an enclosing vector or list, or after it.
+  // Where the reader is: before the history, among operations that no brackets enclose, inside an enclosing vector or
+  // list, or after the history.
   enum class Around { kBegin, kOperations, kVector, kList, kEnd };
 
-  // Reads all complete operations, and leaves `reader` at the first incomplete one. `last` says that no more text
-  // follows, and `ends_line` that the text ends in a newline.
+  // Reads all complete operations, and leaves `reader` at the first incomplete operation. `last` says that no more text
+  // follows. `ends_line` says that the text ends in a newline.
   tl::expected<void, ReadError> read_text(EdnReader& reader, bool last, bool ends_line);
   // Consumes the opening bracket of the history, if there is one. Returns true if operations may follow.
   bool enter(EdnReader& reader);
   // Reads the next operation, or the bracket that opens or closes the history. Returns true at the end of the text.
   tl::expected<bool, ReadError> read_next(EdnReader& reader);
-  // Reads one operation and adds it.
+  // Reads one operation and adds it to the history.
   tl::expected<void, ReadError> read_operation(EdnReader& reader);
   tl::expected<void, Reason> read_form(const Value& form, Event& event);
   tl::expected<void, Reason> set(Event& event, std::string_view name, Value value);
   tl::expected<void, Reason> add(Event&& event, int64_t line);
   // Reads plain operations in parallel from `offset` on, and advances `offset` and `line` past them. Returns false if
-  // it stopped at something that is not a plain operation.
+  // reading stopped at something that is not a plain operation.
   tl::expected<bool, ReadError> read_pieces(std::string_view text, size_t& offset, int64_t& line);
 
   const Reading& how_;
@@ -106,7 +107,7 @@ class EdnHistory {
   PlainOperation operation_;
   bool plain_;  // parallel reading is still possible: there are threads, and all operations were plain
   std::vector<EdnPiece> pieces_;
-  Repeats repeats_;  // for the sequential reader
+  Repeats repeats_;  // the sequential reader's cache of repeated values
 };
 
 tl::expected<void, Reason> EdnHistory::set(Event& event, std::string_view name, Value value) {
@@ -129,8 +130,8 @@ tl::expected<void, Reason> EdnHistory::read_form(const Value& form, Event& event
 }
 
 tl::expected<void, Reason> EdnHistory::add(Event&& event, int64_t line) {
-  // The examples in Elle's paper name no process. Their transactions run one after another, so they are all assigned to
-  // one process.
+  // The examples in Elle's paper name no process. The transactions in those examples run one after another, so all are
+  // assigned to one process.
   if ((has_ & EdnField::kProcess) == 0 && is_list_of_steps(event.value)) {
     without_processes_ = without_processes_ || (builder_.events() == 0 && event.type == EventType::kInvoke);
     if (without_processes_) has_ |= EdnField::kProcess;
@@ -280,7 +281,7 @@ tl::expected<PackedHistory, ReadError> EdnHistory::read(TextInput& in) {
     }
     if (auto done = read_text(reader, last, text.ends_with('\n')); !done) return tl::unexpected(done.error());
     const size_t read = builder_.events();
-    // If nothing was read, the operation is longer than the text so far. Then ask for as much text again.
+    // If nothing was read, the next operation is longer than the text so far. In that case, double the amount of text.
     wanted = read == known ? text.size() : 1;
   }
   if (around_ == Around::kVector || around_ == Around::kList) {

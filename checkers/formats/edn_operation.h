@@ -27,7 +27,8 @@ tl::expected<void, std::string> set_field(Event& event, EdnField::Name field, st
 // The fast path for nearly all operations: a map whose keys are distinct keywords.
 class PlainOperation {
  public:
-  // Returns false if the next form is not such a map. The reader's position is then unspecified.
+  // Returns false if the next form is not a map with distinct keywords as keys. The reader's position is then
+  // unspecified.
   bool read(EdnReader& reader, Event& event);
 
   unsigned has = 0;  // the EdnField bits of the fields that were read

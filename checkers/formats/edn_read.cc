@@ -1,4 +1,5 @@
-// The EDN parser. It is strict: it rejects what Clojure's reader rejects, because Clojure cannot have written it.
+// The EDN parser. The parser is strict: it rejects any text that Clojure's reader rejects, because Clojure cannot have
+// written such text.
 #include "checkers/formats/edn.h"
 
 #include <fmt/format.h>
@@ -50,7 +51,7 @@ std::string shown(char c) {
   return fmt::format("'{}'", c);
 }
 
-// A map's key as text: strings and keywords by their content, everything else in EDN.
+// Converts a map's key to text: a string or keyword gives its content, and any other key gives its EDN form.
 std::string key_text(const Value& key) {
   if (key.is_string()) return key.string();
   std::string text;
@@ -70,7 +71,7 @@ bool is_plain_key(const Value& key) {
 
 // Returns a value that occurs twice in `values`, or null.
 const Value* find_twice(const List& values) {
-  if (values.size() <= 8) {  // most maps are this small, so comparing all pairs is fastest
+  if (values.size() <= 8) {  // most maps have at most 8 keys, and for so few, comparing all pairs is fastest
     for (size_t i = 1; i < values.size(); ++i) {
       const auto end = values.begin() + static_cast<ptrdiff_t>(i);
       if (std::find(values.begin(), end, values[i]) != end) return &values[i];
@@ -120,7 +121,7 @@ Value number(std::string text, Value plain) {
 // The canonical text of a decimal number of any length: 1.50 and 15e-1 both become 1.5.
 std::string shortest_decimal(const std::string& written) {
   std::string_view text = written;
-  constexpr int64_t kMostZeros = 18;  // with more zeros than this, an exponent is used
+  constexpr int64_t kMostZeros = 18;  // a number that would need more zeros than this is written with an exponent
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
   std::string digits(take_digits(text));
@@ -376,7 +377,7 @@ EdnReader::Read EdnReader::read_form_here() {
       return read_character();
     case '#':
       return read_dispatch();
-    case '^': {  // metadata says nothing about the value
+    case '^': {  // metadata is skipped, because it does not affect the value
       advance();
       if (auto metadata = read_form(); !metadata) return metadata;
       return read_form();

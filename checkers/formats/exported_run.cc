@@ -12,7 +12,8 @@
 namespace checkers {
 namespace {
 
-// The test record, with the lines of history.jsonl that are not operations added under "records".
+// Returns the test record with an added field "records", which holds the other lines of history.jsonl that are not
+// operations.
 Value test_with_records(const History& history, bool with_dumps) {
   List records;
   const auto add = [&records](const std::string& line) {
@@ -79,7 +80,8 @@ void change_events(PackedHistory& packed, Event (*change)(Event, std::string_vie
   packed.operations = std::move(operations);
 }
 
-// Returns "register" or "set" if the operations are of that type. Earlier versions exported those two in another form.
+// Returns "register" or "set" if the operations belong to that workload. Earlier versions of the harness exported these
+// two workloads in another form.
 std::string_view workload_told_by_writes(const PackedOperations& operations) {
   EventPair pair;
   for (size_t position = 0; position < operations.size(); ++position) {

@@ -1,7 +1,8 @@
-// Exports a run as history.edn and test.edn, and imports it again (docs/jepsen-formats.md).
+// Exports a run as history.edn and test.edn, and imports the run again (docs/jepsen-formats.md).
 //
 // history.edn has the operations in Jepsen's form. The field :test of its first line holds the settings, the phases and
-// the nodes' exits. test.edn has those too, plus the dumps and polls, which are too large to pass to Jepsen's tools.
+// the nodes' exits. test.edn holds the same data, plus the dumps and polls, which are too large to pass to Jepsen's
+// tools.
 #pragma once
 
 #include <functional>
@@ -26,7 +27,7 @@ bool is_exported_run(const PackedHistory& packed);
 enum class Lacks {
   kNothing,
   kDumps,     // the dumps and polls are lacking, because test.edn is missing
-  kRecords,   // the phases and exits are lacking too, because an earlier version wrote both files
+  kRecords,   // the phases and exits are lacking too, because an earlier version of the harness exported the run
   kSettings,  // the settings are lacking too: an earlier version wrote history.edn, and test.edn is missing
 };
 

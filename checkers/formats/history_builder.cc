@@ -188,7 +188,8 @@ tl::expected<PackedHistory, ReadError> HistoryBuilder::finish() {
   return PackedHistory{std::move(history), std::move(operations_), events_};
 }
 
-// Applies what is known only at the end: the numbers of named processes, and whether values contain keys.
+// Applies two things that are known only at the end of the file: the numbers of the named processes, and whether the
+// values contain keys.
 void HistoryBuilder::revise() {
   PackedOperations revised;
   EventPair pair;

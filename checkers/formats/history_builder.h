@@ -1,5 +1,5 @@
-// The part of reading that all formats share. It turns events, in file order, into a PackedHistory, and rejects
-// sequences that no run can have recorded.
+// The part of reading a history that all file formats share. The builder turns events, in file order, into a
+// PackedHistory, and rejects sequences of events that no run can have recorded.
 #pragma once
 
 #include <map>
@@ -36,8 +36,8 @@ class KeyTexts {
 class HistoryBuilder {
  public:
   // How many clocks stamped the events. The harness uses one clock, so its times never run backwards. Jepsen stamps
-  // operations on several threads, so its times may run backwards a little. In that case the order in the file counts,
-  // and a note tells the user that time ran backwards.
+  // operations on several threads, so its times may run backwards a little. If times do run backwards, the order in the
+  // file counts, and a note tells the user about it.
   enum class Clock { kOne, kSeveral };
   HistoryBuilder(Clock clock, const Reading& how) : clock_(clock), keyed_(how.keyed), keys_(history) {}
 
@@ -55,7 +55,8 @@ class HistoryBuilder {
   std::optional<std::string> add(Event&& event, int64_t line);
 
   void expect_one_clock() { clock_ = Clock::kOne; }
-  // True if `event` would be the first one whose time runs backwards. Only then does add() use the line number.
+  // True if `event` would be the first event whose time runs backwards. Only for such an event does add() use its
+  // argument `line`.
   bool steps_back(const Event& event) const {
     return backwards_ == 0 && events_ > 0 && event.time.count() != kMissing && event.time < last_time_;
   }
@@ -63,12 +64,12 @@ class HistoryBuilder {
   // The string for Event::key that represents `written`.
   const std::string& key_of(const Value& written) { return keys_.text(keys_.number(written)); }
 
-  // Notes that the last line was ignored, because it has no newline and may be cut off.
+  // Notes that the last line of the file was ignored, because that line has no newline and may be cut off.
   void note_broken_off(int64_t line);
 
-  // If every client operation has a value [key value], finish() will split all of them into key and value. Unkeyed
-  // histories do not look like that: a read is invoked with nil, and a transaction is a list of lists. A cas is keyed
-  // only as [key [old new]] or [key old new].
+  // If every client operation has a value [key value], finish() will split each value into key and value. A history
+  // without keys cannot be mistaken for such a history: its reads are invoked with nil, and its transactions are lists
+  // of lists. A cas counts as having a key only in the forms [key [old new]] and [key old new].
   void split_keys() { split_at_finish_ = all_pairs_; }
 
   size_t events() const { return events_; }
@@ -79,7 +80,7 @@ class HistoryBuilder {
   History history;  // the history so far; its `events` hold only the events of the nemesis
 
  private:
-  // An operation that waits for its completion. It is packed once that arrives.
+  // An operation that waits for its completion. The operation is packed once the completion arrives.
   struct Open {
     EventPair pair;
     size_t position = 0;
@@ -118,7 +119,8 @@ class HistoryBuilder {
   bool completions_alone_ = false;
 };
 
-// Shortens an error or a note by cutting out its middle. They quote the file, where one word may be megabytes long.
+// Shortens an error or a note by cutting out its middle. Errors and notes quote the file, in which one word may be
+// megabytes long.
 std::string clipped(std::string reason);
 
 // Parses the name of an event type, such as "invoke".

@@ -18,7 +18,8 @@ std::string shown_as_edn(const Value& value) {
   return text;
 }
 
-// The field that marks a supplied invocation. Readers never put "type" into Event::fields, so a file cannot fake it.
+// The field that marks an invocation which the reader made up. Readers never copy "type" from a file into
+// Event::fields, so a file cannot fake this mark.
 constexpr std::string_view kSuppliedMark = "type";
 
 // Turns "17" into 17, because Jepsen uses integers for accounts and set elements. Other strings are unchanged.
@@ -103,7 +104,7 @@ void set_to_own(Event& event) {
   }
 }
 
-// In Jepsen a dequeue of an empty queue fails. Its checkers would take a successful nil for an element.
+// In Jepsen, a dequeue of an empty queue fails. Jepsen's checkers would mistake a successful nil for an element.
 void queue_to_jepsen(Event& event) {
   if (event.f != "dequeue" || event.type != EventType::kOk || !event.value.is_null()) return;
   event.type = EventType::kFail;
@@ -117,7 +118,7 @@ void queue_to_own(Event& event) {
   take_field(event, "error");
 }
 
-// Makes reads name accounts by integers, as transfers do.
+// Converts the account names in a read to integers, which is how transfers name accounts.
 void bank_to_jepsen(Event& event) {
   if (!is_answered_read(event) || !event.value.is_map() || event.value.notation() != nullptr) return;
   List accounts;

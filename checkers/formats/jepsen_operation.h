@@ -32,13 +32,15 @@ Value take_field(Event& event, std::string_view name);
 // True for a transaction in Elle's form: a list of [f key value]. An invoked read may omit its value.
 bool is_list_of_steps(const Value& value);
 
-// Elle also accepts histories that have only completions. The readers supply an invocation right before each
-// completion, with the same index. It does not say when the transaction really began, and the writers omit it again.
+// Makes up an invocation for `completion`, because Elle also accepts histories that have only completions. The readers
+// put this invocation right before the completion, with the same index. The invocation does not say when the
+// transaction really began, and the writers omit it again.
 Event supplied_invocation(const Event& completion);
 bool is_supplied(const Event& event);
 
 // Converts an operation of a run to the form that Jepsen's checkers, Knossos and Elle expect (the table is in
-// docs/jepsen-formats.md). `workload` is TestInfo::workload. If it is empty, only the steps of transactions change.
+// docs/jepsen-formats.md). `workload` is TestInfo::workload. If `workload` is empty, only the steps of transactions
+// change.
 Event in_jepsen_form(Event event, std::string_view workload);
 // The inverse of in_jepsen_form(). An operation already in the harness's form, as earlier versions exported it, is
 // unchanged.

@@ -27,10 +27,10 @@ class JsonReader {
   explicit JsonReader(std::string_view text, Repeats* repeats = nullptr)
       : begin_(text.data()), next_(text.data()), end_(text.data() + text.size()), repeats_(repeats) {}
 
-  // Each of these functions reads one item, and returns false if the text has something else there. Then reason() says
-  // what was expected, and column() where.
+  // Each of the following functions reads one item, and returns false if something else comes next in the text. After a
+  // failure, reason() says what was expected, and column() says where.
   bool read(Value& out);                 // reads any value
-  bool string(std::string_view& out);    // `out` may be valid only until the next call, unless it points into the text
+  bool string(std::string_view& out);    // for a string with escapes, `out` is valid only until the next call
   bool integer(int64_t& out);            // reads an integer of at most 64 bits
   bool expect(char c);                   // skips whitespace, then consumes `c`
   bool end();                            // succeeds if only whitespace is left
@@ -57,7 +57,7 @@ class JsonReader {
 
   const std::string& reason() const { return reason_; }
   int64_t column() const { return static_cast<int64_t>(offset()) + 1; }
-  // After an error: true if it occurred because the text ended.
+  // After an error: true if the error occurred because the text ended.
   bool at_end() const { return next_ == end_; }
 
  private:
@@ -87,8 +87,9 @@ class JsonReader {
 
 inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
 
-// Skips the bytes that stand for themselves in a string: ASCII except quote, backslash and control characters. It tests
-// eight bytes at a time: the subtractions set the high bit of the first byte that is not one of these.
+// Skips the bytes that stand for themselves in a string: all of ASCII except quote, backslash and control characters.
+// The function tests eight bytes at a time: the subtractions set the high bit of the first byte that must not be
+// skipped.
 inline const char* JsonReader::end_of_plain(const char* from) const {
   constexpr uint64_t kEach = 0x0101010101010101;
   for (uint64_t word = 0; std::endian::native == std::endian::little && end_ - from >= 8; from += 8) {
@@ -104,7 +105,7 @@ inline const char* JsonReader::end_of_plain(const char* from) const {
 inline bool JsonReader::string(std::string_view& out) {
   const char* const end = peek() == '"' ? end_of_plain(next_ + 1) : end_;
   if (end == end_ || *end != '"') return any_string(out);
-  out = std::string_view(next_ + 1, end);  // most strings have no escapes
+  out = std::string_view(next_ + 1, end);  // no copy is needed for a string without escapes, the usual case
   next_ = end + 1;
   return true;
 }

@@ -21,7 +21,7 @@ namespace {
 constexpr size_t kPiece = size_t{256} << 10;
 constexpr size_t kShortLine = 80;  // the bytes in a short line, used to guess how many lines there are
 
-// True if the first line is exactly one object. A first line that is longer than `text` is assumed to be one.
+// True if the first line is exactly one object. If the first line is longer than `text`, the result is true as well.
 bool has_an_object_a_line(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(kWhitespace), text.size()));
   const size_t newline = text.find('\n');
@@ -43,7 +43,7 @@ struct Piece {
   std::string_view text;
   Repeats* repeats = nullptr;
   std::vector<Event> events;
-  std::vector<size_t> places;  // per event, the offset to report if it contradicts earlier events
+  std::vector<size_t> places;  // per event, the offset to report if the event contradicts earlier events
   std::vector<Other> others;
   std::optional<JsonFailure> failure;  // the error at which reading stopped
   bool has_keys = false;               // an operation had the field "key"
@@ -111,7 +111,8 @@ class JsonHistory {
  private:
   std::optional<ReadError> read_lines(TextInput& in, ProgressMeter& progress);
   std::optional<ReadError> read_objects(TextInput& in, ProgressMeter& progress);
-  // Reads objects up to the end of the piece or the first malformed one. Returns the offset at which it stopped.
+  // Reads objects up to the end of the piece, or up to the first malformed object. Returns the offset at which reading
+  // stopped.
   size_t read_objects(Piece& piece);
   std::vector<Piece> cut(std::string_view block);
   Repeats* repeats_of(size_t piece) {
@@ -175,7 +176,7 @@ std::optional<ReadError> JsonHistory::read_lines(TextInput& in, ProgressMeter& p
 
 std::optional<ReadError> JsonHistory::add_lines(std::vector<Piece>& pieces) {
   for (Piece& piece : pieces) {
-    // A killed run may leave half a last line. That is not an error: the missing part was never recorded.
+    // A killed run may leave half a last line. Such a line is not an error: the missing part was never recorded.
     const bool broke_off = piece.failure && piece.failure->at_end &&
                            piece.text.find('\n', piece.failure->offset) == std::string_view::npos;
     const std::optional<JsonFailure> failure = broke_off ? std::exchange(piece.failure, std::nullopt) : std::nullopt;
@@ -240,7 +241,7 @@ std::optional<ReadError> JsonHistory::read_objects(TextInput& in, ProgressMeter&
     go_on_behind(std::string_view(text).substr(0, until));
     if (broke_off) builder_.note_broken_off(line_);
     text.erase(0, until);
-    // If nothing was read, the object is longer than the text so far. Then ask for as much text again.
+    // If nothing was read, the next object is longer than the text so far. In that case, double the amount of text.
     wanted = until == 0 ? text.size() : 1;
     if (last && around_ == Around::kArray)
       return error_at(text, text.size(), "expected ']', found the end of the file");
@@ -267,7 +268,7 @@ std::optional<ReadError> JsonHistory::add(Piece& piece) {
     }
     if (i == piece.events.size()) break;
     first_ = false;
-    // Counting lines is slow, so do it only if the builder will report the line.
+    // Counting lines is slow, so compute the line number only if the builder will report it.
     const int64_t line = builder_.steps_back(piece.events[i]) ? error_at(piece.text, piece.places[i], "").line : 0;
     if (auto reason = builder_.add(std::move(piece.events[i]), line))
       return error_at(piece.text, piece.places[i], std::move(*reason));

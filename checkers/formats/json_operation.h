@@ -20,7 +20,7 @@ class JsonOperation {
  public:
   enum class Kind { kOperation, kOther, kBroken };
 
-  // Reads the next object. kOther means that it is not an operation, and was not read to its end.
+  // Reads the next object. Returns kOther, without reading the object to its end, if the object is not an operation.
   Kind read(JsonReader& json, Event& event);
 
   JsonFailure failure;      // set if read() returned kBroken
@@ -60,7 +60,7 @@ class JsonOperation {
 
   size_t field_offset_ = 0;  // the offset of the field that is being read
   bool other_ = false;       // the object's type is not that of an operation
-  Map rest_;  // The fields for which Event has no member. The map is kept here so that its memory is reused.
+  Map rest_;  // The fields for which Event has no member. The map is a member so that its memory is reused.
 };
 
 }  // namespace checkers

@@ -10,7 +10,8 @@ namespace {
 
 constexpr int64_t kHistoryVersion = 1;  // the newest format version (docs/files.md)
 
-// Reads the fields of one record. If some fields have the wrong type, it keeps the error for the first of them.
+// Reads the fields of one record. If several fields have the wrong type, only the error for the first such field is
+// kept.
 class Fields {
  public:
   explicit Fields(const Value& record) : record_(record) {}

@@ -9,11 +9,12 @@
 namespace checkers {
 
 struct BadRecord {
-  std::string field;  // the field that is wrong; empty if it is the whole record
+  std::string field;  // the field that is wrong; empty if the record as a whole is wrong
   std::string reason;
 };
 
-// Adds a record to the history. `first` says whether it is the first record of the file, as the test record must be.
+// Adds a record to the history. `first` says whether `record` is the first record of the file. The test record must
+// come first.
 std::optional<BadRecord> add_record(History& history, const Value& record, bool first);
 
 // Returns the fields of the test record, except `type`. Both the JSON and the EDN writer use them.

@@ -41,8 +41,8 @@ Found find_operation(std::string_view line) {
     while (word_end < line.size() && !is_blank(line[word_end])) ++word_end;
     const bool tab = line[colon - 1] == '\t';
     const bool typed = event_type(line.substr(colon + 1, word_end - colon - 1)).has_value();
-    // Ordinary log text may have a word before ":ok" or ":info". So a named process needs a tab, or must begin the
-    // line.
+    // In ordinary log text, any word may come before ":ok" or ":info". So a word counts as the name of a process only
+    // if a tab follows the word, or if the word begins the line.
     if (typed ? is_number(process) || process == ":nemesis" || (is_name(process) && (tab || start == 0))
               : is_number(process) && tab)
       return {start, typed};
@@ -86,8 +86,8 @@ class LogReader {
     return {line_, static_cast<int64_t>(offset) + 1, std::move(reason)};
   }
 
-  // `ended` says that a newline follows. Otherwise the line may be cut off, and is ignored unless it is surely
-  // complete.
+  // `ended` says that a newline follows the line. A line without a newline may be cut off, and is ignored unless it is
+  // surely complete.
   std::optional<ReadError> read_line(std::string_view line, bool ended) {
     if (const size_t bad = find_no_utf8(line); bad != std::string_view::npos)
       return error(bad, fmt::format("byte 0x{:02x} is not UTF-8", static_cast<unsigned char>(line[bad])));
@@ -122,8 +122,8 @@ class LogReader {
     const size_t end = start + reader.offset();
     const size_t behind = line.find_first_not_of(kBlanks, end);
     if (behind == std::string_view::npos) return std::nullopt;
-    // Only a failed or indeterminate operation has an error after a space. Elsewhere extra words mean a malformed
-    // value.
+    // Only a failed or indeterminate operation may have an error after its value and a space. In any other operation,
+    // such extra words mean that the value is malformed.
     const bool went_wrong = event_.type == EventType::kFail || event_.type == EventType::kInfo;
     if (!went_wrong && line[end] != '\t')
       return error(behind, "expected the end of the line after the value: several parts are one as [1 2]");

@@ -35,8 +35,8 @@ bool looks_like_edn(std::string_view head) {
   return !head.empty() && std::string_view("{[(#;^").find(head[0]) != std::string_view::npos;
 }
 
-// Tries to read a file of no known format as a log. Its first operation may come late, after many lines of cluster
-// setup.
+// Tries to read a file of no known format as a log. In a log, the first operation may come late, after many lines of
+// cluster setup.
 tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Reading& how) {
   const ReadError none{1, 1, "expected JSON lines, EDN or Jepsen's log, found no operation in any line"};
   if (in.head().find('\0') != std::string_view::npos) return tl::unexpected(none);
@@ -47,7 +47,7 @@ tl::expected<PackedHistory, ReadError> read_late_log(TextInput& in, const Readin
 
 struct Known {
   HistoryFormat format;
-  bool (*looks_like)(std::string_view head);  // null if another row detects this format
+  bool (*looks_like)(std::string_view head);  // null if another row of kKnown detects this format
   Reader read;
 };
 

@@ -1,5 +1,5 @@
-// A cache that lets the readers share repeated values: short strings, and the elements of lists that grow. Not
-// thread-safe: each piece of a file that is parsed in parallel has its own.
+// A cache that lets the readers share repeated values: short strings, and the elements of lists that grow. The cache is
+// not thread-safe, so each piece of a file that is parsed in parallel has its own cache.
 #pragma once
 
 #include <string>
@@ -16,10 +16,10 @@ class Repeats {
   struct Written {
     std::string text;
     Value value;
-    int depth = 0;  // how deeply it was nested
+    int depth = 0;  // the nesting depth at which the list or map was read
 
-    // True if `rest` begins with this value's text. It is false if `depth_there` is deeper than `depth`, because the
-    // value might then exceed the nesting limit.
+    // True if `rest` begins with this value's source text. Always false if `depth_there` is greater than `depth`,
+    // because the value might then exceed the nesting limit.
     bool begins(std::string_view rest, int depth_there) const {
       return !text.empty() && depth_there <= depth && rest.starts_with(text);
     }
@@ -29,7 +29,7 @@ class Repeats {
   void keep(Written& place, std::string_view text, const Value& value, int depth);
 
   Value text(std::string_view text);
-  // A keyword or a symbol of EDN.
+  // Returns the EDN keyword or symbol with this text.
   Value name(Notation::Kind kind, std::string_view text);
   // If a recently read list is a prefix of `list`, or the other way round, makes the two share their elements.
   void share(List& list);

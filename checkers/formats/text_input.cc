@@ -83,7 +83,7 @@ std::string TextInput::from_utf16(std::string_view units) {
   return out;
 }
 
-// Reads on past leading whitespace, because the first other character decides the format.
+// Reads beyond any leading whitespace, because the first character that is not whitespace decides the format.
 std::string_view TextInput::head() {
   for (size_t bytes = kHead; in_ && held_.find_first_not_of(kWhitespace) == std::string::npos; bytes *= 2) fill(bytes);
   return held_;

@@ -13,11 +13,11 @@ class TextInput {
  public:
   explicit TextInput(std::istream& in) : in_(in) {}
 
-  // The start of the text, enough to detect its format. It is not consumed.
+  // Returns the start of the text without consuming it. The result is long enough to detect the file format.
   std::string_view head();
   // Reads the next block of whole lines. The last line of the stream may lack its newline. Returns false at the end.
   bool next(std::string& block);
-  // Prefetches the next block; may run on any thread. Does nothing for a pipe, where it could block.
+  // Prefetches the next block, and may run on any thread. Does nothing for a pipe, because reading a pipe could block.
   void fetch_ahead();
   // The approximate number of bytes still to be read, or 0 if the stream does not know.
   size_t size();

@@ -9,7 +9,8 @@ namespace {
 
 enum class Table { kNull, kIntegers, kTexts, kOthers };
 
-// A keyword differs from the string with the same text, but 7N equals 7.
+// Chooses the table for a value. A keyword must not share a table with the string of the same text, but 7N must share a
+// table with 7.
 Table table_of(const Value& value) {
   const bool notated = value.notation() != nullptr && value.notation()->kind != Notation::Kind::kNumber;
   if (notated) return Table::kOthers;

@@ -21,7 +21,7 @@ class ValueIds {
  private:
   IntegerTable integers_;
   TextTable texts_;
-  std::unordered_map<std::string, uint32_t> others_;  // the ids of all other values, by their canonical text
+  std::unordered_map<std::string, uint32_t> others_;  // ids by canonical text, for values that fit no other table
   uint32_t null_ = kNoNumber;
   uint32_t size_ = 0;
 };

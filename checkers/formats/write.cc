@@ -1,5 +1,5 @@
-// The writers of history.jsonl, history.edn and test.edn. A run writes an event tens of thousands of times a second:
-// everything is appended to one string, with no tree in between.
+// The writers of history.jsonl, history.edn and test.edn. A run writes tens of thousands of events per second. For
+// speed, the writers therefore append straight to one string, without building a tree of values first.
 #include <limits>
 
 #include "checkers/formats/edn.h"

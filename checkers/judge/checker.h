@@ -16,14 +16,15 @@ inline constexpr std::string_view kAny = "*";  // in Checker::subjects: fits eve
 
 struct Checker {
   CheckerInfo info;
-  // The workloads whose runs it judges: cart, counter, register, set … Empty means all; the checker must then reach a
-  // verdict on each.
+  // The workloads whose runs this checker judges: cart, counter, register, set … An empty list means all workloads; the
+  // checker must then reach a verdict on every workload.
   std::vector<std::string_view> workloads = {};
   Result (*check)(const CheckerInput&) = nullptr;
-  std::vector<std::string_view> subjects = {};  // the subjects of imported histories that it judges (subject.h)
-  std::string_view mode = {};                   // the only mode in which it runs; empty means every mode
-  bool only_by_name = false;                    // runs only if the user names it
-  // If this returns false, the checker runs only if the user names it.
+  // The subjects (subject.h) of imported histories that the checker judges.
+  std::vector<std::string_view> subjects = {};
+  std::string_view mode = {};  // the only mode in which the checker runs; empty means every mode
+  bool only_by_name = false;   // the checker runs only if the user names it
+  // Says whether the history has anything for the checker to judge. If not, the checker runs only if the user names it.
   bool (*has_material)(const CheckerInput&) = nullptr;
   // Whether the checker reads a history of registers only through CheckerInput::sweep, so that the history can stay
   // packed.

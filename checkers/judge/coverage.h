@@ -1,5 +1,5 @@
-// A run is valid only if every promise that it printed was judged. This file enforces that by comparing the results
-// with the promise table, so that the checkers need not.
+// A run is valid only if every promise that the run printed was judged. This file enforces that rule by comparing the
+// results with the promise table, so that no checker has to enforce it.
 #pragma once
 
 #include <vector>
@@ -8,9 +8,9 @@
 
 namespace checkers {
 
-// Adds an unknown result for each promised row that has no result. It also makes an existing result unknown if the
-// result has no evidence, or is `reported` although all its rows are promised. The result of `crashes` becomes unknown
-// if it is the only valid one.
+// Adds an unknown result for each promised row that has no result. An existing result becomes unknown if it has no
+// evidence, or if it is `reported` although all rows of its checker are promised. The result of `crashes` becomes
+// unknown if no other result is valid.
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results);
 
 // The capability that marks a run without final reads.

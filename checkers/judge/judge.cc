@@ -30,7 +30,8 @@ Result interrupted(const Checker& checker) {
   return result;
 }
 
-// Marks the result of a checker that was interrupted. Violations that it found still count, but it cannot be valid.
+// Marks the result of a checker that was interrupted. The violations found so far still count, but the result cannot be
+// valid.
 void cut_short(Result& result) {
   if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
   result.summary += "; interrupted: perhaps not all was looked at";
@@ -59,7 +60,7 @@ std::vector<int64_t> specimens_of(const PackedOperations& operations) {
   std::vector<int64_t> indices, answered(operations.names(), kNever);
   std::vector<bool> invoked(operations.names());
   size_t unanswered = operations.names();
-  // The index of the latest answer found so far. An operation invoked after it cannot give an earlier answer.
+  // The index of the latest answer found so far. An operation invoked after that index cannot give an earlier answer.
   int64_t latest = std::numeric_limits<int64_t>::min();
   EventPair pair;
   for (size_t position = 0; position < operations.size(); ++position) {
@@ -91,7 +92,7 @@ const std::vector<CheckerInfo>& all_checkers() {
 Judgement judge(const History& history, const Judging& how) { return run_checkers(CheckerInput(history, how)); }
 
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
-  // These few samples suffice to recognize registers, but not locks or transactions (common/subject.cc).
+  // A few sample operations suffice to recognize registers, but not locks or transactions (common/subject.cc).
   const History specimens = extract(packed, specimens_of(packed.operations));
   const CheckerInput input(specimens, how, &packed.operations);
   const std::string& subject = input.subject.name;

@@ -138,7 +138,8 @@ Promise availability_row(const TestInfo& test) {
                       *test.require_availability * 100)};
 }
 
-// The clause that limits a promise about single writes if the run can destroy data, or an empty string.
+// Returns the clause that limits a promise about single writes in a run that can destroy data. For any other run,
+// returns an empty string.
 std::string limit_of_writes(const TestInfo& test, const Terms& terms) {
   constexpr const char* kUntilAKill = ", until a node is killed: nothing survives that";
   const bool kills = terms.kill_loses_disk && expects(test, Effect::kDown);
@@ -181,11 +182,12 @@ Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::st
   return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
 }
 
-// The rows for workloads whose promises depend on no setting, such as unique-ids. They come from the table of checkers.
+// The rows of the promise table for workloads whose promises depend on no setting, such as unique-ids. The rows come
+// from the table of checkers.
 std::vector<Promise> promises_of_checkers(const std::string& workload) {
   std::vector<Promise> promises;
   for (const Checker& checker : table_of_checkers()) {
-    if (checker.check == check_durability) continue;  // its rows depend on the settings
+    if (checker.check == check_durability) continue;  // the rows of `durability` depend on the settings
     if (std::find(checker.workloads.begin(), checker.workloads.end(), workload) != checker.workloads.end())
       promises.push_back({std::string(checker.info.name), Status::kPromised, std::string(checker.info.promise)});
   }
@@ -304,8 +306,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
       test.workload.empty() || std::find(std::begin(kStored), std::end(kStored), test.workload) != std::end(kStored);
   std::vector<Promise> table;
   if (stored) table = {terms.convergence, terms.power_cycle};
-  // A store other than the built-in one cannot be dumped. Drop the rows that are not judged, which would tell its user
-  // nothing.
+  // A store other than the built-in Dynamo cannot be dumped. For such a store, drop the rows that are not judged,
+  // because they would tell the user nothing.
   if (terms.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
     table.insert(table.end(), {terms.lost_additions, terms.returned_items, terms.honest_items});

@@ -1,4 +1,5 @@
-// The time and memory that all searches of one check share. It also ends them when the caller asks to stop.
+// The time and memory that all searches of one check share. The budget also ends the searches when the caller asks to
+// stop.
 #pragma once
 
 #include <atomic>
@@ -12,7 +13,8 @@ class Budget {
  public:
   explicit Budget(const Judging& how) : how_(how), deadline_(how.now() + how.time_budget) {}
 
-  // True once the time is up or the caller asks to stop. It reads the clock, so do not call it at every step.
+  // True once the time is up or the caller asks to stop. This function reads the clock, so do not call it at every
+  // step.
   bool spent() {
     if (!over_.load(std::memory_order_relaxed) && (how_.stopped() || how_.now() > deadline_)) over_.store(true);
     return over_.load(std::memory_order_relaxed);

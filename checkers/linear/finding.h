@@ -1,4 +1,5 @@
-// Describes a violation of linearizability in words. Its operations are named A, B, C … in order of invocation.
+// Describes a violation of linearizability in words. The operations involved are named A, B, C … in order of
+// invocation.
 #pragma once
 
 #include <cstdint>
@@ -40,13 +41,14 @@ class Letters {
   std::vector<uint32_t> cast_;
 };
 
-// The finding for a `reader` that returned or replaced a value that no operation in `positions` wrote. A failed write
-// of that value is named, if it began before `seen_at`, the time by which the value had been seen.
+// The finding for a `reader` that returned or replaced a value that no operation in `positions` wrote. `seen_at` is the
+// time by which the value had been seen. If a failed write of the value began before `seen_at`, the finding names that
+// write too.
 Finding unwritten(const std::vector<Operation>& operations, std::span<const uint32_t> positions, uint32_t reader,
                   int64_t seen_at);
 
-// The finding for a `reader` that returned before `write` began, although it depends on that write. Only the reader is
-// named.
+// The finding for a `reader` that depends on `write`, but returned before `write` began. The finding names only the
+// reader.
 Finding from_the_future(const std::vector<Operation>& operations, uint32_t reader, uint32_t write);
 
 }  // namespace checkers::linear

@@ -8,7 +8,7 @@ namespace checkers::linear {
 namespace {
 
 constexpr size_t kMostTried = 8;
-constexpr std::chrono::seconds kLongest{1};  // the time limit of each search for a guess
+constexpr std::chrono::seconds kLongest{1};  // the time limit of each search that tests a guessed initial value
 
 struct Touch {
   int64_t called, returned;
@@ -97,7 +97,7 @@ std::optional<Value> first_value(const History& history, const Violation& violat
   }
   if (candidates.empty()) return {};
   History other = history;
-  const bool tied = !history.steps.empty();  // transactions tie the key to other keys
+  const bool tied = !history.steps.empty();  // whether there are transactions, which may tie keys together
   std::erase_if(other.operations, [&](const Operation& operation) { return !tied && operation.key != violation.key; });
   Judging briefly = how;
   briefly.time_budget = std::min<std::chrono::nanoseconds>(how.time_budget, kLongest);

@@ -8,8 +8,9 @@
 
 namespace checkers::linear {
 
-// Returns a value that was read before any write of it began, or else an initial value that makes the violation's key
-// linearizable. nullopt if there is none. Costs O(operations of the key) and a few short searches.
+// Returns a value that was read before any write of that value began. Failing that, returns an initial value that makes
+// the violation's key linearizable, or nullopt if there is none. Costs O(operations of the key) and a few short
+// searches.
 std::optional<Value> first_value(const History& history, const Violation& violation, const Judging& how);
 
 }  // namespace checkers::linear

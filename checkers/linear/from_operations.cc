@@ -67,8 +67,8 @@ class Translator {
   }
   int64_t first_event() const { return input_.operations.all().front().invoked; }
 
-  // The harness's own locks ("lock") name their holder, and only the holder can release them. A mutex is only held or
-  // free.
+  // True for every model of a lock. The harness's own locks ("lock") name their holder, and only the holder can release
+  // the lock. A mutex has no holder: it is only held or free.
   bool is_lock() const { return model_ == "lock" || model_ == "mutex" || model_ == "reentrant-mutex"; }
 
   // Returns false if the model is not supported.
@@ -101,7 +101,7 @@ class Translator {
     }
   }
 
-  // The number of a register's value. Null stands for the initial value.
+  // Translates a register's value to a number. Null stands for the initial value.
   Value number(const checkers::Value& value) {
     if (value.is_null()) return out_.history.initial;
     const uint32_t id = values_.id(value);
@@ -113,14 +113,14 @@ class Translator {
     return value.is_null() && of < first_values_.size() ? first_values_[of] : number(value);
   }
 
-  // The number of the key in a transaction's step.
+  // Translates the key in a transaction's step to a number.
   int32_t key(const std::string& name) {
     const auto [found, fresh] = key_numbers_.emplace(name, static_cast<int32_t>(out_.keys.size()));
     if (fresh) out_.keys.push_back(name);
     return found->second;
   }
 
-  // The number of a text. The text must live as long as the checker's input.
+  // Translates a text to a number. The text must live as long as the checker's input.
   Value text(std::string_view text) {
     const uint32_t number = text_numbers_.number(text, static_cast<uint32_t>(out_.history.texts.size()));
     if (number == out_.history.texts.size()) out_.history.texts.emplace_back(text);
@@ -167,8 +167,8 @@ class Translator {
     return true;
   }
 
-  // The holder of a reentrant lock may acquire it again. Only its first acquire and the matching last release matter to
-  // other processes.
+  // The holder of a reentrant lock may acquire the lock again. Only the holder's first acquire and the matching last
+  // release matter to other processes.
   bool is_outermost(const Source& source, bool acquires) {
     int& held = held_[{source.client, source.key_number}];
     const bool outermost = acquires ? held == 0 : held <= 1;
@@ -198,7 +198,7 @@ class Translator {
   int32_t key_of(const List& step) { return key(step[1].is_string() ? step[1].string() : to_json(step[1])); }
   static bool is_read(const List& step) { return step[0].string() == "read" || step[0].string() == "r"; }
 
-  // Returns false if an element was appended twice, because then a read cannot show which append it saw.
+  // Returns false if an element was appended twice, because it is then unclear which of the two appends a read saw.
   bool note_lists() {
     for (const Source& source : input_.operations.all()) {
       for (const checkers::Value& micro : steps_of(source).list()) {
@@ -256,7 +256,7 @@ class Translator {
     operation.value = static_cast<Value>(out_.history.steps.size());
     for (const checkers::Value& micro : steps.list()) {
       const List& step = micro.list();
-      const bool asks = step.size() == 2 && is_read(step);  // [r key]
+      const bool asks = step.size() == 2 && is_read(step);  // a read without a value: [r key]
       if (step.size() != 3 && !asks) return refuse("txn with " + to_json(micro));
       if (!(model_ == "list-append" ? add_list_step(step, told) : add_register_step(step, told))) return false;
     }

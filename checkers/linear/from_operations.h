@@ -13,21 +13,22 @@ namespace checkers::linear {
 
 struct Translation {
   History history;
-  // For each of `history.operations`, its position in the input's sweep. kNoNumber marks an added write of an initial
-  // value.
+  // For each operation in `history.operations`, the position of its source in the input's sweep. kNoNumber marks a
+  // write that was added to set an initial value.
   std::vector<uint32_t> sources;
-  std::vector<std::string> keys;       // indexed by number
+  std::vector<std::string> keys;       // the name of each key, indexed by the key's number
   std::deque<checkers::Value> values;  // register value n is values[n - 1]; 0 means no value
-  int64_t observations = 0;            // operations whose answer could have contradicted others
-  // The positions of reads that returned several values, which a register cannot hold. They are not in `history`.
+  int64_t observations = 0;            // the number of operations whose answer could have contradicted others
+  // The positions of reads that returned several values, which a register cannot hold. These reads are left out of
+  // `history`.
   std::vector<uint32_t> siblings;
   // True if transactions may take effect in any order, regardless of when they ran: only serializability is checked.
   bool any_time = false;
   std::string refused;  // why the operations cannot be judged, or empty
 };
 
-// Translates by the model that the input's subject names (subject.h). If `end` is given, operations open at that time
-// get an unknown outcome, and later ones are left out.
+// Translates the operations according to the model that the input's subject names (subject.h). If `end` is given,
+// operations that are open at that time get an unknown outcome, and later operations are left out.
 Translation translate(const CheckerInput& input, std::optional<Nanos> end);
 
 }  // namespace checkers::linear

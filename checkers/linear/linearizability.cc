@@ -62,7 +62,7 @@ class Ties {
   std::map<int32_t, int32_t> above_;
 };
 
-// Groups the positions of all operations by part. Within a part they are in order of `called`.
+// Groups the positions of all operations by part. Within a part, the operations are in order of `called`.
 class Parts {
  public:
   explicit Parts(const History& history) {
@@ -163,7 +163,7 @@ Judged judge_part(const History& history, const Part& part, Budget& budget) {
 
 Answer check(const History& history, const Judging& how) {
   const Parts parts(history);
-  // The largest first, so that no thread starts a long part at the end.
+  // Judge the largest parts first, so that no thread starts a long part at the end.
   std::vector<uint32_t> order(parts.all().size());
   std::iota(order.begin(), order.end(), 0u);
   std::stable_sort(order.begin(), order.end(), [&](uint32_t a, uint32_t b) {

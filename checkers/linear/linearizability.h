@@ -19,14 +19,15 @@ namespace checkers::linear {
 
 using Value = int64_t;  // what a key holds, numbered by the caller: equal numbers are equal values
 inline constexpr Value kUntold = std::numeric_limits<Value>::min();    // an unknown result, which matches any value
-inline constexpr int64_t kOpen = std::numeric_limits<int64_t>::max();  // see Operation::returned
+inline constexpr int64_t kOpen = std::numeric_limits<int64_t>::max();  // the Operation::returned of an unknown outcome
 
 // Model a lock as a register, with kCas from free to held and back.
 enum class Kind : uint8_t { kRead, kWrite, kCas, kAppend, kTransaction };
 
 struct Operation {
-  int64_t called = 0;        // A precedes B if A.returned < B.called; any clock or counter will do
-  int64_t returned = kOpen;  // kOpen: outcome unknown. It may take effect at any time from `called` on, or never
+  int64_t called = 0;  // A precedes B if A.returned < B.called; any clock or counter will do
+  // If the outcome is unknown, this is kOpen: the operation may take effect at any time from `called` on, or never.
+  int64_t returned = kOpen;
   // For kRead, the value returned; for kWrite and kCas, the value written; for kAppend, the text; for kTransaction, the
   // position of its first step.
   Value value = 0;
@@ -72,12 +73,13 @@ struct Answer {
   std::vector<Undecided> undecided;
   size_t keys = 0;
   size_t keys_by_zones = 0;     // the number of keys judged in linear time, because no value is written twice
-  uint64_t configurations = 0;  // the number of configurations that the search tried for all other keys
+  uint64_t configurations = 0;  // how many configurations were tried for the keys that needed a search
 };
 
-// Judges each key separately, because linearizability is local: the largest keys first, in parallel through `how.run`.
-// A key takes O(n) if none of its values is written twice. Otherwise it takes a depth-first search within the budgets
-// of `how`, which is exponential in the number of concurrent operations at worst. Reads without a result are ignored.
+// Judges each key separately, because a history is linearizable if each of its keys is. The largest keys are judged
+// first, in parallel through `how.run`. A key takes O(n) if none of its values is written twice. Any other key
+// takes a depth-first search within the budgets of `how`; at worst, that search is exponential in the number of
+// concurrent operations. Reads without a result are ignored.
 Answer check(const History& history, const Judging& how = {});
 
 }  // namespace checkers::linear

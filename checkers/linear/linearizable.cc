@@ -1,5 +1,6 @@
 // The checker `linearizable`: every operation took effect at one moment between its invocation and its completion. The
-// algorithm is in linearizability.h; this file translates the history for it, and words its answer.
+// algorithm is in linearizability.h. This file translates the history for the algorithm, and puts the answer into
+// words.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -55,7 +56,7 @@ Value details_of(const Answer& answer, const Translation& translation) {
   return details;
 }
 
-// For example "1 key is not linearizable, 2 reads returned several values".
+// Returns a summary such as "1 key is not linearizable, 2 reads returned several values".
 std::string describe_violations(const Answer& answer, const Translation& translation) {
   const auto keys = static_cast<int64_t>(answer.violations.size());
   const auto reads = static_cast<int64_t>(translation.siblings.size());

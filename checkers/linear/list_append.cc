@@ -29,11 +29,11 @@ void ListAppends::arrange() {
   }
 }
 
-// A list that is not a prefix of the longest one gets a fresh value, which no append produces.
+// A list that is not a prefix of the key's longest list gets a fresh register value, which no append produces.
 Value ListAppends::read(int32_t key, const List& list) {
   if (list.empty()) return 0;
   const Key& known = of(key);
-  // `longest` is at least as long as `list`.
+  // The comparison stays within bounds, because `longest` is at least as long as `list`.
   const bool begins = std::equal(list.begin(), list.end(), known.longest->begin());
   return begins ? known.before + static_cast<Value>(list.size()) : ++last_;
 }

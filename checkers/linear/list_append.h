@@ -1,6 +1,6 @@
-// Models lists that transactions append to as registers. A list grows at its end, and no element is appended twice. So
-// the longest list read from a key shows the value before and after each append. An append that no read shows must come
-// after all reads of its key.
+// Uses registers to model the lists that transactions append to. A list grows at its end, and no element is appended
+// twice. So the longest list read from a key shows the list's value before and after each append. An append that no
+// read shows must come after all reads of its key.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class ListAppends {
  private:
   struct Element {
     bool appended = false;
-    size_t place = 0;  // its position in the longest list, from 1; 0 if it is not there
+    size_t place = 0;  // the element's position in the longest list, from 1; 0 if that list lacks the element
   };
   struct Key {
     const List* longest = nullptr;

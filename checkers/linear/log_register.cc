@@ -69,17 +69,17 @@ class Texts {
     auto after = std::upper_bound(pieces_.begin(), pieces_.end(), rest,
                                   [](std::string_view a, const Piece& b) { return a < b.text; });
     if (after == pieces_.begin()) return nullptr;
-    const Piece& piece = *--after;  // no piece is a prefix of another, so only this one can match
+    const Piece& piece = *--after;  // no piece is a prefix of another, so no other piece can match
     return rest.substr(0, piece.text.size()) == piece.text ? &piece : nullptr;
   }
 
-  // On entry, `value` is the text that read i returned; this replaces it with the matching register value. For each
-  // append in that text, it also notes which value the append followed.
+  // On entry, `value` is the text that read i returned. The function replaces `value` with the matching register value.
+  // For each append in the text, the function also notes which value the append followed.
   std::optional<Finding> take_apart(uint32_t i, Value& value) {
     const std::string_view whole = text(value);
     size_t from = 0;
     Value made = 0;
-    // A text usually extends the one that was read before, so skip their common prefix.
+    // A text usually extends the text that was read before, so skip the prefix that the two texts share.
     if (!last_text_.empty() && whole.substr(0, last_text_.size()) == last_text_) {
       from = last_text_.size();
       made = last_value_;
@@ -135,7 +135,7 @@ class Texts {
   const History& history_;
   std::span<const uint32_t> positions_;
   std::vector<Piece> pieces_;     // sorted by text
-  std::vector<Value> stands_on_;  // for the append at positions_[i], the value that it followed
+  std::vector<Value> stands_on_;  // for the append at positions_[i], the value that the append followed
   std::vector<std::pair<Value, uint32_t>> first_reader_;
   std::string_view last_text_;
   Value last_value_ = 0;

@@ -1,9 +1,9 @@
 // Models a key that holds a text, with put and append, as a register with compare-and-set. An append that some read
-// shows becomes a compare-and-set from the text before it. An append that no read shows becomes a write that nobody
-// read.
+// shows becomes a compare-and-set from the text that preceded the append. An append that no read shows becomes a write
+// that nobody read.
 //
-// This is sound only if each text splits into appends in one way: no two written texts are equal, and none is a prefix
-// of another.
+// This model is sound only if each text splits into appends in one way: no two written texts are equal, and none is a
+// prefix of another.
 #pragma once
 
 #include <optional>

@@ -59,7 +59,8 @@ std::optional<uint32_t> RegisterModel::finds_unwritten() const {
   return {};
 }
 
-// Drops operations of unknown outcome whose value no other operation needs: they can be assumed not to have happened.
+// Drops each operation of unknown outcome whose value no other operation needs. Such an operation can be assumed not to
+// have happened.
 void RegisterModel::leave_out_useless() {
   needed_until_.assign(states_, std::numeric_limits<int64_t>::min());
   const auto need = [&](const Item& item) {
@@ -89,7 +90,8 @@ GeneralModel::GeneralModel(const History& history, std::span<const uint32_t> pos
     texts_ = texts_ || operation.kind == Kind::kAppend;
     if (!operation.failed) add_item(operation, position);
   }
-  // With several keys no write is blind, because a write to one key keeps the values of the others.
+  // A "blind" write overwrites the whole state. With several keys no write is blind, because a write to one key keeps
+  // the values of the other keys.
   if (cells_.size() > 1) {
     for (Item& item : items_) {
       if (item.nature == Nature::kBlind || item.nature == Nature::kAppend) item.nature = Nature::kOther;

@@ -1,5 +1,5 @@
-// The models for the search (search.h): which state an operation needs, and which state it leaves. RegisterModel is the
-// fast one, for a single register. GeneralModel handles transactions and appends.
+// The models for the search (search.h). A model says which state an operation needs, and which state the operation
+// leaves. RegisterModel is the fast model, for a single register. GeneralModel handles transactions and appends.
 #pragma once
 
 #include <deque>
@@ -25,7 +25,7 @@ enum class Nature : uint8_t {
 struct Item {
   int64_t called = 0;
   int64_t returned = kOpen;
-  uint32_t position = 0;  // the position of the item's operation among those that are judged
+  uint32_t position = 0;  // the position of the item's operation in the history's list of operations
   // In RegisterModel, the state that the item needs, or kAny. In GeneralModel, the number of the item's script.
   int32_t needs = 0;
   int32_t gives = 0;   // In RegisterModel, the state that the item leaves, or kAny if it changes nothing.
@@ -38,7 +38,7 @@ struct Item {
 inline constexpr int32_t kAny = -1;
 inline constexpr int32_t kRefused = -1;
 
-// Reads, writes and compare-and-sets of one key. States are its values, numbered.
+// The model for reads, writes and compare-and-sets of one key. Each state is the number of one of the key's values.
 class RegisterModel {
  public:
   static constexpr int32_t kStart = 0;
@@ -66,7 +66,7 @@ class RegisterModel {
   std::vector<Item> items_;
   std::optional<ValueTable> numbers_;
   uint32_t states_ = 0;
-  std::vector<int64_t> needed_until_;  // per state: the latest return of an item that needs it
+  std::vector<int64_t> needed_until_;  // per state: the latest return of an item that needs the state
 };
 
 // The model for several keys that transactions tie together, and for texts with appends. A state holds the values of
@@ -117,7 +117,7 @@ class GeneralModel {
   // Per key, the values that operations saw, sorted. Texts are sorted by their bytes.
   std::vector<std::vector<Value>> seen_;
   std::vector<State> states_;
-  std::vector<bool> dead_;  // per state, whether all its values are dead
+  std::vector<bool> dead_;  // per state, whether no operation can see any value of the state
   std::unordered_map<State, int32_t, Hash> state_numbers_;
   std::deque<std::string> made_;  // texts that appends make, numbered after those of the history
   std::unordered_map<std::string, Value> text_numbers_;

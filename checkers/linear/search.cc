@@ -28,9 +28,10 @@ class Search {
     bool is_return;
     uint32_t item;
   };
-  // A choice point of the search: a configuration at a return, and the choices that are still to be tried there.
+  // A choice point of the search: a configuration at the return of an operation, and the choices that are still to be
+  // tried from that configuration.
   struct Frame {
-    size_t configuration;  // its number in store_
+    size_t configuration;  // the configuration's number in store_
     uint32_t event;
     size_t next, end;  // the range of the remaining choices in tries_
   };
@@ -46,7 +47,7 @@ class Search {
     uint32_t word = 0, shift = 0;
     uint64_t mask = 0;
   };
-  struct Remembered {  // the hash table entry of the configuration with the same number in store_
+  struct Remembered {  // a hash table entry; entry n belongs to configuration n in store_
     uint64_t hash;
     uint32_t older;  // 1 + the number of the next entry in the bucket; 0 ends the chain
   };
@@ -98,12 +99,12 @@ class Search {
   std::vector<Event> events_;
   std::vector<Crashed> crashed_;
   size_t lanes_ = 0, used_words_ = 0;
-  Words guards_;  // a guard bit above each of the used counters
+  Words guards_;  // a guard bit above each counter of used operations of unknown outcome
 
   // The current position of the search.
   uint32_t event_ = 0;               // the next event
   Words now_;                        // the current configuration
-  std::vector<uint32_t> under_way_;  // per place, the open item that holds it
+  std::vector<uint32_t> under_way_;  // per place (bit number), the open item that holds the place
   // Bitmaps of the open items by nature. `sees_` has kSee, `mutes_` has kBlind and kAppend, and `others_` has kOther.
   Words sees_, mutes_, others_;
 
@@ -139,7 +140,7 @@ void Search<Model>::order_events() {
   place_items();
 }
 
-// Gives each item the lowest place that is free when it is called.
+// Gives each item a place (a bit number): the lowest place that is free when the item is called.
 template <typename Model>
 void Search<Model>::place_items() {
   std::vector<uint32_t> free;
@@ -207,7 +208,7 @@ bool Search<Model>::advance() {
     const uint64_t place = bit(item.place);
     if ((done(item.place) & place) == 0) {
       if ((spare(item.place) & place) == 0) return false;
-      const bool fixed = item.nature == Nature::kBlind;  // an append's result may still depend on other operations
+      const bool fixed = item.nature == Nature::kBlind;  // a blind write's result is fixed; an append's is not
       if (!fixed || model_.needed(model_.apply(state(), item), event.when)) return false;
     }
     done(item.place) &= ~place;
@@ -241,7 +242,7 @@ void Search<Model>::flip(const Item& item) {
   lanes[item.place / 64] ^= bit(item.place);
 }
 
-// Restores the set of open items to that of an earlier event. It does not change the configuration.
+// Restores the set of open items to what it was at an earlier event. The configuration stays unchanged.
 template <typename Model>
 void Search<Model>::rewind(uint32_t event) {
   while (event_ > event) {
@@ -256,8 +257,8 @@ void Search<Model>::rewind(uint32_t event) {
   }
 }
 
-// Call after a change of state. It marks as done the open reads that match the new state, and as spare the open writes
-// and appends that would not change it.
+// Call after a change of state. Open reads that match the new state are marked as done. Open writes and appends that
+// would not change the new state are marked as spare.
 template <typename Model>
 void Search<Model>::see() {
   for_each_place(sees_, [&](uint32_t place) {
@@ -316,7 +317,7 @@ bool Search<Model>::wanted(int32_t state) {
   return found;
 }
 
-// Pushes a choice point for the operation X that returns at the current event. Its choices are the operations that may
+// Pushes a choice point for the operation X that returns at the current event. The choices are the operations that may
 // take effect next, the most promising first.
 template <typename Model>
 void Search<Model>::push_frame() {
@@ -329,15 +330,17 @@ void Search<Model>::push_frame() {
     const Item& item = items_[number];
     const int32_t next = model_.apply(state(), item);
     if (next == kRefused) return;
-    if (next == state() && how == How::kCrashed && item.nature != Nature::kBlind) return;  // it would change nothing
+    // The item would not change the state.
+    if (next == state() && how == How::kCrashed && item.nature != Nature::kBlind) return;
     const bool is_x = number == x_number, in_vain = !model_.needed(next, events_[event_].when);
     if (item.nature == Nature::kBlind && !is_x && !wanted(next)) return;
-    if (item.nature == Nature::kAppend && !is_x && in_vain) return;  // let X go first; this append can still follow it
+    // Let the returning operation X go first; the append can still follow X.
+    if (item.nature == Nature::kAppend && !is_x && in_vain) return;
     const bool helps = is_x || ((x.nature == Nature::kSee || x.nature == Nature::kOther) && fits(next, x));
     (is_x && in_vain ? last_ : helps ? tries_ : how == How::kCrashed ? last_ : later_).push_back({how, number});
   };
-  // If X is marked as spare, it may have taken effect unseen earlier. Try that choice first if the current state is
-  // still needed, and last otherwise.
+  // If the returning operation X is marked as spare, X may have taken effect unseen earlier. Try that choice first if
+  // the current state is still needed, and last otherwise.
   const bool idle = x.nature == Nature::kBlind && model_.apply(state(), x) == state();
   const bool may_be_before = (spare(x.place) & bit(x.place)) != 0 && !idle;
   const bool rather_before = model_.needed(state(), events_[event_].when);
@@ -357,7 +360,7 @@ void Search<Model>::push_frame() {
   furthest_ = std::max(furthest_, event_);
 }
 
-// True if `old`, a configuration at the same return, can do everything that the current one can.
+// True if `old`, a configuration at the same return, can do everything that the current configuration can.
 template <typename Model>
 bool Search<Model>::dominates(const uint64_t* old) const {
   if (old[0] != now_[0]) return false;
@@ -369,14 +372,14 @@ bool Search<Model>::dominates(const uint64_t* old) const {
   }
   for (size_t i = 0; i < used_words_; ++i) {
     const uint64_t left = (now_[1 + 2 * lanes_ + i] | guards_[i]) - old[1 + 2 * lanes_ + i];
-    // `old` has used up more operations of unknown outcome in some group.
+    // In some group, `old` has used up more operations of unknown outcome than the current configuration has.
     if ((left & guards_[i]) != guards_[i]) return false;
   }
   return true;
 }
 
-// True if the search has already tried a configuration that can do everything that the current one can. Otherwise it
-// remembers the current one.
+// True if the search has already tried a configuration that can do everything that the current configuration can.
+// Otherwise the function remembers the current configuration, and returns false.
 template <typename Model>
 bool Search<Model>::was_tried() {
   set_state(state());  // stores the current event in the configuration

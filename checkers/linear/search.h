@@ -29,11 +29,11 @@ namespace checkers::linear {
 struct SearchAnswer {
   enum class Verdict { kOrder, kNoOrder, kUndecided } verdict = Verdict::kOrder;
   uint64_t configurations = 0;
-  // The operation whose return the search could not get past, and all operations that were open at that moment. They
-  // are not set if the verdict is kOrder.
+  // `stuck` is the operation whose return the search could not get past. `under_way` lists all operations that were
+  // open at that moment. Neither is set if the verdict is kOrder.
   uint32_t stuck = 0;
   std::vector<uint32_t> under_way;
-  std::vector<int32_t> states;  // a few of the states that the search reached at that return
+  std::vector<int32_t> states;  // a few of the states that the search reached at the return of `stuck`
 };
 
 inline constexpr uint64_t kNoLimit = ~uint64_t{0};

@@ -13,7 +13,8 @@ constexpr size_t kMostShown = 6;
 constexpr uint64_t kMostWork = 4'000'000;
 constexpr uint64_t kMostConfigurations = 20'000;  // the limit for one shrinking attempt
 
-// The operations that were called before the stuck operation returned, with the outcomes known at that moment.
+// The operations that were called before the return at which the search got stuck, with the outcomes known at that
+// moment.
 class Excerpt {
  public:
   Excerpt(const History& history, std::span<const uint32_t> positions, bool is_register, uint32_t stuck, Budget& budget)
@@ -59,9 +60,9 @@ class Excerpt {
   size_t size() const { return origin_.size(); }
 
  private:
-  // The kept operations without the range [from, to), as far as that is sound. A read can always be removed. Another
-  // operation on a register can be removed only if no remaining operation needs its value; otherwise its removal could
-  // create a violation.
+  // Returns the kept operations without the range [from, to), except for operations that are unsafe to remove. A read
+  // can always be removed. Any other operation on a register can be removed only if no remaining operation needs its
+  // value; otherwise the removal could create a violation.
   std::vector<uint32_t> without(size_t from, size_t to) const {
     std::vector<bool> left(history_.operations.size(), false);
     for (size_t k = 0; k < kept_.size(); ++k) {

@@ -1,4 +1,5 @@
-// Explains a failed search: shrinks the operations to a small set that is still not linearizable, and describes it.
+// Explains a failed search: shrinks the operations to a small set that is still not linearizable, and describes that
+// set.
 #pragma once
 
 #include <span>

@@ -1,5 +1,5 @@
-// Maps values to small numbers. It uses an array if the values are dense, as counted values are, and a hash table
-// otherwise.
+// Maps values to small numbers. The table is an array if the values lie close together, as values taken from a counter
+// do, and a hash table otherwise.
 #pragma once
 
 #include <cstdint>

@@ -14,11 +14,11 @@ constexpr uint32_t kInitial = 0;  // the cluster of the initial value, which nob
 constexpr int64_t kAlways = std::numeric_limits<int64_t>::min();
 
 struct Cluster {
-  // The first return and the last call among the cluster's operations. For the first cluster of a block, walk() later
-  // replaces them with those of the whole block.
+  // The first return and the last call among the cluster's operations. In the first cluster of a block, walk() later
+  // replaces both times with the first return and the last call of the whole block.
   int64_t first_return = kOpen;
   int64_t last_call = kAlways;
-  uint32_t writer = kNone;  // the position of the write
+  uint32_t writer = kNone;  // the position of the cluster's write
 };
 
 class Register {
@@ -72,7 +72,7 @@ class Register {
   bool any_cas_ = false;
   std::optional<ValueTable> table_;  // value → cluster
   std::vector<Cluster> clusters_;
-  // These are used only if there is a compare-and-set. The vectors are indexed by cluster.
+  // The following members are used only if there is a compare-and-set. The vectors are indexed by cluster.
   std::vector<uint32_t> next_;  // the next cluster in the block
   std::vector<bool> counts_;    // whether the cluster's write happened: it was acknowledged, or its value was seen
   std::vector<bool> inside_;    // whether the cluster is in a block without being its first cluster
@@ -80,7 +80,7 @@ class Register {
   std::pair<uint32_t, uint32_t> fork_ = {kNone, kNone};  // the first two clusters that replaced the same value
 };
 
-// Creates a cluster for each write. Returns false if zones do not apply.
+// Creates a cluster for each write. Returns false if the key cannot be judged by zones.
 bool Register::gather_writes() {
   Value least = initial_, greatest = initial_;
   size_t count = 1;
@@ -139,14 +139,15 @@ std::optional<Finding> Register::tie_blocks() {
   }
   for (uint32_t i = 1; i < clusters_.size(); ++i) {
     if (is_cas(i) && counts_[i] && !inside_[i]) return circular(i);
-    // Mark even a compare-and-set that did not happen, so that it never counts as a block of its own.
+    // Mark every compare-and-set as inside a block, even one that did not happen, so that none counts as a block of its
+    // own.
     if (is_cas(i)) inside_[i] = true;
   }
   return {};
 }
 
-// Ties cluster `to`, whose write happened, to the cluster whose value it replaced. The write of the replaced value must
-// then have happened too.
+// Ties cluster `to`, whose write is known to have happened, to the cluster whose value that write replaced. The write
+// of the replaced value must then have happened too.
 void Register::tie(uint32_t to) {
   while (!counts_[to]) {
     counts_[to] = true;
@@ -169,7 +170,7 @@ void Register::tie(uint32_t to) {
 // write that began after the operation returned. This finding is preferred, because the proof of any other flaw might
 // wrongly blame that write.
 std::optional<Finding> Register::find_future() const {
-  std::vector<uint32_t> finders;  // operations that report the value they saw, which appends do not
+  std::vector<uint32_t> finders;  // the operations that report which value they saw; appends do not report it
   for (const uint32_t position : positions_) {
     const Operation& operation = at(position);
     const bool replaced = operation.kind == Kind::kCas && !operation.failed && operation.returned != kOpen;
@@ -177,8 +178,8 @@ std::optional<Finding> Register::find_future() const {
   }
   std::stable_sort(finders.begin(), finders.end(),
                    [&](uint32_t a, uint32_t b) { return at(a).returned < at(b).returned; });
-  // Marks the clusters that were written in time for a finder that was checked already. Finders are checked in order of
-  // return, so these clusters are in time for all remaining finders too.
+  // Marks the clusters whose write began before an already checked finder returned. Finders are checked in order of
+  // return, so those writes also began before all remaining finders returned.
   std::vector<bool> in_time(clusters_.size(), false);
   in_time[kInitial] = true;
   for (const uint32_t finder : finders) {
@@ -205,8 +206,8 @@ std::optional<Finding> Register::walk(uint32_t head) {
   return {};
 }
 
-// Returns the zones: the blocks whose first return is before their last call, sorted by first return. They are nearly
-// sorted already, so insertion sort is tried first; if it takes too many steps, a full sort follows.
+// Returns the zones: the blocks whose first return is before their last call, sorted by first return. The blocks are
+// nearly sorted already, so insertion sort is tried first. If insertion sort takes too many steps, a full sort follows.
 std::vector<uint32_t> Register::sorted_zones() const {
   std::vector<uint32_t> zones;
   const auto earlier = [&](uint32_t a, uint32_t b) { return clusters_[a].first_return < clusters_[b].first_return; };
@@ -232,7 +233,7 @@ std::optional<Finding> Register::find_contradiction() const {
   }
   // At this point no two zones overlap. A block that is not a zone can contradict only one zone: the last one that
   // begins before the block's last call.
-  size_t k = 0;  // the candidate zone; it changes little from one block to the next
+  size_t k = 0;  // the zone that the current block may contradict; `k` changes little from block to block
   for (uint32_t i = 1; i < clusters_.size() && !zones.empty(); ++i) {
     const Cluster& block = clusters_[i];
     if (block.first_return < block.last_call || (any_cas_ && inside_[i])) continue;
@@ -257,8 +258,9 @@ std::vector<bool> Register::marked(const std::vector<uint32_t>& clusters) const 
   return marks;
 }
 
-// The operation that proves that the compare-and-set of this cluster took effect: the first one that saw its value, or
-// a value derived from it. kNone if its own acknowledgement proves that. For an append, only a read counts as proof.
+// The operation that proves that the compare-and-set of this cluster took effect: the first operation that saw the
+// cluster's value, or a value derived from that value. kNone if the acknowledgement of the compare-and-set is proof
+// enough. For an append, only a read counts as proof.
 uint32_t Register::proof_of(uint32_t cluster) const {
   for (uint32_t i = cluster; i != kNone && is_cas(i); i = next_[i]) {
     if (at(clusters_[i].writer).returned != kOpen && made_by_ != kAppended)
@@ -277,7 +279,8 @@ void Register::add_proofs(const std::vector<uint32_t>& clusters, std::vector<uin
   }
 }
 
-// Returns a sentence for each of `clusters` that names the operation which proves that its write took effect.
+// Returns one sentence for each of `clusters`. The sentence names the operation that proves that the cluster's write
+// took effect.
 std::string Register::shown(const Letters& letters, const std::vector<uint32_t>& clusters) const {
   std::string words;
   for (const uint32_t cluster : clusters) {
@@ -360,7 +363,8 @@ Finding Register::out_of_order(uint32_t head, uint32_t later) const {
                   made_by_, letters.of(first), letters.before(second, first), shown(letters, {later}))};
 }
 
-// Explains why blocks x and y contradict each other: an operation of each returned before one of the other began.
+// Explains why blocks x and y contradict each other: each block has an operation that returned before some operation of
+// the other block began.
 Finding Register::contradiction(uint32_t x, uint32_t y) const {
   struct Ends {
     uint32_t first_over = kNone, last_called = kNone;
@@ -382,7 +386,7 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   };
   if (y == kInitial) std::swap(x, y);
   const Ends of_x = ends(x), of_y = ends(y);
-  // For each compare-and-set in the proof, also name the operation that shows that it took effect.
+  // For each compare-and-set in the proof, also name the operation that shows that the compare-and-set took effect.
   std::vector<uint32_t> to_show;
   for (const uint32_t position : {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called}) {
     if (position != kNone && at(position).kind == Kind::kCas) to_show.push_back(cluster_of(position));
@@ -407,8 +411,8 @@ Finding Register::contradiction(uint32_t x, uint32_t y) const {
   std::vector<uint32_t> cast = {of_x.first_over, of_x.last_called, of_y.first_over, of_y.last_called};
   add_proofs(to_show, cast);
   const Letters letters(operations_, cast);
-  // A read is stale if another write lies wholly between it and the write of its value. Otherwise the anomaly is that
-  // the new value was seen and then the old one, while a write was open.
+  // A read is stale if another write lies wholly between the write of the read's value and the read. Otherwise the
+  // anomaly is that, while a write was open, the new value was seen first and the old value afterwards.
   const auto stale = [&](uint32_t old, const Ends& of_old, uint32_t fresh) {
     const Operation &before = at(clusters_[old].writer), &after = at(clusters_[fresh].writer);
     return before.returned < after.called && after.returned < at(of_old.last_called).called;

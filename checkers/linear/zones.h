@@ -26,14 +26,14 @@ namespace checkers::linear {
 struct ZoneAnswer {
   // False if a value is written twice or the key is not a plain register. The answer then says nothing about the key.
   bool applies = false;
-  // The violation, if there is one. Its positions refer to the `operations` that were passed in.
+  // The violation, if there is one. The positions in the finding refer to the `operations` given to judge_by_zones().
   std::optional<Finding> finding;
 };
 
 inline constexpr std::string_view kAppended = "append";
 
 // Judges the operations of one key, at `positions` in order of `called`. Takes O(n), or O(n log n) if the zones are far
-// from sorted. `made_by` is the word for a kCas in explanations. If it is kAppended, only reads show what a kCas
+// from sorted. `made_by` is the word for a kCas in explanations. If `made_by` is kAppended, only reads show what a kCas
 // replaced.
 ZoneAnswer judge_by_zones(const std::vector<Operation>& operations, std::span<const uint32_t> positions, Value initial,
                           std::string_view made_by = "compare-and-set");

@@ -1,9 +1,10 @@
 // The live checker for registers with siblings under strict quorums. If a write was acknowledged before a read began
-// and their quorums overlap, some sibling that the read returns must be that write or descend from it.
+// and their quorums overlap, some sibling that the read returns must be that write or descend from that write.
 //
-// Once every future read must reflect a write, its ancestors are forgotten, because reflecting it implies reflecting
-// them. So a key remembers only open writes, writes of unknown outcome, and writes without an acknowledged descendant.
-// A read is not judged if the ancestors of one of its values are still unknown because a write is open.
+// Once every future read must reflect a write, the write's ancestors are forgotten, because a read that reflects the
+// write also reflects its ancestors. So a key remembers only open writes, writes of unknown outcome, and writes without
+// an acknowledged descendant. A read is not judged if the ancestors of one of its values are still unknown because a
+// write is open.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -46,7 +47,7 @@ class LiveContextReads : public LiveChecker {
     forget(key);
   }
 
-  // Stops judging, because acknowledged writes may now legally be gone.
+  // Stops judging when a disk is lost, because acknowledged writes may then legally be gone.
   void disk_lost() override {
     lost_ = true;
     keys_.clear();
@@ -63,7 +64,7 @@ class LiveContextReads : public LiveChecker {
 
  private:
   struct Write {
-    Operation operation;  // a copy without pointers to its events, which are freed
+    Operation operation;  // a copy of the write's operation, without pointers to its events, which get freed
     std::vector<std::string> parents;
     enum class Context { kUnknown, kKnown, kNone } context = Context::kUnknown;
 
@@ -82,7 +83,7 @@ class LiveContextReads : public LiveChecker {
   struct Key {
     Writes writes;
     std::map<int64_t, int64_t> open_reads;  // per process, when its open read began
-    std::deque<std::string> failed;         // the last values of failed writes
+    std::deque<std::string> failed;         // the values of the most recent failed writes
   };
   // The writes that a set of values covers: the writes of those values, and all their ancestors.
   struct Covered {
@@ -102,8 +103,8 @@ class LiveContextReads : public LiveChecker {
   std::unordered_map<std::string, Key> keys_;
 };
 
-// Forgets a failed write, but remembers its value for a while. A read that descends from it has unknown ancestors, and
-// is left to other checkers.
+// Forgets a failed write, but remembers its value for a while. A read that shows a descendant of the failed write has
+// unknown ancestors, and is left to other checkers.
 void LiveContextReads::fail(Key& key, Writes::iterator write) {
   constexpr size_t kFailed = 64;
   key.failed.push_back(write->first);
@@ -168,8 +169,8 @@ void LiveContextReads::forget(Key& key) {
     const auto write = key.writes.find(value);
     if (write == key.writes.end() || write->second.parents.empty()) continue;
     const Covered ancestors = covered_by(write->second.parents, key);
-    // Keep the ancestors if one of them is still open, or if one has no context and so covers all writes that began
-    // before it returned.
+    // Keep the ancestors if some ancestor is still open. Also keep them if some ancestor has no context, because such a
+    // write covers all writes that began before it returned.
     if (ancestors.unknown || ancestors.until >= 0) continue;
     for (const std::string& ancestor : ancestors.values) {
       if (ancestor != value) key.writes.erase(ancestor);

@@ -1,8 +1,8 @@
-// The live checker for counters: a read must lie between the sum of the adds that must count and the sum of those that
-// may. It keeps a few sums per key, and a copy of them for each open read.
+// The live checker for counters: a read must lie between the sum of the adds that must count and the sum of the adds
+// that may count. The checker keeps a few sums per key, and a copy of those sums for each open read.
 //
-// An increment without an id may count once per attempt, and the number of attempts is known only when it ends. So a
-// read that returns while such an increment is open is left to the check at the end of the run.
+// An increment without an id may count once per attempt, and the number of attempts is known only when the increment
+// ends. So a read that returns while such an increment is open is left to the check at the end of the run.
 #include <fmt/format.h>
 
 #include <unordered_map>
@@ -65,7 +65,7 @@ class LiveCounter : public LiveChecker {
   struct Key {
     CounterSums attempted;  // the sums of the adds that did not fail
     CounterSums failed;
-    std::map<int, CounterSums> acknowledged;  // the sums of the acknowledged strict adds, per W
+    std::map<int, CounterSums> acknowledged;  // the sums of the acknowledged strict adds, per write quorum W
     int64_t open_adds = 0;
   };
 

@@ -1,12 +1,12 @@
-// The live checker of linearizability, for registers in MODE lin. The write of a value and the reads that showed it
-// form a cluster. One cluster precedes another if its first return is before the other's last invocation. If no value
-// is written twice, a history is linearizable unless two clusters precede each other (Gibbons and Korach 1997;
+// The live checker of linearizability, for registers in MODE lin. The write of a value and the reads that showed the
+// value form a cluster. Cluster X precedes cluster Y if the first return in X is before the last invocation in Y. If no
+// value is written twice, a history is linearizable unless two clusters precede each other (Gibbons and Korach 1997;
 // linear/zones.h uses the same test).
 //
-// So only two moments of each cluster are kept. A cluster is forgotten once it precedes another one, and the first
-// returns of both are before every open operation began. No later read may show its value then, so such a read is a
-// violation like a read of an unwritten value. What remains are the clusters of open writes, of writes of unknown
-// outcome, and a few recent ones.
+// So only the first return and the last invocation of each cluster are kept. A cluster X is forgotten once X precedes
+// another cluster, and both clusters had their first return before every open operation began. No later read may then
+// show the value of X, so such a read is a violation, like a read of an unwritten value. What remains are the clusters
+// of open writes, the clusters of writes of unknown outcome, and a few recent clusters.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -44,7 +44,8 @@ class LiveLinearizable : public LiveChecker {
     if (operation.outcome != Outcome::kInfo) forget(key);
   }
 
-  // Stops judging, because this loss may exceed what the promise allows. The check at the end of the run decides.
+  // Stops judging when a disk is lost, because the loss may exceed what the promise allows. The check at the end of the
+  // run decides instead.
   void disk_lost() override {
     lost_ = true;
     keys_.clear();

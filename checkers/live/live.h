@@ -1,10 +1,10 @@
 // Live checkers judge a run while it goes on, so that a violation in a long run is found at once. They receive the
 // events one by one, in the order of the history.
 //
-// A live checker remembers the open operations and a few numbers per key, not the history. Whatever it reports, the
-// checker of the same name also finds in the finished history. The reverse does not hold: anything that depends on the
-// outcome of open operations, on final reads or on dumps is left to the end. After a disk is lost, live checkers demand
-// nothing that the loss might excuse.
+// A live checker remembers the open operations and a few numbers per key, not the history. Whatever a live checker
+// reports, the ordinary checker of the same name also finds in the finished history. The reverse does not hold:
+// anything that depends on the outcome of open operations, on final reads or on dumps is left to the end of the run.
+// After a disk is lost, live checkers demand nothing that the loss might excuse.
 #pragma once
 
 #include <functional>
@@ -33,7 +33,8 @@ class LiveChecker {
   virtual void begin(const Operation& operation) = 0;
   virtual void end(const Operation& operation) = 0;  // an operation that ends as kInfo may still take effect later
   virtual void disk_lost() {}
-  // The number of operations, values and sums that the checker holds. Its memory is proportional to this.
+  // The number of operations, values and sums that the checker holds. The checker's memory is proportional to this
+  // number.
   virtual size_t remembered() const = 0;
 
  protected:
@@ -57,7 +58,7 @@ class LiveJudge {
   bool empty() const { return checkers_.empty(); }
   void add(const Event& event);
   void add(const NodeExit& exit);
-  // The first checker that found a violation, or null. Once set, it does not change.
+  // The first checker that found a violation, or null. Once a checker is returned, later calls return the same checker.
   const LiveChecker* failed_checker() const { return failed_checker_; }
   std::vector<std::string> names() const;
   int64_t judged() const;
@@ -73,7 +74,7 @@ class LiveJudge {
   const Defaults defaults_;
   const Terms terms_;
   std::vector<std::unique_ptr<LiveChecker>> checkers_;
-  std::map<int64_t, std::unique_ptr<Open>> open_;  // by process
+  std::map<int64_t, std::unique_ptr<Open>> open_;  // the open operations, keyed by process
   const LiveChecker* failed_checker_ = nullptr;
 };
 

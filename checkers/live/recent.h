@@ -29,7 +29,7 @@ class RecentWrites {
         std::find_if(writes_.rbegin(), writes_.rend(), [&](const Write& write) { return write.value == value; });
     return found == writes_.rend() ? nullptr : &*found;
   }
-  // True if a write was dropped, so a value that is not found may have been written.
+  // True if an old write was dropped from the list. A value that find() does not find may then still have been written.
   bool forgot() const { return forgot_; }
   size_t size() const { return writes_.size(); }
   auto begin() const { return writes_.begin(); }
@@ -43,8 +43,8 @@ class RecentWrites {
 template <typename Key>
 class RecentKeys {
  public:
-  // Returns the key with this name, and whether it was newly created. If there are too many keys, drops the least
-  // recently used ones and calls forget(name) for each.
+  // Returns the key with this name, and whether the key was newly created. If there are too many keys, drops the least
+  // recently used keys and calls forget(name) for each.
   template <typename Forget>
   std::pair<Key&, bool> use(const std::string& name, Forget forget) {
     if (keys_.size() > 2 * kLeast) drop_oldest(forget);

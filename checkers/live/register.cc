@@ -1,7 +1,7 @@
 // The live checker of regular reads, for registers with one value. A write is forgotten once a later write was
-// acknowledged before every open read began. No read may show its value then, so such a read is a violation like a read
-// of an unwritten value. Hence a key remembers only open writes, writes of unknown outcome, and the few that a read may
-// still show.
+// acknowledged before every open read began. No read may then show the forgotten write's value, so such a read is a
+// violation, like a read of an unwritten value. Hence a key remembers only open writes, writes of unknown outcome, and
+// the few other writes that a read may still show.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -54,7 +54,7 @@ class LiveRegister : public LiveChecker {
     }
   }
 
-  // Stops judging, because acknowledged writes may now legally be gone.
+  // Stops judging when a disk is lost, because acknowledged writes may then legally be gone.
   void disk_lost() override {
     lost_ = true;
     for (auto& [name, key] : keys_) {
@@ -76,7 +76,8 @@ class LiveRegister : public LiveChecker {
   };
   struct Key {
     std::map<std::string, Write> writes;
-    // Per process, the key's frontier at the moment when the process's open read began.
+    // Per process: the key's Frontier (the acknowledged write that began last) as it was when the process's open read
+    // began.
     std::map<int64_t, Frontier> open_reads;
     Frontier frontier;
   };

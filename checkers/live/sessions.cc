@@ -39,7 +39,7 @@ class LiveSessions : public LiveChecker {
     } else if (operation.ok()) {
       judge(operation, key, key.sessions[process]);
     }
-    // After an unknown outcome the process number is never used again, so forget its session.
+    // A process is never used again after an operation of unknown outcome, so forget the session of that process.
     if (operation.outcome == Outcome::kInfo) {
       keys_.each([process](Key& other) { other.sessions.erase(process); });
     }
@@ -64,7 +64,7 @@ class LiveSessions : public LiveChecker {
     int64_t own = -1;                  // when the session's last acknowledged write began
     int64_t read = -1;                 // when the youngest write that the session read began
     std::string last;                  // the last value that the session read
-    std::deque<std::string> replaced;  // values that the session read before it read another one
+    std::deque<std::string> replaced;  // the values that the session read before it moved on to another value
   };
   struct Key {
     RecentWrites<Write> writes;

@@ -1,6 +1,6 @@
-// The live checker for the values of registers: no read may show a value that nobody wrote, one whose write failed, or
-// one beside its own descendant. It remembers the last writes of each key, and only the hash of a key that has long
-// been unused. Reads of older writes are left to the check at the end of the run.
+// The live checker for the values of registers. No read may show a value that nobody wrote, a value whose write failed,
+// or a value together with its own descendant. The checker remembers the last writes of each key. Of a key that has
+// long been unused, it remembers only a hash. Reads of older writes are left to the check at the end of the run.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -50,7 +50,7 @@ class LiveSiblings : public LiveChecker {
     std::string value;
     Value parents;  // the values that the write's context covered, once they are known
     bool failed = false;
-    bool stored_once = false;  // the write had only one attempt; known once it has ended
+    bool stored_once = false;  // the write had only one attempt; known once the write has ended
   };
   struct Key {
     RecentWrites<Write> writes;

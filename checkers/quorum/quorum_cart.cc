@@ -1,10 +1,10 @@
 // Quorum reads of carts and sets. A strict read must show every addition that was acknowledged before the read began,
-// unless it was removed by then. It must not show an addition that was named by a removal acknowledged before the read
-// began.
+// unless the addition was removed by then. A strict read must not show an addition that was named by a removal
+// acknowledged before the read began.
 //
-// A strict removal without a context counts as a read of its item. If its reply lists what it found, that list is
-// judged. If the reply has no such list, as for sets, later reads must not show the additions that the removal had to
-// find.
+// A strict removal without a context counts as a read of its item. If the removal's reply lists the additions that it
+// found, that list is judged. If the reply has no such list, as for sets, later reads must not show the additions that
+// the removal had to find.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -133,11 +133,11 @@ const Addition* CartReads::note_shown(const Operation& observer, std::string_vie
   return addition;
 }
 
-// Reports a tag that `read` shows although its removal was acknowledged earlier.
+// Reports a tag that `read` shows although the tag's removal was acknowledged before `read` began.
 void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed& missed) {
   const Addition* addition = note_shown(read, tag);
   if (addition == nullptr || addition->removed_by == nullptr) return;
-  if (began_after(*addition->operation, read)) return;  // not a stale read; the checker `cart` reports it
+  if (began_after(*addition->operation, read)) return;  // not a stale read; the checker `cart` reports this case
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || input_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
@@ -152,7 +152,8 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   });
 }
 
-// Reports an item that `read` shows although an earlier strict removal had to find and remove all its additions.
+// Reports an item that `read` shows although an earlier strict removal had to find and remove all additions of the
+// item.
 void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
   if (!removals_promised_) return;
   for (const Operation* removal : cart_.silent_removals()) {

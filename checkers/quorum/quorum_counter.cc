@@ -9,7 +9,7 @@
 namespace checkers {
 namespace {
 
-// Acknowledged increments of one sign, by when they returned.
+// The acknowledged increments of one sign (all positive or all negative), ordered by when they returned.
 class Acknowledged {
  public:
   void add(const Operation& operation) { adds_.push_back(&operation); }
@@ -28,8 +28,8 @@ class Acknowledged {
     const size_t count = count_before(when);
     return count == 0 ? 0 : sums_[count - 1];
   }
-  // Returns the position of the first add at which the running sum rises above `sum` (if `up`) or falls below it (if
-  // not). It looks only at the first `count` adds, and returns `count` if there is no such add.
+  // Returns the position of the first add at which the running sum passes `sum`: upwards if `up` is true, else
+  // downwards. Only the first `count` adds are considered. Returns `count` if there is no such add.
   size_t first_beyond(int64_t sum, bool up, size_t count) const {
     for (size_t i = 0; i < count; ++i) {
       if (up ? sums_[i] > sum : sums_[i] < sum) return i;
@@ -101,7 +101,7 @@ void CounterReads::judge(const Operation& read) {
   tally_.judged += overlapping_.before(read, input_.terms.replicas);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
-  if (value < attempted.low || value > attempted.high) return;  // not a stale read; the checker `counter` reports it
+  if (value < attempted.low || value > attempted.high) return;  // not stale; the checker `counter` reports this case
   const bool misses_ups = value < ups_.sum_before(read.invoked) + attempted.low;
   const bool misses_downs = value > attempted.high + downs_.sum_before(read.invoked);
   if (!misses_ups && !misses_downs) return;
