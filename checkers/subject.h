@@ -14,7 +14,8 @@ struct Subject {
   // "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv" (the models of
   // Judging), "counter", "set", "queue", "unique-ids", "echo", "bank"; empty if the operations fit none of these.
   std::string name;
-  // For example "its operations are cas, read, write"; if `name` is empty, also the options that may help.
+  // The reason for `name`, such as "its operations are cas, read, write". If `name` is empty, the text also names
+  // options that may help.
   std::string why;
 };
 
@@ -39,8 +40,8 @@ Subject subject_of(const History& history, const std::string& model = {});
 // Infers the subject for a caller that already has the distinct operation names (Operations::names()).
 Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model);
 
-// Guards a checker for the data type `data` against misreading another type. Returns a sentence if the history is known
-// to be of another type, and otherwise an empty string.
+// Guards a checker for the data type `data` against misreading another type. Returns a sentence that says so if the
+// history is known to be of another type, and otherwise an empty string.
 std::string other_than(std::string_view data, const History& history, const Subject& subject);
 
 }  // namespace checkers

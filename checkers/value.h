@@ -26,8 +26,8 @@ struct Notation;
 
 enum class ValueKind : uint32_t { kNull, kBool, kInt, kDouble, kText, kMap, kNotation, kList };
 
-// A list with the interface of std::vector<Value>. Copies share their elements, even after one of them grows. So all
-// the reads of a growing list together take only as much memory as the longest one.
+// A list with the interface of std::vector<Value>. Copies share their elements, even after one of the copies grows. So
+// all the reads of a growing list together take only as much memory as the longest read.
 //
 // Non-const access to an element gives the list a buffer of its own. Later copies of that list are deep, because the
 // caller may still hold the reference and write through it.
@@ -112,7 +112,7 @@ class List {
     std::swap(elements_, other.elements_);
   }
 
-  // True if one list is known to be a prefix of the other because they share a buffer, or one is empty. Takes O(1).
+  // True if the lists share a buffer or one list is empty. In both cases one list is a prefix of the other. Takes O(1).
   friend bool share_elements(const List& a, const List& b) {
     return a.elements_ == b.elements_ || a.empty() || b.empty();
   }
@@ -137,7 +137,8 @@ class List {
 
   static Elements* room_for(size_t capacity);
   void release();
-  // Makes this list the only owner of its buffer, with room for `capacity` elements and none beyond size().
+  // Makes this list the only owner of its buffer. The buffer then has room for `capacity` elements, and holds no
+  // element beyond size().
   void separate(size_t capacity);
   Value* own();  // returns the elements for writing
 
@@ -176,7 +177,8 @@ class Value {
   Value& operator=(Value&& other) noexcept {
     if (this == &other) return *this;
     if (plain_.kind < ValueKind::kText && other.plain_.kind < ValueKind::kText) {
-      // Copy the two fields separately. They were probably just stored separately, and one wide load would stall.
+      // Copy `kind` and `held` separately. They were probably just stored separately, and one wide load of both would
+      // stall the processor.
       plain_.kind = other.plain_.kind;
       plain_.held = other.plain_.held;
       return *this;
@@ -279,7 +281,7 @@ struct Notation {
     kSequence,  // (1 2); `plain` is the list
     kSet,       // #{1 2}; `plain` is the list, in a canonical order
     kMap,       // a map whose keys are not all keywords, kept in `keys`; `plain` is the map with each key as a string
-    kTag,       // #inst "2026-01-01": `text` is the tag; plain: the tagged value
+    kTag,       // #inst "2026-01-01"; `text` is the tag, and `plain` is the tagged value
   };
   Kind kind;
   std::string text;

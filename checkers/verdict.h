@@ -28,8 +28,8 @@ struct Evidence {
 
 // One step of a dependency cycle: an operation that must come before the next one in the cycle.
 struct Dependency {
-  std::string name;   // its name in the explanation, such as "A"
-  int64_t event = 0;  // the index of its invocation
+  std::string name;   // the operation's name in the explanation, such as "A"
+  int64_t event = 0;  // the index of the operation's invocation
   std::string edge;   // the kind of dependency: ww, wr, rw, process or realtime
 };
 
@@ -49,7 +49,7 @@ struct Result {
   std::string promise;  // the row of the promise table that this result is about
   std::string summary;  // one line for people
   std::vector<Evidence> evidence;
-  std::vector<Witness> witnesses;  // the first few; `violations` counts all
+  std::vector<Witness> witnesses;  // the first few violations; `violations` counts all of them
   int64_t violations = 0;
   Value details;  // figures for results.json: latencies, counts, times
 };
@@ -73,8 +73,9 @@ std::vector<Promise> derive_promises(const TestInfo& test);
 // Runs the checkers named in `how.only`, or else those that fit the history's workload or subject. The caller must
 // reject unknown names.
 Judgement judge(const History& history, const Judging& how = {});
-// Like judge(), but needs much less memory. It works only for histories of registers, and for checkers that visit each
-// operation once. Otherwise it returns nullopt, and the caller must unpack the history and call judge().
+// judge_packed() gives the same result as judge(), but needs much less memory. It works only for histories of
+// registers, and for checkers that visit each operation once. Otherwise it returns nullopt, and the caller must unpack
+// the history and call judge().
 struct PackedHistory;
 std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how = {});
 

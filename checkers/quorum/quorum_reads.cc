@@ -15,7 +15,7 @@ void Missed::add(const Operation& write, bool judged) {
 }
 
 void QuorumTally::note_answered(const Operation& read) {
-  // Leave final reads out of the figures: what they miss is lost, not late.
+  // Leave final reads out of the figures, because a write that a final read misses is lost, not late.
   if (read.final()) return;
   ++reads;
   ++second_of(read).reads;

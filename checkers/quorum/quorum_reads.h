@@ -12,7 +12,7 @@ namespace checkers {
 
 // What one read missed.
 struct Missed {
-  int64_t versions = 0;                  // the number of acknowledged writes that it missed
+  int64_t versions = 0;                  // the number of acknowledged writes that the read missed
   const Operation* oldest = nullptr;     // the missed write that was acknowledged first
   const Operation* must_show = nullptr;  // the first missed write whose quorum had to overlap the read's
 
@@ -21,16 +21,16 @@ struct Missed {
 
 struct QuorumTally {
   int64_t reads = 0;      // answered reads, not counting final reads
-  int64_t judged = 0;     // reads whose quorum had to overlap that of an earlier acknowledged write
+  int64_t judged = 0;     // reads that had to overlap the quorum of an earlier acknowledged write
   int64_t stale = 0;      // all stale reads, whether or not they are violations
-  int64_t excused = 0;    // missed writes that lost disks excuse
+  int64_t excused = 0;    // missed writes that are excused because disks were lost
   int64_t looked_at = 0;  // pairs of a read and a write that were examined one by one
   std::vector<int64_t> versions_behind, nanos_behind;  // one entry per stale read
   struct Share {
     int64_t reads = 0;
     int64_t stale = 0;
   };
-  std::vector<Share> seconds;  // reads by the second in which they began, for the first 24 hours
+  std::vector<Share> seconds;  // the reads, counted by the second in which each began, for the first 24 hours
   Findings findings;
 
   void note_answered(const Operation& read);
@@ -43,8 +43,8 @@ struct QuorumTally {
   Share later_;  // reads after the first 24 hours; imported histories may use any unit of time
 };
 
-// The acknowledged strict writes of one key. before() says whether a read counts as evidence: whether a write whose
-// quorum it must overlap was acknowledged before it began.
+// The acknowledged strict writes of one key. before() is true if one of these writes was acknowledged before a given
+// read began, and their quorums must overlap. Only such a read counts as evidence.
 class OverlappingWrites {
  public:
   void add(const Operation& write);  // `write` must be acknowledged

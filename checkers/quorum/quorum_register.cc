@@ -14,8 +14,9 @@
 namespace checkers {
 namespace {
 
-// The set of writes that a value covers: its own write and all ancestors, as positions in order of invocation. Nearly
-// all of a long history lies below `all_below_`, so only a few bits are stored.
+// The set of writes that a value covers: the write of that value, and all ancestors of that write. A write is
+// identified by its position in order of invocation. Nearly all writes of a long history lie below `all_below_`, so
+// only a few bits are stored.
 class Ancestry {
  public:
   void insert(size_t position) {
@@ -35,7 +36,7 @@ class Ancestry {
     settle(writes);
   }
 
-  // Adds a write without a context that returned at event `until`. Such a write covers every write that began earlier.
+  // Adds a write that has no context and returned at event `until`. It covers every write that began before that event.
   void insert_plain(int64_t until) { plain_until_ = std::max(plain_until_, until); }
 
   bool contains(size_t position, const Operation& write) const {
@@ -115,7 +116,7 @@ class RegisterReads {
   OverlappingWrites overlapping_;
 };
 
-// Counts the read. Returns false if it shows only values that nobody wrote, because staleness is then undefined.
+// Counts the read. Returns false if the read shows only values that nobody wrote, because staleness is then undefined.
 bool RegisterReads::begin(const RegisterRead& read) {
   if (read.siblings.empty() && !read.unknown.empty()) return false;
   tally_.note_answered(*read.operation);
@@ -174,8 +175,8 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
   });
 }
 
-// Judges reads by the writes' contexts, in one sweep with parents first. A write's ancestry is the union of its
-// parents'. Each ancestry is freed after its last use, so that few exist at a time.
+// Judges reads by the contexts of the writes, in one sweep that visits parents first. A write's ancestry is the union
+// of the ancestries of its parents. Each ancestry is freed after its last use, so that few exist at a time.
 void RegisterReads::judge_by_context() {
   const std::vector<Write>& writes = history_.writes();
   std::vector<int64_t> uses(writes.size(), 0);
@@ -211,7 +212,8 @@ void RegisterReads::judge_by_context() {
     }
     Ancestry shown;
     for (const size_t sibling : read->siblings) {
-      // A sibling that is not known yet is a value from the future, which the checker `siblings` reports.
+      // If the sweep has not reached a sibling's write yet, the value is from the future. The checker `siblings`
+      // reports such values.
       if (known[sibling]) take(shown, sibling);
     }
     if (!begin(*read)) continue;

@@ -31,7 +31,7 @@ class DelayedReads {
 
   Delta find(const Judging& judging) {
     Delta found;
-    // With a delta of `most`, all reads begin before everything else, so a larger one cannot help.
+    // A delta of `most` already moves the start of every read before all other events, so a larger delta cannot help.
     const Nanos most = reads_.empty() || moments_.empty() ? Nanos(0) : reads_.back().time - moments_.front().time;
     // The bounds of the bisection: a delta of `none` is too small to make the key linearizable, and `some` is enough.
     Nanos none{-1}, some = std::max(most, Nanos(0));
@@ -75,7 +75,7 @@ class DelayedReads {
   }
 
   linear::History history_;
-  // Both sorted; `reads_` has the invocations of reads, and `moments_` all other events.
+  // `reads_` holds the invocations of reads, and `moments_` holds all other events. Both lists are sorted.
   std::vector<Moment> moments_, reads_;
 };
 

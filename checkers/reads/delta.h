@@ -16,7 +16,7 @@ namespace checkers {
 
 struct Delta {
   int32_t key = 0;
-  bool decided = true;  // false: a search ran out of its budget
+  bool decided = true;  // false if a search for a linearization ran out of its budget
   // The least delta. Empty if no delta helps, because a read shows a value that was not written, or not yet.
   std::optional<Nanos> least;
 };

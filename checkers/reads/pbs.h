@@ -7,7 +7,8 @@
 
 namespace checkers {
 
-// Probability that a read shows one of the last k versions: 1 - (C(N-W, R) / C(N, R))^k. 1 where R+W > N.
+// The probability that a read shows one of the last k versions: 1 - (C(N-W, R) / C(N, R))^k. The result is 1 if R+W >
+// N.
 inline double within_versions(int n, int r, int w, int k) {
   double missed = 1;  // the probability that none of the R replicas read is among the W replicas written
   for (int i = 0; i < r; ++i) missed *= static_cast<double>(n - w - i) / static_cast<double>(n - i);

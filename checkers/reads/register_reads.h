@@ -15,7 +15,7 @@ namespace checkers {
 
 struct ReadFacts {
   enum class Shows {
-    kRegular,  // the value of the last write before the read, or of a concurrent one
+    kRegular,  // the value of the last write before the read, or of a write concurrent with the read
     kStale,
     kUnwritten,  // a value that nobody wrote
     kFailed,     // a value that only a failed write wrote
@@ -27,8 +27,9 @@ struct ReadFacts {
   // those writes returned first.
   int64_t versions_behind = 0;
   const Operation* missed = nullptr;
-  // The write of the value that the read shows. This is the latest such write before the read or, if there is none, one
-  // that failed or came later. Null if the value is the initial one or was never written.
+  // The write of the value that the read shows. If several writes wrote that value, this is the latest before the read.
+  // If no write of the value came before the read, it is a failed or later write of the value. Null if the value is the
+  // initial value or was never written.
   const Operation* shown = nullptr;
 
   Nanos behind() const { return missed == nullptr ? Nanos(0) : read->start() - missed->end(); }
@@ -36,7 +37,7 @@ struct ReadFacts {
 
 struct ObservedReads {
   std::vector<ReadFacts> reads;  // the successful reads, key by key and in order of invocation
-  bool written = false;          // some write was attempted
+  bool written = false;          // true if the history has at least one attempted write
   std::string refused;           // why the operations are not reads and writes of registers, or empty
 };
 

@@ -1,5 +1,5 @@
-// The checkers `regular` and `safe`: no read misses a write that was acknowledged before it began. `safe` judges only
-// the reads that are concurrent with no write.
+// The checkers `regular` and `safe`: no read misses a write that was acknowledged before the read began. `safe` judges
+// only the reads that are concurrent with no write.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -50,7 +50,7 @@ Result check_reads(const CheckerInput& input, std::string name, std::string prom
     return result;
   }
   int64_t judged = 0;
-  bool unwritten = false;  // some read shows what no write can have left there
+  bool unwritten = false;  // true if some read shows a value that no write can have left in the register
   Findings findings;
   for (const ReadFacts& facts : reads.reads) {
     if (only_alone && !facts.alone) continue;

@@ -104,8 +104,8 @@ Result check_staleness(const CheckerInput& input) {
   }
   std::vector<int64_t> versions, nanos, nanos_of_stale;
   for (const ReadFacts& facts : reads.reads) {
-    // Leave out final reads, because what they miss is lost rather than late. Also leave out reads that are neither
-    // regular nor stale, such as reads of values that nobody wrote.
+    // Leave out final reads, because a write that a final read misses is lost rather than late. Also leave out reads
+    // that are neither regular nor stale, such as reads of values that nobody wrote.
     if (facts.read->final() || (facts.shows != Shows::kRegular && facts.shows != Shows::kStale)) continue;
     versions.push_back(facts.versions_behind);
     nanos.push_back(std::max<int64_t>(0, facts.behind().count()));

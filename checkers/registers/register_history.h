@@ -18,15 +18,15 @@ struct Write {
   std::string_view value;
   // A write without a context (a plain SET) supersedes whatever its replica held.
   bool plain = true;
-  // The positions of the writes that this write's context covered. They may have begun after this write did, because
-  // the read that supplies the context can happen late.
+  // The positions of the writes that this write's context covered. A parent may have begun after this write did,
+  // because the read that supplies the context can happen late.
   std::vector<size_t> parents;
-  std::vector<size_t> children;  // writes that may have taken effect and were built on it
+  std::vector<size_t> children;  // the writes that were built on this write and may have taken effect
 };
 
 struct RegisterRead {
   const Operation* operation = nullptr;
-  std::vector<size_t> siblings;           // positions of the writes whose values it returned
+  std::vector<size_t> siblings;           // the positions of the writes whose values the read returned
   std::vector<std::string_view> unknown;  // values that no write attempted
 };
 
@@ -34,11 +34,11 @@ class RegisterHistory {
  public:
   // A read of `initial` counts as a read of no value, unless somebody wrote that value.
   explicit RegisterHistory(const KeyOperations& key, const std::optional<Value>& initial = {});
-  RegisterHistory(const RegisterHistory&) = delete;  // writes point into this object
+  RegisterHistory(const RegisterHistory&) = delete;  // not copyable, because the writes point into this object
   RegisterHistory& operator=(const RegisterHistory&) = delete;
 
-  const std::vector<Write>& writes() const { return writes_; }       // in order of invocation, failed ones too
-  const std::vector<RegisterRead>& reads() const { return reads_; }  // answered ones, in order of invocation
+  const std::vector<Write>& writes() const { return writes_; }       // all writes, even failed ones, by invocation
+  const std::vector<RegisterRead>& reads() const { return reads_; }  // the answered reads, in order of invocation
   bool any_context() const { return any_context_; }
 
   // parents_first() returns all writes, each after its parents, sorted by `known_at`: the latest invocation among the
@@ -48,7 +48,8 @@ class RegisterHistory {
     int64_t known_at = 0;
   };
   std::vector<Step> parents_first() const;
-  // The latest return of a write without a context, or -1. Any write that began earlier may have been superseded.
+  // The latest event at which a write without a context returned, or -1. Any write that began before that event may
+  // have been superseded.
   int64_t plain_until() const { return plain_until_; }
 
  private:

@@ -38,8 +38,8 @@ class SiblingsChecker {
   std::vector<const RegisterRead*> finals_;  // the final reads of the current register
 };
 
-// A write that was tried at several nodes may be stored as several versions of the same value; one of them can surface
-// after another was superseded.
+// A write that was tried at several nodes may be stored as several versions of the same value. One of these versions
+// can appear after another was superseded.
 bool stored_once(const Operation& write) { return write.attempts() <= 1; }
 
 void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterRead& read) {
@@ -190,7 +190,8 @@ void SiblingsChecker::summarize() {
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
   } else if (!input_.terms.contexts) {
-    // In MODE lin this checker has no row in the promise table, because `linearizable` covers it.
+    // In MODE lin, `siblings` has no row in the promise table, because the checker `linearizable` already finds values
+    // that nobody wrote.
     result_.verdict = input_.history.test.mode == "lin" || input_.history.test.workload.empty() ? Verdict::kReported
                                                                                                 : Verdict::kValid;
     result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));

@@ -1,4 +1,4 @@
-// The checkers of what replicas hold, and which nodes hold it.
+// The checkers of what data the replicas hold, and of which nodes hold a key.
 #pragma once
 
 #include "checkers/input.h"

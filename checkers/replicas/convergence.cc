@@ -22,7 +22,7 @@ namespace {
 constexpr std::string_view kBeforeReads = "before-reads", kAfterReads = "after-reads",
                            kAfterPowerCycle = "after-power-cycle";
 
-// The last dump of each node in one stage, and the nodes that have none.
+// The last dump of each node in one stage of the run, and the nodes that have no dump.
 struct Stage {
   std::vector<const Dump*> dumps;
   std::vector<std::string> missing;  // the nodes without a dump, each with the reason: "n3: connection refused"
@@ -77,7 +77,7 @@ class Convergence {
   std::unordered_map<std::string_view, KeyUse> uses_;
   Result result_;
   Findings differing_;
-  Findings broken_;  // violations that a slow replica cannot explain: phantoms, changes by the power cycle
+  Findings broken_;  // violations that slowness cannot explain: unwritten versions, and changes across the power cycle
   int64_t compared_ = 0;
 };
 
@@ -177,7 +177,7 @@ Witness Convergence::differing_witness(const KeyCopies& key, const KeyAgreement&
 void Convergence::compare(const Stage& stage) {
   const int nodes = static_cast<int>(members_at_end(history_).size());
   const int needed = std::min(history_.test.replicas, nodes);
-  // A node that could not be dumped may hold one of the equal copies.
+  // A node that could not be dumped may hold one of the equal copies, so require one copy fewer for each such node.
   const int visible = std::max(1, needed - static_cast<int>(stage.missing.size()));
   int64_t unacknowledged = 0;
   const std::vector<KeyCopies> keys = by_key(stage.dumps);
@@ -204,8 +204,8 @@ void Convergence::compare(const Stage& stage) {
   result_.details.set("unacknowledged keys, not judged", unacknowledged);
 }
 
-// Finds versions that nobody wrote. The history has every register value and cart tag, so this detects a damaged copy
-// even in runs where replicas may stay behind.
+// Finds versions that nobody wrote. The history records every register value and cart tag that was written, so this
+// check detects a damaged copy even in runs where replicas may stay behind.
 void Convergence::find_phantoms(const Stage& stage) {
   std::unordered_map<std::string_view, std::unordered_set<std::string>> attempted;
   for (const Operation& operation : input_.operations.all()) {
@@ -277,7 +277,8 @@ void Convergence::compare_power_cycle() {
     const KeyAgreement was = agreement(before, needed, gone_);
     if (was.state != KeyState::kEqual || was.agreed == nullptr || !is_live(*was.agreed))
       continue;  // the key has nothing to keep, or compare() has reported it already
-    // Skip keys with a pending hint that differs: it may be delivered between the two dumps, and change the replicas.
+    // Skip a key that has a pending hint with other versions. The hint may be delivered between the dumps before and
+    // after the power cycle, and change the replicas.
     const auto under_way = [&](const Copy& hint) { return !same_versions(*hint.record, *was.agreed); };
     if (std::any_of(before.hints.begin(), before.hints.end(), under_way)) continue;
     const auto found = after.find(before.key);
@@ -335,9 +336,9 @@ void Convergence::describe_time(const Stage& stage) {
   }
 }
 
-// True if one of the reads `a` and `b` shows a write of unknown outcome, which may have taken effect between them. An
+// True if read `a` or read `b` shows a write of unknown outcome, which may have taken effect between the two reads. An
 // eventually consistent store has had the time to agree on such a write. A linearizable or quorum store does not
-// promise that, so its reads are left to those checkers.
+// promise such agreement, so its reads are left to the checkers of linearizability and quorums.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
     const List value{new_value(*write)};
@@ -356,7 +357,8 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
   return last;
 }
 
-// Without dumps, compares the final reads through different nodes. This cannot see a replica that answers no read.
+// Compares the final reads through different nodes, for runs without dumps. This comparison cannot see a replica that
+// answers no read.
 void Convergence::check_black_box() {
   const bool reads_are_judged = input_.terms.linearizable.status == Promise::Status::kPromised ||
                                 input_.terms.quorum_reads.status == Promise::Status::kPromised;

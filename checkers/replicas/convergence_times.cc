@@ -10,7 +10,7 @@ namespace checkers {
 namespace {
 
 void by_polls(const History& history, Nanos heal, Nanos until, ConvergenceTimes& times) {
-  // Per key, the poll since which its replicas have been equal. Null if they differed in the last poll.
+  // Per key, the poll since which the key's replicas have been equal. Null if they differed in the last poll.
   std::map<std::string_view, const Poll*> converged;
   for (const Poll& poll : history.polls) {
     if (poll.time < heal || poll.time > until) continue;

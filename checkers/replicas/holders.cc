@@ -1,5 +1,5 @@
-// The checker `holders`. The reply to a write names the nodes that hold it. They must be W different nodes, and with
-// strict quorums only home nodes. This catches a miscounting coordinator without waiting for a lost disk to expose it.
+// The checker `holders`. The reply to a write names the nodes that hold the write. These must be W different nodes, and
+// with strict quorums only home nodes. The check catches a coordinator that miscounts, even if no disk is lost.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,8 +13,8 @@
 namespace checkers {
 namespace {
 
-// True for an acknowledged write whose reply names its holders. A removal that found nothing stores nothing, and names
-// none.
+// True for an acknowledged write whose reply names the nodes that hold the write. A removal that found nothing stores
+// nothing, so its reply names no nodes.
 bool names_holders(const Operation& operation) {
   return operation.ok() && operation.f() != "read" && !operation.field("acks").list().empty();
 }
@@ -72,7 +72,8 @@ Result check_holders(const CheckerInput& input) {
       }
       if (!write->strict) continue;
       ++strict;
-      // A segregated cart is spread over several keys, each with its own home nodes.
+      // A segregated cart is spread over several keys, each with its own home nodes, so it may have more than N
+      // holders.
       if (!homes_stay || input.history.test.segregated_carts) continue;
       const size_t before = homes.size();
       homes.insert(holders.begin(), holders.end());

@@ -13,7 +13,7 @@
 namespace checkers {
 namespace {
 
-// Calls visit(update) for each update in a version. A union or last-write-wins cart holds many in one version.
+// Calls visit(update) for each update in a version. A union or last-write-wins cart holds many updates in one version.
 template <typename Visit>
 void for_each_update(const Value& version, Visit visit) {
   const Value& entries = version["entries"];
@@ -31,7 +31,7 @@ bool is_live(const Value& version) {
   return !deleted_register;
 }
 
-// Does `held` (one of the agreed holders' updates) include `update`?
+// True if `held`, an update that the agreeing replicas hold, includes `update`.
 bool includes(const Value& held, const Value& update) {
   if (update["seq"].is_int()) return held["id"] == update["id"] && held["seq"].integer() >= update["seq"].integer();
   if (!update["tag"].is_null()) return held["tag"] == update["tag"];
@@ -61,7 +61,8 @@ const Value* missing_update(std::string_view key, const Record& record, const Re
 }  // namespace
 
 bool RightlyGone::operator()(std::string_view key, const Value& update) {
-  // Last-write-wins drops updates by the wall clocks of nodes, which the history does not show.
+  // Last-write-wins drops updates according to the nodes' wall clocks. The history does not show those clocks, so any
+  // update may rightly be gone.
   const std::string& workload = history_.test.workload;
   if ((workload == "cart" || workload == "set") && history_.test.merge == "last-write-wins") return true;
   if (!built_) build();
@@ -139,7 +140,8 @@ int holders_of(const KeyCopies& key, const Record& record) {
   return equal;
 }
 
-// Assumes that the holders of `agreed` are the home nodes, and looks for a copy or hint with an update that they lack.
+// Assumes that the holders of `agreed` are the home nodes, and looks for a copy or hint with an update that `agreed`
+// lacks.
 KeyAgreement agreement_on(const KeyCopies& key, const Record* agreed, int holders, RightlyGone& gone) {
   KeyAgreement result;
   result.agreed = agreed;
@@ -182,8 +184,8 @@ KeyAgreement agreement(const KeyCopies& key, int needed, RightlyGone& gone) {
   }
   result = agreement_on(key, result.agreed, result.holders, gone);
   if (result.state != KeyState::kHeldAside) return result;
-  // The checker does not know the home nodes, and former home nodes may form an equally large group of equal copies. So
-  // try the other groups too.
+  // The checker does not know the home nodes, and a key's former home nodes may form a group of equal copies as large
+  // as that of its present home nodes. So try the other groups of equal copies too.
   for (const Copy& copy : key.copies) {
     const int holders = holders_of(key, *copy.record);
     if (holders < needed) continue;
@@ -197,7 +199,7 @@ std::vector<std::string> differing_keys(const History& history, const std::vecto
   std::vector<const Dump*> pointers;
   for (const Dump& dump : dumps) pointers.push_back(&dump);
   const auto nodes = static_cast<int>(history.test.nodes.empty() ? dumps.size() : history.test.nodes.size());
-  // A node without a dump counts as a copy that differs, so that the runner keeps waiting for it.
+  // A node without a dump counts as a copy that differs, so that the runner keeps waiting for that node.
   const int needed = std::min(history.test.replicas, nodes);
   RightlyGone gone(history);
   std::vector<std::string> differing;

@@ -25,13 +25,13 @@ struct KeyCopies {
   std::vector<Copy> hints;
 };
 
-// Groups the records of dumps by key, in order of first sight. O(records).
+// Groups the records of the dumps by key, with the keys in order of first appearance. Takes O(records).
 std::vector<KeyCopies> by_key(const std::vector<const Dump*>& dumps);
 
 enum class KeyState {
-  kEqual,      // enough equal copies and no update elsewhere; or only tombstones
+  kEqual,      // enough copies are equal and no other has an extra update; or the key has only tombstones
   kTooFew,     // no version of the key has enough equal holders
-  kHeldAside,  // enough equal holders, but `aside` holds an update that they lack
+  kHeldAside,  // enough copies are equal, but another copy or hint (`aside`) holds an update that they lack
 };
 
 struct KeyAgreement {
@@ -43,8 +43,8 @@ struct KeyAgreement {
   const Value* update = nullptr;  // for kHeldAside: the extra update, a version or one entry of a version
 };
 
-// Decides from the clients' operations whether an update may legally be missing from the agreed copies, because it was
-// removed or superseded. The index is built on first use.
+// Decides from the clients' operations whether an update may legally be missing from the agreed copies, because a
+// client removed or superseded the update. The index of such updates is built on first use.
 class RightlyGone {
  public:
   explicit RightlyGone(const History& history) : history_(history) {}
@@ -82,8 +82,9 @@ bool is_live(const Record& record);
 std::string describe_version(const Value& version);
 std::string describe_versions(const Record& record);
 
-// A sentence, with a leading space, that names the nodes whose dumps before the final reads held a tag or a register's
-// value. It shows whether the write was lost or only missed by the read. Empty if there are no dumps.
+// Returns a sentence, with a leading space, that names the nodes whose dumps held `name` (a cart's tag or a register's
+// value) before the final reads. The sentence shows whether a write was lost or only missed by a read. Empty if there
+// are no dumps.
 std::string where_held(const History& history, std::string_view key, std::string_view name);
 
 }  // namespace checkers

@@ -60,7 +60,8 @@ void CausalSearch::judge_read(uint32_t number) {
   }
 }
 
-// Finds cycles among the sessions that were still waiting at the end. Each waits for exactly one other session.
+// Finds cycles among the sessions that were still waiting when the replay ended. Each of them waits for a write of
+// exactly one other session.
 void CausalSearch::find_cyclic_co() {
   std::vector<uint32_t> seen_by(history_.sessions, kNobody);
   const auto waits_for = [&](uint32_t session) { return past_.waits_for(session); };

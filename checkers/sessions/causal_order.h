@@ -31,14 +31,15 @@ struct CausalFlaw {
   //   kWriteCORead      the write that was read, the later write, the read
   //   kCyclicCF         a cycle of writes, each before the next, and the last before the first
   std::vector<uint32_t> steps;
-  // For kCyclicCF, per write in `steps`: the read that orders it before the next write by CF, or kNoStep if CO does.
+  // For kCyclicCF, one entry per write in `steps`: the read that puts this write before the next write (the relation
+  // CF), or kNoStep if causal order already does so.
   std::vector<uint32_t> reads;
 
   static constexpr uint32_t kNoStep = 0xffffffff;
 };
 
 struct CausalAnswer {
-  std::vector<CausalFlaw> flaws;  // the first few of each pattern
+  std::vector<CausalFlaw> flaws;  // the first few flaws of each bad pattern
   int64_t cyclic_co = 0, init_reads = 0, co_reads = 0, cyclic_cf = 0;
   int64_t reads = 0;     // the number of reads judged
   bool stopped = false;  // the check ended early, by request or for lack of memory
@@ -48,8 +49,9 @@ struct CausalAnswer {
 // If `convergent` is true and no other flaw is found, this also looks for the pattern CyclicCF.
 CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const Judging& judging);
 
-// A causal chain of steps from `from` to `to`: each step follows the previous one in its session, or read it. Steps in
-// the middle of a stretch of one session are omitted. Empty if there is no chain. Takes O(steps).
+// A causal chain of steps from `from` to `to`. Each step either follows the previous step in the same session, or reads
+// what the previous step wrote. Of consecutive steps in one session, only the first and last are kept. Empty if there
+// is no chain. Takes O(steps).
 std::vector<uint32_t> causal_chain(const SessionHistory& history, uint32_t from, uint32_t to);
 
 }  // namespace checkers

@@ -32,7 +32,7 @@ void CausalPast::index() {
   for (uint32_t i = 0; i < steps.size(); ++i) {
     if (steps[i].is_write) step_of_write_[steps[i].write] = i;
   }
-  // Group the writes by key. They are taken in session order, so each key's writes end up grouped by session.
+  // Group the writes by key. The writes are taken session by session, so each key's writes end up grouped by session.
   std::vector<uint32_t> by_key, first_on;
   sort_by_group(
       history_.keys, writes.size(), [&](size_t i) { return writes[writes_of[i]].key; }, first_on, by_key);
@@ -68,7 +68,7 @@ void CausalPast::step_done(uint32_t session) {
   --under_way_;
 }
 
-// Replays one step. Returns false if it reads a write that has not been replayed yet.
+// Replays one step. Returns false if the step reads a write that has not been replayed yet.
 bool CausalPast::take(uint32_t session, uint32_t number) {
   const SessionStep& step = history_.steps[number];
   if (step.write == kInitialWrite) return true;

@@ -19,25 +19,26 @@ namespace checkers {
 
 class CausalPast {
  public:
-  // Per session, the place (SessionWrite::place) of its last known write; 0 if none is known.
+  // A vector clock. For each session it holds the place (SessionWrite::place) of that session's last known write, or 0
+  // if no write is known.
   using Clock = SharedClocks::Clock;
   // Stands for no write, no step or no session.
   static constexpr uint32_t kNobody = 0xffffffff;
 
   explicit CausalPast(const SessionHistory& history);
 
-  // Replays all sessions until they end or wait for each other, and calls reached(step) after each step. During that
-  // call, the other methods describe that moment. Returns false if `judging` stopped the replay or its memory budget
-  // ran out.
+  // Replays all sessions until they end or wait for each other, and calls reached(step) after each step. Inside
+  // `reached`, the other methods of this class describe the state just after that step. Returns false if `judging`
+  // stopped the replay or the memory budget ran out.
   bool follow(const Judging& judging, const std::function<void(uint32_t step)>& reached);
   // Replays one session again, after follow(). `reached` also receives the session's clock.
   void repeat(uint32_t session, const std::function<void(uint32_t step, Clock known)>& reached);
   bool out_of_memory() const { return out_of_memory_; }
 
   Clock known(uint32_t session) const { return known_[session].clock; }
-  // The highest rank among the writes of `key` that the session knows. 0 if it knows none, or has ended.
+  // The highest rank among the writes of `key` that the session knows. 0 if the session knows none, or has ended.
   uint32_t newest(uint32_t session, uint32_t key) const { return newest_[session].empty() ? 0 : newest_[session][key]; }
-  // The clock of a replayed write: what its session knew, including the write itself.
+  // The clock of a replayed write: the writes that its session knew at that step, including the write itself.
   Clock past(uint32_t write) const { return past_[write]; }
   uint32_t rank(uint32_t write) const { return rank_[write]; }  // counted from 1; 0 if not yet replayed
   bool is_before(uint32_t write, uint32_t other) const {        // true also if both are the same write
@@ -45,8 +46,8 @@ class CausalPast {
     return clocks_.at(past(other), w.session) >= w.place;
   }
 
-  // For each session with a write of `key` in `known`, calls visit(use, write) with its last such write. `use` numbers
-  // the pair of key and session.
+  // For each session that has a write of `key` in the clock `known`, calls visit(use, write) with the last such write
+  // of that session. `use` is the number of the pair (key, session).
   template <typename Visit>
   void for_each_last(uint32_t key, Clock known, Visit visit) const {
     for (uint32_t u = first_use_[key]; u < first_use_[key + 1]; ++u) {
@@ -61,11 +62,11 @@ class CausalPast {
       visit(u, use.writes[last]);
     }
   }
-  size_t uses() const { return uses_.size(); }  // the number of pairs of a key and a session that wrote it
+  size_t uses() const { return uses_.size(); }  // the number of pairs (key, session that wrote the key)
 
   uint32_t step_of(uint32_t write) const { return step_of_write_[write]; }
-  // For a session that is stuck at the end: the write that it waits for (otherwise kNobody), and the step that reads
-  // it.
+  // waits_for() returns the write that a session is still waiting for when the replay ends, or kNobody. The session's
+  // next step is the read of that write.
   uint32_t waits_for(uint32_t session) const { return waits_for_[session]; }
   uint32_t next_step(uint32_t session) const { return steps_of_[first_step_[session] + done_[session]]; }
 
@@ -84,7 +85,7 @@ class CausalPast {
   void index();
   bool take(uint32_t session, uint32_t step);
   void learn(uint32_t session, Clock past);
-  // Advances the session by one step, and frees its memory after the last one.
+  // Advances the session by one step, and frees the session's memory after its last step.
   void step_done(uint32_t session);
   size_t bytes() const { return clocks_.bytes() + sizeof(uint32_t) * history_.keys * under_way_; }
 
@@ -102,7 +103,7 @@ class CausalPast {
   std::vector<Written> written_;                                 // grouped by session
   std::vector<uint32_t> first_write_;
   std::vector<uint32_t> writes_on_, places_on_;  // writes, grouped by key and then by session
-  std::vector<Use> uses_;                        // one entry per key and session that wrote it, by key
+  std::vector<Use> uses_;                        // one entry per pair (key, writing session), sorted by key
   std::vector<uint32_t> first_use_;
   std::vector<uint32_t> done_;  // the number of replayed steps per session
   std::vector<uint32_t> waits_for_;

@@ -10,7 +10,7 @@ namespace {
 constexpr uint32_t kNothing = 0xffffffff;
 constexpr int64_t kWitnessesPerGuarantee = 3;  // witnesses kept per guarantee
 
-// One action of a session: it made or read the write `write` of `key`.
+// One action of a session: the session either made the write `write` of `key`, or read that write.
 struct Action {
   uint32_t key : 31;
   uint32_t wrote : 1;
@@ -20,8 +20,8 @@ struct Action {
 // The youngest writes of one key that the current session knows of through other sessions. Each field holds the write's
 // number plus 1, or 0 if there is none.
 struct Known {
-  uint32_t written = 0;  // a write that another session made before making one that this session read
-  uint32_t read = 0;     // a write that another session read before making one that this session read
+  uint32_t written = 0;  // a write that another session made before a write that the current session read
+  uint32_t read = 0;     // a write that another session read before it made a write that the current session read
 };
 
 // What the current session has done with one key so far.
@@ -59,12 +59,12 @@ class Guarantees {
   }
 
  private:
-  // What the current session has seen of one other session: the last write of that session that it read, and the step
-  // in which it read that write.
+  // What the current session has seen of one other session: the other session's last write that was read, and the step
+  // of that read.
   struct Seen {
     uint32_t write = kNothing;
     uint32_t step = kNothing;
-    uint32_t learned = 0;  // the position in actions_ up to which its actions are known
+    uint32_t learned = 0;  // the position in actions_ up to which the other session's actions are known
   };
 
   const SessionWrite& write(uint32_t number) const { return history_.writes[number]; }
@@ -101,7 +101,7 @@ class Guarantees {
   std::vector<Memory> memories_;  // indexed by key
   std::vector<Known> known_;      // indexed by key
   std::vector<Seen> seen_;        // indexed by session
-  // Per write: the last step, in any session so far, that showed it as the only value.
+  // Per write: the last step, in any session so far, whose read showed this write as the only value.
   std::vector<uint32_t> read_at_;
 };
 
@@ -128,7 +128,8 @@ void Guarantees::add(Guarantee guarantee, SessionFlaw flaw) {
   if (++answer_.violations[static_cast<size_t>(guarantee)] <= kWitnessesPerGuarantee) answer_.flaws.push_back(flaw);
 }
 
-// The current session read a write of `session`, and so learns everything that `session` did before that write.
+// Records that the current session read a write of `session`, and so knows everything that `session` did before that
+// write.
 void Guarantees::learn(uint32_t session, uint32_t read, uint32_t number) {
   Seen& seen = seen_[session];
   const uint32_t until = action_of_write_[read];

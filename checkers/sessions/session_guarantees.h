@@ -30,20 +30,22 @@ inline constexpr std::array<std::string_view, 4> kGuarantees = {"read your write
 struct SessionFlaw {
   Guarantee guarantee;
   uint32_t read = 0;  // the step of the read
-  // The write that the read should have reflected. If a value came back, the write that was read in between.
+  // The write that the read should have reflected. If the flaw is that an old value came back, this is the write that
+  // was read between the two reads of the old value.
   uint32_t write = 0;
-  // The step at which the session learned of `write`. In that step it made the write, read it, or read `through`.
+  // The step at which the session learned of `write`. In that step the session made `write`, read `write`, or read
+  // `through`.
   uint32_t known_by = 0;
   // A write that another session made after it wrote or read `write`.
   uint32_t through = kInitialWrite;
-  // If a value came back, the step that first read it. Otherwise kInitialWrite.
+  // If the flaw is that an old value came back, the step that first read that value. Otherwise kInitialWrite.
   uint32_t read_before = kInitialWrite;
 };
 
 struct SessionAnswer {
-  std::vector<SessionFlaw> flaws;       // the first few of each guarantee
-  std::array<int64_t, 4> violations{};  // per guarantee, the reads that violate it
-  std::array<int64_t, 4> judged{};      // per guarantee, the reads that could have violated it
+  std::vector<SessionFlaw> flaws;       // the first few violations of each guarantee
+  std::array<int64_t, 4> violations{};  // per guarantee, the number of reads that violate it
+  std::array<int64_t, 4> judged{};      // per guarantee, the number of reads that could have violated it
 };
 SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging = {});
 

@@ -87,13 +87,13 @@ class SessionLoader {
   };
   struct Read {
     const Operation* operation = nullptr;
-    uint32_t shown = 0;  // the position of its first value in shown_
-    uint32_t count = 0;  // the number of its values; 0 means the initial value
+    uint32_t shown = 0;  // the position in shown_ of the first value that the read returned
+    uint32_t count = 0;  // the number of values that the read returned; 0 means the initial value
   };
   // A step to be sorted by its event.
   struct Place {
     int64_t event = 0;
-    uint32_t number = 0;  // its position in contents_ for a write, in reads_ for a read
+    uint32_t number = 0;  // the step's position: in contents_ for a write, in reads_ for a read
     bool is_write = false;
   };
 
@@ -120,7 +120,7 @@ class SessionLoader {
   std::vector<Content> contents_;
   std::vector<Read> reads_;
   std::vector<uint32_t> shown_;    // positions in contents_
-  std::vector<uint32_t> written_;  // per session, the number of its writes so far
+  std::vector<uint32_t> written_;  // per session, the number of writes that it has made so far
   std::vector<uint32_t> session_;  // per client, the number of its session
 };
 
@@ -216,7 +216,7 @@ void SessionLoader::arrange() {
   session_.assign(input_.operations.clients(), kNoNumber);
   std::vector<Place> places;
   places.reserve(contents_.size() + reads_.size());
-  // The read and the write of a cas both sort at its invocation, the read first.
+  // A cas becomes a read and a write. Both are sorted by the invocation of the cas, the read first.
   for (uint32_t i = 0; i < reads_.size(); ++i) {
     const Operation& read = *reads_[i].operation;
     places.push_back({is_cas(read) ? read.invoked : read.returned, i, false});
@@ -249,7 +249,7 @@ void SessionLoader::add_write(Content& content, SessionStep& step) {
   write.key = step.key;
   write.place = ++written_[step.session];
   write.began = step.operation->invoked;
-  // A write cannot have happened before it began, even if an invalid read showed it earlier.
+  // A write cannot have happened before it began, even if an invalid read showed its value earlier.
   write.happened = std::max(content.happened, write.began);
 }
 

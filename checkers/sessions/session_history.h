@@ -12,16 +12,17 @@
 
 namespace checkers {
 
-// In place of a write's number, this means that the initial value was read.
+// A special write number, which means that a read saw the initial value.
 inline constexpr uint32_t kInitialWrite = 0xffffffff;
 
 struct SessionWrite {
   const Operation* operation = nullptr;
   uint32_t session = 0;
   uint32_t key = 0;
-  uint32_t place = 0;  // its position among the writes of its session, from 1
+  uint32_t place = 0;  // the write's position among the writes of its session, counted from 1
   int64_t began = 0;
-  // The event by which the write had surely happened: its own return, or that of the first read that showed it.
+  // The event by which the write had surely happened: the return of the write, or of the first read that showed its
+  // value.
   int64_t happened = kNever;
 };
 
@@ -36,10 +37,10 @@ struct SessionStep {
   bool is_write = false;
 };
 
-// A read of a value that no write can have left there.
+// A read of a value that no write can have left in the register.
 struct ThinAir {
   const Operation* read = nullptr;
-  const Operation* failed = nullptr;  // a failed write of that value, if there is one
+  const Operation* failed = nullptr;  // a failed write of the value that was read, or null
   std::string value;
 };
 

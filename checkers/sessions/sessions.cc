@@ -33,7 +33,7 @@ class Sessions {
   const Operation* first_to_show(uint32_t number) const;
 
   const CheckerInput& input_;
-  const bool imported_;  // an imported history: the user named this checker, so its violations count
+  const bool imported_;  // true if the history is imported: the user then chose this checker, so violations count
   const SessionHistory history_;
   Result result_;
 };
@@ -63,7 +63,8 @@ Witness Sessions::witness(const SessionFlaw& flaw) const {
   const Operation &read = step(flaw.read), &known = step(flaw.known_by), &missed = write(flaw.write);
   for (const uint32_t number : {flaw.through, flaw.write}) {
     if (number == kInitialWrite || !began_after(write(number), read)) continue;
-    // The session can know a write that had not begun only if some read showed it too early. Report that read instead.
+    // A session can know of a write that had not begun only if some read showed the write too early. Report that early
+    // read instead of the violated guarantee.
     if (const Operation* early = first_to_show(number); early != nullptr && began_after(write(number), *early))
       return seen_too_early("value from the future", *early, "a value", write(number));
   }

@@ -17,8 +17,8 @@ class SharedClocks {
  public:
   using Clock = uint32_t;  // a clock is named by the number of its root array; clock 0 is all zeros
 
-  // A clock that is being updated. It changes an array in place if it created that array since the last keep(), and
-  // otherwise copies the array first.
+  // A clock that is being updated. An array that this clock created since the last keep() is changed in place. Any
+  // other array may be shared, and is copied first.
   struct Running {
     Clock clock = 0;
     uint32_t since = 0;
@@ -58,7 +58,7 @@ class SharedClocks {
 
  private:
   static constexpr uint32_t kBits = 4, kWidth = 1 << kBits;
-  static constexpr uint32_t kBlock = 1024;  // arrays that are allocated together; a power of two
+  static constexpr uint32_t kBlock = 1024;  // how many arrays are allocated together; a power of two
 
   // A leaf has one number per session; an inner array has the numbers of its children.
   using Numbers = std::array<uint32_t, kWidth>;
@@ -108,7 +108,7 @@ class SharedClocks {
 
   std::vector<std::unique_ptr<Array[]>> blocks_;
   uint32_t count_ = 0;
-  uint32_t highest_ = 0;  // the shift that turns a session's number into its index in the root array
+  uint32_t highest_ = 0;  // how far to shift a session's number to get its index in the root array
   uint32_t last_since_ = 0;
 };
 

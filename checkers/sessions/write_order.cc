@@ -85,7 +85,8 @@ std::vector<uint32_t> WriteOrder::on_cycles(const std::vector<uint32_t>& first,
   return before;
 }
 
-// Tries the first few read edges that may be on a cycle, and returns the shortest cycle found by breadth-first search.
+// Searches breadth-first for a cycle through each of the first few edges that come from reads and may be on a cycle.
+// Returns the shortest cycle found.
 std::optional<CausalFlaw> WriteOrder::find_cycle() const {
   const size_t writes = history_.writes.size();
   std::vector<uint32_t> first, out;

@@ -27,13 +27,13 @@ class WriteOrder {
   // `past.follow()` must have replayed the whole history, and `inversions` must list every inversion.
   WriteOrder(const SessionHistory& history, CausalPast& past, std::vector<Inversion> inversions);
 
-  // Collects the edges between writes. Returns false if `judging` stopped it.
+  // Collects the edges between writes. Returns false if `judging` stopped the work early.
   bool collect(const Judging& judging);
   // Returns a short cycle as a kCyclicCF flaw, if there is one.
   std::optional<CausalFlaw> find_cycle() const;
 
  private:
-  // One write must come before another, because of `read` or, if that is kNoStep, by causal order.
+  // Says that one write must come before another. The reason is the step `read`, or causal order if `read` is kNoStep.
   struct Edge {
     uint32_t before = 0;  // `before` and `after` are numbers of writes
     uint32_t after = 0;
@@ -47,8 +47,9 @@ class WriteOrder {
 
   const SessionHistory& history_;
   CausalPast& past_;
-  std::vector<uint32_t> part_;  // per rank: its group of overlapping inversions; 0 if it cannot be on a cycle
-  std::vector<Edge> edges_;     // the edges that come from reads are first
+  // Per rank, the group of overlapping inversions that it lies in; 0 if its write cannot be on a cycle.
+  std::vector<uint32_t> part_;
+  std::vector<Edge> edges_;  // the edges that come from reads are first
   size_t read_edges_ = 0;
 };
 

@@ -43,11 +43,11 @@ bool appends_later(const Steps& steps, uint32_t earlier, Edge edge, uint32_t lat
   return false;
 }
 
-// Shortens a cycle on lists. An edge leads to the writer of the next element, which may be unrelated to the anomaly and
-// may have begun long after the read. If the same edge also holds to a transaction further along the cycle, the ones in
-// between are dropped.
+// Shortens a cycle of transactions on lists. An edge leads to the writer of a list's next element, and that writer may
+// be unrelated to the anomaly and may have begun long after the read. If the same dependency also holds on a
+// transaction further along the cycle, the transactions in between are dropped.
 std::vector<Hop> shortened(const Steps& steps, std::vector<Hop> hops) {
-  constexpr size_t kLongest = 200;  // shortening takes quadratic time
+  constexpr size_t kLongest = 200;  // longer cycles are not shortened, because shortening takes quadratic time
   if (!steps.on_lists || hops.size() > kLongest) return hops;
   const Cycle whole = named(hops);
   for (size_t turn = 0, turns = hops.size(); turn < turns; ++turn) {
@@ -98,7 +98,7 @@ void Account::add(const Oddity& oddity) {
   const uint32_t cause = oddity.second == kNone ? oddity.transaction : oddity.second;
   if (oddity.anomaly == Anomaly::kLostUpdate) named_[oddity.transaction] = named_[cause] = true;
   if (!rules_out(oddity.anomaly, Order::kFree, asked_)) return;
-  // For lists only the longest read is examined, so each wrong element in it is a separate violation.
+  // For lists, only the longest read of a key is examined, so each wrong element in that read is a separate violation.
   const bool of_element = oddity.anomaly == Anomaly::kGarbageRead || oddity.anomaly == Anomaly::kDuplicateElements;
   if (!in_violation_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
   in_violation_[oddity.transaction] = in_violation_[cause] = named_[oddity.transaction] = named_[cause] = true;
@@ -134,7 +134,7 @@ void Account::count_entries() {
   const auto rank = [&](const Entry& entry) {
     const Refutation& one = entry.refutation;
     const int order = one.order == Order::kFree ? 0 : one.order == asked_.order ? 1 : 2;
-    // Searches for different models find the same transactions under different names. Prefer the worst anomaly.
+    // Searches for different models may report the same transactions as different anomalies. Prefer the worst anomaly.
     return std::tuple(!entry.violation, order == 2, length_of(one) > kReadable, blames_latecomer(steps_, one), order,
                       entry.searched, entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
   };

@@ -18,7 +18,7 @@ namespace checkers::transactions {
 // as another violation.
 class Account {
  public:
-  // Anomalies that rule out the model `asked` are violations. Others are only listed.
+  // Anomalies that rule out the model `asked` are violations. Other anomalies are only listed.
   Account(const Steps& steps, const Model& asked);
 
   void add(const Oddity& oddity);
@@ -33,7 +33,7 @@ class Account {
  private:
   struct Entry {
     Refutation refutation;
-    bool searched;  // true if the order search found it; false if all its edges are certain
+    bool searched;  // true if the order search found the refutation; false if all edges of the refutation are certain
     bool violation;
   };
 
@@ -47,8 +47,8 @@ class Account {
   std::vector<Entry> entries_;
   std::string cut_short_;  // why the search that could have decided the verdict ended early
   std::map<std::string, int64_t> counts_;
-  // Per transaction, `named_` says whether it is part of a counted anomaly, and `in_violation_` whether it is part of a
-  // violation.
+  // Per transaction, `named_` says whether the transaction is part of a counted anomaly, and `in_violation_` says
+  // whether it is part of a violation.
   std::vector<bool> named_, in_violation_;
   Findings findings_;
 };

@@ -30,7 +30,8 @@ std::vector<bool> link_registers(const Steps& steps, Chains& chains) {
       if (use.written == kNone) {
         chains.reads.push_back({transaction, version});
       } else if (version != use.read) {
-        // The transaction read two versions before it wrote. If it also lost an update, that is reported separately.
+        // The transaction read two versions of the key before it wrote the key. If the transaction also lost an update,
+        // the lost update is reported separately.
         if (chains.next[use.read] == kNone) chains.reads.push_back({transaction, version});
       } else if (chains.next[version] == kNone) {
         chains.next[version] = use.written;

@@ -15,18 +15,19 @@ struct Chain {
 };
 
 struct Chains {
-  // A transaction that read another transaction's version, and did not replace it.
+  // A read in which a transaction saw another transaction's version, and did not replace that version.
   struct Read {
     uint32_t reader, version;
   };
 
   std::vector<Chain> all;          // the chains, sorted by key; keys with only one chain are left out
-  std::vector<uint32_t> next;      // by version: the one that replaced it in its chain, or kNone
-  std::vector<uint32_t> ended_by;  // per version, the position in `all` of the chain that it ends, or kNone
+  std::vector<uint32_t> next;      // per version, the next version in its chain, or kNone
+  std::vector<uint32_t> ended_by;  // per version, the position in `all` of the chain that ends with it, or kNone
   std::vector<Read> reads;         // the reads whose transaction did not replace the version; only for registers
 };
 
-// True if `step` reads a register, and sees the last write to that key by another transaction that took effect.
+// True if `step` reads a register and sees a version from another transaction, where that transaction took effect and
+// the version is its last write to the key.
 inline bool shows_other(const Steps& steps, uint32_t reader, const Step& step) {
   if (step.write || step.what >= kOdd) return false;
   const Version& version = steps.versions[step.what];

@@ -24,8 +24,8 @@ using transactions::Oddity;
 using transactions::Order;
 using transactions::Steps;
 
-// The model to judge by. The default is strict serializability; for Jepsen's long-fork, whose transactions are named
-// read and write and may see old values, it is serializability.
+// The isolation model to judge by. The default is strict serializability. For Jepsen's long-fork test, whose
+// transactions are named read and write and may see old values, the default is serializability.
 Model asked_for(const CheckerInput& input) {
   for (const std::string& asked : {input.judging.isolation, input.history.test.isolation}) {
     if (const auto named = transactions::model_named(asked)) return *named;
@@ -35,7 +35,8 @@ Model asked_for(const CheckerInput& input) {
   return {Level::kSerializable, old ? Order::kFree : Order::kTime};
 }
 
-// Judges by the linearizability search instead, which for transactions checks strict serializability.
+// Judges the history with the linearizability search instead of the dependency graph. For transactions, that search
+// checks strict serializability.
 Result searched(const CheckerInput& input, const Result& result) {
   Result search = check_linearizable(input);
   search.checker = result.checker;
@@ -58,8 +59,9 @@ std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, c
   return fmt::format("; if keys held {0} at first, pass --initial {1}{0}{1}", excerpt(to_json(*first)), quote);
 }
 
-// Decides the models that the result reports on, and those that bear on the requested one. The strongest come first:
-// they leave the fewest orders to try, and if one holds, so do all that it implies.
+// Decides the models that the result reports on, and the models that imply or follow from the requested model. The
+// strongest models come first: they leave the fewest orders to try, and if a model holds, so do all models that it
+// implies.
 void decide_models(const CheckerInput& input, const Steps& steps, const Facts& facts, const Model& asked,
                    Account& account) {
   for (const Model& model : transactions::all_models()) {
@@ -116,7 +118,8 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   return result;
 }
 
-// Judges the history only up to the loss of too many disks, after which acknowledged writes may legally be gone.
+// Judges the history only up to the moment when too many disks were lost. After that moment, acknowledged writes may
+// legally be gone.
 Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   const std::optional<Nanos> end = input.lost_disks.beyond(input.terms.spare_disks);
   if (!end) return judge_transactions(input, on_lists);

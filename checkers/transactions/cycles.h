@@ -24,9 +24,9 @@ Cycle named(std::vector<Hop> hops);
 // would take long, a cycle may get a milder name than it deserves, but never a worse one.
 std::vector<Cycle> find_cycles(const Graph& graph);
 
-// Splits each transaction n into its start 2n and its commit 2n + 1. Under snapshot isolation a transaction reads what
-// was committed before its start, so whatever it missed was committed after that. A cycle of these points has no two rw
-// edges in a row.
+// Splits each transaction n into two points: its start 2n and its commit 2n + 1. Under snapshot isolation a transaction
+// reads what was committed before its start, so any write that it missed was committed after its start. A cycle of
+// these points has no two rw edges in a row.
 Graph in_two_points(const Graph& graph);
 
 }  // namespace checkers::transactions

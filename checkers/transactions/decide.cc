@@ -12,7 +12,8 @@ namespace {
 
 constexpr size_t kMostRefutations = 200;  // the most refutations that are collected for one model
 
-// The level to search with, which forbids the same cycles as `level`. nullopt if there is none.
+// The level that the search uses in place of `level`, because both forbid the same cycles. nullopt if there is no such
+// level.
 std::optional<Level> searched_as(Level level) {
   switch (level) {
     case Level::kReadUncommitted:
@@ -53,9 +54,9 @@ Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& mod
   return decision;
 }
 
-// An ambiguous read may show the initial state, or a write of the same value. This searches for a source of each such
-// read under which the model holds. It starts with the source that time suggests, and changes only reads of
-// transactions that are part of a refutation.
+// An ambiguous read may show the initial state, or a write of the same value: these are its two possible sources. This
+// class searches for a choice of sources under which the model holds. It starts with the sources that the times
+// suggest, and changes only the reads of transactions that are part of a refutation.
 class Sources {
  public:
   Sources(const Steps& steps, const Model& model, Budget& budget)

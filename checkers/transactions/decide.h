@@ -18,7 +18,7 @@ Facts facts_of(const Steps& steps);
 // True if decide() supports the model. Other models are settled only through stronger and weaker ones.
 bool can_be_decided(const Model& model);
 
-// The decision does not include the oddities of `facts`; the caller must report those.
+// Decides whether `model` holds. The decision does not include the oddities of `facts`; the caller must report those.
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget);
 
 }  // namespace checkers::transactions

@@ -1,4 +1,5 @@
-// The answer to whether a model holds, with its proof if it does not; and the budget for finding that answer.
+// Decision says whether an isolation model holds, with a proof if the model does not hold. Budget limits the work of
+// finding that out.
 #pragma once
 
 #include <cstdint>
@@ -37,8 +38,9 @@ struct Decision {
   std::string cut_short;  // why the search ended early, or empty
 };
 
-// Each search may do work in proportion to the size of the history, so that verdicts usually do not depend on the
-// machine's speed. The search for the promised model may continue beyond that, until the time budget is spent.
+// Limits the searches. Each search may do work in proportion to the size of the history, so that verdicts usually do
+// not depend on the machine's speed. The search for the promised model may exceed that limit, until the time budget is
+// spent.
 class Budget {
  public:
   Budget(const Judging& judging, size_t steps, bool promised);

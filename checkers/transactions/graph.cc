@@ -24,8 +24,9 @@ void Graph::add_all(std::span<const uint32_t> before, std::span<const uint32_t> 
     }
     return;
   }
-  // Use two rows of joints. Joint i of one row reaches after[i] and all later ones; joint i of the other reaches
-  // after[i] and all earlier ones. So a transaction that is in both lists can reach all of `after` but itself.
+  // Use two rows of joints. Joint i of one row reaches after[i] and all later entries of `after`; joint i of the other
+  // row reaches after[i] and all earlier entries. So a transaction that is in both `before` and `after` can reach all
+  // of `after` but itself.
   const auto count = static_cast<uint32_t>(after.size());
   const uint32_t onwards = vertices_, upto = vertices_ + count;
   vertices_ += 2 * count;
@@ -59,7 +60,7 @@ void Graph::finish() {
 std::vector<std::vector<uint32_t>> strong_components(const Graph& graph, Edges edges) {
   struct Place {
     uint32_t order = kUnseen;  // the order in which the vertex was discovered
-    uint32_t low = 0;          // the lowest `order` that it can reach; kUnseen once its component is complete
+    uint32_t low = 0;          // the lowest `order` that the vertex can reach; kUnseen once its component is complete
   };
   struct Frame {
     uint32_t vertex, next;

@@ -35,8 +35,8 @@ class Graph {
   }
   uint32_t add_joint() { return vertices_++; }
   void add(uint32_t from, uint32_t to, Edge edge) { drawn_.push_back({from, {to, static_cast<uint8_t>(edge)}}); }
-  // Adds an edge from each of `before` to each of `after`, except to itself. Both lists must be sorted and without
-  // duplicates.
+  // Adds an edge from each transaction in `before` to each other transaction in `after`. Both lists must be sorted and
+  // without duplicates.
   void add_all(std::span<const uint32_t> before, std::span<const uint32_t> after, Edge edge);
   void finish();
 
@@ -60,8 +60,8 @@ class Graph {
   std::vector<Arrow> arrows_;
 };
 
-// The strongly connected components with more than one vertex, using only these kinds of edges (Tarjan 1972). Each
-// component is sorted.
+// The strongly connected components with more than one vertex, using only the kinds of edges in `edges` (Tarjan 1972).
+// Each component is sorted.
 std::vector<std::vector<uint32_t>> strong_components(const Graph& graph, Edges edges);
 
 // The subgraph of the sorted `vertices`. Its vertex i is vertices[i].

@@ -48,12 +48,12 @@ class ListLook {
   // What the current transaction knows of a key.
   struct Seen {
     uint32_t transaction = kNone;
-    uint32_t length = kUntold;  // the length that its next read must show; kUntold if unknown
-    uint32_t read = 0;          // the length of the longest list that it read
-    uint32_t own = 0;           // the number of elements that it appended
-    uint32_t last_place = 0;    // the position in the longest list of the last element that it appended
-    bool in_row = true;         // whether the elements that it appended are consecutive in the list
-    uint32_t state = kNone;     // the state of the list that it read before it appended
+    uint32_t length = kUntold;  // the length that the transaction's next read must show; kUntold if unknown
+    uint32_t read = 0;          // the length of the longest list that the transaction read
+    uint32_t own = 0;           // the number of elements that the transaction appended
+    uint32_t last_place = 0;    // the position in the longest list of the transaction's last appended element
+    bool in_row = true;         // whether the transaction's appended elements are consecutive in the list
+    uint32_t state = kNone;     // the state of the list that the transaction read before appending
   };
 
   bool is_committed(uint32_t version, size_t place) const {
@@ -62,8 +62,8 @@ class ListLook {
   }
   uint32_t writer(uint32_t version) const { return steps_.versions[version].writer; }
 
-  // Walks through the longest list of a key: reports wrong elements, and adds ww edges between consecutive writers. So
-  // two transactions whose elements alternate form a cycle.
+  // Walks through the longest list of a key, reports wrong elements, and adds a ww edge from the writer of each element
+  // to the writer of the next. If the elements of two transactions alternate, these edges form a cycle.
   void follow(uint32_t key) {
     const Longest& longest = steps_.longest[key];
     if (longest.list == nullptr) return;
@@ -197,8 +197,8 @@ class ListLook {
   const Steps& steps_;
   Graph& graph_;
   std::vector<Oddity>& found_;
-  std::vector<uint32_t> next_;      // per state of a list, the version that came next, if a read shows it
-  std::vector<uint32_t> updaters_;  // per state of a list, the transaction that read it and then appended
+  std::vector<uint32_t> next_;      // per state of a list, the version that came next, if some read shows that version
+  std::vector<uint32_t> updaters_;  // per state of a list, the transaction that read this state and then appended
   std::vector<Seen> seen_;          // indexed by key
   ByKey tail_writers_, tail_readers_;
 };

@@ -29,8 +29,8 @@ enum class Anomaly : uint8_t {
   kNoOrder,  // the model is broken, whichever sources the ambiguous reads had
 };
 
-// The order that transactions must respect besides their reads and writes: none, per process, or real time. Each
-// includes the ones before it.
+// The order that transactions must respect besides their reads and writes: none, per process, or real time. Each of
+// these orders includes those listed before it.
 enum class Order : uint8_t { kFree, kProcess, kTime };
 
 enum class Level : uint8_t {

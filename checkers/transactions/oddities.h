@@ -21,8 +21,8 @@ struct Oddity {
   uint32_t version = kNone;  // the version involved, if any; for a garbage read of a list, the element's place
 };
 
-// The oddity for a read of a version that must not be visible. If its writer began only after the read returned, the
-// value cannot have come from there, so it is a garbage read.
+// Builds the oddity for a read of a version that must not be visible. If the version's writer began only after the read
+// returned, the value cannot have come from that writer, so the oddity is a garbage read.
 inline Oddity forbidden_read(const Steps& steps, Anomaly anomaly, uint32_t step, uint32_t reader, uint32_t version) {
   const Version& shown = steps.versions[version];
   if (steps.began_after(shown.writer, reader)) return {Anomaly::kGarbageRead, step, reader, kNone, kNone, shown.place};
@@ -38,7 +38,8 @@ void look_at_registers(const Steps& steps, Graph& graph, std::vector<Oddity>& fo
 // Adds the edges of process order and of real time.
 void add_time(const Steps& steps, Graph& graph);
 
-// The sorted writers of each key, without transactions that are not known to have happened.
+// For each key, the sorted list of transactions that wrote it. Transactions that are not known to have taken effect are
+// left out.
 class Writers {
  public:
   explicit Writers(const Steps& steps);

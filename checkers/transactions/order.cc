@@ -15,8 +15,8 @@ void add_time(const Steps& steps, Graph& graph) {
   }
   std::sort(returns.begin(), returns.end());
   std::vector<uint32_t> last(processes, kNone);  // the last answered transaction of each process
-  // All transactions that return between two consecutive calls get an edge to the same joint, and each joint gets an
-  // edge to the next. So real time needs only O(n) edges.
+  // All transactions that return between two consecutive calls get an edge to the same joint (a helper vertex), and
+  // each joint gets an edge to the next joint. So the real-time order needs only O(n) edges.
   uint32_t joint = kNone;
   size_t next = 0;
   for (uint32_t i = 0; i < steps.all.size(); ++i) {

@@ -50,7 +50,7 @@ class OrderSearch {
   // The choice of which of two chains comes first. For choice number c, guess number 2c + i says that chains[i] comes
   // first.
   struct Choice {
-    uint32_t chains[2];    // chains[0] is the one that more likely comes first
+    uint32_t chains[2];    // chains[0] is the chain that more likely comes first
     bool by_time = false;  // whether putting chains[0] first agrees with real time
     uint32_t guess = kNone;
     uint64_t guessed_at = 0;
@@ -152,7 +152,8 @@ class OrderSearch {
     return guess % 2 == 0 && choices_[guess / 2].by_time && choices_[guess / 2].conflicts.size() < kPatience;
   }
 
-  // Decides the choice `first`, undoing and deciding again the guesses that conflict with it.
+  // Makes a guess for the choice `first`. Earlier guesses that conflict with the new guess are undone, and their
+  // choices are decided again.
   void settle(uint32_t first) {
     for (std::vector<uint32_t> open = {first}; !open.empty() && goes_on();) {
       const uint32_t choice = open.back();
@@ -172,8 +173,8 @@ class OrderSearch {
     }
   }
 
-  // Makes a guess. If it is trusted, untrusted guesses that conflict with it are undone, and their choices are added to
-  // `open`.
+  // Makes a guess. If the guess is trusted, the untrusted guesses that conflict with it are undone, and their choices
+  // are added to `open`.
   bool insist_on(uint32_t guess, std::vector<uint32_t>& open) {
     if (!is_trusted(guess)) return make(guess);
     for (uint32_t why = kNone; !make(guess, &why);) {
@@ -200,8 +201,8 @@ class OrderSearch {
     return kNone;
   }
 
-  // Makes a guess. Returns false if it conflicts with earlier guesses, and then stores that conflict in `why`, if
-  // given.
+  // Makes a guess. Returns false if the guess conflicts with earlier guesses, and then stores the conflict in `why`
+  // unless `why` is null.
   bool make(uint32_t guess, uint32_t* why = nullptr) {
     if (const uint32_t known = known_conflict(guess); known != kNone) {
       if (why != nullptr) *why = known;
@@ -227,7 +228,8 @@ class OrderSearch {
     return static_cast<uint32_t>(conflicts_.size() - 1);
   }
 
-  // Records the cycle that a link would close, using only guesses below `limit`. Returns its conflict, or kNone.
+  // Finds the cycle that the link `closing` would close, using only guesses numbered below `limit`, and records the
+  // cycle as a conflict. Returns the number of the conflict, or kNone if there is no such cycle.
   uint32_t cycle_of(const Link& closing, uint32_t limit = kNone) {
     std::vector<Link> links = ordering_.way(closing.to, closing.from, 2 * proven_, limit);
     if (links.empty()) return kNone;
@@ -270,8 +272,8 @@ class OrderSearch {
     return keep(std::move(both));
   }
 
-  // Remembers the conflict so that its guesses are never combined again, which guarantees termination. Undoes one of
-  // them, and returns its choice.
+  // Remembers the conflict so that its guesses are never combined again, which guarantees that the search ends. Undoes
+  // one of these guesses, and returns the choice that is open again.
   uint32_t learn(uint32_t conflict) {
     for (const uint32_t guess : conflicts_[conflict].guesses) choices_[guess / 2].conflicts.push_back(conflict);
     return take_back(weakest_of(conflict));
@@ -294,8 +296,8 @@ class OrderSearch {
     return guess / 2;
   }
 
-  // Consistent view forbids a path from a write back to a read that missed it. This undoes a guess on each such path.
-  // Returns false if there is no path, or none that depends on a guess.
+  // The model consistent view forbids a path from a write back to a read that missed the write. This function undoes
+  // one guess on each such path. Returns false if there is no such path that depends on a guess.
   bool break_ways_back() {
     bool any = false;
     std::erase_if(missed_, [&](const Link& link) {
@@ -312,9 +314,9 @@ class OrderSearch {
     return any;
   }
 
-  // Collects in `parts` all conflicts that make up the proof of the conflict `whole`. The last of them is the start of
-  // the proof. Each proven choice that the conflict depends on becomes a case split, in which one order closes a cycle
-  // and the other continues the proof.
+  // Collects in `parts` all conflicts that make up the proof of the conflict `whole`. The proof starts at the last
+  // conflict in `parts`. Each proven choice that `whole` depends on becomes a split into two cases: one order of the
+  // choice's chains closes a cycle, and the other order continues the proof.
   void add_with_premises(uint32_t whole, std::map<uint32_t, uint32_t>& parts) {
     // For each proven choice, the cycle that rules out the opposite order. The latest choice comes first.
     std::map<uint32_t, uint32_t, std::greater<>> premises;
@@ -337,7 +339,8 @@ class OrderSearch {
     }
   }
 
-  // Records a refutation for the conflict `whole`, which depends on no guess. The search continues without its chains.
+  // Records a refutation for the conflict `whole`, which depends on no guess. The search then continues without the
+  // chains that are involved in the conflict.
   void refute(uint32_t whole) {
     if (most_ > 1) budget_.settle();
     // Maps each conflict to its position in the refutation's cases. A cause sorts before its consequences.
@@ -381,7 +384,7 @@ class OrderSearch {
   Ordering ordering_;
   std::vector<Link> missed_;
   std::vector<uint32_t> sorted_;  // the chains, grouped by key, in the order that the last pass found
-  std::vector<bool> set_aside_;   // per chain, whether the search leaves it out after a refutation
+  std::vector<bool> set_aside_;   // per chain, whether the search skips the chain because of a refutation
   std::vector<Choice> choices_;
   uint32_t proven_ = 0;  // the number of choices, at the start of choices_, that pruning has proven
   bool pruned_ = false, stuck_ = false;

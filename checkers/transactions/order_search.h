@@ -16,7 +16,7 @@
 namespace checkers::transactions {
 
 // The model's level must be read uncommitted, read committed, cursor stability, consistent view, snapshot isolation or
-// serializable. Only cycles are searched for. The search continues after a refutation until it has `most` of them.
+// serializable. The search looks only for cycles, and continues until it has found `most` refutations.
 Decision search_orders(const Steps& steps, const Graph& certain, const Model& model, size_t most, Budget& budget);
 
 }  // namespace checkers::transactions

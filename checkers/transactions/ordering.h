@@ -14,7 +14,7 @@ namespace checkers::transactions {
 struct Link {
   uint32_t from = 0, to = 0;
   Edge edge = Edge::kOn;
-  uint32_t guess = kNone;  // the caller's number for the guess behind the link; kNone if it is certain
+  uint32_t guess = kNone;  // the caller's number for the guess behind the link; kNone if the link is certain
 };
 
 class Ordering {
@@ -34,9 +34,9 @@ class Ordering {
   void remove(const Link& link);
 
   bool leads(uint32_t from, uint32_t to) { return before(from, to) && explore(from, to) == kMet; }
-  // Returns the path that is easiest to explain: the one with the fewest guesses, and among those with the fewest
-  // transactions. Guesses numbered below `proven` cost little, and guesses numbered `limit` or higher are not used.
-  // Empty if there is no path.
+  // Returns the path from `from` to `to` that is easiest to explain: the path with the fewest guesses and, in a tie,
+  // the fewest transactions. Guesses numbered below `proven` cost little, and guesses numbered `limit` or higher are
+  // not used. Empty if there is no path.
   std::vector<Link> way(uint32_t from, uint32_t to, uint32_t proven, uint32_t limit = kNone);
 
   std::vector<uint32_t> in_order() const;
@@ -55,9 +55,9 @@ class Ordering {
 
   struct Point {
     uint64_t label = 0;                  // labels increase along the order, so comparing them orders two points
-    uint32_t previous = 0, next = 0;     // its neighbours in the order
-    uint32_t links[2] = {kNone, kNone};  // its first link in each direction
-    uint64_t mark = 0;                   // identifies the last search that visited it
+    uint32_t previous = 0, next = 0;     // the point's neighbours in the order
+    uint32_t links[2] = {kNone, kNone};  // the point's first link in each direction
+    uint64_t mark = 0;                   // identifies the last search that visited the point
   };
   struct Stored {
     uint32_t from;

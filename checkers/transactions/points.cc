@@ -105,8 +105,8 @@ std::vector<Link> Points::link(Ordering& ordering) const {
   return missed;
 }
 
-// Adds the only rw edges that count for cursor stability: those from a transaction that later writes the key that it
-// read.
+// Adds the only rw edges that count for cursor stability: the edges from a transaction that read a key and later wrote
+// the same key.
 void Points::link_updates(Ordering& ordering) const {
   const auto key = [&](const Chain& chain) { return steps_.versions[chain.first].key; };
   const auto writer = [&](const Chain& chain) { return steps_.versions[chain.first].writer; };
@@ -134,10 +134,11 @@ bool Points::is_first_in_time(uint32_t chain, uint32_t other) const {
 bool Points::is_likely_first(uint32_t chain, uint32_t other) const {
   if (is_first_in_time(chain, other) || is_first_in_time(other, chain)) return is_first_in_time(chain, other);
   const Span &a = spans_[chain], &b = spans_[other];
-  // For each of the two possible orders, the time between the last call of the earlier chain and the first answer of
-  // the later chain.
+  // For each of the two possible orders of the chains `a` and `b`, the time from the last call of the earlier chain to
+  // the first answer of the later chain.
   const int64_t room = b.first_answer - a.last_call, room_otherwise = a.first_answer - b.last_call;
-  // If both times are negative, some read was stale. Then the order of the first answers is the better guide.
+  // If `room` and `room_otherwise` are both negative, some read was stale. Then the order of the chains' first answers
+  // is the better guide.
   if (room < 0 && room_otherwise < 0) return a.first_answer < b.first_answer;
   return room > room_otherwise;
 }

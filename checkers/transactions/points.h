@@ -1,6 +1,6 @@
-// Expresses a model as points and links that must not form a cycle. Under snapshot isolation a transaction is two
-// points, its start and its commit (see in_two_points); under other models it is one. Joints are points too. So is the
-// end of each chain: the moment by which all readers have read its last version.
+// Expresses an isolation model as points and links that must not form a cycle. Under snapshot isolation a transaction
+// is two points, its start and its commit (see in_two_points); under other models it is one point. Joints are points
+// too. The end of each chain is also a point: the moment by which all readers have read the chain's last version.
 #pragma once
 
 #include <array>
@@ -23,7 +23,8 @@ class Points {
   uint32_t transaction_at(uint32_t point) const { return point / each_; }
   // The point at which a chain's first version is committed.
   uint32_t first(uint32_t chain) const { return commit(spans_[chain].first_writer); }
-  // The point of the last read of a chain's last version or, if nobody read it, of its commit.
+  // The point of the last read of a chain's last version. If nobody read that version, the point at which it is
+  // committed.
   uint32_t last(uint32_t chain) const {
     return spans_[chain].end != kNone ? spans_[chain].end : commit(spans_[chain].last_writer);
   }
@@ -33,8 +34,8 @@ class Points {
   // Adds the certain links to `ordering`. For the model consistent view, the rw links are returned instead of added,
   // because that model allows cycles with several rw links.
   std::vector<Link> link(Ordering& ordering) const;
-  // The links that follow if chain `first` precedes `second`: a ww, and an rw if anybody read the last version of
-  // `first`.
+  // The links that follow if chain `first` precedes chain `second`: a ww link, and also an rw link if anybody read the
+  // last version of `first`.
   std::array<std::optional<Link>, 2> links_if(uint32_t first, uint32_t second, uint32_t guess) const;
   // True if `chain` was written or read before the first write of `other` began. Most stores keep that order, whatever
   // they promise.
@@ -45,9 +46,9 @@ class Points {
  private:
   struct Span {
     uint32_t first_writer = 0, last_writer = 0;
-    uint32_t end = kNone;  // the point for the chain's end, if it has readers
-    // The earliest return and the latest call among the chain's first writer, its last writer, and the readers of its
-    // last version.
+    uint32_t end = kNone;  // the point for the chain's end; kNone if nobody read the chain's last version
+    // The earliest return and the latest call among these transactions: the chain's first writer, its last writer, and
+    // the readers of its last version.
     int64_t first_answer = 0, last_call = 0;
   };
 

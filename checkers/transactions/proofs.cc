@@ -23,7 +23,7 @@ std::string events_of(const Operation& source) {
 
 std::string text_of(const Value& value) { return value.is_string() ? value.string() : excerpt(to_json(value)); }
 
-// Formats a value. Of a list it shows only the last elements, which are the ones that matter.
+// Formats a value. For a list, only the last elements are shown, because they are what matters in a proof.
 std::string end_of(const Value& value) {
   constexpr size_t kShown = 4;
   if (value.is_null()) return "nothing";
@@ -47,7 +47,7 @@ class Proof {
     const auto number = static_cast<size_t>(found - cast_.begin());
     return number < 26 ? std::string(1, static_cast<char>('A' + number)) : fmt::format("T{}", number + 1);
   }
-  // Returns a step, and marks it to be shown where the proof introduces its transaction.
+  // Returns one step of a transaction, and marks the step to be shown where the proof introduces the transaction.
   const List& step(uint32_t transaction, uint32_t step) {
     letter(transaction);
     std::find_if(cast_.begin(), cast_.end(), [&](const Member& one) {
@@ -204,7 +204,7 @@ class Reason {
     return fmt::format("{} misses {}", proof_.read(reader, read), proof_.write(version));
   }
 
-  // The first transaction that read at least `length` elements of a list, and its step.
+  // The first transaction that read at least `length` elements of a list, and the step of that read.
   std::pair<uint32_t, uint32_t> first_to_show(uint32_t key, uint32_t length) const {
     for (uint32_t reader = 0;; ++reader) {
       const uint32_t read = find(steps_.of(reader), [&](const Step& step) {
@@ -278,8 +278,8 @@ const char* word_for(Edge edge) {
 
 std::string key_of(const Steps& steps, uint32_t key) { return text_of(*steps.keys[key]); }
 
-// Puts a refutation into words, case by case. Of two alternative cases, the longer one is explained last; if they are
-// equally long, the one with the milder anomaly is. The witness gets the cycle that is explained last.
+// Puts a refutation into words, case by case. Of two alternative cases, the longer case is explained last. If both are
+// equally long, the case with the milder anomaly is explained last. The witness gets the cycle that is explained last.
 class Argument {
  public:
   Argument(const Steps& steps, const Refutation& refutation)
@@ -342,11 +342,12 @@ class Argument {
     return text;
   }
 
-  // Adds the writers of a chain to the proof. For a long chain it adds only the writer whose read was most likely
-  // stale: the one that began longest after the writer of the version that it read.
+  // Adds the writers of a chain to the proof. For a long chain, only the writer whose read was most likely stale is
+  // added. That is the writer that began the longest time after the writer of the previous version.
   void show_members(const Chain& chain) {
     constexpr size_t kShortChain = 6;
-    // Each entry holds the time since the previous version's writer began, the writer, and the step in which it read.
+    // Each entry holds the time since the previous version's writer began, then a writer, then the step of that
+    // writer's read.
     std::vector<std::tuple<int64_t, uint32_t, uint32_t>> members;
     for (uint32_t version = chain.last; version != chain.first;) {
       const uint32_t writer = steps_.versions[version].writer;
@@ -391,8 +392,8 @@ class Argument {
     return false;
   }
 
-  // The explanation if the proof is too long. It names the likeliest causes: transactions with a stale read, then those
-  // on the most cycles.
+  // Returns the explanation that replaces a proof which is too long. The explanation names the likeliest causes: first
+  // the transactions with a stale read, then the transactions on the most cycles.
   std::string without_cases() {
     constexpr size_t kMostNamed = 12;
     const Writers writers(steps_);

@@ -7,8 +7,8 @@ namespace checkers::transactions {
 namespace {
 
 constexpr size_t kWindow = 2048;  // points per window; each point is in two windows
-// In one round, a chain is ordered against at most this many other chains, the nearest ones first. Most other orders
-// follow from these.
+// In one round, a chain is ordered against at most this many other chains, the nearest first. Most of the remaining
+// orders between chains then follow by transitivity.
 constexpr int kMostForced = 2;
 
 // The transitive closure of the links among the points of one window.
@@ -95,7 +95,8 @@ class Pruning {
     return any;
   }
 
-  // Forces `first` before `second` if the opposite order closes a cycle. Returns true if that was not yet known.
+  // Forces chain `first` before chain `second` if the opposite order closes a cycle. Returns true if the forced order
+  // was not yet known.
   bool follow(uint32_t first, uint32_t second) {
     const auto closes_cycle = [&](const std::optional<Link>& link) {
       return link && window_.leads(link->to, link->from);

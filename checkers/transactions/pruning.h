@@ -9,8 +9,8 @@
 
 namespace checkers::transactions {
 
-// `force(first, second)` must add the links for that order to `ordering`, and return false if it added none. Runs until
-// nothing new follows, or `goes_on` returns false.
+// `force(first, second)` must add to `ordering` the links that put chain `first` before chain `second`, and return
+// false if it added none. prune() runs until no new order follows, or `goes_on` returns false.
 void prune(const Points& points, const Ordering& ordering, Budget& budget,
            const std::function<bool(uint32_t, uint32_t)>& force, const std::function<bool()>& goes_on);
 

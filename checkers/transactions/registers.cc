@@ -25,8 +25,8 @@ class RegisterLook {
   // What the current transaction knows of a key.
   struct Seen {
     uint32_t transaction = kNone;
-    uint32_t holds = kUntold;  // the version that its next read must show
-    uint32_t written = kNone;  // the last version that it wrote
+    uint32_t holds = kUntold;  // the version that the transaction's next read of the key must show
+    uint32_t written = kNone;  // the last version of the key that the transaction wrote
   };
 
   void look_at(uint32_t transaction) {
@@ -98,8 +98,8 @@ class RegisterLook {
   Graph& graph_;
   std::vector<Oddity>& found_;
   std::vector<Seen> seen_;          // indexed by key
-  std::vector<uint32_t> updaters_;  // per version, the transaction that read it and then wrote the key
-  // Per key, the transaction that read its initial state and then wrote the key.
+  std::vector<uint32_t> updaters_;  // per version, the transaction that read the version and then wrote its key
+  // Per key, the transaction that read the key's initial state and then wrote the key.
   std::vector<uint32_t> initial_updaters_;
   // Pairs of a key and a transaction that read the key's initial state.
   std::vector<std::pair<uint32_t, uint32_t>> initial_readers_;

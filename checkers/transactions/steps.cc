@@ -15,7 +15,7 @@ namespace {
 // A hash table from (key, value) to version. Eight consecutive values share a bucket, for cache locality.
 class VersionTable {
  public:
-  // The version for this key and value. If it is kNone, the caller must assign it.
+  // The table's entry for this key and value. If the entry is kNone, the caller must assign a version to it.
   uint32_t& at(uint32_t key, uint32_t value) {
     if (2 * (count_ + 1) > entries_.size()) grow();
     Entry& entry = entries_[slot(key, value)];
@@ -208,8 +208,8 @@ class StepReader {
     return !own.is_null() && own == value;
   }
 
-  // The version that a read of `value` saw, or kNone. If that write began after the read returned, an earlier failed
-  // write of the same value is taken instead.
+  // The version that a read of `value` saw, or kNone. If the write of that version began after the read returned, an
+  // earlier failed write of the same value is taken instead.
   uint32_t version_seen(uint32_t reader, uint32_t key, uint32_t value) const {
     const uint32_t version = versions_.find(key, value);
     if (version == kNone || failed_tries_.empty() || !out_.began_after(out_.versions[version].writer, reader))
@@ -234,8 +234,9 @@ class StepReader {
     }
   }
 
-  // Decides what a read saw if its value is both the initial value and a written one. Returns the written version or
-  // kInitial if the read may legally see only one of them, and kUntold if it may see either.
+  // Decides what a read saw if its value is the initial value and was also written. If the read may legally see only
+  // the written version, returns that version; if only the initial state, kInitial. Returns kUntold if it may see
+  // either.
   uint32_t source_of(const Ambiguous& read) const {
     const Version& version = out_.versions[read.version];
     for (uint32_t i = read.step; i-- > out_.all[read.reader].first_step;) {

@@ -32,14 +32,14 @@ struct Step {
 struct Version {
   uint32_t key = 0;
   uint32_t writer = 0;  // the number of the transaction that made the write
-  uint32_t place = 0;   // for lists: its position in the longest list read, from 1; 0 if no read shows it
-  bool last = false;    // it is its transaction's last write to the key, and so may be visible to others
+  uint32_t place = 0;   // for lists: the element's position in the longest list read, from 1; 0 if no read shows it
+  bool last = false;  // true if this is the writer's last write to the key; only such a write may be visible to others
 };
 
 struct Transaction {
   const Operation* source = nullptr;
   uint32_t first_step = 0;
-  bool happened = false;  // it was acknowledged, or some read saw one of its writes
+  bool happened = false;  // true if the transaction was acknowledged, or some read saw one of its writes
 
   bool ok() const { return source->ok(); }
   bool failed() const { return source->failed(); }
@@ -55,8 +55,8 @@ struct Longest {
   uint32_t first_state = 0;
 };
 
-// A read of a register whose value is the initial value and was also written, so that its source is unclear. Its step
-// says kUntold.
+// A read of a register whose value is the initial value and was also written, so that the source of the value is
+// unclear. The read's Step::what is kUntold.
 struct Ambiguous {
   uint32_t reader = 0;  // the number of the transaction that made the read
   uint32_t step = 0;    // the position of the read in Steps::steps
@@ -65,7 +65,7 @@ struct Ambiguous {
 
 struct Steps {
   std::string refused;      // why the history cannot be judged, or empty
-  bool few_values = false;  // it was refused because registers are written with the same few values repeatedly
+  bool few_values = false;  // true if the history was refused because the same few values are written repeatedly
   bool on_lists = false;
   std::vector<Transaction> all;    // in order of their calls
   std::vector<Step> steps;         // grouped by transaction
@@ -74,9 +74,9 @@ struct Steps {
   int64_t reads = 0;               // the number of answered reads
   std::vector<Ambiguous> ambiguous;
 
-  // These two are used only for lists. `longest` has each key's longest list. For each prefix of such a list, `shown`
-  // has the version of the prefix's last element, or kNone if nobody appended that element. If the version's `place` is
-  // not the length of the prefix, the element is a duplicate.
+  // `longest` and `shown` are used only for lists. `longest` has each key's longest list. For each prefix of such a
+  // list, `shown` has the version of the prefix's last element, or kNone if nobody appended that element. If the
+  // version's `place` is not the length of the prefix, the element is a duplicate.
   std::vector<Longest> longest;
   std::vector<uint32_t> shown;
 

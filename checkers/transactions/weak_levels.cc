@@ -51,7 +51,7 @@ class FracturedReads {
     const auto steps = steps_.of(reader);
     std::set<uint32_t> written;                // the keys that the transaction has written so far
     std::multimap<uint32_t, uint32_t> reads;   // key → the steps that read it
-    std::map<uint32_t, uint32_t> first_reads;  // writer → the first step that reads from it
+    std::map<uint32_t, uint32_t> first_reads;  // writing transaction → the first step that reads one of its writes
     for (uint32_t i = 0; i < steps.size(); ++i) {
       if (steps[i].write) written.insert(steps[i].key);
       if (written.count(steps[i].key) > 0 || steps[i].what == kUntold || steps[i].what == kOdd) continue;

@@ -5,11 +5,13 @@
 
 namespace checkers::transactions {
 
-// Read atomic: a transaction that reads one write of another misses none of its other writes. Monotonic atomic view: it
-// misses none in its later reads. A read of a list reads from the writer of its last element (Biswas and Enea 2019).
+// Finds violations of two models. Read atomic: a transaction that reads one write of a writer misses no other write of
+// that writer. Monotonic atomic view demands this only of the transaction's later reads. A read of a list counts as
+// reading from the writer of the list's last element (Biswas and Enea 2019).
 std::vector<Refutation> fractured_reads(const Steps& steps, const Graph& certain, const Model& model);
 
-// Cursor stability: no append comes between a transaction's read of a list and its own append to it.
+// Finds violations of cursor stability: if a transaction reads a list and then appends to the list, no other append may
+// come in between.
 std::vector<Refutation> overtaken_updates(const Steps& steps, const Model& model);
 
 }  // namespace checkers::transactions

@@ -1,4 +1,4 @@
-// Checks of what a user typed. Each error is one line that names the thing and its limit.
+// Checks of what a user typed. Each error is one line that names the wrong input and what is allowed.
 #pragma once
 
 #include <fmt/format.h>

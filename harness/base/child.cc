@@ -40,7 +40,8 @@ sockaddr_in loopback(int port) {
 
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors) {
-  constexpr int kLookForSignalsMs = 100;  // a signal may go to another thread
+  // Poll this often, since a signal may go to another thread and not wake this one.
+  constexpr int kLookForSignalsMs = 100;
   auto pipe = open_pipe();
   if (!pipe) return tl::unexpected(pipe.error());
   Finished finished;
@@ -51,10 +52,10 @@ tl::expected<Finished, std::string> run_program(const std::vector<std::string>& 
   bool told_to_end = false;
   while (true) {
     if (Signals::interrupted() && !program->has_ended() && !std::exchange(told_to_end, true)) {
-      // Signal only the program, not its children: it ends them in its own order and cleans up.
+      // Signal only the program, not its children. The program ends its children in its own order, and cleans up.
       if (const auto pid = program->started()) kill(*pid, SIGTERM);
     }
-    if (program->has_ended()) program->kill();  // its leftover children would keep the pipe open
+    if (program->has_ended()) program->kill();  // leftover children would keep the output pipe open
     pollfd readable{pipe->reader.get(), POLLIN, 0};
     if (poll(&readable, 1, kLookForSignalsMs) <= 0) continue;
     char buffer[64 * 1024];

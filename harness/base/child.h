@@ -16,10 +16,10 @@ namespace harness {
 struct Finished {
   int exit_code = 0;  // 128 + the signal's number, if a signal ended the program
   std::string output;
-  std::chrono::steady_clock::time_point began;  // just before it was started
+  std::chrono::steady_clock::time_point began;  // the time just before the program was started
 };
 // Runs argv (argv[0] is searched on PATH) and collects its standard output; standard error goes to `errors`. While a
-// Signals object exists, ctrl-C ends the program too, and is returned as the error.
+// Signals object exists, ctrl-C also ends the started program, and the interruption is returned as the error.
 tl::expected<Finished, std::string> run_program(const std::vector<std::string>& argv,
                                                 const std::filesystem::path& errors);
 
@@ -39,7 +39,7 @@ class Server {
 // A port of 127.0.0.1 that nobody listened on a moment ago.
 tl::expected<int, std::string> free_port();
 
-// Waits until a program listens on that port of 127.0.0.1.
+// Waits until a program listens on `port` of 127.0.0.1, but no longer than `limit`.
 bool wait_for_port(int port, std::chrono::milliseconds limit);
 
 }  // namespace harness

@@ -30,12 +30,12 @@ namespace {
 long landlock_version() { return ::syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION); }
 
 constexpr uint64_t kRead = LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR;
-constexpr uint64_t kRefer = 1u << 13;     // since version 2
-constexpr uint64_t kTruncate = 1u << 14;  // since version 3
+constexpr uint64_t kRefer = 1u << 13;     // a Landlock access right, known since version 2
+constexpr uint64_t kTruncate = 1u << 14;  // a Landlock access right, known since version 3
 constexpr uint64_t kOfFiles =
     LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | kTruncate;
 
-// A path that is missing or a link gets no rule.
+// Allows `access` to a path. A path that is missing or is a link gets no rule.
 void allow_path(const Fd& rules, const fs::path& path, uint64_t access) {
   const Fd file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
   struct stat status {};
@@ -44,7 +44,8 @@ void allow_path(const Fd& rules, const fs::path& path, uint64_t access) {
   ::syscall(SYS_landlock_add_rule, rules.get(), LANDLOCK_RULE_PATH_BENEATH, &rule, 0);
 }
 
-// Landlock can only allow. So a folder with a hidden one inside is allowed entry by entry.
+// Landlock rules can only allow access, not deny it. So a folder that contains a hidden folder is allowed entry by
+// entry.
 void allow_reading_except(const Fd& rules, const fs::path& path, const std::vector<fs::path>& hidden) {
   if (std::find(hidden.begin(), hidden.end(), path) != hidden.end()) return;
   const std::string prefix = (path / "").string();
@@ -83,7 +84,7 @@ constexpr uint32_t kArchitecture = AUDIT_ARCH_AARCH64;
 constexpr uint32_t kArchitecture = 0;
 #endif
 
-// A filter in which the first rule about a system call decides.
+// A seccomp filter. If several rules are about the same system call, the first rule decides.
 class CallFilter {
  public:
   using Numbers = std::initializer_list<long>;
@@ -104,7 +105,7 @@ class CallFilter {
     }
   }
 
-  // Allows the call if the bits `mask` of an argument have one of these values.
+  // Allows the call if the given argument, masked with `mask`, equals one of `values`.
   void allow_if(long call, size_t argument, Numbers values, uint32_t error, uint32_t mask = UINT32_MAX) {
     skip_unless(call, 3 + 2 * values.size());
     load(offsetof(seccomp_data, args) + argument * sizeof(uint64_t));
@@ -113,9 +114,9 @@ class CallFilter {
     finish(fail_with(error));
   }
 
-  // Allows the call if its first argument is `own`, or an id higher than any that the kernel gives out. On virtual time
-  // a program is shown such a high id as its own. The supervisor replaces it with the real id, and the filter then
-  // checks the call again.
+  // Allows the call if its first argument is the process id `own`, or an id higher than any that the kernel gives out.
+  // A program that runs on virtual time is told that such a high id is its own. The supervisor replaces the high id
+  // with the real id, and the filter then checks the call again.
   void allow_for_process(long call, pid_t own, uint32_t error) {
     constexpr uint32_t kNoRealIdMask = 0xffc0'0000, kNoRealId = 0x0040'0000;
     skip_unless(call, 7);
@@ -126,7 +127,7 @@ class CallFilter {
     finish(fail_with(error));
   }
 
-  // Any other call fails with ENOSYS, which libraries know how to handle.
+  // Installs the filter. A system call without a rule fails with ENOSYS, which libraries know how to handle.
   tl::expected<void, std::string> install() {
     finish(fail_with(ENOSYS));
     const sock_fprog program{static_cast<uint16_t>(code_.size()), code_.data()};

@@ -17,10 +17,10 @@
 namespace harness {
 
 struct Confinement {
-  // Absolute paths without links.
-  std::vector<std::filesystem::path> hidden = {};  // cannot be read
-  std::filesystem::path home = {};                 // can be read, even inside a hidden folder
-  bool writes_at_home = false;                     // lets a compiler write in `home`; without Landlock, anywhere
+  // `hidden` and `home` must be absolute paths without links.
+  std::vector<std::filesystem::path> hidden = {};  // folders that cannot be read
+  std::filesystem::path home = {};                 // a folder that can be read, even inside a hidden folder
+  bool writes_at_home = false;  // Lets a compiler write in `home`. Without Landlock, this allows writing anywhere.
 };
 
 bool has_landlock();
@@ -28,7 +28,8 @@ bool has_landlock();
 // Confines the calling process, which must have one thread. The error names what this machine refused.
 tl::expected<void, std::string> confine(const Confinement& confinement);
 
-// If this is set, Subprocess::start() confines each program that it starts. Copies of this process inherit the setting.
+// The confinement that Subprocess::start() applies to each program that it starts; empty for none. Copies of this
+// process inherit the setting.
 std::optional<Confinement>& confinement_of_programs();
 
 }  // namespace harness

@@ -78,7 +78,7 @@ void EventLoop::post(Call call) {
     posted_.push_back(std::move(call));
   }
   uint64_t one = 1;
-  // Fails only when the counter is full, and then the loop is about to wake up anyway.
+  // The write fails only when the wake-up counter is full, and then the loop is about to wake up anyway.
   [[maybe_unused]] ssize_t written = write(wake_fd_, &one, sizeof one);
 }
 

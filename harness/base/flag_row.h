@@ -21,16 +21,19 @@ namespace harness {
 
 template <typename Settings>
 struct FlagRow {
-  std::string_view name;           // without dashes
-  std::string_view argument = {};  // "COUNT"; in brackets if it is optional; empty for a switch
-  std::string_view group = {};     // the heading in --help
+  std::string_view name;  // the flag's name, without dashes
+  // The placeholder in --help, such as "COUNT"; in brackets if the value is optional; empty for a switch.
+  std::string_view argument = {};
+  std::string_view group = {};  // the heading in --help
   std::string_view help = {};
   // Stores the typed value, which is "" for a switch. The error says what was typed and what would be right.
   std::function<tl::expected<void, std::string>(Settings&, const std::string&)> read = nullptr;
-  // The value as a user would type it, or nothing if the flag can be left out. Null if the flag does not affect a run.
+  // Returns the flag's value as a user would type it, or nothing if the flag can be left out. The function is null if
+  // the flag does not affect a run.
   std::function<std::optional<std::string>(const Settings&)> write = nullptr;
   std::vector<std::string_view> excludes = {};
-  std::string_view usual = {};  // the default for --help, unless `help` names it
+  // The default value that --help shows; empty if the text `help` already names the default.
+  std::string_view usual = {};
   std::string_view letter = {};
   std::string_view only_for = {};  // the one target that accepts this flag; empty if all do
 };
@@ -72,7 +75,8 @@ FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
   };
   return row;
 }
-inline constexpr std::nullopt_t kAlwaysWritten = std::nullopt;  // pass it as `unset` if the flag is never left out
+// Pass as `unset` to write a number flag whatever its value is.
+inline constexpr std::nullopt_t kAlwaysWritten = std::nullopt;
 
 template <typename Settings>
 FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Settings::*member) {
@@ -111,7 +115,8 @@ FlagRow<Settings> unwritten(FlagRow<Settings> row, T Settings::*member) {
   return row;
 }
 
-// Appends rows that belong to a part of the settings. `part` leads there: a member pointer, or a function.
+// Appends the rows of flags that belong to one part of the settings. `part` is a member pointer or a function that
+// finds this part within the whole settings.
 template <typename Whole, typename Part, typename Access>
 void append(std::vector<FlagRow<Whole>>& table, const std::vector<FlagRow<Part>>& more, Access part) {
   for (const FlagRow<Part>& row : more) {

@@ -46,10 +46,10 @@ void take_place(const Subprocess::Options& options, pid_t keeper, int failures) 
   for (const int fd : options.inherited_fds) fcntl(fd, F_SETFD, 0);
 }
 
-// A confined program keeps no descriptor but its standard streams.
+// Confines this process, and makes exec close every descriptor but the standard streams.
 void confine_program(const Confinement& confinement, int failures) {
   constexpr int kFirst = STDERR_FILENO + 1, kUsualLimit = 1024;
-  if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // before Linux 5.11
+  if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // close_range fails before Linux 5.11
     for (int fd = kFirst; fd < kUsualLimit; ++fd) fcntl(fd, F_SETFD, FD_CLOEXEC);
   }
   if (!confine(confinement)) fail_to_start(failures, KeeperReport::Step::kFork);
@@ -65,7 +65,7 @@ void confine_program(const Confinement& confinement, int failures) {
   fail_to_start(failures, KeeperReport::Step::kExec);
 }
 
-// vfork avoids a second copy of the owner's page tables.
+// Starts the program with vfork, which avoids copying the page tables of the keeper's owner a second time.
 [[gnu::noinline]] pid_t spawn_program(const KeeperOrders& orders, pid_t keeper, int failures) {
   const pid_t program = vfork();
   if (program == 0) execute_program(orders, keeper, failures);
@@ -89,9 +89,12 @@ class Keeper {
 
   [[noreturn]] void run() {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
-    prctl(PR_SET_PDEATHSIG, SIGCHLD);  // only a wake-up call: it is also sent when a thread of the owner ends
+    // The signal only wakes the keeper. It does not prove that the owner died, because it is also sent when one thread
+    // of the owner ends.
+    prctl(PR_SET_PDEATHSIG, SIGCHLD);
     signal(SIGCHLD, SIG_DFL);
-    // A copy that runs a function stays in the owner's process group, so that ctrl-C and ctrl-Z reach it.
+    // When the keeper runs a function instead of a program, it stays in the owner's process group, so that ctrl-C and
+    // ctrl-Z reach the function.
     if (orders_.function == nullptr) setpgid(0, 0);
     start_program();
     setpgid(0, 0);
@@ -117,11 +120,12 @@ class Keeper {
       _exit(0);
     }
     close(failures[1]);
-    (void)!read(failures[0], &report_, sizeof report_);  // a successful start closes the pipe instead
+    // Reads a failure report; a successful start just closes the pipe.
+    (void)!read(failures[0], &report_, sizeof report_);
     report_.program = program;
   }
 
-  // The keeper's inherited copies would keep the owner's pipes and sockets open.
+  // Closes the descriptors that the keeper inherited, because they would keep the owner's pipes and sockets open.
   void close_other_descriptors() {
     dup2(orders_.socket, kSocket);
     closefrom(kSocket + 1);
@@ -134,7 +138,7 @@ class Keeper {
 
   void send_report() const { send(socket_, &report_, sizeof report_, MSG_NOSIGNAL); }
 
-  // Returns when the tree is empty, or has to be killed.
+  // Watches the program's process tree. Returns when the tree is empty, or has to be killed.
   void watch() {
     const uint64_t limit = orders_.options.memory_mb << 20;
     Clock::time_point next_look = Clock::now() + kMemoryInterval;
@@ -173,8 +177,8 @@ class Keeper {
     return child == 0;
   }
 
-  // Works in rounds, because a process may fork between being listed and being signalled. All are stopped first, so
-  // that none of them reacts to the death of another.
+  // Kills the process tree in rounds, because a process may fork between being listed and being signalled. All
+  // processes are stopped first, so that none of them reacts to the death of another.
   bool kill_tree() {
     const Clock::time_point deadline = Clock::now() + Subprocess::kSignalLimit;
     while (reap()) {
@@ -182,7 +186,7 @@ class Keeper {
       report_.killed = 1;
       const auto processes = list_descendants(getpid(), room_);
       for (const pid_t process : processes) kill(process, SIGSTOP);
-      if (!program_ended_) kill(-report_.program, SIGKILL);  // works without /proc, too
+      if (!program_ended_) kill(-report_.program, SIGKILL);  // killing the process group works even without /proc
       if (!program_ended_) kill(report_.program, SIGKILL);
       for (const pid_t process : processes) kill(process, SIGKILL);
       pollfd ended{signals_, POLLIN, 0};

@@ -22,14 +22,14 @@
 
 namespace harness {
 
-// The keeper sends a report when the program has started or failed to, and another when it has ended. If the program's
-// leftover children are later killed for using too much memory, a third report replaces the second.
+// The keeper sends one report when the program has started or failed to start, and another when the program has ended.
+// If the program's leftover children are later killed for using too much memory, a third report replaces the second.
 struct KeeperReport {
   enum class Step : int32_t { kFork, kNamespace, kExec };
   pid_t program = 0;
   int32_t error = 0;  // errno of the step that failed; 0: the program has started
   Step step = Step::kFork;
-  int32_t status = 0;       // of the ended program, as waitpid(2) reports it
+  int32_t status = 0;       // the status of the ended program, as waitpid(2) reports it
   uint64_t killed = 0;      // 1 if the keeper had begun to kill the tree when the program ended
   uint64_t used_bytes = 0;  // the memory in use, if the tree was killed for using too much
 };
@@ -39,13 +39,14 @@ struct KeeperOrders {
   const Subprocess::Options& options;
   char* const* argv = nullptr;  // the arguments of the program to execute
   char* const* environment = nullptr;
-  const std::function<int()>* function = nullptr;  // if set, it is called instead of executing a program
+  const std::function<int()>* function = nullptr;  // if set, this is called instead of executing a program
   sigset_t signal_mask = {};                       // the mask under which `function` runs
   pid_t owner = 0;
   int socket = -1;
 };
 
-// Call it right after fork(), with all signals blocked. Exits with 0 if no process is left, else with 1.
+// Turns this process into the keeper; call it right after fork(), with all signals blocked. The keeper exits with 0 if
+// no process of its tree is left, else with 1.
 [[noreturn]] void run_keeper(const KeeperOrders& orders) noexcept;
 
 }  // namespace harness

@@ -11,10 +11,10 @@ namespace harness {
 class LineReader {
  public:
   LineReader() = default;
-  explicit LineReader(Fd fd);  // makes it non-blocking
+  explicit LineReader(Fd fd);  // makes `fd` non-blocking
 
-  // Reads once and never waits. Adds the lines that are now complete, without their '\n'. False if there was nothing to
-  // read.
+  // Reads once and never waits. Appends the lines that are now complete to `lines`, without their '\n'. Returns false
+  // if there was nothing to read.
   bool read(std::vector<std::string>& lines);
 
   int fd() const { return fd_.get(); }

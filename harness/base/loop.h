@@ -22,18 +22,18 @@ class Loop {
 
   virtual SteadyClock::time_point now() const = 0;
 
-  // Handles events until `done` says so (true) or the deadline passes (false). `done` is asked after every turn, at
-  // least every kTick.
+  // Handles events until `done` returns true or the deadline passes. Returns false if the deadline passed. `done` is
+  // called after every turn of the loop, at least every kTick.
   virtual bool run_until(const std::function<bool()>& done,
                          SteadyClock::time_point deadline = SteadyClock::time_point::max()) = 0;
 
-  // From any thread: `call` runs on the loop's thread, in order of posting.
+  // Makes `call` run on the loop's thread, in order of posting. Any thread may post.
   virtual void post(Call call) = 0;
 
   // Sets the one function that is called every kTick while the loop runs.
   virtual void on_tick(Call call) = 0;
 
-  // The largest delay so far between when the tick was due and when it came: how badly this process was starved of CPU.
+  // The longest time by which a tick has come late so far. It shows how badly this process was starved of CPU.
   virtual std::chrono::nanoseconds lateness() const = 0;
 
   static constexpr std::chrono::milliseconds kTick{20};
@@ -48,15 +48,16 @@ class Loop {
   virtual std::unique_ptr<Alarm> make_alarm(Call call, uint16_t rank) = 0;
 };
 
-// A timer of a loop that fires once each time it is armed.
+// A timer on an event loop. The timer fires once each time it is armed.
 class Timer {
  public:
-  // In a simulated run, timers that are due at the same moment fire in the order of their `rank`. That keeps a replay
-  // equal to its run even if it arms the timers in another order.
+  // In a simulated run, timers that are due at the same moment fire in the order of their `rank`. So a replay stays
+  // equal to the original run, even if the replay arms the timers in another order.
   static constexpr uint16_t kLastRank = 0xfffe;
   Timer(Loop& loop, Loop::Call call, uint16_t rank = kLastRank) : alarm_(loop.make_alarm(std::move(call), rank)) {}
 
-  void arm(std::chrono::nanoseconds delay) { alarm_->arm(delay); }  // replaces an earlier arm(); 0 or less: next turn
+  // Replaces an earlier arm(). With a delay of 0 or less, the timer fires in the next turn of the loop.
+  void arm(std::chrono::nanoseconds delay) { alarm_->arm(delay); }
   void disarm() { alarm_->disarm(); }
 
  private:

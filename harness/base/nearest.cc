@@ -25,7 +25,7 @@ size_t edit_distance(std::string_view a, std::string_view b) {
   return edits[a.size()][b.size()];
 }
 
-// In lower case, and without the dashes of a flag.
+// Returns the name in lower case, and without the dashes of a flag.
 std::string bare_name(std::string_view name) {
   std::string bare(name.substr(std::min(name.find_first_not_of('-'), name.size())));
   for (char& c : bare) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));

@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// The name that was probably meant: one that differs from `typed` by a few letters, or else the shortest that begins or
-// ends with it. Empty if no name is that close.
+// The name that was probably meant: a name that differs from `typed` by a few letters, or else the shortest name that
+// begins or ends with `typed`. Empty if no name is that close.
 std::string nearest_name(std::string_view typed, const std::vector<std::string>& names);
 
 // "; did you mean NAME?" for the end of an error message. Empty if no name is close.

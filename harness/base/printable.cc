@@ -6,7 +6,7 @@ namespace harness {
 
 namespace {
 
-// The length in bytes of the UTF-8 character at the start of `text`, or 0 if the bytes there are not UTF-8.
+// The length in bytes of the UTF-8 character at the start of `text`, or 0 if `text` does not start with valid UTF-8.
 size_t utf8_length(std::string_view text) {
   const auto first = static_cast<unsigned char>(text[0]);
   if (first < 0x80) return 1;

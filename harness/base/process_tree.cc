@@ -27,20 +27,20 @@ Fd open_of_thread(pid_t process, pid_t thread, const char* file) {
   return open_to_read(path);
 }
 
-// Empty if the file is not open, or its process has ended.
+// Reads from a file of /proc into `buffer`. The result is empty if the file is not open, or its process has ended.
 std::string_view read_into(std::span<char> buffer, const Fd& file) {
   const ssize_t got = file ? read(file.get(), buffer.data(), buffer.size()) : 0;
   return {buffer.data(), static_cast<size_t>(std::max<ssize_t>(got, 0))};
 }
 
-// 0 if the text does not begin with a number.
+// The number at the start of the text, or 0 if the text does not begin with a number.
 uint64_t leading_number(std::string_view text) {
   uint64_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-// False if /proc belongs to another PID namespace. Its ids would then name other processes than they do in kill().
+// False if /proc belongs to another PID namespace. An id from /proc would then mean a different process to kill().
 bool proc_is_ours() {
   char link[16];
   const ssize_t size = readlink("/proc/self", link, sizeof link);
@@ -103,7 +103,8 @@ ProcessState for_each_active_thread(pid_t process, const Visit& visit) {
   return whole;
 }
 
-// The sum of lines such as "RssAnon:  1204 kB". Nothing if the file cannot be read or lacks one of them.
+// The sum, in bytes, of the lines with these `names`, such as "RssAnon:  1204 kB". Returns nothing if the file cannot
+// be read or lacks one of the lines.
 std::optional<uint64_t> bytes_in(const Fd& file, std::initializer_list<std::string_view> names) {
   char buffer[8192];
   const std::string_view text = read_into(buffer, file);
@@ -117,13 +118,14 @@ std::optional<uint64_t> bytes_in(const Fd& file, std::initializer_list<std::stri
   return kibibytes * 1024;
 }
 
-// The memory that a process uses. It is cheap to read, but a shared page counts in full for each process that has it.
+// The memory that a process uses. This figure is cheap to read, but a shared page counts in full for each process that
+// has the page.
 uint64_t resident_bytes(pid_t process) {
   return bytes_in(open_of_process(process, "status"), {"\nRssAnon:", "\nRssShmem:", "\nVmSwap:"}).value_or(0);
 }
 
-// The memory that a process uses, with shared pages divided among their users. It is slow: the kernel visits every
-// page.
+// The memory that a process uses, with shared pages divided among their users. This figure is slow to read, because the
+// kernel visits every page.
 uint64_t proportional_bytes(pid_t process) {
   const auto bytes = bytes_in(open_of_process(process, "smaps_rollup"), {"\nPss_Anon:", "\nPss_Shmem:", "\nSwapPss:"});
   return bytes ? *bytes : resident_bytes(process);

@@ -13,8 +13,8 @@ namespace harness {
 inline constexpr size_t kMostDescendants = 16'384;
 
 // Fills `room` with the descendants of `root`, zombies included and parents before their children, and returns the
-// filled part. While they run, some may be missed. Empty where /proc does not list children (CONFIG_PROC_CHILDREN) or
-// belongs to another PID namespace.
+// filled part. While the descendants are running, some may be missed. The result is empty where /proc does not list
+// children (CONFIG_PROC_CHILDREN) or belongs to another PID namespace.
 std::span<const pid_t> list_descendants(pid_t root, std::span<pid_t> room);
 
 enum class ProcessState {
@@ -27,8 +27,9 @@ enum class ProcessState {
 };
 ProcessState state_of_process(pid_t process);
 
-// Sends SIGSTOP to each thread that is not stopped yet, and returns the state that it found. One signal to the process
-// would not do: it may go to a thread that is blocked in the kernel, while the others run on.
+// Sends SIGSTOP to each thread that is not stopped yet, and returns the state in which the process was found. One
+// signal to the whole process would not do: it may go to a thread that is blocked in the kernel, while the other
+// threads run on.
 ProcessState stop_threads(pid_t process);
 
 // The bytes of memory that these processes use together if that is more than `limit`, else 0. It counts private and

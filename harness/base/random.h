@@ -22,9 +22,9 @@ constexpr uint64_t draw(uint64_t seed, std::initializer_list<uint64_t> identity)
   return hash;
 }
 
-// Selects one of `of` equal parts of all random draws.
+// Selects one part of all random draws, which are divided into `of` equal parts.
 struct Share {
-  uint32_t part = 0;  // from 0
+  uint32_t part = 0;  // the number of the selected part, counted from 0
   uint32_t of = 1;
   bool has(uint64_t drawn) const { return (drawn >> 32) % of == part; }
   friend bool operator==(const Share&, const Share&) = default;

@@ -15,7 +15,7 @@ std::string shell_quoted(const std::string& word);
 std::vector<std::string> words_of(std::string_view command);
 std::string command_of(const std::vector<std::string>& words);  // the inverse of words_of()
 
-// This program as it was called: "harness" where it is installed, "bin/harness" in the tree of the sources.
+// The command by which the user started this program: "harness" if it is installed, "bin/harness" in the source tree.
 std::string program_name();
 
 }  // namespace harness

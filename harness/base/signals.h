@@ -1,12 +1,13 @@
-// Handles ctrl-C, `kill` and a closed terminal. The first signal asks the run to heal, stop, and report what it saw.
-// The second ends this process at once; the hosts notice that and end every node.
+// Handles ctrl-C, `kill` and a closed terminal. The first signal asks the run to heal its faults, stop, and report what
+// it saw. A second signal ends this process at once; the hosts notice that and end every node.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// While an object exists, it handles SIGINT, SIGTERM and SIGHUP, and SIGPIPE is ignored. Only one may exist at a time.
+// While a Signals object exists, it handles SIGINT, SIGTERM and SIGHUP, and SIGPIPE is ignored. Only one such object
+// may exist at a time.
 class Signals {
  public:
   Signals();

@@ -20,7 +20,8 @@
 namespace harness {
 namespace {
 
-// After this time pause() assumes that a blocked parent has called vfork(), and waits for a child that is stopped.
+// After this time, pause() counts a blocked parent process as paused. The parent is assumed to have called vfork(), and
+// to be waiting for its stopped child.
 constexpr std::chrono::milliseconds kBlockedParentPatience{100};
 
 std::vector<char*> pointers_to(const std::vector<std::string>& words) {
@@ -73,7 +74,7 @@ tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::s
 
 tl::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
                                                              const Options& options) {
-  std::fflush(nullptr);  // otherwise the copy would write the buffered output again
+  std::fflush(nullptr);  // otherwise the forked copy would write the buffered output again
   return start_keeper("a copy of the harness", {.options = options, .function = &function});
 }
 
@@ -108,12 +109,12 @@ Subprocess::Subprocess(Subprocess&& other) noexcept
       started_(std::move(other.started_)),
       end_(std::exchange(other.end_, End{})) {}
 
-// Returns false if no report has arrived yet.
+// Receives one report from the keeper. Returns false if no report has arrived yet.
 bool Subprocess::receive_report(int flags) {
   KeeperReport report;
   const ssize_t got = recv(socket_.get(), &report, sizeof report, flags);
   if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
-  // Somebody has killed the keeper, and the program dies with it.
+  // A missing report means that somebody has killed the keeper. The program dies with the keeper.
   if (got != sizeof report) report = {.error = ESRCH, .status = W_EXITCODE(0, SIGKILL)};
   if (started_) {
     end_ = end_in(report);
@@ -166,7 +167,7 @@ size_t Subprocess::signal(int number) {
   (void)started();
   std::vector<pid_t> alive = processes();
   std::erase_if(alive, [](pid_t process) { return state_of_process(process) == ProcessState::kEnded; });
-  if (number == SIGKILL) {  // stop all first, or one could react to the death of another
+  if (number == SIGKILL) {  // stop all processes first, or one could react to the death of another
     for (const pid_t process : alive) ::kill(process, SIGSTOP);
   }
   for (const pid_t process : alive) ::kill(process, number);
@@ -190,7 +191,8 @@ tl::expected<size_t, std::string> Subprocess::pause() {
       signalled.insert(process);
       if (state == ProcessState::kRunning || waited < kBlockedParentPatience) running = process;
     }
-    // If the list is empty, either the keeper is about to report the end, or /proc does not show the tree.
+    // If the list of processes is empty, either the keeper is about to report the program's end, or /proc does not show
+    // the process tree.
     const bool still = running == 0 && (!all.empty() || has_ended());
     if (still && all == stopped_before) {
       return static_cast<size_t>(std::count_if(all.begin(), all.end(), [&](pid_t p) { return signalled.contains(p); }));
@@ -201,12 +203,13 @@ tl::expected<size_t, std::string> Subprocess::pause() {
                       : fmt::format("process {} still runs {} s after SIGSTOP", running, kSignalLimit.count()));
     }
     stopped_before = still ? std::optional(std::move(all)) : std::nullopt;
-    // There is no event to wait for.
+    // No event says when the processes have stopped, so sleep briefly and look again.
     if (!still) std::this_thread::sleep_for(std::chrono::microseconds(100) + waited / 8);
   }
 }
 
-// Children first: a parent that finds its child stopped may act on it, as shells and sudo do.
+// Resumes children before their parents. A parent that finds its child stopped may react to that, as shells and sudo
+// do.
 void Subprocess::resume() {
   const std::vector<pid_t> all = processes();
   for (auto process = all.rbegin(); process != all.rend(); ++process) ::kill(*process, SIGCONT);

@@ -23,47 +23,51 @@ namespace harness {
 
 struct KeeperOrders;
 
-// What all processes of one node may use together, unless the user says otherwise.
+// The memory in MiB that all processes of one node may use together, unless the user says otherwise.
 inline constexpr uint64_t kDefaultNodeMemoryMb = 2048;
 inline uint64_t node_memory_mb(int setting) {
   return setting > 0 ? static_cast<uint64_t>(setting) : kDefaultNodeMemoryMb;
 }
-// The sentence for a log and a history that says that a node was killed for its memory.
+// The sentence that tells the log and the history that a node was killed for using too much memory.
 std::string memory_limit_text(uint64_t used_mb, uint64_t limit_mb);
 
-// One thread at a time may use an object.
+// Only one thread at a time may use a Subprocess.
 class Subprocess {
  public:
-  // Descriptors stay the caller's, who may close them as soon as start() has returned.
+  // The caller still owns the descriptors in these options, and may close them as soon as start() has returned.
   struct Options {
-    int input = -1;  // descriptors for its standard streams; -1: inherit ours
+    // `input`, `output` and `errors` are the descriptors for the program's standard streams. With -1, the program
+    // inherits the stream of this process.
+    int input = -1;
     int output = -1;
     int errors = -1;
-    std::vector<int> inherited_fds = {};        // stay open under the same numbers
+    std::vector<int> inherited_fds = {};        // descriptors that the program gets under the same numbers
     std::vector<std::string> environment = {};  // "NAME=value", added to our own environment
     bool search_path = false;                   // find and run argv[0] as a shell does; else it is a path
-    int network_namespace = -1;                 // -1: that of this process
-    // In MiB, for all its processes together (process_tree.h says what counts); 0: no limit. They are measured ten
-    // times a second, and killed when they use more.
+    int network_namespace = -1;                 // the namespace's descriptor; -1: the namespace of this process
+    // The memory limit in MiB for the program and its descendants together (process_tree.h says what counts); 0 means
+    // no limit. The processes are measured ten times a second, and killed when they use more.
     uint64_t memory_mb = 0;
-    // Called in the program's process before it is confined and executed; false, with errno set, fails the start. It
-    // must neither allocate memory nor take locks.
+    // A function that is called in the program's process before that process is confined and calls exec. To make the
+    // start fail, the function sets errno and returns false. It must neither allocate memory nor take locks.
     std::function<bool()> before_exec = nullptr;
   };
   struct End {
     int code = 0;
-    int signal = 0;          // 0: it exited with `code`
-    bool killed = false;     // it was ended by kill(), or for using too much memory
-    uint64_t used_mb = 0;    // its memory in MiB if it was killed for using too much; otherwise 0
-    bool survivors = false;  // some process still existed kSignalLimit after SIGKILL
+    int signal = 0;          // the signal that ended the program; 0 if the program exited with `code`
+    bool killed = false;     // true if the program was ended by kill(), or for using too much memory
+    uint64_t used_mb = 0;    // the memory in use, in MiB, if the program was killed for using too much; otherwise 0
+    bool survivors = false;  // true if some process still existed when kSignalLimit had passed after SIGKILL
   };
-  // A signal acts within microseconds; only a process that is stuck in the kernel takes this long.
+  // How long to wait for a signal to act. That normally takes microseconds; only a process that is stuck in the kernel
+  // takes this long.
   static constexpr std::chrono::seconds kSignalLimit{10};
 
-  // Starts a program in a process group of its own, and does not wait for exec. If exec fails, it ends with code 127.
+  // Starts a program in a process group of its own, and does not wait for exec. If exec fails, the new process ends
+  // with code 127.
   static tl::expected<Subprocess, std::string> start(const std::vector<std::string>& argv, const Options& options);
-  // Calls `function` in a copy of this process, which must have one thread. The result is the exit code; an exception
-  // aborts the copy. The copy stays in this process group, and has all open files.
+  // Calls `function` in a forked copy of this process, which must have one thread. The result of `function` is the
+  // copy's exit code; an exception aborts the copy. The copy stays in this process group, and inherits all open files.
   static tl::expected<Subprocess, std::string> start_copy(const std::function<int()>& function, const Options& options);
 
   Subprocess(Subprocess&& other) noexcept;
@@ -72,7 +76,7 @@ class Subprocess {
 
   struct StartError {
     int number = 0;    // errno
-    std::string text;  // "executing /bin/nothing: No such file or directory"
+    std::string text;  // for example "executing /bin/nothing: No such file or directory"
   };
   // Waits for exec, and returns the program's process id.
   tl::expected<pid_t, StartError> started();
@@ -83,7 +87,7 @@ class Subprocess {
   int fd() const { return socket_.get(); }
   // Waits until the program has ended, then kills its descendants.
   End wait();
-  // Kills all processes, and returns when they are gone. Later calls return the same result.
+  // Kills the program and all its descendants, and returns when they are gone. Later calls return the same result.
   End kill();
 
   // All processes, including zombies, with parents before their children. keeper() is the process that adopts orphans.
@@ -91,7 +95,8 @@ class Subprocess {
   pid_t keeper() const { return keeper_; }
   // Signals all processes without waiting, and returns how many were alive.
   size_t signal(int number);
-  // Returns when every thread of every process is stopped, with the number of processes that were not stopped before.
+  // Stops all processes, and waits until every thread of each is stopped. Returns the number of processes that were not
+  // stopped before.
   tl::expected<size_t, std::string> pause();
   void resume();
 

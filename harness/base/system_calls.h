@@ -20,13 +20,13 @@ class Fd {
   int get() const { return fd_; }
   explicit operator bool() const { return fd_ >= 0; }
   void close() { *this = Fd(); }
-  int release() { return std::exchange(fd_, -1); }  // whoever calls this closes it
+  int release() { return std::exchange(fd_, -1); }  // the caller must close the returned descriptor
 
  private:
   int fd_ = -1;
 };
 
-// "what: No such file or directory", from errno.
+// Returns `what` followed by the text for errno, such as "what: No such file or directory".
 std::string errno_text(std::string_view what);
 tl::unexpected<std::string> errno_error(std::string_view what);
 
@@ -42,7 +42,8 @@ Fd open_to_append(const char* path);  // creates the file if it is missing
 // Searches PATH, then /usr/sbin and /sbin, which an ordinary user's PATH lacks. Returns the full path, or "".
 std::string find_program(const std::string& name);
 
-// For a child process: unblocks all signals and restores their default handling. exec alone would keep both.
+// For a child process: unblocks all signals and restores their default handling. exec alone would leave signals blocked
+// or ignored.
 void reset_signals();
 
 }  // namespace harness

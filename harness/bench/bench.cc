@@ -55,7 +55,8 @@ Result<RunFigures> measure(const Scratch& scratch, const std::vector<std::string
   return measured;
 }
 
-// Requests a second of SET and GET, out of redis-benchmark's lines `"SET","61728.40",…`.
+// Runs redis-benchmark, and returns the requests per second of SET and GET. They are parsed from lines such as
+// `"SET","61728.40",…`.
 Result<std::vector<double>> redis_benchmark(const Scratch& scratch, int port) {
   auto finished =
       run_program({"redis-benchmark", "-p", std::to_string(port), "-t", "set,get", "-n", "100000", "-c", "50", "--csv"},
@@ -154,7 +155,7 @@ std::string verdict_of(const json& results, std::string_view checker) {
 
 struct BugRow {
   int caught = 0;  // seeds in which the expected checker caught the bug
-  int others = 0;  // seeds in which only another checker caught it
+  int others = 0;  // seeds in which only other checkers than the expected one caught the bug
   int clean_valid = 0;
   int clean_unknown = 0;
   int clean_invalid = 0;

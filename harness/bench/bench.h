@@ -12,7 +12,7 @@ namespace harness {
 
 class Terminal;
 
-// The flags of all benchmarks. Where a field's comment has names, they are the benchmarks that read the flag.
+// The flags of all benchmarks. A comment such as "for sla" on a field names the benchmarks that read the flag.
 struct BenchFlags {
   std::optional<int> seeds;          // for bugs, ring and fuzz: how many seeds to try
   std::string time_limit;            // the length of each run; empty: the benchmark's default
@@ -27,7 +27,7 @@ struct BenchFlags {
   int64_t operations = 1'000'000;    // for formats, files and transactions: the size of the history
   int threads = 0;                   // for formats: how many threads read; 0: one for each core
   std::string browser;               // for report: a program that opens a page and prints how fast it was
-  std::string program;               // for maelstrom: the node to run; for node: the version to compare with
+  std::string program;               // for maelstrom: the node to run; for node: another version to compare with
   std::string porcupine;             // for checkers: a program that judges the same histories (beside.h)
   std::string hosts;                 // for hosts: the file that lists the machines
   std::string ssh_config;            // for hosts: the configuration file of ssh
@@ -50,9 +50,9 @@ int bench_reconcile(const BenchFlags& flags);
 int bench_report(const BenchFlags& flags);
 int bench_transactions(const BenchFlags& flags);
 
-// A row of bench_checkers: the etcd logs. True if its goal was met.
+// Prints the row of bench_checkers for the recorded etcd logs. Returns true if the row's goal was met.
 bool bench_corpus(Terminal& terminal);
-// Rows of bench_checkers: sets, carts, counters, causal order. True if every goal was met.
+// Prints the rows of bench_checkers for sets, carts, counters and causal order. Returns true if every goal was met.
 bool bench_collections(Terminal& terminal);
 
 }  // namespace harness

@@ -18,7 +18,8 @@ class BesideProgram {
  public:
   explicit BesideProgram(std::string program) : program_(std::move(program)) {}
 
-  // Runs the program on the history. Returns its time, such as "12.2 s", or the reason why there is none.
+  // Runs the other checker on the history. Returns the time that the checker took, such as "12.2 s", or the reason why
+  // there is no time to show.
   std::string judge(const checkers::linear::History& history, bool expected) const;
 
  private:

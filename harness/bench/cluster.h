@@ -1,4 +1,4 @@
-// The servers that bin/bench node measures, and how it prints what it found.
+// The servers that `bin/bench node` measures, and how that benchmark prints its results.
 #pragma once
 
 #include <sched.h>
@@ -27,7 +27,7 @@ constexpr int kConnections = 50;
 struct Servers {
   std::vector<int> ports;
   std::vector<Server> processes;  // the nodes' processes, or the one redis-server
-  std::vector<Server> beneath;    // the Redis servers in which the nodes store, if any
+  std::vector<Server> beneath;    // the Redis servers in which the nodes store their data, if any
 
   double cpu() const;     // seconds of processor time that all these servers have used
   double memory() const;  // the resident memory of `processes`, in bytes
@@ -36,9 +36,9 @@ struct Servers {
 Result<Servers> redis(const Scratch& scratch, bool synced);
 
 enum class Storage { kMemory, kLmdb, kRedis };
-// Starts nodes with N=3 R=2 W=2, and returns when each sees all others as up. `data` is their data folder (default: in
-// the scratch directory). With `sheds` they refuse requests under overload; leave it off for redis-benchmark, which
-// exits at the first -BUSY. `program` replaces this build's dynamo-node.
+// Starts nodes with N=3 R=2 W=2, and returns when each node sees all others as up. `data` is their data folder
+// (default: in the scratch directory). If `sheds` is true, the nodes refuse requests under overload; leave `sheds`
+// false for redis-benchmark, which exits at the first -BUSY. `program` replaces this build's dynamo-node.
 Result<Servers> nodes(const Scratch& scratch, Storage storage, int count = kNodes, const std::string& data = "",
                       bool sheds = false, const std::string& program = "");
 
@@ -92,7 +92,8 @@ class Table {
 
 // ---- Measurements in files of their own
 
-// What an operation costs as nodes are added: operations a second of processor time, and the load that a node needs.
+// Measures what an operation costs as nodes are added: the operations per second of processor time, and the load that
+// each node needs to stay efficient.
 Result<void> efficiency(const Scratch& scratch, Table& table, Terminal& progress, int rounds);
 // Compares this build's node with another version of it.
 Result<void> versions(const Scratch& scratch, Table& table, Terminal& progress, const std::string& other, int rounds);

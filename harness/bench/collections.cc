@@ -46,8 +46,9 @@ class Writer {
   History history;
 };
 
-// Registers behind one lock, 1,000 keys: every session always has an operation open, which takes effect somewhere
-// between its two events. `timeouts` percent of the operations time out, and a new session then replaces theirs.
+// Makes a history of 1,000 registers behind one lock. Every session always has an operation open, which takes effect
+// between its invocation and its completion. `timeouts` percent of the operations time out, and after each timeout a
+// new session replaces the old session.
 History registers(int64_t operations, int64_t sessions, int timeouts = 0) {
   Writer out;
   out.history.events.reserve(static_cast<size_t>(2 * operations));
@@ -87,7 +88,7 @@ History registers(int64_t operations, int64_t sessions, int timeouts = 0) {
   return std::move(out.history);
 }
 
-// Sets that only grow, 1,000 additions each and then a read of all.
+// Makes a history of sets that only grow. Each set gets 1,000 additions, and then one read of the whole set.
 History growing_sets(int64_t additions) {
   Writer out;
   for (int64_t key = 0; key < additions / 1000; ++key) {
@@ -102,7 +103,7 @@ History growing_sets(int64_t additions) {
   return std::move(out.history);
 }
 
-// Like growing_sets(), but with carts, whose additions have tags.
+// Makes a history of carts. Each cart gets 1,000 tagged additions, and then one read of the whole cart.
 History carts(int64_t additions) {
   Writer out;
   out.history.test.workload = "cart";
@@ -124,7 +125,8 @@ History carts(int64_t additions) {
   return std::move(out.history);
 }
 
-// One set, a thousand reads of all of it, as bitmaps: more than a history of values could hold.
+// Makes one set with `reads` reads of the whole set. The reads are stored as bitmaps, because a history of values could
+// not hold that much.
 checkers::GrowingSet large_set(size_t additions, size_t reads) {
   checkers::GrowingSet set;
   int64_t now = 0;
@@ -190,7 +192,7 @@ History counters(int64_t operations) {
 
 struct CollectionRow {
   std::string what;
-  double goal = 0;  // seconds
+  double goal = 0;  // the time that the checker should stay within, in seconds
   std::string beside;
   std::function<std::string(Spent&)> measure;  // returns the result as text
 };

@@ -28,7 +28,7 @@ std::vector<Labelled> labelled(const std::filesystem::path& corpus, std::string_
   std::vector<Labelled> all;
   std::ifstream table(corpus / "verdicts.tsv");
   std::string line;
-  std::getline(table, line);  // names of the columns
+  std::getline(table, line);  // skips the line with the names of the columns
   while (std::getline(table, line)) {
     std::istringstream cells(line);
     std::string file, initial, operations;
@@ -52,7 +52,8 @@ bool bench_corpus(Terminal& terminal) {
   // The corpus is in the source tree, and this program is in that tree's build/PRESET/bin/.
   const std::filesystem::path corpus = this_program().parent_path() / "../../../tests/checkers/corpus";
   constexpr size_t kLogs = 58;
-  constexpr double kPorcupineSeconds = 0.344;  // Porcupine on the same logs (its newest commit of 2026, go 1.19)
+  // The time that Porcupine took for the etcd logs (Porcupine's newest commit of 2026, go 1.19).
+  constexpr double kPorcupineSeconds = 0.344;
   constexpr int kRounds = 5;
   const std::vector<Labelled> logs = labelled(corpus, "etcd/");
   if (logs.size() != kLogs) {

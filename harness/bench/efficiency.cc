@@ -25,10 +25,10 @@ using namespace std::chrono_literals;
 
 constexpr int kSizes[] = {3, 5, 10, 20};
 constexpr int kConnectionsANode = 4;
-constexpr int kOpen[] = {1, 2, 4, 8, 16, 32, 64};  // requests on each connection
-// The index in kOpen of the usual load. On three nodes it is close to the 50 clients of the other benchmarks.
+constexpr int kOpen[] = {1, 2, 4, 8, 16, 32, 64};  // the numbers of open requests per connection that are tried
+// The index in kOpen of the usual load. On three nodes, this load is close to the 50 clients of the other benchmarks.
 constexpr size_t kUsual = 2;
-// The numbers of keys that are tried, each for the whole cluster. The efficiency curve uses the last one.
+// The numbers of keys that are tried, each a total for the whole cluster. The efficiency curve uses the last number.
 constexpr uint64_t kKeys[] = {1'000, 10'000, 100'000};
 constexpr double kHeld = 0.85;
 constexpr auto kIdleFor = 5s;
@@ -37,7 +37,7 @@ constexpr auto kLength = 1500ms;
 struct Cluster {
   int size = 0;
   Servers servers;
-  std::vector<size_t> home_of_slot;                        // the index of each slot's first home
+  std::vector<size_t> home_of_slot;                        // the index of each slot's first home node
   double idle_cpu = 0, idle_messages = 0, idle_bytes = 0;  // per second, of all nodes together
   std::vector<double> messages_an_operation;
 };
@@ -45,7 +45,8 @@ struct Cluster {
 // Operations per second of processor time: for each size of cluster, one figure per round.
 using Figures = std::vector<std::vector<double>>;
 
-// For each slot, the index in `ports` of the first node that CLUSTER SLOTS names. It names suspected nodes last.
+// For each slot, the index in `ports` of the first node that CLUSTER SLOTS names. That command names suspected nodes
+// last.
 std::vector<size_t> homes_of_slots(const std::vector<int>& ports) {
   std::vector<size_t> homes;
   const auto bytes = ask_once(ports[0], {"CLUSTER", "SLOTS"});

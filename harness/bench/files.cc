@@ -73,8 +73,8 @@ void write_register_file(EventFile& file, int64_t operations) {
   }
 }
 
-// Ten clients on one cart after another, 1,000 operations each: half of them add something, half read all. A cart's
-// last operation is a read.
+// Writes a history in which ten clients use one cart after another. Each cart gets 1,000 operations: half of them add
+// an item, and half read the whole cart. A cart's last operation is a read.
 void write_cart_file(EventFile& file, int64_t operations) {
   constexpr size_t kItems = 10, kClients = 10;
   constexpr int64_t kOperations = 1'000;  // how many operations each cart gets
@@ -125,8 +125,7 @@ struct LargeFile {
 
 int bench_files(const BenchFlags& flags) {
   const int64_t most = flags.operations;
-  const double part =
-      static_cast<double>(most) / 1e6;  // the goals are for a million operations, and are scaled by this
+  const double part = static_cast<double>(most) / 1e6;  // scales the goals, which are stated for a million operations
   const LargeFile files[] = {
       {"carts, 1,000 operations each",
        most,

@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// Measures how far the peak memory of this process rises above its memory at construction. It relies on the kernel's
-// high-water mark, and gives no result where the kernel has none.
+// Measures how far the peak memory of this process rises above the memory in use when this object was constructed. The
+// class relies on the kernel's high-water mark, and gives no result where the kernel has none.
 class HighWater {
  public:
   HighWater() {

@@ -13,7 +13,7 @@ struct BenchShape {
   uint32_t keys = 1;
   uint32_t clients = 10;  // how many clients use each key
   uint32_t values = 0;    // how many different values there are; 0: every write has its own
-  bool cas = false;       // a third each of reads, writes and compare-and-sets; else half reads, half writes
+  bool cas = false;       // true: a third each of reads, writes and compare-and-sets; false: half reads, half writes
   uint32_t crashed_percent = 0;
   bool stale_read = false;  // plant one stale read late in the history
   uint64_t seed = 1;
@@ -21,7 +21,7 @@ struct BenchShape {
 
 checkers::linear::History bench_history(const BenchShape& shape);
 
-// Transactions of a strictly serializable store of lists, as `bin/bench transactions` has them.
+// Makes a history of a strictly serializable store of lists, of the kind that `bin/bench transactions` uses.
 checkers::History list_append_history(int64_t transactions);
 
 }  // namespace harness

@@ -195,7 +195,8 @@ class Load {
     c.in.erase(0, at);
   }
 
-  // Requests are copies of templates in which only the digits change, so that the load takes little processor time.
+  // Requests are copies of templates in which only the digits change, so that generating the load takes little
+  // processor time.
   static constexpr const char* kKey = "key:000000000000";
 
   const LoadPlan& plan_;

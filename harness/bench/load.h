@@ -1,5 +1,5 @@
-// A load generator of our own, for what redis-benchmark cannot do: requests at a given rate, whether or not the ones
-// before were answered (an open loop: a queue that grows is seen, and not hidden by clients that wait).
+// A load generator for what redis-benchmark cannot do: send requests at a given rate, whether or not earlier requests
+// were answered. Such an "open loop" shows a growing queue, which clients that wait for their answers would hide.
 #pragma once
 
 #include <chrono>
@@ -13,17 +13,18 @@ namespace harness {
 struct LoadPlan {
   std::vector<int> ports;  // ports on 127.0.0.1; the connections are spread over them
   int connections = 50;    // the total over all ports
-  double rate = 0;         // requests a second; 0: a closed loop
-  // Closed loop: requests that each connection keeps open. Open loop: this many requests are sent together on one
-  // connection, when the last of them is due.
+  double rate = 0;         // requests per second; 0 means a closed loop, in which clients wait for answers
+  // In a closed loop, the number of requests that each connection keeps open. In an open loop, the number of requests
+  // that are sent together on one connection, when the last of them is due.
   int pipeline = 1;
-  uint64_t requests = 0;  // stop after so many; 0: after `length`
+  uint64_t requests = 0;  // stop after this many requests; 0: stop after the time `length`
   std::chrono::milliseconds length{5'000};
   int write_percent = 50;   // the share of SET requests; the others are GET
   uint64_t keys = 100'000;  // how many keys there are, with names like "key:000000000042"
   bool each_once = false;   // use the keys in order from 0, instead of at random
   size_t value_bytes = 100;
-  // For each key, the index in `ports` to which its requests go. Every port must occur. Empty: any port.
+  // For each key, the index in `ports` to which the key's requests go. Every port must occur. If the list is empty, a
+  // request may go to any port.
   std::vector<size_t> route;
 };
 
@@ -35,12 +36,13 @@ struct LoadResult {
   double seconds = 0;  // the time from the start until the last request was sent
   // Open loop: how many requests were sent more than 10 ms late. If many were, the generator itself is too slow.
   double sent_late = 0;
-  // In microseconds, sorted: from when a request was due (closed loop: sent) to its answer.
+  // The latencies of successful and of refused requests, in microseconds and sorted. A latency runs from when the
+  // request was due (in a closed loop: was sent) to its answer.
   std::vector<float> ok_us, busy_us;
 
   double per_second() const { return seconds > 0 ? static_cast<double>(ok) / seconds : 0; }
 };
-// `share` is from 0 to 1. Returns 0 for an empty list.
+// Returns the quantile `share`, from 0 to 1, of the sorted values. Returns 0 for an empty list.
 double quantile(const std::vector<float>& sorted, double share);
 
 // Runs the load, then waits up to two seconds for late answers. It is an error if a connection fails.

@@ -32,8 +32,9 @@ int bench_maelstrom(const BenchFlags& flags) {
     const nlohmann::json& facts = run->results["run"];
     const double carried = facts.value("messages", 0.0);
     operations.push_back(facts.value("operations_per_second", 0.0));
-    // Messages a second are operations a second times messages per operation, where an operation is two events. The
-    // total of messages cannot be divided by the measured time, because the final reads send messages after it.
+    // Messages per second are operations per second times messages per operation, where an operation is two events. The
+    // total of messages cannot simply be divided by the measured time, because the final reads send messages after that
+    // time has ended.
     messages.push_back(operations.back() * carried / (facts.value("events", 0.0) / 2));
     costs.push_back((processor_seconds_of_children() - before) / carried);
   }

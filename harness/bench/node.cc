@@ -119,8 +119,8 @@ Result<void> at_half(const Scratch& scratch, Table& table, double saturation) {
 
 // ---- More nodes
 
-// Operations a second of processor time, of all nodes. Clients route by themselves, as those of Redis Cluster do, and
-// there are more of them for more nodes.
+// Returns the operations per second of processor time, over all nodes. Clients route their requests themselves, as in
+// Redis Cluster, and the number of clients grows with the number of nodes.
 Result<double> per_cpu_second(const Scratch& scratch, const Servers& cluster) {
   constexpr int kRequests = 150'000;
   const auto clients = kConnections * cluster.ports.size() / kNodes;
@@ -167,7 +167,7 @@ Result<void> scaling(const Scratch& scratch, Table& table, Terminal& progress, i
   return {};
 }
 
-// ---- Starting with much on disk
+// ---- Starting with much data on disk
 
 Result<void> start_with_keys(const Scratch& scratch, Table& table, uint64_t keys) {
   const std::string data = (scratch.path() / "million").string();

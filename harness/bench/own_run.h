@@ -23,7 +23,7 @@ struct OwnRun {
   std::chrono::steady_clock::time_point began;
 };
 
-// The store folder of a benchmark's `harness run`. The next such run removes it, and so does forget_own_run().
+// The store folder of a benchmark's `harness run`. The next such run removes the folder, and so does forget_own_run().
 inline std::filesystem::path own_store(const Scratch& scratch) { return scratch.path() / "store"; }
 inline void forget_own_run(const Scratch& scratch) {
   std::error_code ignored;

@@ -1,4 +1,4 @@
-// Histories a second for the starters of docs/reconcile.md: `harness bench reconcile`.
+// `harness bench reconcile`: how many histories per second the starter programs of docs/reconcile.md handle.
 #include <fmt/format.h>
 
 #include "harness/base/duration.h"

@@ -68,7 +68,7 @@ History busy_history(int64_t operations) {
   return history;
 }
 
-// Has `program` open the page, and returns the line that it prints.
+// Runs `program` to open the page, and returns the line that the program prints.
 std::string in_browser(const std::string& program, const std::filesystem::path& page,
                        const std::filesystem::path& errors) {
   if (program.empty()) return "-";

@@ -13,11 +13,12 @@ namespace {
 
 struct Column {
   node::RingKind kind;
-  double published[3];  // the published balance of such rings with 5, 10 and 30 members
+  double published[3];  // the published balance of this kind of ring with 5, 10 and 30 members
 };
 constexpr auto kTokens = node::RingKind::Cut::kTokens;
 constexpr auto kEqual = node::RingKind::Cut::kEqual;
-// Dynamo §6.2: strategy 1 with T tokens a node, strategy 3 with Q partitions in all.
+// The kinds of rings to compare, from §6.2 of the Dynamo paper: strategy 1 with T tokens per node, and strategy 3 with
+// Q partitions in all.
 constexpr Column kColumns[] = {
     {{kTokens, 1}, {0.73, 0.56, 0.45}},   {{kTokens, 6}, {0.80, 0.73, 0.64}},   {{kTokens, 16}, {0.87, 0.81, 0.76}},
     {{kTokens, 64}, {0.92, 0.90, 0.86}},  {{kTokens, 128}, {0.95, 0.93, 0.90}}, {{kEqual, 256}, {1.00, 0.98, 0.95}},
@@ -34,7 +35,8 @@ node::RoutingTable table_of(const node::RingKind& kind, int members, int seed) {
   return node::RoutingTable::first(options);
 }
 
-// A ring of equal partitions does not depend on names, so one seed is enough.
+// A ring of equal partitions does not depend on the members' names, which are all that the seed varies. So one seed is
+// enough.
 int seeds_for(const node::RingKind& kind, int seeds) { return kind.cut == kEqual ? 1 : seeds; }
 
 double mean_efficiency(const node::RingKind& kind, int members, int seeds) {

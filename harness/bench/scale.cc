@@ -38,7 +38,7 @@ size_t packet_bytes(const std::string& from, node::Body body) {
   return encode(node::Message{from, {}, std::move(body)}).size();
 }
 
-// Nodes that have all heard of each other.
+// Makes the profiles of nodes that have all heard of each other.
 std::vector<node::Profiles> acquainted(const std::vector<std::string>& names, uint64_t seed) {
   std::vector<node::Profiles> nodes;
   std::vector<node::Profile> everybody;
@@ -51,7 +51,7 @@ std::vector<node::Profiles> acquainted(const std::vector<std::string>& names, ui
   return nodes;
 }
 
-// The position of the other node that this one gossips with next.
+// The position in `names` of the next node that `node` gossips with.
 size_t partner_of(node::Profiles& node, const std::vector<std::string>& names) {
   std::string partner = node.mine().name;
   while (partner == node.mine().name) partner = node.draw_partner(names, {});
@@ -111,8 +111,9 @@ struct Spreading {
   double kib_a_node = 0;  // KiB that a node sends, on average
 };
 
-// The worst case: one node knows the new table, and its announcement reached nobody. In every round each node gossips
-// with a random other node, and the one with the older table gets the newer one.
+// Measures how a new routing table spreads in the worst case: one node knows the table, and its announcement reached
+// nobody. In every round each node gossips with a random other node, and the node with the older table gets the newer
+// table.
 Spreading spread(const node::RoutingTable& table, uint64_t seed) {
   std::vector<std::string> names;
   for (const node::Member& member : table.members) {
@@ -137,7 +138,8 @@ Spreading spread(const node::RoutingTable& table, uint64_t seed) {
   return result;
 }
 
-// Counts the copies of kScaledKeys keys that some node needs after the change and does not hold before it.
+// Counts the copies of kScaledKeys keys that must move: those that a node needs under the table `after` and does not
+// hold under the table `before`.
 int64_t copies_moved(const node::RoutingTable& before, const node::RoutingTable& after) {
   node::Directory directory;
   const node::Layout old(before, directory);
@@ -161,7 +163,7 @@ int64_t copies_moved_by_modulo(int before, int after) {
     const int hash = node::slot_of("key:" + std::to_string(key));
     for (int copy = 0; copy < kScaledReplicas; ++copy) {
       const int owner = (hash + copy) % after;
-      const int first = hash % before;  // the first home; the others follow it, wrapping around
+      const int first = hash % before;  // the key's first home node; the other homes follow it, wrapping around
       const bool had = owner < before && (owner - first + before) % before < kScaledReplicas;
       moved += !had;
     }
@@ -169,7 +171,8 @@ int64_t copies_moved_by_modulo(int before, int after) {
   return moved;
 }
 
-// Applies both epochs of a membership change. The first assigns the new owners, and the second drops the old ones.
+// Applies both epochs of a membership change. The first epoch assigns the new owners, and the second drops the old
+// owners.
 node::RoutingTable changed(const node::RoutingTable& table, const node::Change& change) {
   return finished(assigned(next_step(table, change)));
 }

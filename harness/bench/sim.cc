@@ -28,7 +28,8 @@ constexpr double kRatioGoal = 1'000;
 
 double seconds(std::chrono::nanoseconds time) { return std::chrono::duration<double>(time).count(); }
 
-// Five nodes, carts, all faults: 100 operations and about one fault a virtual second, judged by all checkers.
+// The settings for measuring speed: five nodes, carts and all faults, judged by all checkers. Each virtual second has
+// 100 operations and about one fault.
 RunSettings speed_settings(const System& system, uint64_t seed) {
   RunSettings settings = default_settings(system);
   settings.sim = true;
@@ -96,7 +97,7 @@ bool bench_bug(const System& system, const std::string& bug, Terminal& terminal)
         Colour::kRed, line_of(bug, "not found", with_commas(state.seeds), to_text(state.search_time), "", "", "")));
     return false;
   }
-  // One seed may fail in several classes: the row shows the one with the smallest schedule.
+  // One seed may show several classes of failure. The row shows the class with the smallest schedule.
   const FoundClass* best = &state.found.front();
   for (const FoundClass& found : state.found) {
     if (found.smallest && (!best->smallest || found.smallest->lines_after < best->smallest->lines_after)) best = &found;
@@ -126,7 +127,7 @@ int bench_sim(const BenchFlags& flags) {
   Terminal terminal(stdout);
   std::vector<std::string> bugs;
   for (const BugInfo& bug : all_bugs()) {
-    if (bug.name == "skip-sync") continue;  // only real nodes have it
+    if (bug.name == "skip-sync") continue;  // only real nodes can have this bug
     if (only.empty() || std::find(only.begin(), only.end(), bug.name) != only.end()) bugs.emplace_back(bug.name);
   }
   if (only.empty()) {

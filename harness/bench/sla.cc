@@ -1,6 +1,6 @@
-// Dynamo's service level agreement beside ours: `harness bench sla`. "A response within 300 ms for 99.9 % of its
-// requests for a peak client load of 500 requests per second" (section 2.2 of the paper), under each fault alone; and
-// its table 2, client-driven against server-driven coordination (section 6.4).
+// `harness bench sla`: compares our latencies, under one fault at a time, with Dynamo's service level agreement: "A
+// response within 300 ms for 99.9 % of its requests for a peak client load of 500 requests per second" (section 2.2 of
+// the paper). It also repeats the paper's table 2, client-driven against server-driven coordination (section 6.4).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -31,8 +31,8 @@ constexpr nanoseconds kAgreed = std::chrono::milliseconds(300);
 constexpr double kAgreedShare = 0.999;
 // Each client waits for its answer. There are enough clients to keep up the rate while some of them are blocked.
 constexpr int kSlaClients = 200;
-// The number of operations in 20 s varies by about 15 % from seed to seed. With this seed it is only 1 % below what the
-// requested rate should give.
+// The number of operations in 20 s varies by about 15 % from seed to seed. With this seed, the number is only 1 % below
+// what the requested rate should give.
 constexpr int kSlaSeed = 7;
 
 struct Waited {
@@ -127,7 +127,7 @@ Words arguments_of_sla_run(const SlaRun& run, const BenchFlags& flags) {
   return words;
 }
 
-// Why `harness run` would refuse this run, if it would.
+// The reason why `harness run` would refuse this run; nothing if the run is acceptable.
 std::optional<std::string> objection(const SlaRun& sla, const BenchFlags& flags, const System& system) {
   const auto settings = settings_of(flags_of(sla, flags), system);
   if (!settings) return settings.error();
@@ -210,7 +210,8 @@ std::optional<std::string> under_faults(const BenchFlags& flags, const Words& ne
 std::optional<std::string> by_coordination(const BenchFlags& flags, const Scratch& scratch, Terminal& terminal,
                                            Terminal& progress) {
   constexpr int kFew = 10;  // few clients, since each must first connect to every node
-  constexpr nanoseconds kConnected = std::chrono::seconds(1);  // earlier operations are not counted
+  // Operations before this time are not counted, because the clients are still connecting.
+  constexpr nanoseconds kConnected = std::chrono::seconds(1);
   constexpr int kTurns = 3;
   Served server;
   Served client;

@@ -29,8 +29,9 @@ struct TransactionShape {
   bool write_skew = false;      // plant one write skew in the middle of the history
 };
 
-// Makes a history of 20 clients, whose transactions have one to four steps. Ten keys are in use at a time, each half as
-// often as the one before. Each transaction takes effect at one moment between its call and its answer.
+// Makes a history of 20 clients, whose transactions have one to four steps. Ten keys are in use at a time, and each key
+// is used half as often as the previous key. Each transaction takes effect at one moment between its call and its
+// answer.
 class TransactionHistory {
  public:
   explicit TransactionHistory(const TransactionShape& shape) : shape_(shape) {
@@ -148,8 +149,7 @@ checkers::History list_append_history(int64_t transactions) { return Transaction
 
 int bench_transactions(const BenchFlags& flags) {
   const int64_t most = flags.operations;
-  const auto part =
-      static_cast<double>(most) / 1e6;  // the goals are for a million transactions, and are scaled by this
+  const auto part = static_cast<double>(most) / 1e6;  // scales the goals, which are stated for a million transactions
   const std::vector<TransactionRow> rows = {
       {"list-append", {true, most / 10}, 0.1 * part, 100},
       {"list-append", {true, most}, part, 500},

@@ -14,7 +14,7 @@ namespace harness::bench {
 
 namespace {
 
-constexpr int kTurns = 10;  // per version and round; the clusters keep running between turns
+constexpr int kTurns = 10;  // turns per version and round; the clusters keep running between turns
 
 struct ComparedLoad {
   const char* name;

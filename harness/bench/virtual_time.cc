@@ -20,7 +20,7 @@ struct Gossiper {
   std::string tool;
   std::vector<std::string> build;
   std::string program;
-  double goal = 0;  // virtual seconds per processor second
+  double goal = 0;  // the speed to reach, in virtual seconds per second of processor time
 };
 
 struct PlayCost {
@@ -49,7 +49,8 @@ tl::expected<PlayCost, std::string> cost_of_play(const std::string& program, con
                   own.cpu_seconds + processor_seconds_of_children() - before};
 }
 
-// A short run is subtracted from a long one, which leaves the start of the programs out.
+// The figures of a short run are subtracted from those of a long run, so that the start-up of the programs is not
+// counted.
 tl::expected<bool, std::string> measure_gossiper(const Gossiper& gossiper, int rounds, bench::Table& table) {
   std::vector<double> speeds, starts;
   for (int round = 0; round < rounds; ++round) {

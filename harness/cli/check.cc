@@ -81,7 +81,8 @@ JudgedHistory judge_for(const CheckFlags& flags, Source source, const checkers::
   return {std::move(*judgement), extract(packed, std::move(shown))};
 }
 
-// Proofs quote lines of the file. An invocation that the reader made up for a lone completion is not in the file.
+// Removes the invocations that the file reader made up for lone completions. Proofs quote lines of the file, and these
+// invocations are not in the file.
 void hide_supplied_invocations(checkers::History& history, checkers::Judgement& judgement) {
   std::erase_if(history.events, checkers::is_supplied);
   for (checkers::Result& result : judgement.results) {
@@ -90,7 +91,7 @@ void hide_supplied_invocations(checkers::History& history, checkers::Judgement& 
   }
 }
 
-// Prints the history, what kind of data it was taken for, and the checkers that ran.
+// Prints the extent of the history, the kind of data that the history was judged as, and the checkers that ran.
 void print_subject(Terminal& terminal, const std::string& extent, const checkers::History& history,
                    const checkers::Judgement& judgement, const CheckFlags& flags, std::chrono::nanoseconds reading,
                    std::chrono::nanoseconds judging) {
@@ -109,7 +110,8 @@ void print_subject(Terminal& terminal, const std::string& extent, const checkers
   print_facts(terminal, facts);
 }
 
-// An error if the report cannot be written, else empty. It is asked before the check, which may take long.
+// Returns an error if the report cannot be written, else an empty string. Call this before judging the history, which
+// may take long.
 std::string why_no_report(const std::string& file, const std::string& history) {
   std::error_code ignored;
   if (std::filesystem::equivalent(file, history, ignored))
@@ -185,7 +187,8 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   if (flags.explain) {
     hide_supplied_invocations(history, judgement);
     print_proofs(terminal, judgement, history);
-    for (checkers::Result& result : judgement.results) result.witnesses.clear();  // the proofs have shown them
+    // The witnesses were just printed as proofs, so do not print them again.
+    for (checkers::Result& result : judgement.results) result.witnesses.clear();
   }
   print_judgement(terminal, judgement, notes, history.test);
   return exit_code;

@@ -1,4 +1,5 @@
-// The commands of `harness`. Each has a file for its flags, its help and what it does, and a line in command_line.cc.
+// The commands of `harness`. Each command has a line in command_line.cc, and a file with its flags, its help and its
+// code.
 #pragma once
 
 #include <functional>
@@ -43,7 +44,7 @@ CarryOut add_lab(CLI::App& app);
 CarryOut add_text(CLI::App& app);
 CarryOut add_bench(CLI::App& app);
 
-// Arguments of check and convert: a history and how it is to be read.
+// Adds the arguments that `check` and `convert` share: the history's file, and how to read that file.
 void add_source(CLI::App& app, std::string& history, std::optional<std::string>& format, bool& per_key);
 
 // Adds the flags of `harness run`, or only those for which `wanted` is true.
@@ -53,8 +54,8 @@ void add_run_flags(CLI::App& app, TypedFlags& typed, const std::function<bool(co
 // error names the file and the reason.
 tl::expected<std::vector<std::string>, std::string> with_schedule_header(std::vector<std::string> arguments);
 
-// Carries out one run with these flags, and returns its exit code. `json` gets the text of results.json, if there is
-// one.
+// Carries out one run with these flags, and returns the run's exit code. `json` gets the text of results.json, if the
+// run produced that file.
 int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::string* json = nullptr);
 
 // Parses the arguments that follow `harness run` on a command line.

@@ -15,7 +15,7 @@ namespace harness {
 
 namespace {
 
-constexpr size_t kHelpColumn = 36;  // where descriptions begin
+constexpr size_t kHelpColumn = 36;  // the column of --help in which descriptions begin
 
 constexpr const char* kAbout =
     "DynamoCS tests a distributed key-value store while its network and its nodes fail, and says whether it kept its "
@@ -110,7 +110,7 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
     CLI::App* command = app.add_subcommand(each.name, each.what);
     command->allow_extras();  // unknown arguments are refused later, with a better message
     commands.emplace_back(command, each.add(*command));
-    // A command is hidden only after its subcommands were added. Otherwise they would be hidden too.
+    // Hide a command only after its subcommands were added. Otherwise the subcommands would be hidden too.
     if (each.hidden) command->group("");
   }
 
@@ -126,7 +126,7 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
     return complain(kBadArguments, expanded.error());
   }
   try {
-    std::reverse(arguments.begin(), arguments.end());  // CLI11 wants them last to first
+    std::reverse(arguments.begin(), arguments.end());  // CLI11 wants the arguments in reverse order
     app.parse(arguments);
   } catch (const CLI::Success&) {
     if (app.get_subcommands().empty() && !first.starts_with('-'))

@@ -29,7 +29,7 @@ List names(const std::vector<std::string>& nodes) { return List(nodes.begin(), n
 
 }  // namespace
 
-// The requests of one read or write by hand, one after the other.
+// One read or write from the page's form. Its requests are sent one after the other.
 struct Dashboard::Try {
   std::unique_ptr<Connection> connection;
   std::vector<Request> requests;
@@ -102,7 +102,7 @@ void Dashboard::publish() {
 }
 
 std::string Dashboard::snapshot() const {
-  Value newest;  // the report with the newest routing table, which knows the members
+  Value newest;  // the node report with the newest routing table, which lists the members
   List nodes;
   for (const Host& host : cluster_.hosts) {
     const Value& report = watch_.seen(host.name).report;
@@ -186,9 +186,9 @@ http::Answer Dashboard::switch_load(bool on) {
   return {.body = on ? "the clients are working\n" : "the clients have stopped\n"};
 }
 
-// Reads the fault that a request asks for. It may be any action of a schedule whose only operands are nodes, or
-// cut-off, or reconnect. The last two name the nodes to move and not the new sides, because the page may not have seen
-// the result of the previous click yet.
+// Reads the fault that a request asks for. The fault may be cut-off, reconnect, or any action of a schedule whose only
+// operands are nodes. Cut-off and reconnect name the nodes to move and not the new sides of the partition, because the
+// page may not have seen the result of the previous click yet.
 tl::expected<FaultEvent, std::string> Dashboard::fault_of(const http::Request& request) const {
   using Operands = nemesis::Action::Operands;
   std::string name = request.field("action");
@@ -243,7 +243,7 @@ FaultEvent Dashboard::cut(const std::vector<std::string>& nodes, bool off) const
   return fault;
 }
 
-// Starts a node on a free host. Its disk is wiped first, because a node that has left may have used that host.
+// Starts a node on a free host. The host's disk is wiped first, because a node that has left may have used that host.
 void Dashboard::add_node(const http::Server::Reply& reply) {
   const Faults& faults = cluster_.phases.faults();
   const auto first = cluster_.hosts.end() - static_cast<std::ptrdiff_t>(cluster_.phases.spares());

@@ -30,7 +30,7 @@ class Dashboard {
     Phases& phases;
     std::string title;      // the page's heading, such as "cart under partition"
     std::string about;      // describes the cluster: "5 nodes of dynamo, N=3 …"
-    std::string why_whole;  // the reason why the network cannot be cut here, or empty
+    std::string why_whole;  // the reason why this cluster's network cannot be cut, or empty
     bool playground = false;
   };
   Dashboard(Cluster cluster, http::Listener listener);
@@ -40,9 +40,9 @@ class Dashboard {
 
   void show(const Progress::State& state) { state_ = state; }  // only stores the state, so it may be called often
   void note(const std::string& text);
-  // Sends the state to all open pages before it returns. Call it before the event loop stops for a while.
+  // Sends the state to all open pages at once. Call this before the event loop stops for a while.
   void show_now(const Progress::State& state);
-  // Stops polling, because the nodes are about to be stopped. The page keeps their last state.
+  // Stops polling, because the nodes are about to be stopped. The page keeps showing the last state of the nodes.
   void rest();
 
  private:

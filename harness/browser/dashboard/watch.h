@@ -28,12 +28,12 @@ class Watch {
 
   void begin();  // starts polling
   void end();
-  bool has_looked() const;  // every node has been polled once
+  bool has_looked() const;  // true once every node has been polled
 
   struct Seen {
     bool asked = false;  // the node has been polled, and has answered or timed out
     bool answers = false;
-    checkers::Value report;  // the node's latest report (Inspector::report); null before the first
+    checkers::Value report;  // the node's latest report (Inspector::report); null until a report has come
   };
   const Seen& seen(const std::string& node) const { return looks_.at(node)->seen; }
   // Which node owns which slots, by the newest routing table of any node (Inspector::ranges).

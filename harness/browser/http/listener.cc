@@ -85,7 +85,7 @@ tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
     const int fd = socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     const int on = 1;
     if (fd >= 0)
-      setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // even if closed connections still use the port
+      setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // allows a port that closed connections still use
     if (fd >= 0 && bind(fd, address->any(), address->size) == 0 && listen(fd, kBacklog) == 0) {
       getsockname(fd, address->any(), &address->size);
       return Listener(fd, text_of(*address));

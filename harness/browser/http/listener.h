@@ -1,5 +1,5 @@
 // A listening socket. It is opened before the process enters the nodes' network namespace, so that the user's browser
-// can still reach it.
+// can still reach the socket.
 #pragma once
 
 #include <string>

@@ -92,7 +92,7 @@ void send_event(evhttp_request* request, const std::string& kind, const std::str
   evbuffer_free(out);
 }
 
-// The handler of a path: its own, or that of the nearest folder above it.
+// The handler that is registered for a path or, if there is none, for the nearest folder above the path.
 template <typename Handlers>
 auto find_handler(const Handlers& handlers, const std::string& path) {
   auto found = handlers.find(path);
@@ -126,7 +126,7 @@ Server::Server(event_base* base, Listener listener)
 
 Server::~Server() { evhttp_free(http_); }
 
-// Checks a request's host, method and token. The status is 200 if they are acceptable.
+// Checks a request's host, method and token. Returns an answer with status 200 if all three are acceptable.
 Answer Server::answer(const Request& request, bool post, const std::string& host, const std::string& token) const {
   if (!listener_.answers_to(host)) {
     return refusal(403, fmt::format("this server answers at {} alone, not as \"{}\"", url(), host));
@@ -159,7 +159,7 @@ void Server::take(evhttp_request* from) {
   send(from, handler->second(request));
 }
 
-// Remembers a request that is answered later, when its client may have gone.
+// Remembers a request that will be answered later, by which time the client may have gone.
 std::shared_ptr<Server::Exchange> Server::keep(evhttp_request* request) {
   evhttp_connection* connection = evhttp_request_get_connection(request);
   auto exchange = std::make_shared<Exchange>(Exchange{request});
@@ -175,7 +175,7 @@ void Server::gone(evhttp_connection* connection) {
   evhttp_request* request = std::exchange(found->second->request, nullptr);
   std::erase(streams_, found->second);
   exchanges_.erase(found);
-  // libevent detaches an unanswered request from its connection, so we have to free it.
+  // libevent detaches an unanswered request from its connection, so we have to free the request ourselves.
   if (evhttp_request_get_connection(request) == nullptr) evhttp_request_free(request);
 }
 

@@ -38,7 +38,7 @@ struct Answer {
   int status = 200;
   std::string body = {};
   std::string type = "text/plain; charset=utf-8";
-  int file = -1;  // an open file instead of a body; the server closes it
+  int file = -1;  // an open file to send instead of a body; the server closes the file
   int64_t size = 0;
 };
 Answer html(std::string page);
@@ -59,10 +59,11 @@ class Server {
   Server& operator=(const Server&) = delete;
 
   std::string url() const { return listener_.url(); }
-  // Pages must send this with every POST, in the header X-Token.
+  // The token that pages must send with every POST, in the header X-Token.
   const std::string& token() const { return token_; }
 
-  // A path that ends in '/' also handles the paths below it that have no handler. "/" itself does not.
+  // Registers the handler for GET requests to `path`. If `path` ends in '/' and is not just "/", the handler also
+  // serves the paths below `path` that have no handler of their own.
   void get(const std::string& path, Handler handler) { gets_[path] = std::move(handler); }
   void post(const std::string& path, Action action) { posts_[path] = std::move(action); }
 
@@ -71,9 +72,9 @@ class Server {
   void stream(const std::string& path) { stream_ = path; }
   void publish(const std::string& kind, const std::string& json);
   size_t listeners() const { return streams_.size(); }
-  // Sends the event "end", so that pages do not reconnect. Nothing may be published after it.
+  // Sends the event "end", so that pages do not reconnect. Nothing may be published afterwards.
   void say_goodbye();
-  bool sent() const;  // all that was published has left this process
+  bool sent() const;  // true if all published events have left this process
 
   static constexpr int64_t kMostBody = 64 << 10;  // the largest body of a POST, in bytes
 

@@ -24,7 +24,7 @@ constexpr size_t kMostFiles = 500;
 
 std::string time_of(const std::string& run) { return run.substr(run.find('/') + 1); }
 
-// Skips links, because `latest` only points to one of the other folders.
+// Lists the folders in `in`. Links are skipped, because the link `latest` only points to one of the other folders.
 std::vector<fs::directory_entry> folders(const fs::path& in) {
   std::vector<fs::directory_entry> found;
   std::error_code error;
@@ -57,7 +57,8 @@ std::string text_of(const json& from, const char* name) {
   return words;
 }
 
-// For the built-in store its quorums; for another store what it promises. Maelstrom's nodes have no mode.
+// Describes a run's mode: the quorums for the built-in store, or the promised consistency for any other store.
+// Maelstrom's nodes have no mode.
 std::string mode_of(const json& test) {
   const std::string mode = text_of(test, "mode"), isolation = text_of(test, "isolation");
   const std::string system = text_of(test, "system"), merge = text_of(test, "merge");
@@ -143,7 +144,8 @@ tl::expected<Runs::File, std::string> Runs::open(const std::string& name) const 
   const bool climbs = std::find(relative.begin(), relative.end(), "..") != relative.end();
   if (climbs || relative.is_absolute() || name.find('\0') != std::string::npos || !holds(store_ / relative))
     return missing();
-  const int fd = ::open((store_ / relative).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);  // a pipe would block
+  // Without O_NONBLOCK, opening a named pipe would block.
+  const int fd = ::open((store_ / relative).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
   struct stat status {};
   if (fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) return File{fd, status.st_size};
   if (fd >= 0) close(fd);

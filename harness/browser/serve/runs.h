@@ -1,4 +1,5 @@
-// The runs in a store folder. Listing them reads only directories; a run's files are read when it is first asked for.
+// The runs in a store folder. Listing the runs reads only directories; a run's files are read when the run is first
+// asked for.
 #pragma once
 
 #include <filesystem>
@@ -17,14 +18,14 @@ class Runs {
 
   // The runs' folders in the store, newest first. An example is "cart-partition/20261122T151033.042Z".
   std::vector<std::string> list() const;
-  // {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, operations, report}. `verdict` is null
-  // until the run has ended; `report` says whether there is a report.html.
+  // Describes a run as a map {run, workload, nemesis, seed, system, mode, world, nodes, bug, verdict, operations,
+  // report}. `verdict` is null until the run has ended; `report` says whether there is a report.html.
   const checkers::Value& about(const std::string& run);
-  // [{name, bytes}] of the run's files without the nodes' data, sorted by name.
+  // Lists the run's files as [{name, bytes}], sorted by name. The nodes' data is left out.
   checkers::List files(const std::string& run) const;
 
   struct File {
-    int fd = -1;  // the caller closes it
+    int fd = -1;  // the open file, which the caller must close
     int64_t size = 0;
   };
   // Opens a regular file inside the store. A link that leads out of the store is refused.

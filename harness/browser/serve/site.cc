@@ -30,7 +30,7 @@ std::string type_of(std::string_view name) {
   return "application/octet-stream";
 }
 
-// The runs after `last` in the list, or from its start if `last` is empty.
+// The next batch of runs: those after `last` in the list of runs, or the first ones if `last` is empty.
 Map batch(Runs& runs, const std::string& last) {
   const std::vector<std::string> all = runs.list();
   const auto found = std::find(all.begin(), all.end(), last);
