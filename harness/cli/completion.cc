@@ -190,7 +190,7 @@ std::string zsh_specification(const CLI::Option& option) {
   if (option.get_positional()) return shell_quoted((option.get_required() ? "1" : "1:") + value);
   const std::string text = "[" + zsh_text(option.get_description()) + "]" + value;
   const std::vector<std::string> names = spellings(option);
-  // This list keeps zsh from offering an option that has been typed already.
+  // `alone` lists all spellings of the option, so that zsh offers none of them once one has been typed.
   const std::string alone = fmt::format("({})", fmt::join(names, " "));
   std::string out;
   for (const std::string& name : names) {

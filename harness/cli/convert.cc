@@ -25,11 +25,11 @@ constexpr const char* kConvertExamples = R"(Examples
 )";
 
 struct ConvertFlags {
-  std::string history;  // a file, the directory of a run, or "-"
+  std::string history;  // the history to convert: a file, the directory of a run, or "-"
   std::string to = "edn";
   std::optional<std::string> format;
   bool per_key = false;
-  std::optional<std::string> output;  // a file; else standard output
+  std::optional<std::string> output;  // the file to write; none: write to standard output
 };
 
 using checkers::Event;

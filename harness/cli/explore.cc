@@ -1,4 +1,4 @@
-// harness explore.
+// The command `harness explore`.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -27,7 +27,7 @@ struct ExploreFlags {
 };
 
 constexpr size_t kManyStates = 200'000;
-constexpr size_t kFewStates = 3'000;  // per case, with --bug all
+constexpr size_t kFewStates = 3'000;  // the most states that are explored per case, with --bug all
 
 std::string counted(size_t number) { return with_commas(static_cast<int64_t>(number)); }
 

@@ -1,4 +1,5 @@
-// How `harness check` judges a run that was exported as EDN, and may lack some of what its history.jsonl has.
+// How `harness check` judges a run that was exported as EDN. Such an export may lack records that the run's
+// history.jsonl has.
 #pragma once
 
 #include "checkers/verdict.h"

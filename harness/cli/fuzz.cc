@@ -1,4 +1,4 @@
-// harness fuzz.
+// The command `harness fuzz`.
 #include "harness/cli/fuzz.h"
 
 #include <fmt/format.h>
@@ -43,7 +43,7 @@ struct FuzzFlags {
   std::string require_availability;
   std::optional<int64_t> runs;
   std::string time;
-  int jobs = 0;  // 0: one for each processor
+  int jobs = 0;  // how many seeds run at once; 0: one for each processor
   uint64_t seed = 1;
   bool first_only = false;
   std::string shrink_time = "30s";
@@ -240,7 +240,7 @@ tl::expected<FuzzSetup, std::string> fuzz_setup_of(std::vector<std::string> argu
   app.set_help_flag();
   add_seed_flags(app, flags);
   try {
-    std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back
+    std::reverse(arguments.begin(), arguments.end());  // CLI11 reads the arguments from the back
     app.parse(arguments);
   } catch (const CLI::ParseError& error) {
     return tl::unexpected(std::string(error.what()));

@@ -1,4 +1,4 @@
-// harness fuzz merge.
+// The command `harness fuzz merge`.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -56,8 +56,8 @@ tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const Se
   return arguments;
 }
 
-// Shrinks one failure of each class, or notes in the class why that is not possible. An error means that a flag is
-// wrong.
+// Shrinks one failure of each class of failures, or records in the class why shrinking is not possible. An error means
+// that a flag is wrong.
 tl::expected<void, std::string> shrink_merged(CampaignState& state, const SearchFile& search, const MergeFlags& flags,
                                               Terminal& terminal) {
   const auto time = parse_duration(flags.shrink_time);

@@ -13,7 +13,8 @@
 
 namespace harness {
 
-// On a terminal, one line that is overwritten. In a pipe, a new line every few seconds.
+// Shows the progress of a search. A terminal gets one line that is overwritten; a pipe gets a new line every few
+// seconds.
 class FuzzProgress {
  public:
   explicit FuzzProgress(Terminal& terminal) : terminal_(terminal) {}
@@ -32,10 +33,11 @@ std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_
 // Prints each class of failures with its small schedule, or with the reason why it has none.
 void print_findings(Terminal& terminal, const CampaignState& state, const std::vector<std::string>& arguments);
 
-// True if there were seeds, and none of them had evidence for every promise.
+// True if at least one seed was run, and every seed ended with the verdict unknown.
 bool no_seed_has_evidence(const CampaignState& state);
 
-// A search without failures is valid only if it is `complete`: no seed that was asked for is left out.
+// The verdict of a search. A search without failures is valid only if it is `complete`, which means that all requested
+// seeds were run.
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete);
 
 // The output of --json.

@@ -18,7 +18,7 @@ bool takes_value(const CLI::Option& option) { return option.get_items_expected_m
 
 std::string value_name(const CLI::Option& option) {
   if (option.get_positional()) return option.get_name(true);
-  // CLI11 appends what it checks: "COUNT:INT in [1 - 100]", "COUNT:POSITIVE".
+  // CLI11 appends the option's constraint to its type name: "COUNT:INT in [1 - 100]", "COUNT:POSITIVE".
   const std::string name = option.get_type_name();
   const size_t range = name.find(" in [");
   return name.substr(0, range == std::string::npos ? name.find(":POSITIVE") : name.rfind(':', range));

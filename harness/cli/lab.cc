@@ -60,7 +60,8 @@ struct LabFlags {
   bool csv = false;
 };
 
-// Reads the lab of --lab, or else the lab that the work folder's lab.toml names, or else the default one.
+// Reads the exercises of the lab that --lab names. Without that flag, it uses the lab named in the work folder's
+// lab.toml, or else the default lab.
 tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& flags) {
   std::string named = flags.lab;
   const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
@@ -71,7 +72,7 @@ tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& 
   return lab::read_exercises(*lab);
 }
 
-// The exercise named on the command line, or else the one of the work folder.
+// The exercise named on the command line, or else the exercise that the work folder belongs to.
 tl::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
   const auto all = find_exercises(flags);
   if (!all) return tl::unexpected(all.error());
@@ -109,7 +110,8 @@ int list_exercises(const LabFlags& flags) {
   return 0;
 }
 
-// The user's name, or a random one for root: in containers everybody is root, and all would get the same task.
+// The default student name: the user's name. Root gets a random name, because in containers everybody is root, and all
+// students would get the same task.
 std::string usual_student() {
   const char* user = std::getenv("USER");
   if (user != nullptr && *user != '\0' && std::string_view(user) != "root") return user;
@@ -168,8 +170,8 @@ void print_step(Terminal& terminal, const StepGrade& step) {
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
-// Prints the small schedule, the story of its run, and why that run is wrong. Without a schedule, the reason comes
-// first.
+// Prints the shrunk schedule of a failure, the story of its run, and the reason why the run is wrong. If there is no
+// schedule, the reason is printed first.
 void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
   const bool lines = !attempt.schedule.empty();
   for (const std::string& text : {lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
@@ -184,14 +186,14 @@ int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attem
   const fs::path schedule = work.folder / "failure.txt", picture = work.folder / "failure.html";
   for (const auto& [file, text] : {std::pair(&schedule, &attempt.schedule), std::pair(&picture, &attempt.picture)}) {
     std::error_code ignored;
-    fs::remove(*file, ignored);  // left by the previous check
+    fs::remove(*file, ignored);  // the previous check may have left this file
     if (text->empty()) continue;
     if (auto written = write_file(*file, *text); !written) return complain(kHarnessFailed, written.error());
   }
   if (attempt.schedule.empty()) return 0;
   terminal.print_line("");
-  // The printed commands first go to the work folder, because the schedule names the program by a path relative to it.
-  // They also build the program, which so far was built only in the sandbox.
+  // The printed commands first change to the work folder, because the schedule names the program relative to that
+  // folder. They also build the program, which so far was built only in the sandbox.
   std::string before =
       fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
   if (!work.build.empty()) before += work.build + " && ";
@@ -280,7 +282,8 @@ std::string line_of(const Grade& grade, const Exercise& exercise) {
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
 }
 
-// Reports submissions with the same student name. Copied answers to a personal task pass only under the copied name.
+// Reports submissions that carry the same student name. This reveals copying, because the answers to a personal task
+// are right only with the name of the student they were copied from.
 void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   std::map<std::string, std::string> first;
   for (const Grade& grade : grades) {
@@ -291,7 +294,7 @@ void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
   }
 }
 
-// Prints the warnings on standard error, with one more if the seed is the public one. Returns what it printed.
+// Prints the warnings on standard error, and adds a warning if `seed` is the public seed. Returns all printed warnings.
 std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
   if (seed == lab::kPublicSeed) {
     warnings.push_back(fmt::format(
@@ -344,9 +347,9 @@ int grade_works(LabFlags flags) {
   return 0;
 }
 
-// Runs a check that the student sees, then a grade that stays hidden. The hidden seed is read only after the check, so
-// that a submission cannot print it there. There is one job, because Gradescope's container sees all processors of its
-// host but gets only half of one.
+// Runs a check that the student sees, then a grading that stays hidden. The hidden seed is read only after the check,
+// so that a submission cannot print the seed in the check's output. Only one job runs, because Gradescope's container
+// sees all processors of its host but may use only half a processor.
 int autograde(const LabFlags& flags) {
   const auto exercise = find_exercise(flags);
   if (!exercise) return complain(kBadArguments, exercise.error());

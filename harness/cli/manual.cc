@@ -53,7 +53,8 @@ std::string paragraphs(const std::string& text) {
   return out + (example ? ".fi\n" : "");
 }
 
-// A line of help that begins like "strict: homes only" or "--mode: …" also starts a new line in the manual.
+// True if a line of help begins like "strict: homes only" or "--mode: …". Such a line starts a new line in the manual,
+// too.
 bool begins_an_item(std::string_view line) {
   const size_t end = line.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-");
   return end != 0 && end != std::string_view::npos && line.substr(end, 2) == ": ";
@@ -113,7 +114,7 @@ std::string synopsis(const CLI::App& command) {
   return "\\fB" + roff(full_name(command)) + "\\fR" + flags + arguments + "\n";
 }
 
-// The commands of `app`, each followed by its subcommands.
+// Appends the synopsis and the section of each command of `app`, each followed by those of its subcommands.
 void append_commands(std::string& synopses, std::string& sections, const CLI::App& app) {
   for (const CLI::App* command : shown_commands(app)) {
     synopses += (synopses.empty() ? "" : ".br\n") + synopsis(*command);

@@ -70,7 +70,7 @@ std::vector<std::string> flags_of(const Mode& mode, const std::string& nemesis, 
 struct Cell {
   AnomalyCounts counts;
   std::string broken;   // a promise that the mode broke, or empty
-  std::string refused;  // why this mode cannot have this nemesis; empty: it can
+  std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
 
 tl::expected<RunSettings, std::string> settings_with(std::vector<std::string> arguments, uint64_t seed,
@@ -163,7 +163,7 @@ int matrix_command(const MatrixFlags& flags) {
     return complain(kBadArguments,
                     fmt::format("--workload \"{}\": there are cart, counter, register, all", flags.workload));
   const std::vector<std::string> nemeses = comma_list(flags.nemesis);
-  for (const std::string& nemesis : nemeses) {  // checked before the first run
+  for (const std::string& nemesis : nemeses) {  // checks all names before the first run starts
     const auto& known = nemesis::all_nemeses();
     if (std::none_of(known.begin(), known.end(), [&](const auto& info) { return info.name == nemesis; }))
       return complain(kBadArguments, fmt::format("unknown nemesis \"{}\"; harness list nemeses shows them", nemesis));

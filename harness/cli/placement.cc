@@ -1,4 +1,4 @@
-// harness fuzz placement.
+// The command `harness fuzz placement`.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,4 +1,4 @@
-// harness fuzz reconcile.
+// The command `harness fuzz reconcile`.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -136,7 +136,7 @@ class ReconcileCommand {
     if (!plan) return tl::unexpected(plan.error());
     std::vector<KindReport> reports;
     for (const reconcile::Rules& rules : plan->searches) {
-      // Each kind gets an equal share of the time that is left.
+      // Each kind of data gets an equal share of the time that is left.
       const auto kinds_left = static_cast<int>(plan->searches.size() - reports.size());
       deadline_ = Clock::now() + (end_ - Clock::now()) / kinds_left;
       print_search(terminal_, reports.emplace_back(search(rules)));
@@ -230,10 +230,10 @@ class ReconcileCommand {
   const Signals signals_;
   Terminal terminal_;
   std::chrono::milliseconds shrink_time_{};
-  Clock::time_point end_;       // when the time for all kinds is up
-  Clock::time_point deadline_;  // when the time for the current kind is up
+  Clock::time_point end_;       // when the time for the whole command is up
+  Clock::time_point deadline_;  // when the time for the current kind of data is up
   std::unique_ptr<reconcile::Reconciler> reconciler_;
-  std::filesystem::path directory_;  // made at the first failure
+  std::filesystem::path directory_;  // where failures are saved; created at the first failure
 };
 
 std::string reconcile_footer() {

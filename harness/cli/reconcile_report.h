@@ -8,15 +8,15 @@
 
 namespace harness {
 
-// The result of searching one kind, or of one replay.
+// The result of searching one kind of data for a failure, or of replaying one saved history.
 struct KindReport {
   reconcile::Rules rules;
   reconcile::Findings found;
   std::string reconciler;    // the program's command; empty: the node's own code
   int wanted = 0;            // how many histories were asked for
-  std::string stopped = {};  // why fewer were tried: "interrupted" or "out of time"
+  std::string stopped = {};  // why not all histories were tried: "interrupted" or "out of time"
   std::string file = {};     // where the smallest history was saved
-  std::string again = {};    // the command that replays that file
+  std::string again = {};    // the command that replays the saved history
   std::string hint = {};
 
   // 0 if the reconciler is right, 1 if it is wrong, and 2 if that is unknown.

@@ -82,7 +82,7 @@ namespace {
 std::string difference_when_repeated(const RunSettings& settings, const System& system,
                                      const std::vector<maelstrom::Said>& said, checkers::Verdict verdict) {
   if (said.empty() || Signals::interrupted()) return "";
-  constexpr std::chrono::seconds kShort{5};  // programs that do not repeat usually differ early
+  constexpr std::chrono::seconds kShort{5};  // the time limit of the repeated run; runs usually differ early
   // How long to wait for the programs' own timers. A timer that is slower than the convergence limit would not have
   // helped in real time either.
   const Millis listen =

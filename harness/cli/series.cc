@@ -44,9 +44,9 @@ EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
   return run;
 }
 
-// A real run leaves its process in the namespaces of its nodes, so each run of a series gets a process of its own. That
-// process leaves our process group, and gets signals only from us. If it got a signal twice, it would end without a
-// verdict.
+// Runs `harness run` in a child process, because a real run leaves its process in the namespaces of its nodes. The
+// child leaves our process group, so that it gets each signal only once, from us. A second signal would end the child
+// without a verdict.
 EndedRun run_in_copy(const TypedFlags& flags) {
   const Scratch scratch("series");
   auto copy = Subprocess::start_copy(
@@ -139,7 +139,7 @@ void print_summary(Terminal& terminal, const std::vector<EndedRun>& runs, int pl
 std::vector<JunitSuite> suites_of(const std::vector<EndedRun>& runs, const TypedFlags& flags) {
   std::vector<JunitSuite> suites;
   for (const EndedRun& run : runs) {
-    // The name has no seed, so that a CI system can follow a test from one build to the next.
+    // The suite's name does not contain the seed, so that a CI system can follow a test from one build to the next.
     std::string name = std::filesystem::path(run.results["run"]["directory"].string()).parent_path().filename();
     if (name.empty()) name = flags.contains("workload") ? flags.at("workload") : "run";
     if (!suites.empty()) name += fmt::format("-{}", suites.size() + 1);

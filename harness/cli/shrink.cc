@@ -1,4 +1,4 @@
-// harness shrink.
+// The command `harness shrink`.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -34,7 +34,7 @@ namespace {
 
 struct ShrinkFlags {
   std::string what;     // a schedule, or the directory of a run
-  std::string failure;  // CHECKER or CHECKER:ANOMALY; empty: the first that fails
+  std::string failure;  // the failure to shrink: CHECKER or CHECKER:ANOMALY; empty: the run's first failure
   std::string time;     // the time for shrinking; empty: 30s, or 10m with --real
   bool real = false;    // run against real processes, not in the simulated world
   int repeats = 3;      // runs of each candidate, with --real
@@ -45,7 +45,7 @@ struct ShrinkFlags {
 
 namespace fs = std::filesystem;
 
-// The run to shrink, the time for it, and the folder for the result.
+// The run to shrink, the time allowed for shrinking, and the folder for the result.
 struct Task {
   const ShrinkFlags& flags;
   const System& system;
@@ -128,7 +128,8 @@ class RealRuns {
  public:
   explicit RealRuns(fs::path folder) : folder_(std::move(folder)) {}
 
-  // Returns the classes in which the run failed. If the run could not be made, returns none, and problem() says why.
+  // Runs a schedule, and returns the classes of failures that it shows. If the run could not be made, the list is
+  // empty, and problem() says why.
   std::vector<FailureClass> play(const RunSettings& settings) {
     std::error_code ignored;
     fs::remove_all(folder_, ignored);
@@ -177,7 +178,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
   settings.schedule->header.clear();
   RealRuns runs(task.out / "plays");
   const int times = task.flags.repeats;
-  // First finds out in which classes the original fails, and how often.
+  // First finds out which classes of failures the original schedule shows, and how often.
   std::map<FailureClass, int> shown_in;
   for (int i = 0; i < times && !Signals::interrupted(); ++i) {
     for (const FailureClass& each : runs.play(settings)) ++shown_in[each];

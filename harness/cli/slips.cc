@@ -15,7 +15,8 @@ namespace harness {
 
 namespace {
 
-// Names that other tools use, with ours. A typed name is replaced only in the suggestion, never silently.
+// Names that other tools use, each paired with our name for the same thing. Our name is only suggested to the user;
+// what the user typed is never replaced silently.
 constexpr std::pair<std::string_view, std::string_view> kSynonyms[] = {
     {"test-all", "matrix"},
     {"-w", "--workload"},

@@ -25,7 +25,8 @@ namespace harness {
 
 namespace {
 
-// What is wrong. The exit code says whether the file or the nodes are to blame.
+// A problem that `harness target check` has found. The exit code says whether the target's file or its nodes are to
+// blame.
 struct Trouble {
   int exit_code = 0;
   std::string sentence;
@@ -87,7 +88,7 @@ class TargetCheck {
     const auto started = session_.start_nodes().map_error([](const RunError& error) { return error.message; });
     if (started) return {};
     silent_ = session_.phases().silent();
-    std::string listening;  // the address of the first silent node
+    std::string listening;  // the address of the first node that did not get ready
     for (const Host& host : hosts_.hosts()) {
       if (std::find(silent_.begin(), silent_.end(), host.name) == silent_.end()) continue;
       const std::string address = fmt::format("{}:{}", host.ip, host.port);
@@ -153,7 +154,7 @@ class TargetCheck {
           loop.now() + kLimit);
       clients.stop();
       wait();
-      std::map<std::string, std::string> failures;  // by operation
+      std::map<std::string, std::string> failures;  // the first error of each kind of operation
       std::set<std::string> done;
       for (const checkers::Event& event : recorder.settled().events) {
         if (event.type == checkers::EventType::kOk) done.insert(event.f);
@@ -225,7 +226,7 @@ class TargetCheck {
   std::vector<std::string> silent_;  // nodes that did not get ready
 };
 
-// The settings of a run for each kind of data that the store takes.
+// The settings of the trial runs: one run for each kind of data that the store supports.
 tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& system, TypedFlags typed) {
   typed.insert({{"nemesis", "none"}, {"seed", "1"}});
   std::vector<RunSettings> all;
@@ -241,7 +242,7 @@ tl::expected<std::vector<RunSettings>, std::string> all_settings(const System& s
   return all;
 }
 
-// Copies the logs to a folder of the store, as a run leaves them. Returns a sentence that says where they are.
+// Copies the logs to a folder in `store`, laid out as after a run. Returns a sentence that says where the logs are.
 std::string keep_logs(const std::filesystem::path& scratch, const std::filesystem::path& store) {
   const auto run = create_run_directory(store, "target-check", std::chrono::system_clock::now());
   if (!run) return "the logs are not kept: " + run.error();

@@ -30,7 +30,7 @@ it, which has more flags. What differs from Maelstrom: docs/maelstrom.md.
 
 struct TestFlags {
   std::string bin;
-  std::vector<std::string> arguments;  // for `bin`
+  std::vector<std::string> arguments;  // the arguments of the program in `bin`
   std::string workload = "lin-kv";
   std::optional<int> node_count;
   std::vector<std::string> nodes;
@@ -59,7 +59,7 @@ bool means_the_same(const RunFlag& flag) {
 
 std::string as_milliseconds(double seconds) { return fmt::format("{}ms", std::llround(seconds * 1000)); }
 
-// The model in a comma list that implies all the others.
+// Returns the strongest consistency model in a comma-separated list: the model that implies all the others.
 tl::expected<std::string, std::string> strongest_model(const std::string& list) {
   using namespace checkers::transactions;
   const std::vector<std::string> names = comma_list(list);
@@ -87,21 +87,22 @@ tl::expected<std::vector<std::string>, std::string> nodes_of(const TestFlags& fl
       fmt::format("--nodes {}: nodes are called n0, n1, … or n1, n2, …, in this order", fmt::join(flags.nodes, ",")));
 }
 
-// Our faults last half of --nemesis-interval and Maelstrom's all of it, so the interval is doubled.
+// Translates Maelstrom's nemesis flags. Our faults last for half of --nemesis-interval, and Maelstrom's for the whole
+// interval, so the interval is doubled.
 void add_nemesis(const TestFlags& flags, size_t nodes, TypedFlags& run) {
   std::vector<std::string> nemeses = flags.nemesis.empty() ? std::vector<std::string>() : comma_list(flags.nemesis);
   if (nodes == 1) std::erase(nemeses, "partition");  // a single node cannot be partitioned
   if (nemeses.empty()) return;
   run["nemesis"] = fmt::format("{}", fmt::join(nemeses, ","));
-  // These are Maelstrom's shapes of partitions. The gossip workloads get no ring: it leaves a path between all nodes,
-  // so gossip that never retries would pass.
+  // These are Maelstrom's shapes of partitions. The gossip workloads do not get the ring shape, because a ring leaves a
+  // path between all nodes, and so gossip that never retries would pass.
   const bool gossips = flags.workload == "broadcast" || flags.workload == "g-set";
   if (std::count(nemeses.begin(), nemeses.end(), "partition") > 0)
     run["partition"] = gossips ? "isolate-one,halves" : "isolate-one,halves,majorities-ring";
   run["nemesis-interval"] = as_milliseconds(std::min(2 * flags.nemesis_interval, flags.time_limit));
 }
 
-// Maelstrom ignores the flags that its workload does not use.
+// Translates the flags of the workload. As in Maelstrom, flags that the workload does not use are ignored.
 tl::expected<void, std::string> add_workload(const TestFlags& flags, int nodes, TypedFlags& run) {
   const auto model = strongest_model(flags.models);
   if (!model) return tl::unexpected(model.error());

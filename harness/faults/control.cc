@@ -62,7 +62,7 @@ bool send_text(const Fd& connection, std::string text, const Fd& attachment) {
   return sendmsg(connection.get(), &envelope.header, MSG_NOSIGNAL) > 0;
 }
 
-// Empty if nothing came.
+// Receives one message, and any descriptor that is attached to it. Returns an empty string if nothing came.
 std::string receive_text(const Fd& connection, Fd& attachment) {
   std::string text(kMaxMessageBytes, '\0');
   Envelope envelope(text);

@@ -13,7 +13,7 @@ namespace harness::faults {
 
 using Answer = tl::expected<std::string, std::string>;
 
-// `folder` names the server: there is one per folder.
+// Opens the socket on which a server receives orders. There is one server per folder, so `folder` identifies it.
 tl::expected<Fd, std::string> listen_for_orders(const std::string& folder);
 
 struct Order {
@@ -21,13 +21,14 @@ struct Order {
   Fd attachment;  // a descriptor that was sent along
   Fd connection;
 };
-// Call when the listener is readable. No connection if the sender is another user.
+// Accepts a connection; call it when the listener is readable. Returns an empty Fd if the sender is another user.
 Fd accept_sender(const Fd& listener);
-// Call when the connection is readable, which may take long: a sender may be paused. Nothing if the sender is gone.
+// Reads an order. Call it only when the connection is readable, because a paused sender may take long to send. Returns
+// nothing if the sender is gone.
 std::optional<Order> receive_order(Fd connection);
 void send_answer(const Order& order, const Answer& answer);
 
-// Waits up to kServerStart for a server that is still starting.
+// send_order() waits up to kServerStart for a server that is still starting.
 inline constexpr std::chrono::seconds kServerStart{10};
 Answer send_order(const std::string& folder, const std::string& text, const Fd& attachment = {});
 

@@ -41,7 +41,7 @@ off_t used_length(const std::filesystem::path& path) {
   return 0;
 }
 
-// In order of their names, so that the same files and the same seed give the same damage.
+// The regular files in a folder, sorted by name, so that the same files and the same seed give the same damage.
 std::vector<std::filesystem::path> regular_files(const std::filesystem::path& folder) {
   std::vector<std::filesystem::path> files;
   std::error_code error;

@@ -13,7 +13,8 @@
 namespace harness::faults {
 namespace {
 
-// The kernel reports only the first signal that reaches a waiting thread, so held syncs are looked at this often.
+// The interval at which threads that wait in a sync are checked for signals. Polling is needed, because the kernel
+// reports only the first signal that reaches a waiting thread.
 constexpr std::chrono::milliseconds kSignalCheck{10};
 
 bool is_pending(int signal, pid_t thread) {
@@ -100,8 +101,9 @@ void Disk::finish(fuse_req* request, ino_t inode) {
   fuse_reply_err(request, behaviour_.sync_error);
 }
 
-// A thread that waits for a file system can neither die nor stop. So a kill fails its sync, and a pause completes it.
-// Other signals change nothing: no real disk answers a sync with EINTR.
+// Answers a held sync if it is due, and returns whether it did. A thread can neither die nor stop while it waits for a
+// file system, so a pending SIGKILL makes the sync fail, and a pending SIGSTOP makes it complete. Other signals change
+// nothing, because no real disk answers a sync with EINTR.
 bool Disk::try_to_finish(const HeldSync& sync) {
   const bool interrupted = fuse_req_interrupted(sync.request) != 0;
   const pid_t thread = fuse_req_ctx(sync.request)->pid;

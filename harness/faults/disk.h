@@ -27,9 +27,9 @@ class Disk {
   struct Behaviour {
     std::chrono::milliseconds sync_time{0};
     bool hung = false;   // no sync returns
-    int sync_error = 0;  // errno of every sync
+    int sync_error = 0;  // the errno with which every sync fails; 0: none
     bool full = false;   // no file can be made or grow
-    bool tears = false;  // when the node's last process ends, the power fails and tears what was not synced
+    bool tears = false;  // simulate a power cut with torn writes when the node's last process ends
   };
 
   Disk(std::string folder, uint64_t seed);
@@ -37,9 +37,11 @@ class Disk {
 
   // `device` is an open /dev/fuse that was mounted over the folder, in the mount namespace of the node.
   tl::expected<void, std::string> attach(Fd device);
-  // Returns the number of syncs and writes that were held back, failed or torn since the last call.
+  // Changes how the disk behaves. Returns the number of syncs and writes that were held back, failed or torn since the
+  // last call.
   uint64_t set(const Behaviour& behaviour);
-  // Returns the number of changes that were lost. Processes that still use the folder get ENOTCONN from now on.
+  // Simulates a power cut, and returns the number of changes that were lost. Processes that still use the folder get
+  // ENOTCONN from now on.
   uint64_t cut_power();
 
   // For the event loop: call work() when a descriptor is readable, and at next_deadline() at the latest.

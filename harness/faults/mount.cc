@@ -24,7 +24,8 @@
 namespace harness::faults {
 namespace {
 
-// How long the kernel may cache names and attributes. Others change the real folder only while the node is down.
+// How long the kernel may cache names and attributes. Caching is safe, because other programs change the real folder
+// only while the node is down.
 constexpr double kCacheSeconds = 1;
 
 std::string proc_path(const Fd& fd) { return fmt::format("/proc/self/fd/{}", fd.get()); }
@@ -86,7 +87,8 @@ class FuseMount final : public Mount {
 
   static fuse_lowlevel_ops operations() {
     fuse_lowlevel_ops handlers = {};
-    // The kernel then turns O_TRUNC into a change of size, and keeps cached pages when a file's time changes.
+    // Two capabilities are switched off. Without them, the kernel turns O_TRUNC into a change of size, and keeps cached
+    // pages when a file's time changes.
     handlers.init = [](void*, fuse_conn_info* connection) {
       connection->want &= ~unsigned{FUSE_CAP_ATOMIC_O_TRUNC | FUSE_CAP_AUTO_INVAL_DATA};
     };
@@ -123,7 +125,8 @@ class FuseMount final : public Mount {
 
   // ---- Names
 
-  // A regular file is opened once, for all who use it; of anything else only the path is needed.
+  // Opens a regular file once, to be shared by all its users. For other kinds of files, the descriptor `path` is
+  // enough.
   static SharedFile open_for_all(Fd path, const struct stat& status) {
     for (const int mode : {O_RDWR, O_RDONLY}) {
       Fd contents(S_ISREG(status.st_mode) ? open(proc_path(path).c_str(), mode | O_CLOEXEC) : -1);
@@ -319,7 +322,7 @@ class FuseMount final : public Mount {
   fuse_session* session_ = nullptr;
   fuse_buf buffer_ = {};
   std::unordered_map<fuse_ino_t, Known> known_;
-  std::unordered_map<uint64_t, Listing> listings_;  // of open folders
+  std::unordered_map<uint64_t, Listing> listings_;  // the entries of each open folder
   uint64_t last_listing_ = 0;
 };
 

@@ -15,8 +15,8 @@ namespace harness::faults {
 
 class Disk;
 
-// In the process that is to use the folder: enters a new mount namespace and mounts /dev/fuse over the folder there.
-// The mount ends with the last process of that namespace, so none is ever left behind. Returns the device.
+// Call this in the process that will use the folder. It enters a new mount namespace, mounts /dev/fuse over the folder,
+// and returns the open device. The mount ends with the last process of that namespace, so it is never left behind.
 tl::expected<Fd, std::string> mount_over(const std::string& folder);
 
 // One mounted file system, as seen by the process that answers the requests from its FUSE device.

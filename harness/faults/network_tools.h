@@ -1,4 +1,5 @@
-// What iptables and ss do for the faults of the network. Both spare ssh (port 22), over which a host may be driven.
+// Runs iptables and ss for the faults of the network. Neither tool touches ssh (port 22), because the harness may
+// control the host over ssh.
 #pragma once
 
 #include <cstdint>

@@ -17,7 +17,8 @@
 namespace harness::faults {
 namespace {
 
-// The defaults, 1,024 packets and a few hundred KiB, drop packets under ordinary load.
+// The queue's limits are raised, because the defaults (1,024 packets and a few hundred KiB) drop packets under ordinary
+// load.
 constexpr uint32_t kMaxHeldPackets = 65'536;
 constexpr unsigned kSocketBytes = 16 << 20;
 constexpr unsigned kMaxPacketBytes = 0xffff;

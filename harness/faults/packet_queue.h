@@ -27,11 +27,11 @@ namespace harness::faults {
 struct Impairment {
   Addresses from;
   std::chrono::microseconds delay{0};
-  std::chrono::microseconds jitter{0};  // a further delay between 0 and this
+  std::chrono::microseconds jitter{0};  // a further, random delay of at most `jitter`
   bool reorders = false;                // if false, no packet overtakes an earlier one from its address
   uint64_t lost_percent = 0;
   uint64_t doubled_percent = 0;
-  uint64_t kilobits_per_second = 0;  // from each address; 0: no limit
+  uint64_t kilobits_per_second = 0;  // the bandwidth of each sender; 0: no limit
 };
 
 class PacketQueue {
@@ -43,8 +43,9 @@ class PacketQueue {
   static tl::expected<std::unique_ptr<PacketQueue>, std::string> create(uint64_t seed);
   ~PacketQueue();
 
-  // Replaces the impairment of this name; one without addresses ends it. Impairments of different names add up. Returns
-  // the number of packets that the replaced one has affected. When the last one ends, all held packets are delivered.
+  // Replaces the impairment called `name`. An impairment without addresses ends it. Impairments with different names
+  // add up. Returns the number of packets that the replaced impairment has affected. When the last impairment ends, all
+  // held packets are delivered.
   tl::expected<uint64_t, std::string> set(const std::string& name, const Impairment& impairment);
 
   // For the event loop: call work() when fd() is readable, and at next_deadline() at the latest.

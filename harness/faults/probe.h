@@ -7,7 +7,7 @@
 
 namespace harness::faults {
 
-// The error says what is missing.
+// Tries out the faults of disks. The error says what this machine lacks for them.
 tl::expected<void, std::string> probe_disk();
 tl::expected<void, std::string> probe_packet_queue();
 tl::expected<void, std::string> probe_resets();

@@ -60,7 +60,7 @@ Answer impair(Engines& engines, const std::string& name, const Impairment& impai
 }
 
 struct OrderKind {
-  std::string_view usage;  // the name, its numbers, and ADDRESS... if it takes addresses
+  std::string_view usage;  // the order's name, its numeric operands, and ADDRESS... if it takes addresses
   std::string_view what;
   Answer (*carry_out)(Engines&, Operands&);
 };

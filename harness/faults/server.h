@@ -10,7 +10,7 @@ namespace harness::faults {
 // For --help: one line per order.
 std::string describe_orders();
 
-// Returns after SIGTERM, SIGINT or SIGHUP, when all faults are undone except damage to files.
+// Carries out orders until SIGTERM, SIGINT or SIGHUP. Before it returns, it undoes all faults except damage to files.
 tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed);
 
 }  // namespace harness::faults

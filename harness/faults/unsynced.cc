@@ -39,7 +39,7 @@ bool is_empty_folder(const Name& name) {
 }  // namespace
 
 Unsynced::Unsynced(std::string folder) : trash_path_(std::move(folder) + "/" + std::string(kTrash)) {
-  remove_tree(trash_path_);  // a killed process may have left it
+  remove_tree(trash_path_);  // a killed process may have left its trash folder behind
 }
 
 void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length) {
@@ -138,7 +138,8 @@ void Unsynced::write_back_file(ino_t inode) {
 }
 
 uint64_t Unsynced::cut_power(sim::Random* torn) {
-  // A torn write leaves a part of a file on disk, so the file needs its name: make all changes of folders durable.
+  // A torn write leaves part of a file on disk. That file must keep its name, so all changes of folders are made
+  // durable.
   if (torn != nullptr && !files_.empty()) write_back_moves_until(Clock::time_point::max());
   uint64_t lost = moves_.size();
   for (const auto& [inode, log] : files_) {
@@ -170,7 +171,7 @@ void Unsynced::undo(const OpenFile& file, const Write& write, off_t bytes_kept) 
 }
 
 void Unsynced::undo(const Move& move) {
-  // Another fault may have wiped or replaced the folder since.
+  // Another fault may have wiped or replaced the folder since the move was made.
   const auto status = status_of(move.to);
   if (!status || status->st_ino != move.inode) return;
   const int folder = move.to.folder->fd.get();

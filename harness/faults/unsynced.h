@@ -60,8 +60,9 @@ class Unsynced {
   void write_back();      // makes all changes durable
   void write_back_old();  // makes changes older than kWriteBackAge durable; call it about once a second
 
-  // Undoes all changes that are not durable, and returns their number. If `torn` is given, the disk had begun to write
-  // them: each file keeps a random number of its earliest changes, and a part of the next write.
+  // Undoes all changes that are not durable, and returns their number. If `torn` is given, the power fails while the
+  // disk is writing those changes: each file keeps a random number of its earliest changes, and a part of the next
+  // write.
   uint64_t cut_power(sim::Random* torn);
 
  private:
@@ -93,7 +94,7 @@ class Unsynced {
   static void undo(const Move& move);
 
   const std::string trash_path_;
-  SharedFile trash_;  // null while nothing is in it
+  SharedFile trash_;  // the open trash folder; null while it is empty
   uint64_t trash_names_ = 0;
   std::map<ino_t, FileLog> files_;
   std::deque<Move> moves_;

@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-// A file in memory instead of a pipe: neither side can block on the other, whatever the sizes.
+// Makes a file in memory, which is used instead of a pipe so that writer and reader never block each other.
 tl::expected<Fd, std::string> memory_file(const std::string& name, const std::string& content) {
   Fd file(memfd_create(name.c_str(), MFD_CLOEXEC));
   if (!file) return errno_error("memfd_create");

@@ -16,9 +16,9 @@ class Command {
  public:
   struct Options {
     std::vector<std::string> argv;        // argv[0] is a path
-    std::string input = {};               // its standard input
-    int network_namespace = -1;           // -1: that of this process
-    std::vector<int> inherited_fds = {};  // stay open under the same numbers
+    std::string input = {};               // the command's standard input
+    int network_namespace = -1;           // where the command runs; -1: in this process's namespace
+    std::vector<int> inherited_fds = {};  // descriptors that the command inherits under the same numbers
   };
   static tl::expected<Command, std::string> start(const Options& options);
 
@@ -26,7 +26,8 @@ class Command {
   bool ends_within(std::chrono::milliseconds limit);
   void kill() { process_.kill(); }
 
-  // Waits for the end, and returns standard output and error as one text. If it failed, the error has that text too.
+  // Waits for the command to end, and returns its standard output and standard error as one text. If the command
+  // failed, the error contains that text.
   tl::expected<std::string, std::string> finish();
 
  private:

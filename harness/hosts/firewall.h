@@ -49,7 +49,7 @@ class Firewall {
   tl::expected<uint64_t, std::string> lost_replies() const;
 
   // ---- For faults that add rules of their own, in chains whose names begin with DYNAMOCS.
-  const std::string& name() const { return name_; }  // "iptables-nft", or whichever works
+  const std::string& name() const { return name_; }  // the variant of iptables in use, such as "iptables-nft"
   const Options& options() const { return options_; }
   Machine& machine() const { return *machine_; }
   // Applies lines in the format of iptables-restore, atomically.

@@ -15,10 +15,11 @@
 namespace harness {
 
 struct Host {
-  std::string name;                 // n1, n2, …
-  std::string ip;                   // reachable from this process and from the other nodes
-  uint16_t port = 0;                // where its node should listen on `ip`
-  uint16_t outside_port = 0;        // 127.0.0.1:outside_port reaches the node from any terminal; 0 if `ip` does
+  std::string name;   // n1, n2, …
+  std::string ip;     // reachable from this process and from the other nodes
+  uint16_t port = 0;  // where the host's node should listen on `ip`
+  // 127.0.0.1:outside_port reaches the node from any terminal. The port is 0 if `ip` is reachable from any terminal.
+  uint16_t outside_port = 0;
   int listen_fd = -1;               // the socket behind outside_port; the node inherits it under this number
   std::filesystem::path directory;  // on the host, for the node's data; survives kill and restart
   std::filesystem::path log;        // on the harness's machine: standard output and error of the node
@@ -29,7 +30,8 @@ struct Host {
   std::filesystem::path storage_log;  // on the harness's machine
 };
 
-// The process of a node has the name of its host. This is the name of the storage server under it: "n1-storage".
+// The process name of the storage server under a host's node: "n1-storage". The node's own process is named like the
+// host.
 inline std::string storage_of(const std::string& host) { return host + "-storage"; }
 inline std::vector<std::string> with_storage_servers(const std::vector<std::string>& nodes) {
   std::vector<std::string> processes = nodes;
@@ -58,8 +60,8 @@ class Hosts : public nemesis::FaultTarget {
   virtual std::vector<ProcessEnd> reap() { return {}; }
   // Kills all nodes and storage servers at once.
   virtual Status cut_power() = 0;
-  // Heals the network, then ends the nodes, and after them their storage servers: by SIGTERM, and by SIGKILL after
-  // `grace`. The destructor kills them at once.
+  // Heals the network, then ends the nodes, then their storage servers. Each process gets SIGTERM, and SIGKILL after
+  // `grace`. The destructor, in contrast, kills all processes at once.
   virtual void stop_all(std::chrono::milliseconds grace) = 0;
 };
 

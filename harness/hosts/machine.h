@@ -18,9 +18,10 @@ struct ProcessEnd {
   std::string host;  // the process's name: the host's name for a node, storage_of(host) for a storage server
   int code = 0;
   int signal = 0;
-  bool expected = false;  // it ended by a signal that the harness sent
+  bool expected = false;  // the process was ended by a signal that the harness sent
   std::string why = {};   // a sentence for the history, if the process exceeded a limit or is `lost`
-  // True if the harness has lost the machine, or one of its own helper programs there. The store is not to blame.
+  // True if the harness has lost the machine, or a helper program that it runs on the machine. The store is not to
+  // blame.
   bool lost = false;
 };
 
@@ -32,7 +33,7 @@ class Machine {
   enum class Signal { kPause, kResume, kTerminate, kKill };
 
   static constexpr std::chrono::seconds kRunLimit{120};
-  static constexpr size_t kLargestPiece = 1 << 20;  // bytes that one fetch() returns
+  static constexpr size_t kLargestPiece = 1 << 20;  // the most bytes that one fetch() returns
 
   virtual ~Machine() = default;
 
@@ -44,12 +45,13 @@ class Machine {
   // Returns after exec. The process reads /dev/null, and its output is appended to NAME.log in folder(). An argv[0]
   // without a slash is searched on the machine's PATH.
   virtual Result<void> start(const std::string& process, const Words& argv) = 0;
-  // Returns how many processes were reached: 0 if none runs. kPause returns when they have stopped. kTerminate and
-  // kKill do not wait, so that several machines can be struck at one instant.
+  // Sends a signal, and returns how many processes it reached: 0 if none runs. With kPause, the call returns when the
+  // processes have stopped. With kTerminate and kKill it does not wait, so that several machines can be struck at one
+  // instant.
   virtual Result<uint64_t> signal(const std::string& process, Signal signal) = 0;
-  // Waits up to `grace` for the process to end, kills what is left, and returns when nothing is.
+  // Waits up to `grace` for the process to end, then kills it and its descendants. Returns when all of them are gone.
   virtual Result<void> finish(const std::string& process, std::chrono::milliseconds grace) = 0;
-  virtual Result<pid_t> pid(const std::string& process) = 0;  // 0 if it does not run
+  virtual Result<pid_t> pid(const std::string& process) = 0;  // 0 if the process does not run
   // The processes that have ended since the last call.
   virtual std::vector<ProcessEnd> reap() = 0;
 

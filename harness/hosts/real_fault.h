@@ -15,7 +15,7 @@ namespace harness {
 
 class RealHosts;
 
-// An object lives as long as the hosts. Its constructor and destructor must not touch a machine.
+// A RealFault lives as long as the hosts. Its constructor and destructor must not touch a machine.
 class RealFault {
  public:
   using Action = nemesis::FaultEvent::Action;
@@ -31,7 +31,7 @@ class RealFault {
   // Called once when the cluster is ready, before the first fault.
   virtual void before_faults() {}
   virtual nemesis::Applied apply(const nemesis::FaultEvent& event) = 0;
-  // Ends what would keep nodes from stopping in good order.
+  // Called before the nodes are stopped. Ends any fault that would keep them from stopping in good order.
   virtual void before_stop() {}
 };
 
@@ -46,6 +46,6 @@ std::unique_ptr<RealFault> make_real_fault(RealHosts& hosts) {
 }
 
 const std::vector<RealFaultInfo>& all_real_faults();
-const RealFaultInfo* find_real_fault(nemesis::FaultEvent::Action action);  // null if real hosts cannot do it
+const RealFaultInfo* find_real_fault(nemesis::FaultEvent::Action action);  // null if real hosts cannot do the action
 
 }  // namespace harness

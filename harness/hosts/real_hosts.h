@@ -29,8 +29,8 @@ class RealHosts : public Hosts {
   struct Site {
     Host host;
     std::shared_ptr<Machine> machine;
-    // The firewall that sees the packets which other nodes send to this node. Hosts may share it. Null if there is
-    // none.
+    // The firewall that sees the packets which other nodes send to this node. Several hosts may share one firewall.
+    // Null if the host has no firewall.
     std::shared_ptr<Firewall> firewall = nullptr;
     std::string why_no_firewall = {};
   };
@@ -53,16 +53,17 @@ class RealHosts : public Hosts {
   // ---- For the faults. A `process` is the name of a node or of a storage server.
 
   const std::vector<Site>& sites() const { return sites_; }
-  // The process must exist; apply() checks the names in an event.
+  // The site on which a process runs. The process must exist; apply() has checked the names in a fault's event.
   const Site& site_of(const std::string& process) const;
   pid_t pid(const std::string& process) const;  // 0 if it does not run
 
-  // Signals all before it waits for any. Returns how many processes died, descendants included.
+  // Kills the processes, signalling all of them before waiting for any. Returns how many died, descendants included.
   Machine::Result<uint64_t> kill(const std::vector<std::string>& processes);
   Machine::Result<uint64_t> pause(const std::string& process);
   Status resume(const std::string& process);
   bool is_paused(const std::string& process) const { return paused_.contains(process); }
-  // Starts the process as it was started last, unless it runs. A node's storage server is restarted before it.
+  // Starts a process again with its last command, unless it is running. For a node, the storage server is restarted
+  // first.
   Status restart(const std::string& process);
   Status upgrade(const std::string& node);
 
@@ -82,8 +83,8 @@ class RealHosts : public Hosts {
   const std::string description_;
   std::vector<Host> hosts_;
   std::map<std::string, size_t> site_by_process_;
-  std::map<std::string, std::vector<std::string>> commands_;  // by process
-  std::map<std::string, std::vector<std::string>> upgrades_;  // by node
+  std::map<std::string, std::vector<std::string>> commands_;  // the command that starts each process
+  std::map<std::string, std::vector<std::string>> upgrades_;  // the command that each node runs after an upgrade
   std::set<std::string> paused_;
   std::map<std::string, Machine*> helpers_;
   std::map<const RealFaultInfo*, std::unique_ptr<RealFault>> faults_;

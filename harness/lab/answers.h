@@ -5,8 +5,8 @@
 
 namespace harness::lab {
 
-// Each step is one question. Its `flags` hold the name of the answer, followed by the flags of the run that it is
-// about. The answers are in answers.toml, for example lost = "cart:3 milk".
+// Checks the student's answer to the question of one step. The step's `flags` hold the name of the answer, followed by
+// the flags of the run that the question is about. The answers are in answers.toml, for example lost = "cart:3 milk".
 Attempt check_answer(const StepContext& context, const Step& step);
 
 // The seed of a student's personal run. It depends on the name, so that a friend's answers do not fit.

@@ -29,8 +29,8 @@ constexpr int kPracticeDivisor = 5;  // practice makes a fifth of the runs
 
 using Millis = std::chrono::milliseconds;
 
-// The limit for shrinking. Shrinking usually finishes sooner, and then a program gets the same smallest case every
-// time.
+// The time limit for shrinking. Shrinking usually finishes sooner, and then the same program always gets the same
+// smallest case.
 constexpr Millis kMostShrinkTime{12'000};
 constexpr Millis kTimeToReport{700};  // between the end of a search and the deadline
 
@@ -108,7 +108,7 @@ Finished fuzz(const StepContext& context, const Step& step, const Words& more) {
 Attempt shrink_and_explain(const StepContext& context, const Step& step, const checkers::Value& searched) {
   const checkers::Value& failure = searched["found"].list().front();
   const std::string& seed = failure["first_seed"].string();
-  constexpr double kOtherRuns = 6;  // the runs that fuzz makes before and after shrinking
+  constexpr double kOtherRuns = 6;  // how many runs `harness fuzz` makes before and after shrinking
   const std::chrono::duration<double> other_runs(kOtherRuns * searched["seconds"].number() /
                                                  static_cast<double>(searched["seeds"].integer() + 1));
   const auto spare = std::chrono::duration_cast<Millis>((time_left(context) - other_runs) * 0.7);
@@ -141,7 +141,8 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
   return attempt;
 }
 
-// Shrinking is a command of its own, so that the failure is known even if that takes too long.
+// Searches for a failure without shrinking it. A separate command shrinks it afterwards, so that the failure is known
+// even if shrinking takes too long.
 Attempt search(const StepContext& context, const Step& step, bool first_try = true) {
   const std::string runs = runs_of(context, step);
   const Finished finished =
@@ -150,7 +151,8 @@ Attempt search(const StepContext& context, const Step& step, bool first_try = tr
             to_flag(time_left(context)), "--shrink-time", "0s"});
   const checkers::Value results = read_json(finished.output);
   if (const std::string& difference = results["not_repeatable"].string(); !difference.empty()) {
-    // On an overloaded machine, a paused program can be mistaken for an idle one. That must not cost points.
+    // On an overloaded machine, a stalled program can be mistaken for an idle one, and then two runs differ. That must
+    // not cost points, so the search is tried once more.
     if (first_try) return search(context, step, false);
     return not_kept(fmt::format("it does not do the same again: {}. {}.", difference, kHowToRepeat));
   }
@@ -170,7 +172,8 @@ std::string purpose_of(const std::string& schedule) {
                      schedule.substr(at + mark.size(), schedule.find('\n', at) - at - mark.size()));
 }
 
-// Runs a schedule of the exercise. An unknown verdict passes, because a few lines seldom give every checker evidence.
+// Runs one of the exercise's fixed schedules. An unknown verdict passes, because such a short schedule seldom gives
+// every checker enough evidence.
 Attempt try_given(const StepContext& context, const Step& step, const std::string& schedule) {
   const fs::path file = context.store / "given.txt", run = context.store / "latest";
   std::ofstream(file) << schedule;
@@ -249,7 +252,8 @@ Attempt try_function(const StepContext& context, const Step& step, const Words& 
   for (const checkers::Value& each : results.list()) {
     late = late || each["out_of_time"].boolean();
     if (!each["wrong"].is_string()) continue;
-    // The program's own standard error precedes the harness' report. Its end is kept, because a traceback is there.
+    // The program's own standard error comes before the harness' report. The end of the program's text is kept, because
+    // that is where a traceback would be.
     std::string said = finished.errors.substr(0, finished.errors.rfind("  ✗ "));
     if (said.size() > kQuoted)
       said.erase(0, std::max(said.find('\n', said.size() - kQuoted) + 1, said.size() - kQuoted));
@@ -274,8 +278,8 @@ Attempt try_placement(const StepContext& context, const Step& step) {
       "cluster");
 }
 
-// The settings in the header of a student's schedule, without `bug`. The error is a setting that is not allowed,
-// because it would run another program or reach outside the run.
+// Returns the settings in the header of a student's schedule, without `bug`. It is an error if a setting would run
+// another program or reach outside the run.
 tl::expected<std::string, std::string> settings_in(const std::string& header) {
   Words settings;
   for (const std::string& word : words_of(header)) {

@@ -29,13 +29,13 @@ struct StepContext {
 
 struct Attempt {
   bool kept = false;         // the submission keeps the promise of the step
-  std::string why;           // if not kept: the checker's explanation, or another error
+  std::string why;           // why the step failed: the checker's explanation, or another error
   std::string schedule;      // the smallest schedule that shows the failure
-  std::string story;         // what happened in that run, as text
-  std::string picture;       // what happened in that run, as an HTML page
+  std::string story;         // what happened in the run of `schedule`, as text
+  std::string picture;       // what happened in the run of `schedule`, as an HTML page
   bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
   std::string cost = {};     // the measured cost, if it is within its limit: "12 ms until …"
-  std::string checker = {};  // the checker that found the failure, if `harness run` does not use it
+  std::string checker = {};  // the checker that found the failure, unless `harness run` uses it by default
 };
 
 // Tests one step. Call it inside a sandbox (sandbox.h). It returns by the deadline, with the smallest failure found
@@ -45,8 +45,9 @@ Attempt attempt(const StepContext& context, const Step& step);
 // Builds the work in its folder. Returns "", or the compiler's errors, or why a part does not fit the exercise.
 std::string build(const Exercise& exercise, const Work& work);
 
-// A part that does nothing breaks few promises, but must not earn points for that. So its cost (costs.h) must be at
-// least halfway from the cost of an empty part to the limit. An exercise without a cost always passes.
+// Checks that a student's part does something, because an empty part breaks few promises but must not earn points. The
+// part's cost (costs.h) must be at least halfway from an empty part's cost to the exercise's limit. An exercise without
+// a cost always passes.
 Attempt check_effect(const StepContext& context);
 
 }  // namespace harness::lab

@@ -18,7 +18,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// The machine's own C and C++ libraries come first: a part that was compiled there may need newer ones than ours.
+// The script that starts the bundled harness. It prefers the machine's own C and C++ libraries, because a student's
+// part that was compiled on that machine may need newer libraries than the bundle has.
 constexpr const char* kLauncher = R"sh(#!/usr/bin/env bash
 # Starts the harness in ../program: with this machine's C and C++ libraries, or with its own where those are too old.
 self=$(readlink -f "$0")

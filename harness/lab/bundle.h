@@ -14,8 +14,8 @@ using Bundle = std::map<std::string, std::string>;
 
 tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const std::filesystem::path& file);
 
-// Adds this program with the libraries that it has loaded, in program/, and the script bin/harness that starts it. It
-// runs on any Linux with the same kind of processor.
+// Adds this program and the libraries that it has loaded to program/, and adds the script bin/harness that starts the
+// program. The bundled program runs on any Linux with the same kind of processor.
 tl::expected<void, std::string> add_this_program(Bundle& bundle);
 
 tl::expected<void, std::string> write_folder(const Bundle& bundle, const std::filesystem::path& folder);

@@ -24,7 +24,8 @@ bool set_control(const fs::path& file, const std::string& value) { return write_
 
 bool move_into(const fs::path& group) { return set_control(group / kMembers, "0"); }
 
-// The word after `name` in a file; `name` itself if it is the last one. Empty if the file does not have it.
+// The word that follows `name` in a file. Returns `name` itself if no word follows it, and an empty string if the file
+// does not contain `name`.
 std::string word_after(const fs::path& file, const std::string& name) {
   std::ifstream in(file);
   for (std::string word; in >> word;) {
@@ -35,7 +36,8 @@ std::string word_after(const fs::path& file, const std::string& name) {
   return "";
 }
 
-// A group can be removed only after its last process has exited. Version 1 has no notification for that, so this polls.
+// Ends a control group. A group can be removed only after its last process has exited. Version 1 of control groups has
+// no notification for that, so this function polls.
 void end_group(const fs::path& group) {
   const auto given_up = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   while (::rmdir(group.c_str()) != 0 && errno == EBUSY && std::chrono::steady_clock::now() < given_up) {

@@ -31,7 +31,7 @@ class Cgroups {
   std::filesystem::path own_;  // the group that this process was in at first
   std::filesystem::path top_;  // the parent of the new groups; empty if none can be made
   bool unified_ = false;       // whether the control groups are of version 2
-  bool enabled_ = false;       // we have switched on the controller for the children of `own_`
+  bool enabled_ = false;       // we have switched on the memory controller for the children of `own_`
 };
 
 }  // namespace harness::lab

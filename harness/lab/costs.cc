@@ -200,7 +200,7 @@ Cost::Count notes_left(const mend::Plug* part) {
   return scene.items(Table::kHints);
 }
 
-// sync_bytes() tests one difference, in one branch of the Merkle tree. This checks that all branches are compared.
+// Checks that the part compares all branches of the Merkle tree. sync_bytes() tests only one difference, in one branch.
 bool finds_all_differences(const mend::Plug* part) {
   Scene scene(3, 0, without_hints(true));
   scene.write(kSceneKeys);
@@ -265,12 +265,13 @@ const char* join_that_one_misses(const mend::Plug* part) {
   scene.write(kSceneKeys);
   scene.world().run_for(1s);
   scene.restart(part);
-  // Only messages to n3 are cut. If n3 could not send either, the others would send it the table because it is silent.
+  // Only messages to n3 are cut. If n3 could not send either, the others would find n3 silent and send it the routing
+  // table.
   for (const int other : {0, 1, 3}) scene.world().cut(other, 2);
   scene.world().start(3);
   scene.world().run_for(10s);
   scene.world().heal();
-  scene.world().cut(3, 2);  // n3 does not know n4, so n4 would find n3 silent and send it the table
+  scene.world().cut(3, 2);  // n3 does not know n4, so n4 would find n3 silent and send it the routing table
   scene.world().run_for(3s);
   if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
   return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";

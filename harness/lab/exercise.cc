@@ -91,7 +91,7 @@ tl::expected<fs::path, std::string> find_lab(const std::string& given) {
   }
   std::error_code ignored;
   const fs::path program = fs::read_symlink("/proc/self/exe", ignored).parent_path();
-  // In this order: the working directory, an installed lab, an exported lab, the source tree.
+  // The lab is searched for in this order: the working directory, an installed lab, an exported lab, the source tree.
   for (const fs::path& folder : {fs::path("."), fs::path("lab"), program / "../share/dynamocs/lab", program / "../lab",
                                  program / "../../../lab"}) {
     if (is_lab(folder)) return fs::canonical(folder);

@@ -17,12 +17,12 @@ struct Step {
   std::vector<std::string> flags;  // further flags of the harness command that tests the step
   // For a node or a part: fixed schedules that run before the search. They show mistakes that random runs seldom find.
   std::vector<std::string> schedules;
-  std::string checker;  // an additional checker for these schedules
+  std::string checker;  // an additional checker for the runs of `schedules`
   std::string cost;     // for a part: one of all_costs(), which is measured instead of a search
-  int at_most = 0;      // the limit of that cost
+  int at_most = 0;      // the highest value of `cost` that passes
 };
 
-// In the order of mend::Role.
+// The names of the roles that a part can have, in the order of mend::Role.
 inline const std::vector<std::string> kRoles = {"kRepair", "kJournal", "kHints", "kTrees", "kTombstones", "kTables"};
 
 struct Exercise {
@@ -39,7 +39,8 @@ struct Exercise {
   std::vector<Step> steps;
 
   std::string name() const { return folder.filename().string(); }
-  bool personal() const { return kind == "answers" || kind == "schedules"; }  // each student has another task
+  // True if each student gets a different task.
+  bool personal() const { return kind == "answers" || kind == "schedules"; }
   int points() const;                          // the points of all steps, plus one for the prediction
   std::vector<std::string> languages() const;  // the languages that have a skeleton
 };

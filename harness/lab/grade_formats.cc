@@ -40,7 +40,8 @@ Value test_without_points(const std::string& name, bool passed, const std::strin
   return Map{{"name", name}, {"status", passed ? "passed" : "failed"}, {"output", output}, {"visibility", visibility}};
 }
 
-// Spreadsheets take "=1+1" for a formula, "007" for a number, "may-1" for a date and "true" for a truth value.
+// True if a spreadsheet would keep this cell as text. Spreadsheets take "=1+1" for a formula, "007" for a number,
+// "may-1" for a date and "true" for a truth value.
 bool stays_text(std::string text) {
   if (text.empty()) return true;
   for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));

@@ -1,4 +1,4 @@
-// Grades for programs: for Gradescope, and for spreadsheets.
+// Writes grades in formats that other programs read: Gradescope, and spreadsheets.
 #pragma once
 
 #include <string>

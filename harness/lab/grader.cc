@@ -69,7 +69,7 @@ class Grader {
       const fs::path name = submissions_[i].filename();
       grades_.emplace_back().name = names.count(name) == 1 ? name : submissions[i];
     }
-    // Submissions run as another user, who must be able to reach a folder below this one.
+    // Submissions run as another user, who must be able to reach a folder inside the scratch folder.
     fs::permissions(scratch_.path(), fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
   }
 

@@ -28,7 +28,7 @@ struct Grade {
   int earned() const;
 };
 
-constexpr uint64_t kPublicSeed = 1;  // students practise with it
+constexpr uint64_t kPublicSeed = 1;  // the seed that students practise with
 
 struct GradeSettings {
   uint64_t seed = kPublicSeed;

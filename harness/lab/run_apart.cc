@@ -25,7 +25,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-// Seconds of processor time, not of wall time, so that a program gets the same grade on a busy machine.
+// The limit counts seconds of processor time, not of wall time, so that a program gets the same grade on a busy
+// machine.
 constexpr rlim_t kMostWork = 120;  // per process
 
 // A pipe that collects the child's output. Programs that inherit it can write to it, but not read from it.
@@ -33,7 +34,7 @@ class Capture {
  public:
   Capture() : pipe_(open_pipe().value_or(PipeEnds())) {
     ::fcntl(reader(), F_SETFL, O_NONBLOCK);
-    ::fchmod(writer(), S_IWUSR);  // otherwise it could be opened for reading through /proc
+    ::fchmod(writer(), S_IWUSR);  // otherwise the pipe could be opened for reading through /proc
   }
   int reader() const { return pipe_.reader.get(); }
   int writer() const { return pipe_.writer.get(); }

@@ -18,15 +18,15 @@ struct Finished {
   int exit_code = 0;
   std::string output;  // standard output
   std::string errors;  // standard error, or a sentence about the signal that killed the child
-  bool late = false;   // it was killed at the deadline
+  bool late = false;   // the child was killed at the deadline
 };
 
 // Calls `act` in a child process, which is killed at the deadline or after two minutes of processor time. The child
 // inherits no open files, and its standard input is empty. Its descendants are killed when it ends.
 Finished run_apart(const std::function<int()>& act, Deadline deadline = Deadline::max());
 
-// Runs a shell command with run_apart(). It is confined like a submitted program, but may write inside the sandbox.
-// Returns "" on success, and otherwise its output.
+// Runs a shell command with run_apart(). The command is confined like a submitted program, but may write inside the
+// sandbox. Returns "" on success, and otherwise the command's output.
 std::string run_in_shell(const std::string& command);
 
 // The beginning of a text file, as UTF-8; empty if it cannot be read, or is a device or a pipe.

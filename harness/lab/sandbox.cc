@@ -66,7 +66,7 @@ Status arrange_files(const fs::path& room, const Limits& limits) {
 
 Status hide(const std::vector<fs::path>& folders, const fs::path& room) {
   for (const fs::path& folder : folders) {
-    if (room.string().starts_with((folder / "").string())) continue;            // hiding it would hide `room`
+    if (room.string().starts_with((folder / "").string())) continue;            // hiding `folder` would hide `room`
     if (std::error_code ignored; !fs::is_directory(folder, ignored)) continue;  // a folder above it is hidden already
     if (::mount("tmpfs", folder.c_str(), "tmpfs", MS_RDONLY, "size=4k") != 0) return errno_error(folder.string());
   }

@@ -1,6 +1,7 @@
-// Where a submission is built and judged: without network, with a copy of its folder, and with limits on time, memory,
-// processes and files. The sandbox protects the machine, by namespaces and, if we are root, by another user. Inside it,
-// each program is confined once more (base/confinement.h), which protects the grader and the other programs.
+// The sandbox in which a submission is built and judged. It has no network, a copy of the submission's folder, and
+// limits on time, memory, processes and files. It protects the machine by namespaces and, if we are root, by switching
+// to another user. Inside the sandbox, each program is confined once more (base/confinement.h), which protects the
+// grader and the other programs.
 #pragma once
 
 #include <chrono>
@@ -16,7 +17,7 @@ struct Limits {
   std::chrono::milliseconds time{0};  // wall time, after which the calling process dies by SIGALRM
   uint64_t memory = 1ull << 30;       // the memory limit of each process, in bytes
   uint64_t processes = 200;           // the most processes and threads together
-  // The limit in bytes on all files together. Without namespaces it applies to each file.
+  // The limit in bytes on all files together. Without namespaces, the limit applies to each file separately.
   uint64_t disk = 512ull << 20;
 };
 

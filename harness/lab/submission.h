@@ -9,8 +9,9 @@
 
 namespace harness::lab {
 
-// Finds the work on this exercise in `folder`. If the folder has no lab.toml, its archives are unpacked first. Call
-// this only on a copy in a sandbox, because nothing in it can be trusted. The error tells the student what to change.
+// Finds the student's work on an exercise in `folder`. If the folder has no lab.toml, its archives are unpacked first.
+// Call this only on a copy in a sandbox, because nothing in a submission can be trusted. The error tells the student
+// what to change.
 tl::expected<Work, std::string> open_submission(const std::filesystem::path& folder, int exercise);
 
 }  // namespace harness::lab

@@ -15,7 +15,7 @@ struct Work {
   std::filesystem::path folder;
   int exercise = 0;
   std::string build;    // a command for the shell, run in the folder; empty: nothing is built
-  std::string program;  // relative to the folder
+  std::string program;  // the path of the student's program, relative to the work folder
   std::string lab;      // the folder of the lab that the exercise comes from
   std::string student;  // the student's name; some exercises differ from student to student
 };

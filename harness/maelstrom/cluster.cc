@@ -70,7 +70,7 @@ class PacedLoop : public sim::SimLoop {
 
   bool advance(Instant end) override {
     const Instant now = clock();
-    // Lateness while the programs start does no harm.
+    // Lateness is measured only after the first request, because it does no harm while the programs are starting.
     if (cluster_.has_had_requests()) lateness_ = std::max(lateness_, now - std::min(world_.next(), end));
     if (world_.advance(std::min(now, end))) return true;
     if (world_.now() >= end) return false;
@@ -219,7 +219,7 @@ bool Node::is_hashed(Instant now, const node::Input& input) const {
          (!later_.empty() && later_.begin()->first <= now);
 }
 
-// Only the first reason is kept.
+// Ends a node because of a problem. If this is called several times, only the first reason is kept.
 void Node::give_up(Effects& effects, const std::string& why, int code) {
   if (std::exchange(given_up_, true)) return;
   std::string words = process_ == nullptr ? "" : process_->last_words();
@@ -261,7 +261,8 @@ void Node::start(Effects& effects) {
   tell(kHarness, Map{{"type", "init"}, {"msg_id", kInitId}, {"node_id", name()}, {"node_ids", std::move(all)}});
 }
 
-// `topology` is sent only after `init_ok`: a node with a thread per message might handle it before it has a name.
+// `topology` is sent only after `init_ok`. Otherwise a node with a thread per message might handle `topology` before
+// the node knows its own name.
 void Node::go_on_starting(const Value& body, Instant now, Effects& effects) {
   const bool of_init = stage_ == Stage::kInit;
   if (stage_ == Stage::kReady || body["in_reply_to"].integer() != (of_init ? kInitId : kTopologyId)) return;
@@ -374,7 +375,8 @@ void Node::route(const std::string& line, Instant now, Effects& effects) {
   }
 }
 
-// A node may pass a message on under the name of its sender.
+// Returns what is wrong with the fields around a message's body. `src` need not be this node, because a node may
+// forward a message under the name of the original sender.
 std::string Node::flaw_of_envelope(const Value& message) const {
   const std::string& src = message["src"].string();
   if (!cluster_.is_node(src) && !is_client_name(src) && cluster_.service(src) == nullptr) {

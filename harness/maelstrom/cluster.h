@@ -28,7 +28,7 @@ class Cluster {
   struct Setup {
     std::vector<std::string> names;
     uint64_t seed = 1;
-    std::filesystem::path logs;  // a folder for what nodes write to their standard error; empty: it is not kept
+    std::filesystem::path logs;  // a folder for the nodes' standard error; empty: that output is not kept
     bool virtual_time = false;
     Dialect dialect;
     int memory_mb = 0;  // the memory limit of each node; 0: the default
@@ -67,7 +67,8 @@ class Cluster {
   int64_t next_request_of(const std::string& client) { return ++requests_[client]; }
   bool has_had_requests() const { return !requests_.empty(); }
 
-  // How many answers to clients were malformed, and the first of them in words; empty if none was.
+  // A text that says how many answers to clients were malformed, and describes the first of them. Empty if there were
+  // none.
   std::string malformed() const;
   void note_malformed(std::string words);
 
@@ -78,7 +79,7 @@ class Cluster {
   const std::vector<Said>& said() const { return said_; }
   void hear(node::Instant now, const std::string& node, const std::string& line);
 
-  // Why a program cannot run on virtual time, which ends the run; empty if all can.
+  // The reason why a program cannot run on virtual time; empty if all programs can. Such a refusal ends the run.
   const std::string& refusal() const { return refusal_; }
   void refuse(std::string why) { refusal_ = std::move(why); }
 
@@ -89,7 +90,7 @@ class Cluster {
   const Setup setup_;
   std::map<std::string, Service> services_;
   std::map<int, Node*> running_;
-  std::map<int, uint64_t> lives_;  // by node: how often it was started
+  std::map<int, uint64_t> lives_;  // how often each node was started
   uint64_t messages_ = 0, server_messages_ = 0, client_messages_ = 0;
   std::map<std::string, int64_t> requests_;  // how many requests each client has sent
   uint64_t malformed_ = 0;
@@ -123,7 +124,7 @@ class Node : public sim::Program {
     std::string type;
   };
   void start(node::Effects& effects);
-  // Returns why the program cannot run on virtual time, or nothing.
+  // Runs the program until it has nothing left to do. Returns why it cannot run on virtual time, or an empty string.
   std::string run_until_rest(node::Instant now, node::WallTime wall);
   void give_up(node::Effects& effects, const std::string& why, int code = kOfNode);
   void ask(const node::ClientRequest& request, node::Instant now, node::Effects& effects);

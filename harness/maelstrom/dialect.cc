@@ -23,7 +23,8 @@ bool is_log(const Value& value) {
   return is_sequence(value) && std::all_of(value.list().begin(), value.list().end(), is_entry);
 }
 
-// Go answers 0 for a key that was never written. No transaction writes 0, and Maelstrom's checker passes over it.
+// Nodes written in Go answer 0 for a key that was never written. No transaction writes 0, and Maelstrom's checker
+// ignores such a read, so this function turns the 0 into "unwritten".
 Value zeros_as_unwritten(const Value& answer) {
   checkers::List steps;
   for (const Value& step : answer.list()) {
@@ -143,7 +144,7 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
     return Map{{"type", "ok"}, {"value", empty_list ? Value(checkers::List{}) : for_client(value)}};
   }
   constexpr int64_t kKeyDoesNotExist = 20;
-  // These codes say that the operation did not happen. After any other code it may have.
+  // These error codes say that the operation did not happen. After any other code, the operation may have happened.
   constexpr int64_t kDefinite[] = {1, 10, 11, 12, 14, kKeyDoesNotExist, 21, 22, 30};
   const int64_t code = body["code"].integer();
   if (code == kKeyDoesNotExist && asked == "read" && keyed_) return Map{{"type", "ok"}, {"value", Value()}};

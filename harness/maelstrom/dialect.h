@@ -16,13 +16,14 @@ class Dialect {
   explicit Dialect(std::string_view workload, bool strict = false);
 
   checkers::Value body_of(const checkers::Value& operation) const;
-  // The outcome that an answer stands for; `asked` is the type of its request. A malformed answer gives an unknown
-  // outcome.
+  // The outcome of an operation, given the body of its answer. `asked` is the type of the request. A malformed answer
+  // gives an unknown outcome.
   checkers::Value outcome_of(const checkers::Value& body, const std::string& asked) const;
   // What is wrong with the form of an answer; empty if nothing is, or if it is an error.
   std::string flaw_of(const checkers::Value& body, const std::string& asked) const;
   bool has_topology() const { return broadcast_; }  // whether nodes are told their neighbours
-  // Whether nodes may use lin-kv and the other stores. They may not where replication itself is the task.
+  // Whether nodes may use lin-kv and Maelstrom's other stores. They may not in workloads whose task is replication
+  // itself.
   bool has_stores() const { return stores_; }
 
  private:
@@ -35,8 +36,8 @@ class Dialect {
   bool keyed_;
   bool counter_;
   bool strict_;
-  // Keys, values and messages are texts in a history. Maelstrom sends integers, and nodes in typed languages rely on
-  // it.
+  // Whether keys, values and messages, which are texts in a history, are sent as integers. Maelstrom sends integers,
+  // and nodes in typed languages rely on that.
   bool numbers_;
   bool stores_;
 };

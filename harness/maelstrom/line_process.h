@@ -23,8 +23,8 @@ class LineProcess {
  public:
   struct Options {
     std::vector<std::string> environment = {};  // "NAME=value", added to the environment of the harness
-    std::filesystem::path log = {};             // its standard error is appended here; empty: it is kept in memory
-    int memory_mb = 0;                          // the memory limit of all its processes; 0: the default
+    std::filesystem::path log = {};             // the file that standard error is appended to; empty: keep it in memory
+    int memory_mb = 0;                          // the memory limit of all the program's processes; 0: the default
     // If this is set, the program runs on virtual time, and only during run_until_rest().
     std::optional<uint64_t> supervisor_seed = {};
   };
@@ -39,13 +39,13 @@ class LineProcess {
   // the program for several lines at once is cheaper. What the program does not accept yet stays queued.
   void write(std::string_view line);
   bool flush();  // sends queued lines, and returns whether any bytes were sent
-  // Adds the whole lines that are there by now, and returns whether any bytes were read. A program that lets `lines`
-  // grow beyond kMostOutputMb is killed.
+  // read() appends the complete lines that the program has written to `lines`, and returns whether any bytes were read.
+  // If `lines` grows beyond kMostOutputMb, the program is killed.
   static constexpr size_t kMostOutputMb = 64;
   bool read(std::vector<std::string>& lines);
   void stop(bool stopped);  // pauses or resumes the program and all its descendants
 
-  // For a supervised program: runs it until all its threads wait, and adds what it writes.
+  // Runs a supervised program until all its threads wait, and appends its output to `lines`.
   vtime::Supervisor::Rest run_until_rest(const vtime::Clocks& clocks, std::vector<std::string>& lines);
   // For a program without a supervisor: waits until it has read all input and rests (rest_detector.h), and adds what it
   // writes to `lines`. Returns false if it is still busy after `limit`.
@@ -55,11 +55,11 @@ class LineProcess {
   // Whether the program's standard output has ended. If so, call ending(), which kills what is left of the program.
   bool closed() const { return flooded_ || output_.closed(); }
   struct Ending {
-    int code = 0;     // its exit code; 128 plus the number of a signal that ended it
-    std::string how;  // if it did not exit: "it was ended by signal 11"
+    int code = 0;     // the program's exit code, or 128 plus the number of the signal that ended it
+    std::string how;  // set if the program did not exit by itself: "it was ended by signal 11"
   };
   Ending ending();
-  // The last lines of its standard error.
+  // The last lines of the program's standard error.
   std::string last_words() const;
 
  private:
@@ -72,7 +72,7 @@ class LineProcess {
   const uint64_t memory_mb_;
   const Fd input_;  // our end of the program's standard input
   LineReader output_;
-  const Fd errors_;  // a file; what this program wrote there begins at errors_begin_
+  const Fd errors_;  // a file with the standard error; this program's part begins at errors_begin_
   const off_t errors_begin_;
   std::string unsent_;
   size_t bytes_in_lines_ = 0;  // the size of the lines that the caller has not taken yet

@@ -11,7 +11,7 @@ namespace harness::maelstrom {
 namespace {
 
 constexpr size_t kColumnWidth = 170, kRowHeight = 14, kTopMargin = 40;
-// A message counts as lost if it has not arrived this many events after the last one that is drawn.
+// A message counts as lost if it has still not arrived this many events after the picture was full.
 constexpr size_t kMostPassedOver = 20'000;
 
 std::string as_xml(std::string_view text) {
@@ -26,7 +26,7 @@ std::string as_xml(std::string_view text) {
   return escaped;
 }
 
-// The type and, if they are short, the values: "sold 3".
+// The label of a message: its type, followed by its values if they are short, as in "sold 3".
 std::string label_of(const checkers::Value& body) {
   constexpr size_t kLongest = 24;
   const std::string type = checkers::excerpt(body["type"].string());
@@ -55,7 +55,8 @@ void MessagePicture::add(std::string_view type, std::string_view line) {
   const bool full = arrows_.size() >= kMostMessages;
   checkers::Value message;
   if ((full && ++passed_over_ > kMostPassedOver) || !checkers::JsonReader(line).read(message)) return;
-  if (message["src"].string() == "clock" || message["dest"].string() == "clock") return;  // timers would crowd it
+  // Messages to and from the service `clock` are left out, because timers would crowd the picture.
+  if (message["src"].string() == "clock" || message["dest"].string() == "clock") return;
   const int64_t id = message["id"].integer();
   if (const auto sent = arrows_.find(id); sent != arrows_.end()) {
     if (!sent->second.received) sent->second.received = rows_++;

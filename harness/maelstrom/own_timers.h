@@ -1,5 +1,6 @@
-// On a machine without a supervisor (harness/vtime/supervisor.h), virtual time does not fire a program's own timers.
-// Such a program would be judged unfairly, because its gossip and its retries are never sent. This file detects it.
+// Detects programs that use timers of their own. On a machine without a supervisor (harness/vtime/supervisor.h),
+// virtual time does not fire such timers. The program would be judged unfairly, because its gossip and its retries are
+// never sent.
 #pragma once
 
 #include <chrono>

@@ -13,11 +13,14 @@
 namespace harness::maelstrom {
 namespace {
 
-constexpr size_t kKeptOpen = 16;  // threads per program, so that a large cluster does not use up our descriptors
+// Files of /proc are kept open for at most this many threads per program, so that a large cluster does not use up our
+// descriptors.
+constexpr size_t kKeptOpen = 16;
 
 using ProcText = std::array<char, 4096>;
 
-// A file of /proc that may have been kept open. Empty if its thread has ended.
+// Reads a thread's file in /proc, through `kept` if that descriptor is open. Returns an empty text if the thread has
+// ended.
 std::string_view read_again(const Fd& kept, const std::string& folder, const char* name, ProcText& buffer) {
   const Fd opened = kept ? Fd() : open_to_read((folder + name).c_str());
   const ssize_t got = ::pread(kept ? kept.get() : opened.get(), buffer.data(), buffer.size(), 0);
@@ -51,8 +54,9 @@ void RestDetector::list_threads() {
   }
 }
 
-// Counts the children of the keeper and of every thread, which together are all processes. A thread that has not run
-// cannot have forked, so its earlier count is reused.
+// Compares the number of the program's processes with the number that is known. Every process is a child of the keeper
+// or of some thread, so their children are counted. A thread that has not run cannot have forked, so its earlier count
+// is reused.
 bool RestDetector::has_new_processes(const std::vector<long>& turns) {
   ProcText buffer;
   const auto count = [](std::string_view ids) { return static_cast<size_t>(std::count(ids.begin(), ids.end(), ' ')); };
@@ -92,8 +96,8 @@ std::vector<long> RestDetector::turns() {
   return {};
 }
 
-// Checks for new processes between the two looks. A fork after that check is noticed too, because the parent must have
-// run.
+// Looks at all threads once. The program rests if two looks in a row agree. New processes are searched for between the
+// two looks. A later fork is noticed too, because the second look sees that the parent has run.
 RestDetector::Look RestDetector::look() {
   std::vector<long> now = turns();
   if (!now.empty() && now == turns_before_) return Look::kRests;

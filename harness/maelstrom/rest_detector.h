@@ -22,8 +22,8 @@ class RestDetector {
   struct Thread {
     std::string folder;  // the thread's folder in /proc, with a slash at its end
     bool first = false;  // whether it is the first thread of its process
-    // These files of /proc are kept open, because they are read for each message. They are closed if there are too many
-    // threads.
+    // The thread's files `status` and `children` in /proc are kept open, because they are read for each message. They
+    // are not kept open if there are too many threads.
     Fd status;
     Fd children;
     size_t child_count = 0;

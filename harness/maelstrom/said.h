@@ -1,5 +1,5 @@
-// A line that a program wrote on virtual time. Two runs with the same settings have the same lines if the program
-// repeats.
+// A line that a program wrote on virtual time. If the program is deterministic, two runs with the same settings have
+// the same lines.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,7 @@
 namespace harness::maelstrom {
 
 struct Said {
-  std::chrono::nanoseconds at{0};  // since the world began, by the node's own clock
+  std::chrono::nanoseconds at{0};  // when the line was written: the time since the world began, by the node's own clock
   std::string node;
   std::string line;
   friend bool operator==(const Said&, const Said&) = default;

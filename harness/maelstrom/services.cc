@@ -10,7 +10,7 @@ using checkers::Value;
 namespace {
 
 constexpr int kNoSuchKey = 20, kOtherValue = 22;
-constexpr size_t kMostLag = 31;  // writes by which the sequential store may lag behind
+constexpr size_t kMostLag = 31;  // the most writes by which the sequential store may lag behind
 
 Value error(int code, const std::string& text) { return Map{{"type", "error"}, {"code", code}, {"text", text}}; }
 

@@ -16,7 +16,7 @@ class Service {
  public:
   enum class Kind {
     kLinearizable,
-    // A request that changes nothing may see an old state, but none older than the last that its client saw.
+    // A request that changes nothing may see an old state, but never one older than what its client saw last.
     kSequential,
     kLastWriteWins,  // two replicas that merge at random; a request goes to either
     kTimestamps,
@@ -30,12 +30,12 @@ class Service {
  private:
   struct Replica {
     int64_t clock = 0;
-    std::map<std::string, std::pair<int64_t, checkers::Value>> values;  // each with the clock of its write
+    std::map<std::string, std::pair<int64_t, checkers::Value>> values;  // by key: the clock of the write, and the value
   };
 
   checkers::Value answer_in_order(const std::string& client, const checkers::Value& request, uint64_t draw);
   checkers::Value answer_by_a_replica(const checkers::Value& request, uint64_t draw);
-  // The key's value after that many writes to the store; null if it had none.
+  // The key's value after the store's first `writes` writes; null if the key had no value then.
   const checkers::Value* value_at(const std::string& key, size_t writes) const;
 
   const Kind kind_;

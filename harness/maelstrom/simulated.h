@@ -18,7 +18,8 @@ struct Simulated {
 // Programs write their standard error to the folder `logs`. If `logs` is empty, that output is not kept.
 Simulated make_simulated(const RunSettings& settings, const System& system, const std::filesystem::path& logs);
 
-// For the end of the history: how many messages there were, and which limits they had (checkers/cluster/messages.h).
+// The event at the end of the history that says how many messages were sent, and which limits were set on their number
+// (checkers/cluster/messages.h).
 checkers::Event messages_record(const maelstrom::Cluster& cluster, const ProgramSettings& settings);
 
 }  // namespace harness

@@ -23,8 +23,8 @@ enum class Op : uint8_t {
   // Questions about keys: a node's name and any number of keys, with one field of the answer for each key.
   kHomes, kNextHomes, kIsHome, kStoredState, kLatestState, kLatestNote,
   kAnswer,
-  kDone,    // its field is the part's role after loading, or the result of kHears
-  kFailed,  // with the reason
+  kDone,    // ends an event; its field is the part's role after loading, or the result of kHears
+  kFailed,  // the part has failed; its field is the reason
 };
 // clang-format on
 

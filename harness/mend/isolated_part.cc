@@ -23,8 +23,8 @@ using isolated::pack;
 
 constexpr std::chrono::seconds kLongestCall{10};
 
-// Passes the part's calls to `serve` until the part is done, and returns its result. The error says why it did not
-// finish.
+// Passes the part's calls to `serve` until the part is done, and returns the part's result. The error says why the part
+// did not finish.
 tl::expected<std::string, std::string> await_done(
     isolated::Channel& channel, const std::function<void(const Frame&)>& serve = [](const Frame&) {}) {
   const auto deadline = std::chrono::steady_clock::now() + kLongestCall;

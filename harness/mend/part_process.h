@@ -13,8 +13,8 @@ namespace harness::isolated {
 // simulation at every start of a node would cost several times as much as the run. All parts end with this object.
 class PartStarter {
  public:
-  // Parts call join(), hash() and is_tombstone() on their forked copy of `functions`. If that is null, a part only
-  // reports the library's role and exits.
+  // Parts call join(), hash() and is_tombstone() on their forked copy of `functions`. If `functions` is null, a part
+  // only reports the library's role and exits.
   static tl::expected<PartStarter, std::string> make(const std::string& library, const mend::Node* functions);
 
   // A new process that confines itself, loads the library, sends kDone or kFailed, and then hands events to the part

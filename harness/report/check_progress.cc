@@ -21,7 +21,8 @@ void CheckProgress::update(std::string_view what, size_t done, size_t of) {
   of_ = of;
 }
 
-// "  sessions  37 %, after 3 s"; if the total is unknown, the count instead of the percentage.
+// The line of progress, such as "  sessions  37 %, after 3 s". If the total is unknown, it shows a count instead of a
+// percentage.
 std::string CheckProgress::text() const {
   const std::string far = of_ > 0
                               ? fmt::format("{:.0f} %", 100.0 * static_cast<double>(done_) / static_cast<double>(of_))

@@ -16,7 +16,7 @@ namespace harness {
 // Prints from a thread of its own, so that the elapsed time advances even when the count does not.
 class CheckProgress {
  public:
-  // The times are parameters for tests only.
+  // Only tests pass other durations than the defaults.
   explicit CheckProgress(Terminal& terminal, std::chrono::milliseconds silence = std::chrono::milliseconds(500),
                          std::chrono::milliseconds redraw = std::chrono::milliseconds(100),
                          std::chrono::milliseconds plain = std::chrono::milliseconds(5'000));
@@ -40,7 +40,7 @@ class CheckProgress {
   const Clock::time_point began_;
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::string what_;  // empty until the first update
+  std::string what_;  // the name of what is being checked; empty until the first update
   size_t done_ = 0, of_ = 0;
   bool shown_ = false, ended_ = false;
   std::thread printer_;

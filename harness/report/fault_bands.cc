@@ -22,8 +22,8 @@ using checkers::Value;
 
 struct Meaning {
   Effect effect;
-  Effect begins;  // the kind of band that it affects
-  bool ends;      // true: it ends that band; false: it begins it
+  Effect begins;  // the kind of band that `effect` begins or ends
+  bool ends;      // true: `effect` ends the band; false: it begins the band
   std::string_view text;
 };
 constexpr Meaning kMeanings[] = {
@@ -118,7 +118,7 @@ class Bands {
     if (targets.empty()) targets = meaning->ends ? with_nobody(nodes_) : std::vector<std::string>{""};
     if (meaning->ends) return end(kind, targets, event, done);
     for (const std::string& node : targets) begin(kind, node, event, std::string(meaning->text));
-    // Joining and leaving end when their command has finished.
+    // The band of a join or a leave ends when its command has finished.
     if (done && (effect == Effect::kJoins || effect == Effect::kLeaves)) {
       end(kind, targets, event, done);
       if (effect == Effect::kLeaves) {
@@ -223,8 +223,8 @@ std::vector<std::string> nodes_of(const checkers::History& history) {
 
 std::vector<FaultBand> fault_bands(const checkers::History& history) {
   Bands bands(history);
-  // Each action has two records. In our histories the second is marked as done. In foreign histories it is the next
-  // record with the same name.
+  // Each fault action has two records: one when it starts, and one when it has finished. In our histories the second
+  // record is marked as done. In foreign histories the second record is the next one with the same name.
   std::set<std::string> begun;
   for (const Event& event : history.events) {
     if (event.process != checkers::kNemesisProcess) continue;

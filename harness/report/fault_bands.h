@@ -10,12 +10,13 @@
 namespace harness {
 
 struct FaultBand {
-  std::string node;  // empty: no particular node
+  std::string node;  // the affected node; empty: no particular node
   std::string kind;  // the name of the effect ("cut", "down", "paused" …), or "fault" if it is unknown
   const checkers::Event* from = nullptr;
   const checkers::Event* to = nullptr;  // the event that ends the band; null: the band lasts until the end
   std::string text;                     // for people: "in touch with n2"
-  // The node's side of a partition, the largest side first. Empty if the cuts do not divide the nodes into sides.
+  // The number of the node's side in a partition; sides are numbered from the largest. Empty if the cuts do not divide
+  // the nodes into sides.
   std::optional<int> side = {};
 };
 

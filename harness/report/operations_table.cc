@@ -22,7 +22,7 @@ const Value& details_of(const checkers::Judgement& judgement, std::string_view c
   return kNone;
 }
 
-// Right-aligned columns under their titles, the first one left-aligned.
+// A table with a title above each column. The first column is left-aligned, and the others are right-aligned.
 class Table {
  public:
   explicit Table(std::vector<std::string> titles) : rows_{std::move(titles)} {}
@@ -39,7 +39,7 @@ class Table {
     terminal.print_line("");
     for (size_t r = 0; r < rows_.size(); ++r) {
       std::string line = "  " + wrap(on_one_line(rows_[r][0]), 2, 2 + widths[0]);
-      const size_t last_line = line.rfind('\n') + 1;  // 0 if there is only one
+      const size_t last_line = line.rfind('\n') + 1;  // 0 if the text has only one line
       line = line.substr(0, last_line) + pad(line.substr(last_line), 2 + widths[0]);
       for (size_t i = 1; i < rows_[r].size(); ++i) line += "  " + pad_left(rows_[r][i], widths[i]);
       line.erase(line.find_last_not_of(' ') + 1);

@@ -15,7 +15,7 @@ class Progress {
   struct State {
     std::string phase;                              // "main", "converging", …
     std::optional<std::chrono::milliseconds> left;  // the time left in the phase, if that is known
-    int64_t operations = 0;                         // completed so far
+    int64_t operations = 0;                         // how many operations have completed so far
     int64_t ok = 0;
     int64_t fail = 0;
     int64_t info = 0;

@@ -24,15 +24,16 @@ namespace harness {
 
 struct AgentSetup {
   struct Place {
-    int network_namespace = -1;  // -1: the agent's
-    int listen_fd = -1;          // inherited by the process that has the machine's name
+    int network_namespace = -1;  // the machine's network namespace; -1: the agent's own
+    int listen_fd = -1;          // a listening socket that the machine's node inherits
   };
   std::map<std::string, Place> machines;  // by name
   std::string folder;                     // for the logs of processes
-  uint64_t memory_mb = 0;                 // for each process with its descendants; 0: no limit
+  uint64_t memory_mb = 0;                 // the memory limit of each process with its descendants; 0: no limit
   Channel::Patience lease = {};           // the harness counts as gone after this much silence
   int stop_fd = -1;                       // the agent stops when this descriptor is readable
-  std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };  // the id as the harness sees it
+  // Translates a process id into the id that the harness sees.
+  std::function<pid_t(pid_t)> outside_pid = [](pid_t pid) { return pid; };
 };
 
 // Answers requests until the harness is gone. Returns when all processes that it started are gone too.

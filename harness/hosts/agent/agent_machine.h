@@ -18,7 +18,8 @@ namespace harness {
 // Makes one request at a time, from any thread. After the first failure of the channel the agent counts as lost.
 class AgentLink {
  public:
-  using Explain = std::function<std::string(Channel::Failure)>;  // the sentence that says that the agent is lost
+  // Makes the sentence that tells the user why the agent is lost.
+  using Explain = std::function<std::string(Channel::Failure)>;
 
   // `patience` is how long an answer may take, in addition to the time that the request itself is allowed.
   AgentLink(Channel channel, Channel::Patience patience, Explain explain)
@@ -37,9 +38,9 @@ class AgentLink {
   const Channel::Patience patience_;
   const Explain explain_;
   std::mutex speaking_;                                  // guards the channel and machine_of_
-  std::map<std::string, std::string> machine_of_;        // by process
+  std::map<std::string, std::string> machine_of_;        // the name of the machine that each process runs on
   mutable std::mutex state_;                             // guards ends_ and why_lost_
-  std::map<std::string, std::vector<ProcessEnd>> ends_;  // by machine
+  std::map<std::string, std::vector<ProcessEnd>> ends_;  // ended processes, by the name of their machine
   std::string why_lost_;
 };
 
@@ -53,7 +54,7 @@ class AgentMachine : public Machine {
   Result<uint64_t> signal(const std::string& process, Signal signal) override;
   Result<void> finish(const std::string& process, std::chrono::milliseconds grace) override;
   Result<pid_t> pid(const std::string& process) override;
-  // If the agent is lost, this reports it once, as the end of a process that has the machine's name.
+  // If the agent is lost, reap() reports the loss once, as the end of a process that has the machine's name.
   std::vector<ProcessEnd> reap() override;
   Result<std::string> run(const Words& argv, const std::string& input = "") override;
   Result<void> put(const std::string& path, const std::string& content, bool executable = false) override;

@@ -33,7 +33,7 @@ bool becomes_ready(int fd, int16_t events, Channel::Patience patience) {
   return ready != 0;
 }
 
-// Never blocks on a descriptor that poll(2) has found writable.
+// Writes as many bytes as fit. It never blocks on a descriptor that poll(2) has found writable.
 ssize_t write_some(int fd, std::string_view bytes) {
   const ssize_t sent = send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   return sent < 0 && errno == ENOTSOCK ? write(fd, bytes.data(), std::min<size_t>(bytes.size(), PIPE_BUF)) : sent;

@@ -23,7 +23,7 @@ class Channel {
 
   static constexpr size_t kLargestMessage = 64 << 20;  // bytes
 
-  // The descriptors stay the caller's. If `output` is no socket, the caller must ignore SIGPIPE.
+  // The channel does not close the descriptors. If `output` is not a socket, the caller must ignore SIGPIPE.
   Channel(int input, int output) : input_(input), output_(output) {}
 
   tl::expected<void, Failure> send(const Message& message, Patience patience = {}) const;

@@ -27,14 +27,14 @@ class NamedProcesses {
   NamedProcesses(const NamedProcesses&) = delete;
   NamedProcesses& operator=(const NamedProcesses&) = delete;
 
-  // The standard streams of `options` are set here.
+  // Starts a process. Its standard streams are set by this method, whatever `options` says about them.
   Status start(const std::string& name, const std::vector<std::string>& argv, const std::string& log,
                Subprocess::Options options);
   tl::expected<uint64_t, std::string> signal(const std::string& name, Machine::Signal signal);
   Status finish(const std::string& name, std::chrono::milliseconds grace);
   pid_t pid(const std::string& name) const;
 
-  // For poll(2): call collect() when one of them is readable.
+  // The descriptors to pass to poll(2). Call collect() when any of them is readable.
   std::vector<pollfd> changes() const;
   // Reports the programs that have ended, and kills what they have left behind.
   void collect();

@@ -1,5 +1,5 @@
-// Power loss, and disks that are slow, hung, failing or full: nodes run on the file system of harness-faults. A run
-// without these faults does not use it.
+// Power loss, and disks that are slow, hung, failing or full. For these faults, nodes run on the file system of
+// harness-faults. A run without them does not use that file system.
 #include "checkers/cluster/fault_effects.h"
 #include "harness/hosts/faults/injector.h"
 #include "harness/hosts/real_fault.h"
@@ -28,7 +28,8 @@ class BadDiskFaults : public RealFault {
     return {};
   }
 
-  // Makes the nodes' first writes durable. Many stores do not sync them, and could never start again if they were lost.
+  // Makes the nodes' first writes durable. Many stores do not sync those writes, and could never start again after
+  // losing them.
   void before_faults() override { tell_all("write-back"); }
   void before_stop() override { tell_all("good-disk"); }
 

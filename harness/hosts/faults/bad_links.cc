@@ -69,7 +69,8 @@ class BadLinkFaults : public RealFault {
     return count.map([name](uint64_t number) { return nemesis::Measurements{{std::string(name), number}}; });
   }
 
-  // Sends an order to each node, and appends the addresses of the senders whose links to that node `is_struck` selects.
+  // Sends an order to each of `nodes`. Each node's order ends with the addresses of the senders for which `is_struck`
+  // selects the link to that node.
   Count tell(const std::vector<std::string>& nodes, const std::string& order, const std::vector<int64_t>& numbers,
              const std::function<bool(const nemesis::Cut&)>& is_struck) const {
     return tell_injectors(hosts_, nodes, [&](const std::string& node) {

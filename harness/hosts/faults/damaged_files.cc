@@ -1,5 +1,5 @@
 // Flipped bits and truncated files. A node is started once on the damaged files. Before any later start the damage is
-// undone, so that a node that has refused them can come back.
+// undone, so that a node that refused to start on damaged files can come back.
 #include <map>
 #include <set>
 

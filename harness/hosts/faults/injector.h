@@ -20,7 +20,8 @@ Machine::Words injector_command(const RealHosts::Site& site, const std::string& 
 // Runs `harness-faults probe WHAT` on the machines of all nodes.
 Status probe_injectors(const RealHosts& hosts, const std::string& what);
 
-// Sends each node the order that `order_for` makes for it, all at once. Returns the sum of the counts that they answer.
+// tell_injectors() sends each node the order that `order_for` makes for that node, to all nodes at once. It returns the
+// sum of the counts in their answers.
 using OrderFor = std::function<Machine::Words(const std::string& node)>;
 Machine::Result<uint64_t> tell_injectors(const RealHosts& hosts, const std::vector<std::string>& nodes,
                                          const OrderFor& order_for);

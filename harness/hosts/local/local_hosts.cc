@@ -17,7 +17,7 @@ namespace {
 
 using Way = LocalHosts::Way;
 
-constexpr int kMaxHosts = 250;        // their addresses count up from 10.0.0.1
+constexpr int kMaxHosts = 250;        // the hosts' addresses count up from 10.0.0.1
 constexpr uint16_t kNodePort = 7000;  // every port is free in a new namespace
 constexpr uint16_t kStoragePort = 6379;
 constexpr int kBacklog = 128;
@@ -113,7 +113,7 @@ std::string description_of(Way way, size_t count, const Firewall* firewall) {
                      firewall->name());
 }
 
-// `refused`: why the better ways have failed; empty if none was tried.
+// Makes the hosts in the given way. `refused` says why the preferred ways have failed; it is empty if none was tried.
 tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, std::vector<Host> hosts,
                                                                      uint64_t memory_mb, const std::string& refused) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
@@ -125,7 +125,8 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   });
   std::shared_ptr<Firewall> firewall;
   if (way != Way::kLoopback) {
-    // Packets between nodes cross the hub. Replies end there, since the harness lives in it.
+    // Packets between nodes cross the hub. Replies to clients end at the hub, since the harness runs in the hub's
+    // namespace.
     auto made = Firewall::create(
         std::make_shared<AgentMachine>(link, kHub, folder),
         {.programs = {"iptables-nft", "iptables", "iptables-legacy"}, .cut_hook = "FORWARD", .reply_hook = "INPUT"});
@@ -162,7 +163,7 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const 
   if (const auto count = std::distance(begin(threads), end(threads)); count != 1) {
     return tl::make_unexpected(fmt::format("hosts must be made while the process has one thread; it has {}", count));
   }
-  std::vector<Fd> listeners;  // the warden keeps them; ours close at the end
+  std::vector<Fd> listeners;  // the warden keeps copies of these sockets; ours close when this function returns
   auto hosts = prepare_hosts(options, listeners);
   if (!hosts) return tl::make_unexpected(hosts.error());
   const uint64_t memory_mb = node_memory_mb(options.memory_mb);

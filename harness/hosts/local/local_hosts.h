@@ -29,12 +29,13 @@ class LocalHosts : public RealHosts {
   struct Options {
     int count = 5;
     std::filesystem::path directory;  // node directories and logs go here
-    bool allow_loopback = true;       // if false, it is an error that no namespaces can be made
-    // Tries only this way. By default the first that works is taken: root (if we are root), rootless, loopback.
+    bool allow_loopback = true;       // if false, create() fails when no namespaces can be made
+    // If set, only this way of making hosts is tried. Otherwise the first way that works is taken: root (if we are
+    // root), rootless, loopback.
     std::optional<Way> way = std::nullopt;
-    // The memory limit in MiB for all processes of a node together; 0 means kDefaultNodeMemoryMb. Its storage server
-    // has a separate limit of the same size. A node that uses more is killed. That counts as an unexpected end, which
-    // ProcessEnd::why and the node's log explain.
+    // The memory limit in MiB for all processes of a node together; 0 means kDefaultNodeMemoryMb. The node's storage
+    // server has a separate limit of the same size. A node that uses more is killed. The kill counts as an unexpected
+    // end, which ProcessEnd::why and the node's log explain.
     int memory_mb = 0;
   };
   // The error says what was tried and why each way failed.

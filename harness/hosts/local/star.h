@@ -14,9 +14,9 @@
 
 namespace harness {
 
-// Configures the network namespace that this process is in (alone) as the hub and makes one namespace for each address.
-// Returns descriptors of these, in order; they exist for as long as somebody keeps the descriptor or runs inside.
-// The calling process must have one thread.
+// Configures this process's network namespace as the hub, and makes one namespace for each address. Returns descriptors
+// of the new namespaces, in order. A namespace exists as long as its descriptor is open or a process runs in it. The
+// calling process must have one thread, and must be alone in its network namespace.
 tl::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::string>& addresses);
 
 }  // namespace harness

@@ -191,9 +191,9 @@ tl::expected<std::unique_ptr<Warden>, std::string> Warden::spawn(const Setup& se
 }
 
 Warden::~Warden() {
-  // close() would not do: a process forked from this one may hold a copy of the socket.
+  // close() would not end the connection, because a forked child may hold a copy of the socket.
   shutdown(socket_.get(), SHUT_RDWR);
-  // The kernel reports the warden's end after that of everything in its process namespace.
+  // The kernel reports the warden's end only after all other processes in its process namespace have ended.
   while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
 }

@@ -35,10 +35,10 @@ class Warden {
     LocalHosts::Way way;
     const std::vector<Host>& hosts;
     std::string folder;  // for logs
-    uint64_t memory_mb;  // the limit of each node
+    uint64_t memory_mb;  // the memory limit of each node
   };
-  // Returns when the network of the hosts stands. The calling process must have one thread, and that thread must live
-  // longest: the warden dies with it.
+  // Starts the warden, and returns when the network of the hosts is ready. The calling process must have one thread.
+  // The warden dies with that thread, so the thread must outlive all others.
   static tl::expected<std::unique_ptr<Warden>, std::string> spawn(const Setup& setup);
 
   Warden(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}

@@ -27,8 +27,8 @@ namespace {
 
 constexpr char kHostIsTaken[] = "another run uses this host, or this run names it twice";
 
-// Ports and firewall rules belong to the whole host, so there is one agent at a time, of whichever user. The kernel
-// frees the name of an abstract socket when its process dies.
+// Claims the host by binding an abstract socket, whose name the kernel frees when the agent dies. Only one agent may
+// run at a time, even of different users, because ports and firewall rules belong to the whole host.
 tl::expected<Fd, std::string> claim_host() {
   Fd claim(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const sockaddr_un name = {.sun_family = AF_UNIX, .sun_path = "\0dynamocs-agent"};
@@ -36,7 +36,8 @@ tl::expected<Fd, std::string> claim_host() {
   return errno == EADDRINUSE ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("claiming the host");
 }
 
-// Anybody may make a name in /var/tmp, so a folder that exists must be ours alone.
+// Creates and locks the agent's folder. Any user can create folders in /var/tmp, so an existing folder is accepted only
+// if we own it and nobody else has access.
 tl::expected<Fd, std::string> claim_folder(const std::string& path) {
   if (mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) return errno_error("creating " + path);
   Fd folder(open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
@@ -48,8 +49,8 @@ tl::expected<Fd, std::string> claim_folder(const std::string& path) {
   return folder;
 }
 
-// The firewall rules are removed before the folder. If that fails, root's folder stays, which tells the next login that
-// it must clean up as root.
+// Removes the firewall rules, then empties the agent's folder. If the rules cannot be removed, root's folder stays,
+// which tells the next login that it must clean up as root.
 Status clean_up(const std::string& folder) {
   if (geteuid() == 0) {
     if (Status removed = remove_own_rules(); !removed) return removed;

@@ -18,7 +18,7 @@ bool is_destination(const std::string& word) {
   return !word.empty() && word.front() != '-' && std::all_of(word.begin(), word.end(), allowed);
 }
 
-// Returns an error, or empty.
+// Checks a host and adds it to `hosts`. Returns an error message, or an empty string.
 std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
   if (!is_destination(host.destination)) {
     return fmt::format("\"{}\" is no host: write NAME, USER@NAME or ssh://USER@NAME:PORT", host.destination);

@@ -12,7 +12,7 @@ namespace harness {
 
 struct SshHost {
   std::string destination;   // as ssh takes it: "db1", "admin@10.0.0.7", "ssh://db1:2222"
-  std::string address = {};  // the IPv4 address for the node; empty: the one at which ssh reaches the host
+  std::string address = {};  // the node's IPv4 address; empty: the address at which ssh reaches the host
   friend bool operator==(const SshHost&, const SshHost&) = default;
 };
 
@@ -27,10 +27,11 @@ struct SshSettings {
 
 using HostList = tl::expected<std::vector<SshHost>, std::string>;
 
-// One host on each line: DESTINATION [ADDRESS]. A # begins a comment. The error names the line.
+// Parses a list with one host on each line: DESTINATION [ADDRESS]. A # begins a comment. An error names the faulty
+// line.
 HostList parse_hosts(std::string_view text);
 HostList read_hosts_file(const std::filesystem::path& file);
-// Destinations with commas between them.
+// Parses ssh destinations that are separated by commas.
 HostList parse_host_names(std::string_view list);
 
 }  // namespace harness

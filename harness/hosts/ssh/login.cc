@@ -43,7 +43,7 @@ std::vector<std::string> ssh_command(const std::string& ssh, const SshLogin::Opt
   std::vector<std::string> argv = {ssh, "-T", "-x", "-a"};
   if (!options.config.empty()) argv.insert(argv.end(), {"-F", options.config.string()});
   const auto lease_seconds = std::chrono::ceil<std::chrono::seconds>(options.lease).count();
-  // BatchMode: ssh asks nothing, so it refuses a host key that the user's configuration would have it ask about.
+  // With BatchMode, ssh asks no questions. Where it would ask whether to trust a host key, it refuses the key.
   for (const std::string& option : std::vector<std::string>{
            "BatchMode=yes", "ConnectTimeout=15", "ControlMaster=no", "ClearAllForwardings=yes", "RemoteCommand=none",
            "ServerAliveInterval=1", fmt::format("ServerAliveCountMax={}", lease_seconds + 1)}) {

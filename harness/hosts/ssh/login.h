@@ -15,13 +15,13 @@
 
 namespace harness {
 
-// One thread at a time may use an object.
+// Only one thread at a time may use an SshLogin.
 class SshLogin {
  public:
   struct Options {
     std::string destination;
     std::string machine;           // the agent's name for itself
-    std::filesystem::path config;  // a configuration file for ssh; empty: its usual one
+    std::filesystem::path config;  // a configuration file for ssh; empty: ssh's default
     std::filesystem::path agent;   // the program to copy
     bool wants_root = false;       // use sudo, if it works without a password
     std::chrono::milliseconds lease;
@@ -31,12 +31,12 @@ class SshLogin {
   struct Facts {
     std::string address;  // the address at which ssh reached the host; may be IPv6
     int ssh_port = 0;
-    unsigned user_id = 0;  // of the agent
-    std::string chatter;   // the first line that the login has printed by itself, if any
+    unsigned user_id = 0;  // the user that the agent runs as
+    std::string chatter;   // the first stray line of the login, such as the output of a .bashrc
   };
   static constexpr std::chrono::seconds kLoginLimit{30};  // how long a host may stay silent during the login
 
-  // The error is one sentence, which does not name the host.
+  // Logs in, and starts the agent. The error is one sentence, which does not name the host.
   static tl::expected<std::unique_ptr<SshLogin>, std::string> open(const Options& options);
   SshLogin(Options options, Subprocess ssh, Fd socket, Fd errors);
 

@@ -21,7 +21,7 @@ inline constexpr int kAgentVersion = 1;
 // How the path of the copied agent begins. The agent deletes that file as soon as it runs.
 inline constexpr char kAgentCopy[] = "/var/tmp/dynamocs-agent.";
 
-// The only folder that an agent writes to, and removes at its end.
+// The only folder that an agent writes to. The agent removes the folder when it ends.
 inline std::string agent_folder(unsigned user_id) { return "/var/tmp/dynamocs-" + std::to_string(user_id); }
 
 }  // namespace harness

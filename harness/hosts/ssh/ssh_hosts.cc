@@ -25,7 +25,7 @@ constexpr std::chrono::seconds kReachLimit{5};
 
 struct SshSite {
   std::string label;
-  std::string error;  // why the host cannot be used; if empty, the other fields are set
+  std::string error;  // why the host cannot be used; empty if it can, and then the other fields are set
   RealHosts::Site site;
   SshLogin::Facts facts;
   std::chrono::milliseconds clock_ahead{0};
@@ -169,8 +169,8 @@ std::string description_of_sites(const std::vector<SshSite>& all) {
   return fmt::format("ssh: {}", fmt::join(hosts, "; "));
 }
 
-// A script that looks for the program $1 as SshMachine::start() does, and prints it or its libraries if they are
-// missing.
+// A script that looks for the program $1 as SshMachine::start() does. It prints what is missing: the program, or
+// libraries that the program needs.
 constexpr char kFindMissing[] = R"sh(
 PATH=$PATH:/usr/sbin:/sbin name=${1##*/}
 if [ -x "$1" ]; then program=$1; else program=$(command -v "$name") || { echo "the program $name"; exit; }; fi

@@ -32,8 +32,8 @@ tl::expected<std::unique_ptr<RealHosts>, std::string> connect_hosts(const SshOpt
 // For `harness target check`.
 struct HostSurvey {
   std::string label;                   // "db1 (n1)"
-  std::string obstacle;                // why no node can run there; empty if one can
-  std::vector<std::string> drawbacks;  // why some faults are impossible there
+  std::string obstacle;                // why no node can run on the host; empty if a node can
+  std::vector<std::string> drawbacks;  // why some faults are impossible on the host
 };
 // Logs in to each host, and looks for the programs of a node, for `fault_program`, and for the libraries that they
 // need.

@@ -91,7 +91,7 @@ std::optional<uint64_t> SshMachine::copy_back(const std::string& file, uint64_t 
   while (true) {
     const auto piece = agent_.fetch(fmt::format("{}/{}", folder(), file), offset);
     if (!piece || offset + piece->size() == 0) return std::nullopt;
-    if (offset == 0) std::ofstream(copy, std::ios::app).close();  // creates it
+    if (offset == 0) std::ofstream(copy, std::ios::app).close();  // creates the local copy
     std::fstream(copy, std::ios::in | std::ios::out | std::ios::binary).seekp(static_cast<std::streamoff>(offset))
         << *piece;
     offset += piece->size();

@@ -1,5 +1,5 @@
-// A Machine on another host. Beyond what its agent does, it copies the files that commands name to the host, and copies
-// logs back while they grow. Those requests also renew the agent's lease, and notice when the host is lost.
+// A Machine on another host. Besides forwarding calls to the host's agent, it uploads the files that commands name, and
+// downloads logs while they grow. The requests for logs also renew the agent's lease, and reveal when the host is lost.
 #pragma once
 
 #include <condition_variable>
@@ -22,7 +22,7 @@ namespace harness {
 class SshMachine : public Machine {
  public:
   struct Options {
-    std::string name;                            // of the node: "n1"
+    std::string name;                            // the node's name: "n1"
     std::string label;                           // for messages: "db1 (n1)"
     std::filesystem::path logs;                  // the folder on this machine that logs are copied to
     std::vector<std::filesystem::path> shipped;  // files and folders that may be copied to the host
@@ -32,7 +32,7 @@ class SshMachine : public Machine {
   ~SshMachine() override;  // copies the rest of the logs, and waits until the host is clean
 
   std::string folder() const override { return agent_.folder(); }
-  // A program that the host lacks at its path is searched by its name.
+  // If the host has no program at the path argv[0], the program is searched for by its file name.
   Result<void> start(const std::string& process, const Words& argv) override;
   Result<uint64_t> signal(const std::string& process, Signal signal) override { return agent_.signal(process, signal); }
   Result<void> finish(const std::string& process, std::chrono::milliseconds grace) override {
@@ -67,7 +67,7 @@ class SshMachine : public Machine {
   AgentMachine agent_;
   Shipping shipping_;
   std::mutex copying_;                      // guards copied_, settled_changes_ and the local logs
-  std::map<std::string, uint64_t> copied_;  // bytes so far, by the name of a file in folder()
+  std::map<std::string, uint64_t> copied_;  // how many bytes have been copied of each file in folder(), by its name
   uint64_t settled_changes_ = 0;            // bytes of the change log that need not be copied again
   std::mutex stopping_;
   std::condition_variable wake_;

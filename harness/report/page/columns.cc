@@ -56,7 +56,8 @@ class TextTable {
   std::string json_;
 };
 
-// After an operation of unknown outcome, a client continues under a new process number. Both numbers share a lane.
+// Assigns each process a lane in the picture. After an operation of unknown outcome, a client continues under a new
+// process number, which gets the same lane as the old number.
 class Lanes {
  public:
   int64_t of(const Operation& operation) {
@@ -76,7 +77,8 @@ class Lanes {
     int64_t at;  // the index of the event after which the lane is free
   };
 
-  // A client's next process number is its old one plus the number of clients.
+  // Finds a lane for a new process, preferably the lane of the same client. A client's new process number is its old
+  // number plus the number of clients.
   int64_t take(int64_t process, int64_t now) {
     auto successor_of = left_.end();
     for (auto left = left_.begin(); left != left_.end() && process >= count_; ++left) {

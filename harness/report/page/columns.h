@@ -25,8 +25,8 @@ class Axis {
 // A browser cannot draw more operations than this. The later ones are left out.
 inline constexpr size_t kMostDrawn = 3'000'000;
 
-// A JSON object. harness/web/history.js reads it, and says what is in it. Operations that began with one of `events`
-// are never left out.
+// The operations of a history as a JSON object. harness/web/history.js reads the object, and describes its fields. Only
+// the first `most` operations are included, plus any later ones whose invocation is among `events`.
 std::string columns_json(const checkers::History& history, const Axis& axis, const std::set<int64_t>& events = {},
                          size_t most = kMostDrawn);
 

@@ -89,7 +89,8 @@ Value dumps_of(const History& history, const Axis& axis) {
   return dumps;
 }
 
-// The keys on which replicas differed before the final reads, which repair them, and each replica's value.
+// The keys on which replicas differed, with each replica's value. The dumps from before the final reads are used,
+// because those reads repair the replicas.
 Value differing_of(const History& history) {
   constexpr size_t kMostKeys = 20, kLongest = 100;
   std::vector<Dump> dumps;

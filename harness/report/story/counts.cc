@@ -8,7 +8,8 @@ namespace {
 
 using checkers::Operation;
 
-// The changes that raised a coordinator's total for the first time on any node. All other changes only copy totals.
+// The changes in which a coordinator's total for the counter reached a new value for the first time on any node. All
+// other changes only copy totals from node to node.
 std::vector<Count> growths_of(const KeyLife& life) {
   std::vector<Count> counts;
   std::map<node::Actor, node::Tally> latest;
@@ -32,7 +33,8 @@ const std::string& entry_of(const Count& count) {
   return count.change->cause.peer.empty() ? count.change->node : count.change->cause.peer;
 }
 
-// The number of attempts at `node` with an unknown outcome. A paused node may count one long after its operation ended.
+// How many attempts of `write` at `node` have an unknown outcome. A paused node may count such an attempt long after
+// the operation has ended.
 int64_t open_attempts(const Operation& write, const std::string& node) {
   const checkers::List& attempts = write.field("attempts").list();
   if (attempts.empty()) return !write.ok() && !write.failed() && write.node() == node;

@@ -12,11 +12,12 @@ namespace harness {
 struct Count {
   const Change* change = nullptr;
   int64_t amount = 0;
-  int64_t sum = 0;                             // the counter's value at that node afterwards
-  const checkers::Operation* write = nullptr;  // null: no increment matches
+  int64_t sum = 0;                             // the counter's value at the node after the change
+  const checkers::Operation* write = nullptr;  // the increment that caused the change; null if none matches
 };
 
-// The steps in order of time. `writes` are all writes to the key, in order of invocation.
+// The steps by which a counter's value changed, in order of time. `writes` are all writes to the key, in order of
+// invocation.
 std::vector<Count> counts_of(const KeyLife& life, const std::vector<const checkers::Operation*>& writes);
 
 }  // namespace harness

@@ -30,7 +30,8 @@ std::string other_fields(const Value& body) {
   return fields.empty() ? "" : checkers::to_json(Value(std::move(fields)));
 }
 
-// The file has what nodes sent and received. So a message to or from a client or a service is in it only once.
+// Reads messages.jsonl. The file records only what nodes sent and received, so a message between nodes appears twice,
+// and a message to or from a client or a service only once.
 class MessageReader {
  public:
   void add_sent(Nanos time, const Value& envelope) {
@@ -49,7 +50,7 @@ class MessageReader {
   void add_received(Nanos time, const Value& envelope) {
     std::optional<size_t>& request = handling_[envelope["dest"].string()];
     if (const auto sent = under_way_.find(envelope["id"].integer()); sent != under_way_.end()) {
-      if (log_[sent->second].received) {  // the network has duplicated it
+      if (log_[sent->second].received) {  // the network has duplicated the message
         log_.push_back(Message(log_[sent->second]));
         sent->second = log_.size() - 1;
       }

@@ -14,18 +14,18 @@ namespace harness {
 struct Message {
   std::string from, to;
   std::string type;
-  std::string fields;  // the body as JSON, without type, msg_id and in_reply_to; empty if nothing else is in it
+  std::string fields;  // the body as JSON, without type, msg_id and in_reply_to; empty if it has no other fields
   checkers::Nanos sent{0};
-  std::optional<checkers::Nanos> received = {};  // empty: it never arrived
+  std::optional<checkers::Nanos> received = {};  // when the message arrived; empty if it never did
   bool from_client = false;
   // The index in the log of the client's request that led to this message. A node's message counts as caused by the
-  // last message that the node received. Empty if a timer caused it.
+  // last message that the node received. Empty if a timer caused the message.
   std::optional<size_t> request = {};
 };
 // Clients' requests and the messages among nodes and services, in the order in which they were sent.
 using Messages = std::vector<Message>;
 
-// Reads at most kMostLogBytes. Lines that are not understood are skipped.
+// read_messages() reads at most kMostLogBytes, and skips lines that it does not understand.
 inline constexpr size_t kMostLogBytes = size_t{64} << 20;
 Messages read_messages(std::istream& lines);
 // The log in a run's folder; empty if there is none.

@@ -53,8 +53,8 @@ std::vector<Value> possible_since(const Operation& shown, const std::vector<cons
   return values;
 }
 
-// The latest operation before `found` after which no write could have restored `value`. Null if there is none among
-// the last ten.
+// The latest operation before `found` that saw a value other than `value`, and after which no write could have restored
+// `value`. Only the last ten operations that saw a value are tried. Null if none of them qualifies.
 const Operation* last_without(const Value& value, const Operation& found, const KeyOperations& all) {
   constexpr size_t kTried = 10;
   std::vector<const Operation*> shown;

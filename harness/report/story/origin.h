@@ -10,8 +10,8 @@
 namespace harness {
 
 struct Origin {
-  // The operations that explain the value. For a register, these are the write of the value and an operation that shows
-  // that it was replaced. For a counter, they are the earlier increments, unless there are too many.
+  // The operations that explain the value. For a register, these are the write of the value, and an operation that
+  // shows that the value was replaced. For a counter, they are the earlier increments, unless there are too many.
   std::vector<const checkers::Operation*> operations;
   std::string conclusion;  // why the value is wrong; empty if there is no simple reason
 };

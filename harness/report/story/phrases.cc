@@ -24,7 +24,7 @@ std::vector<std::string> strings_of(const Value& list) {
   return strings;
 }
 
-// "n4 | n1 n2", or for a one-way partition "n1 n2 do not hear n4".
+// A partition as text: "n4 | n1 n2", or for a one-way partition "n1 n2 do not hear n4".
 std::string text_of_cut(const Value& cut) {
   std::vector<std::string> sides;
   for (const Value& side : cut["sides"].list()) sides.push_back(checkers::join(strings_of(side), " "));
@@ -66,7 +66,7 @@ std::string holders_of(const Operation& write) {
   return having.empty() ? keeps : keeping.empty() ? has : has + ", and " + keeps;
 }
 
-// "[append x 1, r y […,3,4,5]]". Only the end of a long list is shown.
+// The steps of a transaction as text: "[append x 1, r y […,3,4,5]]". Only the end of a long list is shown.
 std::string text_of_steps(const Value& steps, bool answered) {
   constexpr size_t kMostSteps = 12;
   constexpr std::ptrdiff_t kLastElements = 3;

@@ -47,7 +47,7 @@ struct RoutingTables {
   }
 };
 
-// One node's log. The same key may be there several times: as the node's own copy, and as hints.
+// Reads one node's change log. A node may hold the same key several times: as its own copy, and as hints.
 class NodeLog {
  public:
   NodeLog(std::string node, const std::vector<std::string>& names, Lives& lives, Nanos zero)
@@ -96,7 +96,7 @@ class NodeLog {
   struct Copy {
     std::string key;
     std::string home;
-    std::vector<node::Record> states = {};  // since the log began; the last one is the latest
+    std::vector<node::Record> states = {};  // all states of this copy since the log began, oldest first
   };
 
   Nanos time(node::Instant at) const { return at - zero_; }

@@ -16,7 +16,7 @@
 namespace harness {
 
 struct Change {
-  checkers::Nanos time{0};  // on the history's clock
+  checkers::Nanos time{0};  // when the change happened, on the history's clock
   std::string node;
   std::string home;  // for a hint, the node that it is meant for; empty for the node's own copy
   node::Cause cause;

@@ -124,7 +124,8 @@ class Teller {
     std::sort(chosen_.begin(), chosen_.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
   }
 
-  // Without logs of nodes the order of the history counts, because its times may be missing or run backwards.
+  // Sorts the moments by time. If the nodes left no logs, they are sorted by their order in the history instead,
+  // because the history's times may be missing or run backwards.
   void sort() {
     const bool by_event = life_ == nullptr && background_.messages.empty();
     std::stable_sort(story_.moments.begin(), story_.moments.end(), [by_event](const Moment& a, const Moment& b) {
@@ -195,7 +196,8 @@ class Teller {
       is_back = is_back || (trace.removal() && trace.in(operation));
       if (trace.removal()) continue;
       const bool shown = trace.in(operation);
-      if (!shown && trace.replaceable() && subject_.events.empty()) continue;  // a later write may have replaced it
+      // A write that a read does not show is not reported as missing if a later write may have replaced it.
+      if (!shown && trace.replaceable() && subject_.events.empty()) continue;
       (shown ? there : missing).push_back(trace.name());
     }
     std::string what = "finds " + text_of(result);
@@ -439,7 +441,7 @@ class Teller {
     const std::vector<std::string> homes = homes_at_the_end();
     std::set_difference(homes.begin(), homes.end(), holders.begin(), holders.end(), std::back_inserter(without));
     const std::string it = capital(whose(trace));
-    // The hints that remain, or else how the last copy was lost.
+    // The end of the sentence: it lists the hints that still hold the write, or else says how the last copy was lost.
     const std::string keepers = !kept.empty()       ? ": " + checkers::join(kept, "; ")
                                 : last_loss.empty() ? ""
                                                     : fmt::format(". At {}", last_loss);
@@ -470,7 +472,8 @@ class Teller {
     if (!text.empty()) story_.conclusions.push_back(text + ".");
   }
 
-  // Last-write-wins keeps the loser on disk until the next write. Returns the write that reads show instead, or null.
+  // Returns the write that reads show instead of `loser`, or null. With last-write-wins, the losing write stays on disk
+  // until the next write.
   const Operation* winner_over(const Trace& loser) const {
     if (history_.test.merge != "last-write-wins" || final_read_ == nullptr || loser.in(*final_read_)) return nullptr;
     const auto last = std::find_if(life_->changes.rbegin(), life_->changes.rend(), [&](const Change& change) {
@@ -501,7 +504,7 @@ class Teller {
     return homes;
   }
 
-  // The node's last dump, if a hint that is on its disk is missing from that dump; else null.
+  // Returns the last dump of the node at `place`, if that dump lacks the hint that the node has on its disk; else null.
   const checkers::Dump* dump_without(const Place& place) const {
     const checkers::Dump* last = nullptr;
     for (const checkers::Dump& dump : history_.dumps) {
@@ -516,7 +519,7 @@ class Teller {
   // ---- Faults
 
   void faults() {
-    // Faults after the last moment do not matter, unless the replicas were compared after them.
+    // Faults after the story's last moment do not matter, unless the story is about replicas that were compared later.
     const Nanos over_at = subject_.of_replicas ? end_ : last_moment();
     Nanos begin = Nanos::max();
     for (const Moment& moment : story_.moments) begin = std::min(begin, moment.time);

@@ -23,7 +23,7 @@ struct Subject {
   // The events whose operations the story is about. Empty: all writes and the final reads.
   std::vector<int64_t> events = {};
   std::string found = {};    // the anomaly that a checker found: "lost addition"
-  bool of_replicas = false;  // the checker found it by comparing replicas, not in a read
+  bool of_replicas = false;  // the checker found the anomaly by comparing replicas, not in a read
   std::vector<checkers::Dependency> cycle = {};
 };
 
@@ -43,14 +43,14 @@ struct Moment {
     kDelivered,    // `node` receives a message from `peer`
     kRepeated,     // `node` receives the same message again
     kUndelivered,  // a message from `peer` to `node` is lost
-    kRemark,       // about the story itself: something is left out
+    kRemark,       // a remark about the story itself, such as that moments were left out
   };
   checkers::Nanos time{0};
   Kind kind = Kind::kAsked;
-  std::string node = {};  // where it happens; empty: at no particular node
-  std::string peer = {};  // the node that it came from
+  std::string node = {};  // the node at which the moment happens; empty: no particular node
+  std::string peer = {};  // the node that the write or message came from
   std::string text;
-  int64_t event = -1;    // its index in the history, if it is there
+  int64_t event = -1;    // the index of the moment's event in the history; -1 if it has none
   int about = -1;        // for a change at a node: the index of the write among the story's writes
   bool of_hint = false;  // the change concerns a hint, not the node's own copy
 };
@@ -58,16 +58,16 @@ std::string_view to_string(Moment::Kind kind);
 
 // A transaction in a cycle, and the edge from it to the next one.
 struct CycleStep {
-  std::string name;    // "A"
-  std::string text;    // "[append x 1, r y [2]]"
-  std::string edge;    // "wr"
-  std::string reason;  // "B read what A wrote"
+  std::string name;    // the transaction's name in the story: "A"
+  std::string text;    // the transaction's steps: "[append x 1, r y [2]]"
+  std::string edge;    // the kind of the edge: "wr"
+  std::string reason;  // the edge in words: "B read what A wrote"
 };
 
 struct Story {
   std::string title;  // "2 x apples in cart:2"
-  // The columns of the picture: nodes and services. If `among_clients` is set, they are the numbers of client
-  // processes.
+  // The columns of the picture: nodes and services. If `among_clients` is set, the columns are client processes, named
+  // by their numbers.
   std::vector<std::string> nodes;
   bool among_clients = false;
   bool timed = true;  // false: the history has only an order, no times
@@ -92,7 +92,7 @@ struct Background {
   const Messages messages;
 };
 
-// The keys under which the store keeps `key`: a segregated cart has one for each item.
+// The keys under which the store keeps `key`. A segregated cart is stored under one key for each item.
 std::set<std::string> stored_keys(const Background& background, const std::string& key);
 
 // Tells the story of a subject. `lives` holds the changes of the keys of stored_keys(), or is null if the nodes left no
@@ -100,7 +100,7 @@ std::set<std::string> stored_keys(const Background& background, const std::strin
 Story tell(const Background& background, const Subject& subject, const Lives* lives);
 
 checkers::Value to_value(const Story& story);
-// "1.304 s", or "event 12" in a history without times.
+// When a moment happened, as text: "1.304 s", or "event 12" in a history without times.
 std::string when(const Story& story, const Moment& moment);
 
 }  // namespace harness
