@@ -41,7 +41,8 @@ std::string_view code_of(Colour colour) {
 
 bool starts_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; }
 
-// paint() writes this in place of ESC, and printing turns it back. It is random, so that no text of a node can hold it.
+// The marker that paint() writes in place of ESC; printing turns the marker back into ESC. The marker is random, so
+// that no text from a node can contain it.
 const std::string& own_escape() {
   static const std::string escape = [] {
     std::random_device random;

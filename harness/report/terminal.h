@@ -19,7 +19,7 @@ enum class Detail { kBrief, kFull };  // how much a run prints: kBrief by defaul
 class Terminal {
  public:
   explicit Terminal(std::FILE* stream);
-  // For tests.
+  // This constructor is for tests.
   Terminal(std::FILE* stream, bool interactive, bool colours)
       : stream_(stream), interactive_(interactive), colours_(colours) {}
 

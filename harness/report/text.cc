@@ -93,7 +93,8 @@ void print_row(Terminal& terminal, const Look& look, const std::string& checker,
 void print_result(Terminal& terminal, const checkers::Result& result, const std::string& name, Detail detail) {
   const bool lossy = has_allowed_loss(result);
   const bool passed = !lossy && (result.verdict == Verdict::kValid || result.verdict == Verdict::kReported);
-  // These summaries are what the user came for: the cost in messages, and the isolation that holds.
+  // The summaries of these checkers are what the user came for: the cost in messages, and the isolation level that
+  // holds.
   const bool is_answer = name == "messages" || name == "list-append" || name == "rw-register";
   const bool shortened = detail == Detail::kBrief && passed && !is_answer;
   const std::string summary = on_one_line(result.summary);

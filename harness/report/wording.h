@@ -12,7 +12,7 @@ namespace harness {
 // that nobody wrote, and is shown as `values`.
 std::string shown_name(const std::string& checker, const checkers::TestInfo& test);
 
-// Did the checker count lost or returned data that is no violation under the settings of the run?
+// Did the checker count data that was lost or that came back, in a way that the settings of the run allow?
 bool has_allowed_loss(const checkers::Result& result);
 
 // "23 acknowledged additions were lost, which last-write-wins allows". Empty if no result has an allowed loss.

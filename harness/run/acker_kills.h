@@ -1,5 +1,5 @@
-// The actions kill-ackers and restart-ackers: some of the nodes that acknowledge the next write are killed at once.
-// The history shows them as the kill and the restart that they become.
+// The actions kill-ackers and restart-ackers: some of the nodes that acknowledge the next write are killed at once. The
+// history records the two actions as an ordinary kill and an ordinary restart.
 #pragma once
 
 #include <string>

@@ -17,13 +17,13 @@ class CatchingUp {
  public:
   // Records one round of dumps. `differing` are the keys on which the replicas disagreed.
   void look(const std::vector<std::string>& differing, const std::vector<checkers::Dump>& dumps);
-  // Writes the counts into the last dumps of the same nodes (Dump::behind).
+  // Writes into each node's last dump how many keys that node was behind in each round (Dump::behind).
   void tell(std::vector<checkers::Dump>& last) const;
 
  private:
   struct Look {
     std::vector<std::string> keys;
-    std::map<std::string, KeysHeld> held;  // by node
+    std::map<std::string, KeysHeld> held;  // what each node held, keyed by node
   };
   std::vector<Look> looks_;
 };

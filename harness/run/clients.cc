@@ -49,13 +49,13 @@ struct Clients::Worker {
 
   const int index;
   int64_t process;
-  std::vector<std::unique_ptr<Connection>> connections;  // by node; made when first used
+  std::vector<std::unique_ptr<Connection>> connections;  // one connection per node, made when first used
   Timer timer;
   bool waiting = false;
   std::optional<OpenOperation> open;
   std::optional<Operation> behind;             // a read that is pipelined behind `open`
   bool under_way = false;                      // `behind` was sent, and its answer is awaited
-  std::optional<FinalReads::Read> final_read;  // the final read that is running or about to
+  std::optional<FinalReads::Read> final_read;  // the final read that is running or about to start
 };
 
 Clients::Clients(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
@@ -151,8 +151,8 @@ void Clients::next(Worker& worker) {
   } else if (running_) {
     Operations::Next next = operations_.next(worker.index, worker.process);
     const auto choice = routes_ ? routes_->choose(next.operation.key, {}) : std::nullopt;
-    // A schedule may name a node that has joined but is not in the roster yet. If the route names it too, trust the
-    // route.
+    // A schedule may name a node that has joined but is not in the roster yet. If the key's route names the same node,
+    // the operation goes to that node anyway.
     const bool by_route = choice && (!next.named || choice->node == next.node);
     const size_t node = by_route ? choice->node : node_from(next.node);
     begin(worker, std::move(next.operation), node, choice ? std::optional(choice->epoch) : std::nullopt);
@@ -177,7 +177,7 @@ Map Clients::operation_fields(const Operation& operation, size_t node) const {
 }
 
 void Clients::begin(Worker& worker, Operation operation, size_t node, std::optional<uint64_t> epoch) {
-  if (!takes_contexts_) operation.has_observed = false;  // such a store removes whatever it finds
+  if (!takes_contexts_) operation.has_observed = false;  // a store without contexts removes whatever it finds
   Event event;
   event.type = EventType::kInvoke;
   event.process = worker.process;
@@ -310,8 +310,8 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   }
 
   if (open.operation.final) {
-    // A client program gives up a little before the harness would. So a read that took half of the allowed time already
-    // counts as timed out.
+    // A client program gives up a little before the harness would. So that such a time-out is not missed, a read counts
+    // as timed out once it has taken half of the allowed time.
     return after_final_read(worker, completion, 2 * (loop_.now() - open.began) >= options_.request_timeout);
   }
   if (worker.behind) {

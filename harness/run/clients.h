@@ -32,13 +32,13 @@ class Clients {
     int read_quorum = 2;
     int write_quorum = 2;
     std::string mode = "sloppy";
-    const Roster* roster = nullptr;  // nodes that are asked; null: all
+    const Roster* roster = nullptr;  // the nodes that clients may ask; null: all nodes
     bool client_driven = false;      // send each operation to a home of its key (Routing)
     // Called for every acknowledged write, with the nodes that the reply names and the index of the event.
     std::function<void(const checkers::List& nodes, int64_t event)> acknowledged = nullptr;
   };
   struct Counts {
-    int64_t sent = 0;  // invocations
+    int64_t sent = 0;  // how many operations were invoked
     int64_t ok = 0;
     int64_t fail = 0;
     int64_t info = 0;
@@ -53,15 +53,15 @@ class Clients {
 
   // Begins the main phase: every worker sends its operations when they are due, until stop().
   void start();
-  // No further operations; those that are open run to their end.
+  // Sends no further operations. The open operations run to their end.
   void stop();
   // Ends the open operations now. Their scripts decide the outcomes.
   void abandon(const std::string& why);
   bool running() const { return running_; }
   bool idle() const { return open_ == 0 && waiting_ == 0; }
 
-  // Reads each key through every node (final_reads.h), as fast as possible. idle() is true when that is done. A key
-  // whose read returned only a part of it, such as a queue, is read again.
+  // Reads each key through every node (final_reads.h), as fast as possible. idle() is true when all reads are done. A
+  // key is read again if a read returned only a part of its value, as with a queue.
   void final_reads(const std::vector<std::string>& keys);
   // The keys for which no node answered the final read, although a correct store must.
   std::vector<std::string> unanswered() const;
@@ -74,7 +74,8 @@ class Clients {
   static constexpr std::chrono::milliseconds kReplyGrace{250};
   // All attempts at one operation together take at most this many time-outs.
   static constexpr int kTimeoutsPerOperation = 3;
-  // A worker waits this long after an operation that could not be sent, or it would fill the history with refusals.
+  // A worker waits this long after an operation that could not be sent. Without the pause, the worker would fill the
+  // history with refusals.
   static constexpr std::chrono::milliseconds kPauseAfterRefusal{100};
 
  private:
@@ -86,7 +87,7 @@ class Clients {
   size_t node_from(size_t node) const;
   void plan_next(Worker& worker, bool refused);
   void next(Worker& worker);
-  // `epoch` is that of the route that chose the node, if a route did.
+  // If a route chose `node`, then `epoch` is the epoch of that route.
   void begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch = {});
   void send(Worker& worker);
   void answered(Worker& worker, const Connection::Outcome& outcome);
@@ -111,7 +112,8 @@ class Clients {
   const Routing* const routing_;    // null: operations are server-driven
   std::unique_ptr<Routes> routes_;  // null if operations are server-driven
   std::vector<std::unique_ptr<Worker>> workers_;
-  // The nodes that get final reads. Spare hosts are left out, because a replay may have fewer of them than its run had.
+  // The nodes that get final reads. Spare hosts are left out, because a replay may have fewer spare hosts than the
+  // original run.
   std::vector<size_t> final_nodes_;
   std::optional<FinalReads> final_reads_;  // empty before the final reads, and when they are abandoned
   bool running_ = false;

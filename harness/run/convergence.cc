@@ -28,13 +28,13 @@ bool same_records(const std::vector<Record>& a, const std::vector<Record>& b) {
 }
 
 // True if no write is in flight. A write on its way to a disk would change the next dump. A write on its way to its
-// homes may be the only copy of its key, so that no difference between replicas would reveal it.
+// homes may be the only copy of its key, and then comparing the replicas would not reveal that the write is missing.
 bool settled(const std::vector<Dump>& dumps) {
   return std::all_of(dumps.begin(), dumps.end(),
                      [](const Dump& dump) { return dump.error.empty() && dump.unsynced == 0 && dump.strays == 0; });
 }
 
-// True if a hint has not been delivered yet. It may hold a write that the final reads would miss.
+// True if a hint has not been delivered yet. Such a hint may hold a write that the final reads would miss.
 bool hints_left(const std::vector<Dump>& dumps) {
   return std::any_of(dumps.begin(), dumps.end(), [](const Dump& dump) { return !dump.hints.empty(); });
 }

@@ -14,7 +14,7 @@ namespace harness {
 struct Convergence {
   // Two dumps in a row were equal, and in them all replicas agreed, no hint was left and no write was in flight.
   bool agreed = false;
-  std::vector<checkers::Dump> dumps;  // the last ones, of all nodes; empty if it was stopped before the first
+  std::vector<checkers::Dump> dumps;  // the last dump of each node; empty if the wait ended before any dump
 };
 
 struct ConvergenceOptions {
@@ -25,8 +25,8 @@ struct ConvergenceOptions {
   std::function<void(int64_t differing)> look;  // called after each round of dumps
 };
 
-// Dumps all replicas at growing intervals, until two dumps in a row are equal and agree, or until the deadline. It has
-// no side effects on the nodes.
+// Dumps all replicas at growing intervals, until the deadline or until two dumps in a row are equal and show agreeing
+// replicas. Dumping has no side effects on the nodes.
 Convergence wait_for_convergence(Loop& loop, Replicas& replicas, Recorder& recorder, const ConvergenceOptions& options);
 
 // Compares the content of the dumps, and ignores their time and stage.

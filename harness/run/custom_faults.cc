@@ -47,7 +47,7 @@ Hosts::Status change_node(Hosts& hosts, bool begins, const CustomCommands& comma
 
 bool CustomFaults::take(const nemesis::FaultEvent& fault) {
   if (nemesis::info(fault.action).operands != nemesis::Action::Operands::kCustom) return false;
-  if (fault.custom.empty()) {  // Faults::undo_all() names no fault, and means all that have begun
+  if (fault.custom.empty()) {  // Faults::undo_all() names no fault: end every fault that has begun
     for (const auto& [name, node] : std::set(begun_)) carry_out(fault.action, name, node);
   }
   for (const std::string& node : fault.nodes) carry_out(fault.action, fault.custom, node);

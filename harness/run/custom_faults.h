@@ -1,5 +1,5 @@
-// The actions `begin NAME` and `end NAME`: runs the commands of a target file's section [fault.NAME]. They run on the
-// harness's machine, and later faults wait for them.
+// Carries out the actions `begin NAME` and `end NAME` by running the commands of a target file's section [fault.NAME].
+// The commands run on the harness's machine, and later faults wait for them.
 #pragma once
 
 #include <chrono>
@@ -32,7 +32,7 @@ class CustomFaults : public FaultHandler {
   HostsWorker& worker_;
   const Commands commands_;
   const std::chrono::milliseconds limit_;
-  std::set<std::pair<std::string, std::string>> begun_;  // fault and node
+  std::set<std::pair<std::string, std::string>> begun_;  // the faults in force, as pairs of fault name and node
   int running_ = 0;
 };
 

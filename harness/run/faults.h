@@ -1,7 +1,7 @@
 // Carries out a schedule of faults: applies each when it is due, records it, and undoes what is in force at the end.
 //
-// A fault is recorded twice: when it is commanded, and when its effect is in force. So its span in the history always
-// covers the real one. The second record has what the hosts measured (checkers/cluster/fault_effects.h).
+// A fault is recorded twice: when it is commanded, and when its effect is in force. So the fault's span in the history
+// always covers its real span. The second record has what the hosts measured (checkers/cluster/fault_effects.h).
 #pragma once
 
 #include <functional>
@@ -23,14 +23,14 @@ namespace harness {
 class FaultHandler {
  public:
   virtual ~FaultHandler() = default;
-  // Is offered every event before the hosts. True if the handler has taken it.
+  // The handler is offered every event before the hosts are. Returns true if the handler has taken the event.
   virtual bool take(const nemesis::FaultEvent& fault) = 0;
-  // These nodes have just acknowledged a write, in the history's event with this index.
+  // Called when `nodes` have just acknowledged a write. `event` is the index of the acknowledgement in the history.
   virtual void acknowledged(const checkers::List& /*nodes*/, int64_t /*event*/) {}
   // The main phase is over: nothing new may begin.
   virtual void stop() = 0;
   virtual bool idle() const { return true; }
-  virtual bool changing(const std::string& /*node*/) const { return false; }  // the node is joining or going
+  virtual bool changing(const std::string& /*node*/) const { return false; }  // true while the node joins or leaves
   virtual std::string current() const { return ""; }                          // what is going on, in words
 };
 
@@ -56,7 +56,7 @@ class Faults {
   std::string current() const;
   // The actions that would undo what is in force on this node, by name: "restart", "resume".
   std::vector<std::string> undone_by(const std::string& node) const;
-  bool changing(const std::string& node) const;  // the node is joining or going
+  bool changing(const std::string& node) const;  // true while the node joins, leaves or is being removed
   // The groups that still talk among themselves in the current partition; empty if there are none.
   std::vector<std::vector<std::string>> sides() const;
   // The lines of the schedule that were begun.
@@ -66,8 +66,8 @@ class Faults {
   // Faults that could not be carried out, and why.
   const std::vector<std::string>& failures() const { return failures_; }
 
-  // ---- For the handlers. `more` holds further fields for the value of a record.
-  // Has the hosts carry out the fault, and records its begin and its effect.
+  // ---- The functions below are for the handlers. `more` holds further fields for the value of a history record.
+  // Makes the hosts carry out the fault, and records when the fault begins and when it takes effect.
   void apply(const nemesis::FaultEvent& fault, const checkers::Value& more = {});
   void announce(const nemesis::FaultEvent& fault) const;
   void record_begin(const nemesis::FaultEvent& fault, const checkers::Value& more);
@@ -92,12 +92,13 @@ class Faults {
   int open_ = 0;  // calls to the hosts that have not returned
   struct InForce {
     std::string_view words;
-    std::string shape;  // of a partition
+    std::string shape;  // the shape, if the fault is a partition
     std::vector<std::vector<std::string>> sides;
     std::set<std::string> nodes;
   };
-  std::map<nemesis::FaultEvent::Action, InForce> in_force_;  // by the action that undoes it
-  std::chrono::milliseconds longest_delay_{0};               // the longest delay of any link so far
+  // The faults in force, keyed by the action that undoes them.
+  std::map<nemesis::FaultEvent::Action, InForce> in_force_;
+  std::chrono::milliseconds longest_delay_{0};  // the longest delay of any link so far
   SteadyClock::time_point links_drained_{};
   std::vector<std::string> failures_;
 };

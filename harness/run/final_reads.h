@@ -1,8 +1,8 @@
 // Decides which key is read through which node at the end of a run. Every key is asked of every node, because the
-// harness does not know which nodes answer for it: all, one shard, or only the leader.
+// harness does not know which nodes answer for a key: all, one shard, or only the leader.
 //
-// A failed read is retried after all others, so a node that refuses most keys causes no waiting. A node on which
-// several reads in a row time out is not asked again.
+// A failed read is retried only after all other reads, so a node that refuses most keys causes no waiting. A node on
+// which several reads in a row time out is not asked again.
 #pragma once
 
 #include <deque>
@@ -19,8 +19,8 @@ class FinalReads {
 
   struct Read {
     std::string key;
-    size_t node = 0;  // 0 to nodes - 1
-    int tries = 1;    // the number of tries, including this one
+    size_t node = 0;  // the index of the node to read through, from 0
+    int tries = 1;    // how often this read has been tried, including the current try
   };
   struct Next {
     Read read;
@@ -34,13 +34,13 @@ class FinalReads {
   void answered(const Read& read);
   void failed(Read read, bool timed_out);
 
-  // Keys that no node has answered, in their order.
+  // The keys for which no node has answered a read, in the order in which the keys were given.
   std::vector<std::string> unanswered() const;
 
  private:
   struct Node {
     std::deque<Read> left;
-    int round = 1;     // the `tries` of the latest read
+    int round = 1;     // which try the node's latest read was (Read::tries)
     int timeouts = 0;  // time-outs in a row
   };
 

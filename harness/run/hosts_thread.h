@@ -1,5 +1,5 @@
-// The one thread that touches the hosts of a real run while its loop runs. Between two pieces of work it looks which
-// processes ended.
+// The one thread that touches the hosts of a real run while the run's loop is running. Between two pieces of work, the
+// thread checks which processes have ended.
 #pragma once
 
 #include <condition_variable>

@@ -1,7 +1,8 @@
-// Faults that name `leader` (nemesis::kLeader): finds the leader, and passes them on with its name.
+// Handles faults that name `leader` (nemesis::kLeader): finds the leader, and passes each fault on with that node's
+// name.
 //
 // While such a fault is in force, `leader` keeps meaning the same node. So `resume leader` wakes the node that `pause
-// leader` stopped, although another one leads by then.
+// leader` stopped, although another node leads by then.
 #pragma once
 
 #include <chrono>
@@ -15,7 +16,8 @@
 
 namespace harness {
 
-// Must be the first handler: it holds all events back while it searches, so that they stay in order.
+// LeaderAim must be the first handler. It holds all events back while it searches for the leader, so that the events
+// stay in order.
 class LeaderAim : public FaultHandler {
  public:
   // By node: a command that succeeds if that node is the leader.
@@ -37,7 +39,7 @@ class LeaderAim : public FaultHandler {
   Faults& faults_;
   HostsWorker& worker_;
   const Commands commands_;
-  std::string leader_;                          // empty if the last search found none
+  std::string leader_;                          // the leader's name; empty if the last search found no leader
   std::set<nemesis::FaultEvent::Action> owed_;  // the actions that will end the faults on `leader_`
   bool searching_ = false;
   bool stopped_ = false;

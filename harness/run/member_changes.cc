@@ -37,7 +37,7 @@ void MemberChanges::restart(FaultEvent fault) {
   faults_.apply(fault);
 }
 
-// One change for each write: the next change waits for the next write.
+// Each acknowledged write starts at most one change of membership. The next change waits for the next write.
 void MemberChanges::acknowledged(const checkers::List& nodes, int64_t event) {
   if (at_next_ack_.empty()) return;
   FaultEvent next = at_next_ack_.front();
@@ -78,8 +78,8 @@ void MemberChanges::change(FaultEvent fault, const checkers::Value& more) {
   }
 }
 
-// Too few members may remain until the joining nodes have become members. So a removal waits for all other changes. A
-// leave waits for removals, and for the leaving node's own join.
+// Whether the change `one` must wait. A removal waits for all other changes, because too few members might remain until
+// the joining nodes have become members. A leave waits for removals, and for the leaving node's own join.
 bool MemberChanges::must_wait(const FaultEvent& one) const {
   if (one.action == FaultEvent::Action::kJoin) return false;
   if (one.action == FaultEvent::Action::kRemove) return !changing_.empty();
@@ -98,7 +98,8 @@ void MemberChanges::begin(const FaultEvent& one, const checkers::Value& more) {
   if (dies) {
     roster_.leave(node);
     removed_.insert(node);
-    faults_.remember(nemesis::event_of({}, FaultEvent::Action::kRestart, {node}));  // so that the heal leaves it dead
+    // Stop counting the removed node as killed, so that healing does not restart it.
+    faults_.remember(nemesis::event_of({}, FaultEvent::Action::kRestart, {node}));
   }
   if (joins) removed_.erase(node);
   const auto applied = std::make_shared<nemesis::Applied>();

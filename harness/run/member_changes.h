@@ -1,5 +1,5 @@
 // The actions join, leave and remove. Each node's change has its own two records in the history, and is done when the
-// members say so. A change that would leave too few members waits for the others.
+// members confirm it. A change that would leave too few members waits for the other changes.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ class MemberChanges : public FaultHandler {
   MemberChanges(Faults& faults, HostsWorker& hosts, Members& members, Roster& roster, Commands commands)
       : faults_(faults), hosts_(hosts), members_(members), roster_(roster), commands_(std::move(commands)) {}
 
-  // Also takes restart events, because a node that was removed must not be started again.
+  // This handler also takes restart events, because a node that was removed must not be started again.
   bool take(const nemesis::FaultEvent& fault) override;
   void acknowledged(const checkers::List& nodes, int64_t event) override;
   void stop() override;

@@ -107,9 +107,10 @@ void Members::finish(Errand& errand, const std::string& error) {
   const std::shared_ptr<Errand> ended = std::move(*place);
   errands_.erase(place);
   if (ended->connection) ended->connection->cancel();
-  if (error.empty()) limit_ = std::max(limit_, loop_.now() + kLimit);  // changes run one after another
+  // Changes run one after another, so each finished change gives the remaining changes more time.
+  if (error.empty()) limit_ = std::max(limit_, loop_.now() + kLimit);
   ended->done(error);
-  loop_.post([ended] {});  // destroy it after the callback that we are in has returned
+  loop_.post([ended] {});  // destroy the errand only after the current callback has returned
 }
 
 }  // namespace harness

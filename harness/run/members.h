@@ -1,6 +1,6 @@
-// Carries out changes of membership. It asks the nodes in turn for the state of a node, requests the change, and asks
-// again until most of them confirm it. One answer is not enough, because that node may be behind or have lost its disk.
-// The nemesis decides which node changes, and when.
+// Carries out changes of membership. It asks the nodes in turn for the state of the changing node, requests the change,
+// and asks again until most nodes confirm the change. One answer is not enough, because the answering node may be
+// behind or have lost its disk. The nemesis decides which node changes, and when.
 #pragma once
 
 #include <functional>
@@ -27,8 +27,8 @@ class Members {
 
   void see_to(Wanted wanted, const std::string& node, Done done);
   // Call this when a node restarts without its disk and with the flags of a newcomer. Such a node asks to join, even if
-  // it has just left. So if it is meant to leave, the other nodes' answers are ignored until it has a routing table
-  // again.
+  // it has just left. So if the node is meant to leave, the other nodes' answers are ignored until the restarted node
+  // has a routing table again.
   void newcomer_restarts(const std::string& node);
   // Call this when all faults are healed. From then on, at most kLimit may pass until the next change finishes.
   void set_limit();
@@ -45,8 +45,8 @@ class Members {
     Done done;
     size_t next = 0;               // the index of the host to ask next
     std::set<std::string> agreed;  // nodes whose last answer confirmed the change
-    std::string state;             // the node's state in the last answer
-    std::string refusal;           // why its removal was last refused
+    std::string state;             // the state of the changing node, according to the last answer
+    std::string refusal;           // why the node's removal was last refused
     bool may_rejoin = false;
     std::unique_ptr<Connection> connection;
     Timer again;

@@ -68,7 +68,8 @@ Operations::Next ListedOperations::next(int client, int64_t process) {
   auto& left = left_[place(client)];
   nemesis::OperationEvent line = std::move(left.front());
   left.pop_front();
-  line.operation.ahead = false;  // the operation that it was pipelined behind has been removed
+  // Send a pipelined read on its own if the operation in front of it has been removed from the schedule.
+  line.operation.ahead = false;
   const auto named = std::find(nodes_.begin(), nodes_.end(), line.node);
   const size_t node =
       named == nodes_.end() ? place(client) % nodes_.size() : static_cast<size_t>(std::distance(nodes_.begin(), named));

@@ -1,5 +1,5 @@
 // What the clients of a run do, and when: drawn from a workload at a given rate, or listed in a schedule. A client has
-// one operation open at a time, so one that falls due meanwhile is delayed.
+// one operation open at a time, so an operation that falls due while another is open is delayed.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,7 @@ namespace harness {
 class Operations {
  public:
   virtual ~Operations() = default;
-  // Called once, before the others: times count from `start`.
+  // Called once, before all other methods. Times count from `start`.
   virtual void begin(SteadyClock::time_point start) = 0;
   // When the next operation of this client is due, or nothing if it has no more.
   virtual std::optional<SteadyClock::time_point> due(int client, SteadyClock::time_point now) = 0;
@@ -28,7 +28,8 @@ class Operations {
     bool named = false;  // a schedule names the node, so routing must not override it
   };
   virtual Next next(int client, int64_t process) = 0;
-  // A read to pipeline behind the operation `sent`, without waiting for its answer; or nothing.
+  // Returns a read to send right behind the operation `sent`, without waiting for the answer to `sent`. Returns nothing
+  // if there is no such read.
   virtual std::optional<workloads::Operation> behind(int client, int64_t process, const workloads::Operation& sent) = 0;
 };
 
@@ -54,7 +55,7 @@ class DrawnOperations : public Operations {
  private:
   struct Client {
     workloads::Random random;
-    SteadyClock::time_point due;  // when its newest operation was due
+    SteadyClock::time_point due;  // when the client's newest operation was due
     bool began = false;
   };
   workloads::Workload& workload_;
@@ -79,7 +80,7 @@ class ListedOperations : public Operations {
   workloads::Workload& workload_;
   const std::vector<std::string> nodes_;
   SteadyClock::time_point start_;
-  std::vector<std::deque<nemesis::OperationEvent>> left_;  // by client
+  std::vector<std::deque<nemesis::OperationEvent>> left_;  // for each client, the lines that it has not sent yet
 };
 
 }  // namespace harness

@@ -34,8 +34,8 @@ constexpr std::chrono::seconds kLastLook{2};
 // The time for read repairs and late acknowledgements to finish between the final reads and the second dump.
 constexpr std::chrono::seconds kSettleLimit{3};
 
-// The first pause between two checks that a store has recovered. It doubles, because a check may read thousands of
-// keys.
+// The first pause between two checks that a store has recovered. The pause doubles each time, because a check may read
+// thousands of keys.
 constexpr std::chrono::milliseconds kFirstRecoveryPause{250};
 
 // How many keys the workload uses at once.
@@ -98,8 +98,8 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const auto& faults = schedule.faults;
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
-  // At each fault the workload stops writing its recent keys, so that later writes cannot hide a lost write. It does
-  // not do so if contexts reveal the loss anyway, or if a schedule names the keys.
+  // At each fault the workload stops writing its recent keys, so that later writes cannot hide a lost write. The keys
+  // stay in use if contexts reveal the loss anyway, or if a schedule names the keys.
   const bool retires_keys = !listed && (!system_.can(Capability::kContexts) || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this, retires_keys](const std::string& text) {
@@ -167,7 +167,8 @@ std::vector<std::string> Phases::wait_for(Replicas::Need need) {
   });
 }
 
-// The command that a node starts with. Under --upgrade-from it runs the old program, which may not know --change-log.
+// The command that a node starts with. Under --upgrade-from the command runs the old program, which may not know the
+// flag --change-log.
 std::vector<std::string> Phases::first_command(size_t node) {
   std::vector<Host> hosts = environment_.hosts.hosts();
   std::vector<std::string> command = system_.launch(settings_.cluster, hosts, node).node;
@@ -203,7 +204,7 @@ Phases::Status Phases::start_nodes() {
   }
   const Launch first = system_.launch(settings_.cluster, hosts, 0);
   if (auto made = repeat_until_success(first.initialise, "initialises the cluster"); !made || ended()) {
-    if (!made && !ended()) {  // the command does not tell which nodes it waited for
+    if (!made && !ended()) {  // find the silent nodes, because the failed command does not name them
       silent_ = replicas_->wait_for(Replicas::Need::kAnswering, healed_, environment_.loop.now() + kLastLook,
                                     [this] { return ended(); });
     }
@@ -297,8 +298,8 @@ void Phases::heal() {
   recorder_.phase("heal");
 }
 
-// Reports changes of membership that never finished. This is done only in the simulated world, where no machine is
-// slow. One of the initial members must also be left, because a joining node knows no others.
+// Reports changes of membership that never finished. They are reported only in the simulated world, where no machine is
+// slow, and only if an initial member is still in the cluster, because a joining node knows only the initial members.
 void Phases::report_stalled_changes() {
   const std::vector<std::string> first = node_names(settings_.nodes);
   const bool reachable =
@@ -311,7 +312,7 @@ void Phases::report_stalled_changes() {
   }
 }
 
-// Dumps come before the final reads: reads repair, and would hide a replica that stayed behind.
+// Dumps come before the final reads, because reads repair replicas and would hide a replica that stayed behind.
 void Phases::look_and_read() {
   if (ended() || stopped_early_ || !has_final_reads(settings_)) return;
   const std::vector<std::string> keys = workload_->written_keys();
@@ -328,8 +329,8 @@ void Phases::look_and_read() {
   }
   if (ended()) return;
   // Wait until the nodes see each other again. Otherwise a sloppy read would skip homes that still seem to be down, and
-  // return stale data for no lasting reason. Nodes of other stores are ready when they answer, and heal() has already
-  // waited for that.
+  // return stale data for no lasting reason. The nodes of a store that cannot be dumped are ready as soon as they
+  // answer, and heal() has already waited for their answers.
   if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
   if (ended()) return;
   show("final reads");
@@ -342,7 +343,8 @@ void Phases::look_and_read() {
   });
 }
 
-// Repeats the final reads until some node has answered for each key. Then tries a write, unless Probe will do that.
+// Repeats the final reads until some node has answered for each key. Then tries a write, unless the class Probe will
+// test writes later.
 void Phases::await_recovery(std::vector<std::string> keys) {
   const auto stop = [this] { return ended(); };
   const bool readable = retry_until_recovery_limit("no node answers for some keys", [&] {
@@ -360,8 +362,8 @@ void Phases::await_recovery(std::vector<std::string> keys) {
   if (!ended()) recorder_.add(probe.record());
 }
 
-// A store may take as long to recover as it may take to start. The last attempt begins after that time, so its failure
-// is a violation. True if an attempt succeeded.
+// Repeats `attempt`, and returns true as soon as it succeeds. A store may take as long to recover as it may take to
+// start. The last attempt begins after that time is up, so a failure of the last attempt is a violation.
 bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt) {
   Loop& loop = environment_.loop;
   const auto limit = healed_ + system_.traits().starts_within;

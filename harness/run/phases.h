@@ -38,7 +38,8 @@ class Phases {
     std::function<void(const std::string&)> fault;      // a fault, in words, as it begins
     std::function<bool()> interrupted;                  // polled; true ends the run early
   };
-  // The faults come from `schedule`. So do the operations if `listed` is true; otherwise the workload draws them.
+  // The faults come from `schedule`. If `listed` is true, the operations come from `schedule` too; otherwise the
+  // workload draws the operations.
   Phases(const RunSettings& settings, const System& system, const Environment& environment, Recorder& recorder,
          nemesis::Schedule schedule, bool listed, Watcher watcher);
 
@@ -73,7 +74,7 @@ class Phases {
   const Roster& roster() const { return roster_; }
   int spares() const { return settings_.cluster.spares; }  // how many of the last hosts are for nodes that join
   std::chrono::nanoseconds main_length() const { return main_length_; }
-  int64_t main_operations() const { return main_operations_; }  // completed within the main phase
+  int64_t main_operations() const { return main_operations_; }  // How many operations completed within the main phase.
 
  private:
   std::vector<std::string> first_command(size_t node);

@@ -32,7 +32,7 @@ class Probe {
     Look(Loop& loop, Loop::Call next) : again(loop, std::move(next)) {}
     std::string node;
     std::unique_ptr<Connection> client;
-    std::vector<Request> left;  // requests to send; the next one is last
+    std::vector<Request> left;  // the requests still to send, taken from the back
     int tries = 0;              // how often the current request has been tried
     int answered = 0;
     int asked = 0;

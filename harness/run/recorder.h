@@ -39,7 +39,7 @@ class Recorder {
   struct Live {
     std::vector<std::string> checkers;
     int64_t judged = 0;                          // the number of reads checked
-    size_t remembered = 0;                       // peak number of items that they kept in memory
+    size_t remembered = 0;                       // the most items that the live checkers kept in memory
     std::string failed_checker;                  // the checker that found the first violation
     std::optional<checkers::Witness> violation;  // the first violation that was found
   };
@@ -58,7 +58,8 @@ class Recorder {
   void add(checkers::NodeExit exit);
   void lateness(checkers::Nanos lateness);
 
-  // Waits until all records are written, and returns the history so far. The reference is valid until the next record.
+  // Waits until all records are written, and returns the history so far. The reference is valid until the next record
+  // is added.
   const checkers::History& settled();
   // Closes the file. The error says what could not be written.
   tl::expected<checkers::History, std::string> finish();

@@ -10,8 +10,8 @@ namespace harness {
 
 namespace {
 
-// The pause between two pings of a starting node. It begins short, because it delays the first operation, and grows to
-// 1/kPartOfWait of the time waited so far.
+// The pause between two pings of a starting node. The pause is short at first, because it delays the first operation,
+// and grows to 1/kPartOfWait of the time waited so far.
 constexpr std::chrono::milliseconds kPingInterval{3};
 constexpr int kPartOfWait = 20;
 
@@ -102,7 +102,7 @@ void Replicas::ping_again(Look& look) {
   look.again.arm(std::max<std::chrono::nanoseconds>(kPingInterval, waited / kPartOfWait));
 }
 
-// A node is ready only when it knows the newest routing table. With an older one it would ask former members.
+// A node is ready only when it knows the newest routing table. With an older table, the node would ask former members.
 void Replicas::ask_for_epoch(Look& look) {
   look.client->send(system_.traits().membership->status_request(), ping_timeout_,
                     [this, &look](const Connection::Outcome& outcome) {

@@ -1,5 +1,5 @@
-// Asks the nodes of the roster whether they answer and what they hold. It uses one connection of its own per node, and
-// asks all nodes at once.
+// Asks the nodes of the roster whether they answer and what they hold. This class has its own connection to each node,
+// and asks all nodes at once.
 #pragma once
 
 #include <memory>
@@ -30,7 +30,8 @@ class Replicas {
   std::vector<std::string> wait_for(Need need, SteadyClock::time_point calm_since, SteadyClock::time_point deadline,
                                     const std::function<bool()>& stop);
 
-  // For a node that wait_for() waits for or has returned: its last answer, or why there was none.
+  // Returns the node's last answer, or why it gave none. `node` is one that wait_for() is waiting for or has given up
+  // on.
   std::string why_silent(const std::string& node) const;
   // Nodes that wait_for() waits for.
   std::vector<std::string> awaited() const;

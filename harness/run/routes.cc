@@ -77,7 +77,7 @@ void Routes::ask() {
     } else {
       contact_ = (contact_ + 1) % hosts_.size();
       if (++refusals_ < hosts_.size()) return ask();
-      refusals_ = 0;  // the next operation on this key asks again
+      refusals_ = 0;  // give up for now; the next operation on this key asks for the route again
     }
     entries_[key].wanted = false;
     wanted_.pop_front();

@@ -48,10 +48,10 @@ class Routes {
 
  private:
   struct Entry {
-    std::vector<size_t> nodes;  // empty: unknown
+    std::vector<size_t> nodes;  // the nodes of the key's route; empty if the route is unknown
     uint64_t epoch = 0;
     SteadyClock::time_point told;
-    bool wanted = false;  // it is queued in `wanted_`
+    bool wanted = false;  // the key is queued in `wanted_`
   };
 
   void want(const std::string& key, Entry& entry);
@@ -63,10 +63,10 @@ class Routes {
   const Routing& routing_;
   const std::vector<Host>& hosts_;
   const std::chrono::milliseconds timeout_;
-  std::map<std::string, Entry> entries_;  // by key
-  std::deque<std::string> wanted_;        // keys to fetch routes for; the first is in flight
+  std::map<std::string, Entry> entries_;  // the cached route of each key
+  std::deque<std::string> wanted_;        // keys whose routes are needed; the first is being fetched
   std::vector<std::unique_ptr<Connection>> connections_;
-  std::vector<SteadyClock::time_point> passed_over_until_;  // by node
+  std::vector<SteadyClock::time_point> passed_over_until_;  // for each node, until when it is avoided
   size_t contact_ = 0;                                      // the node that is asked for routes, until it fails
   size_t refusals_ = 0;  // how many nodes have failed to give the route being fetched
   uint64_t newest_ = 0;  // the newest epoch seen in any route

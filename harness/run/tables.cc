@@ -9,7 +9,8 @@ namespace harness {
 
 namespace {
 
-// This is often enough to see every table: each stays in force for some hundred milliseconds while data moves.
+// The time between two polls for routing tables. No table is missed, because each table stays in force for some hundred
+// milliseconds while data moves.
 constexpr std::chrono::milliseconds kLookInterval{100};
 constexpr std::chrono::milliseconds kLookTimeout{1'000};
 

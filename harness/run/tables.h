@@ -32,7 +32,7 @@ class Tables {
     const std::string node;
     const std::unique_ptr<Connection> client;
     Timer again;
-    std::string told;  // the epoch and digest that it last reported
+    std::string told;  // the epoch and digest that the node last reported
   };
   void ask(Look& look);
   void note(Look& look, const Reply& reply);

@@ -43,7 +43,7 @@ Completion WriteProbe::carry_out(const Operation& write, const Host& host, const
 
 bool WriteProbe::run(const std::function<bool()>& stop) {
   const Operation write = draw_write();
-  checkers::Map errors;  // by node
+  checkers::Map errors;  // the error of each node that failed the write
   outcome_ = checkers::Map{{"f", write.f}};
   for (const Host& host : environment_.hosts.hosts()) {
     if (!roster_.has(host.name) || stop()) continue;

@@ -1,5 +1,6 @@
-// After the final reads: does some node take a write? Reads alone do not show a store that has stayed read-only since a
-// fault. The write is one that the workload draws. It is no operation of the history, because nothing reads it.
+// Checks after the final reads that some node takes a write. Reads alone do not reveal a store that has stayed
+// read-only since a fault. The workload draws the write. The write is not an operation of the history, because nothing
+// reads it.
 #pragma once
 
 #include <chrono>
@@ -23,9 +24,10 @@ class WriteProbe {
   // Whether this kind of data needs the probe. Queues and locks do not, because their final "reads" already write.
   static bool is_needed(workloads::Operation::Kind data);
 
-  // Sends a write to one node after another, until one acknowledges it or `stop` says so. True if one did.
+  // Sends a write to one node after another, until a node acknowledges it or `stop` returns true. Returns true if the
+  // write was acknowledged.
   bool run(const std::function<bool()>& stop);
-  // For the history: how the last run() went.
+  // The event for the history that says how the last run() went.
   checkers::Event record() const;
 
  private:

@@ -18,15 +18,15 @@ struct RunFacts {
   std::string command;  // the command that repeats the run
   uint64_t seed = 0;
   std::filesystem::path directory;
-  std::string hosts;                        // Hosts::describe
-  std::vector<std::string> lost;            // Session::lost
-  bool complete = false;                    // every phase was gone through
-  std::string interrupted_by;               // a signal, or empty
+  std::string hosts;                        // the hosts in words, from Hosts::describe()
+  std::vector<std::string> lost;            // a sentence for each host or harness program that was lost
+  bool complete = false;                    // every phase of the run ran to its end
+  std::string interrupted_by;               // the signal that interrupted the run, or empty
   std::chrono::nanoseconds set_up{0};       // from the start of the process to the first operation
   SteadyClock::time_point first_operation;  // when the first operation was sent; benchmarks use it
   SteadyClock::time_point clock_zero;       // the nodes' time at which the history's clock was 0
   std::chrono::nanoseconds main_length{0};
-  int64_t operations = 0;  // completed within the main phase
+  int64_t operations = 0;  // how many operations completed within the main phase
   int64_t events = 0;
   std::chrono::nanoseconds lateness{0};
   std::string trace_hash;  // the hash of a simulated run's trace
@@ -34,12 +34,12 @@ struct RunFacts {
 };
 checkers::Value to_value(const RunFacts& facts);
 
-// The operations that were sent and the faults that were begun, with their times. It holds no results, so any subset of
-// its lines is a schedule again (docs/files.md).
+// The schedule of the operations that were sent and the faults that were begun, with their times. The schedule holds no
+// results, so any subset of its lines is a schedule again (docs/files.md).
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed);
 
-// Writes all these files. An error names the file and the reason.
+// Writes history.edn, test.edn, schedule.txt and results.json. An error names the file and the reason.
 tl::expected<void, std::string> write_artifacts(const std::filesystem::path& directory, const RunSettings& settings,
                                                 const checkers::History& history,
                                                 const std::vector<nemesis::FaultEvent>& executed,

@@ -30,7 +30,7 @@ struct CheckFlags {
   std::optional<std::string> memory_budget;
   std::vector<std::string> log_patterns;
   bool explain = false;
-  std::optional<std::string> report;  // a file to write
+  std::optional<std::string> report;  // the file to write the report to
   bool json = false;
 };
 
@@ -49,7 +49,7 @@ tl::expected<checkers::Judging, std::string> judging_of(const CheckFlags& flags,
 
 // A history from a file, from the folder of a run (of this harness or of Jepsen), or from standard input ("-").
 struct Source {
-  std::string name;  // for messages
+  std::string name;  // the name of the source in messages
   checkers::PackedHistory packed;
   checkers::Lacks lacks = checkers::Lacks::kNothing;  // what was lost if the run was exported as EDN
 };

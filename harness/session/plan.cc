@@ -50,7 +50,8 @@ void print_plan(Terminal& terminal, const RunSettings& settings, const System& s
   facts.front() = {"cluster", cluster_text(settings, system)};
   facts.insert(facts.end(), {{"hosts", hosts.describe()}, {"clients", clients_text(settings)}});
   if (!settings.verbose) {
-    std::erase_if(facts, [](const Fact& fact) { return fact.value == "merged by observed-remove"; });  // the default
+    // Omit the default merge.
+    std::erase_if(facts, [](const Fact& fact) { return fact.value == "merged by observed-remove"; });
     return print_facts(terminal, facts);
   }
   facts.insert(facts.end(),

@@ -35,7 +35,7 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
     std::vector<std::string> refused = nemeses_that_draw(action, settings.nemeses);
     const bool may_leave_out = settings.all_nemeses && !settings.schedule;
     if (refused.empty() && may_leave_out) continue;  // the action's nemesis has already been left out
-    // A schedule asks for the action, not a nemesis.
+    // If no nemesis draws the action, a schedule asks for it, so the error names the action itself.
     if (refused.empty()) refused.emplace_back(nemesis::to_string(action));
     const std::string error =
         fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());

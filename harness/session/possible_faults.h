@@ -1,4 +1,4 @@
-// Before a run: can its hosts carry out the faults of its schedule?
+// Checks before a run whether the hosts can carry out the faults of the schedule.
 #pragma once
 
 #include <string>

@@ -158,8 +158,8 @@ tl::expected<RunResult, RunError> Run::conclude(const Objection& objection) {
   if (!history) return tl::unexpected(history.error());
   const std::string messages = program_output_ ? program_output_->finish() : "";  // the report reads the messages
   checkers::Judgement judgement = judge(*history);
-  // An objection makes the run repeat in real time. Skip it for a run that exceeded its budget, which would never end
-  // there.
+  // An objection makes the run repeat in real time. A run that exceeded its budget would never end in real time, so
+  // `objection` is not called for such a run.
   if (objection && programs() && !session_->testbed().over_budget()) {
     const std::string why = objection(programs()->said(), judgement.verdict);
     if (!why.empty()) return tl::unexpected(RunError{kBadArguments, why, true});

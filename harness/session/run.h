@@ -22,8 +22,8 @@ struct RunResult {
   std::string json;  // what results.json holds
 };
 
-// A last check before the verdict is shown, if the nodes are programs on virtual time. It gets what they wrote, and
-// returns why the verdict does not count, or "". A reason becomes a RunError with `needs_real_time` set.
+// A last check before the verdict is shown, if the nodes are programs on virtual time. The check gets what the programs
+// wrote, and returns why the verdict does not count, or "". A reason becomes a RunError with `needs_real_time` set.
 using Objection = std::function<std::string(const std::vector<maelstrom::Said>&, checkers::Verdict)>;
 
 // The calling process must have one thread, and Signals must be installed. `settings` are validated and have a seed.

@@ -31,7 +31,7 @@ Session::Status Session::set_up(Options options) {
   const auto on_exit = [this](const ProcessEnd& end) { node_ended(end); };
 
   std::optional<http::Listener> listener;
-  if (settings_.dashboard) {  // opened first, because this process is about to leave the user's network
+  if (settings_.dashboard) {  // open the dashboard's port before this process leaves the user's network
     auto opened = http::Listener::open(*settings_.dashboard);
     if (!opened)
       return tl::unexpected(
@@ -82,7 +82,8 @@ Session::Status Session::set_up(Options options) {
   return {};
 }
 
-// Adds what every session needs: it ends on ctrl-C or when the testbed says so, and its dashboard hears everything.
+// Extends the watcher with what every session needs: the run ends on ctrl-C or when the testbed says so, and the
+// dashboard is told everything that happens.
 Phases::Watcher Session::extend(Phases::Watcher watcher) {
   watcher.interrupted = [this, also = std::move(watcher.interrupted)] {
     return Signals::interrupted() || !lost_.empty() || testbed_->over_budget() || !testbed_->refusal().empty() ||
@@ -103,7 +104,8 @@ Phases::Watcher Session::extend(Phases::Watcher watcher) {
   return watcher;
 }
 
-// If the testbed refuses the nodes, any other failure is a consequence of that.
+// Makes the error for a failed run. If the testbed refuses the nodes, the refusal is reported instead of `message`,
+// because any other failure is only a consequence.
 RunError Session::failure(std::string message) const {
   std::string refusal = testbed_->refusal();
   if (!refusal.empty()) return {kBadArguments, std::move(refusal), true};
@@ -155,7 +157,8 @@ checkers::Judgement Session::judge(const checkers::History& history, size_t thre
   checkers::Judgement judgement = checkers::judge(history, how);
   const bool cut_short = !complete_ || how.stopped();
   if (cut_short && judgement.verdict == checkers::Verdict::kValid) judgement.verdict = checkers::Verdict::kUnknown;
-  // A lost host looks like a node that does not recover. So the verdict is unknown even if a violation was found.
+  // A lost host looks like a node that does not recover, which would be a false violation. So the verdict is unknown
+  // even if a violation was found.
   if (!lost_.empty()) judgement.verdict = checkers::Verdict::kUnknown;
   return judgement;
 }
@@ -185,7 +188,8 @@ void Session::node_ended(const ProcessEnd& end) {
   phases_->node_ended(end, report.value_or(""));
 }
 
-// A sanitizer may report an error and let the process live on, or report it while the node shuts down.
+// Records crash reports that appear late: a sanitizer may report an error and let the process live on, or report an
+// error while the node shuts down.
 void Session::record_late_crash_reports() {
   for (const auto& [node, log] : testbed_->logs()) {
     if (reported_.contains(node)) continue;

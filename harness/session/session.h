@@ -1,5 +1,5 @@
 // Puts a run together: a testbed, a recorder, the phases, and a dashboard if one is wanted. The commands `run`, `fuzz`,
-// `up` and `target check` all use it, and differ in which of its steps they take and in what they print.
+// `up` and `target check` all use a session. They differ in what they print and in which of these steps they take:
 //
 //   create → start_nodes → run_phases → stop_nodes → finish → judge
 #pragma once
@@ -51,7 +51,8 @@ class Session {
   // `threads` 0 means one per processor.
   checkers::Judgement judge(const checkers::History& history, size_t threads, checkers::Judging how = {}) const;
 
-  // The nemeses may be fewer than were asked for: see leave_out_impossible().
+  // The settings of the run. They may list fewer nemeses than were asked for, because leave_out_impossible() removes
+  // the nemeses that the hosts refuse.
   const RunSettings& settings() const { return settings_; }
   const Environment& environment() const { return *environment_; }
   Testbed& testbed() const { return *testbed_; }

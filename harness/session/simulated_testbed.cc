@@ -27,7 +27,7 @@ SimulatedTestbed::SimulatedTestbed(const RunSettings& settings, const System& sy
     logs_[host.name] = directory / (host.name + ".log");
 }
 
-// Real nodes write these logs themselves.
+// Writes the change log of each simulated node to `directory`. Real nodes write their change logs themselves.
 tl::expected<void, RunError> SimulatedTestbed::log_changes(const std::filesystem::path& directory) {
   if (world_.cluster || directory.empty()) return {};
   for (int node = 0; node < world().size(); ++node) {

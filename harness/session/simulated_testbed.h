@@ -1,5 +1,5 @@
 // Nodes in the simulated world (harness/sim/): the cores of the built-in store, or programs that speak Maelstrom's
-// protocol. Programs live here also when they run in real time, because the harness carries their messages.
+// protocol. Programs use this testbed even when they run in real time, because the harness carries their messages.
 #pragma once
 
 #include <fstream>
@@ -15,7 +15,8 @@ namespace harness {
 
 class SimulatedTestbed : public Testbed {
  public:
-  // Programs write their logs to `directory`, and cores their change logs. If it is empty, nothing is written.
+  // Programs write their logs to `directory`, and node cores write their change logs to it. If `directory` is empty,
+  // nothing is written.
   static tl::expected<std::unique_ptr<SimulatedTestbed>, RunError> create(const RunSettings& settings,
                                                                           const System& system,
                                                                           const std::filesystem::path& directory,
@@ -40,7 +41,7 @@ class SimulatedTestbed : public Testbed {
 
   const RunSettings& settings_;
   std::ofstream trace_;
-  std::vector<std::ofstream> changes_;  // by node
+  std::vector<std::ofstream> changes_;  // the change log of each node
   Simulated world_;                     // declared after changes_, because it writes to those streams
 };
 

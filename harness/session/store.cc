@@ -18,8 +18,8 @@ std::string reason(const fs::path& path, const std::error_code& error) {
   return fmt::format("cannot write {}: {}", path.string(), error.message());
 }
 
-// Replaces the link in one step, so that readers always find one. Errors are ignored, because a run does not need
-// `latest`.
+// Points the link `latest` to `target` in one step, so that readers always find a link. Errors are ignored, because a
+// run does not need the link.
 void point_latest(const fs::path& store, const fs::path& target) {
   std::error_code ignored;
   fs::path fresh = store / fmt::format(".latest.{}", getpid());
@@ -52,7 +52,7 @@ tl::expected<fs::path, std::string> create_run_directory(const fs::path& store, 
   if (error) return tl::unexpected(reason(store, error));
   fs::create_directories(root / name, error);
   if (error) return tl::unexpected(reason(root / name, error));
-  // Two runs may start in the same millisecond.
+  // Two runs may start in the same millisecond. If the folder's name is taken, try the next millisecond.
   for (int attempt = 0; attempt < 1000; ++attempt, when += std::chrono::milliseconds(1)) {
     fs::path relative = fs::path(name) / timestamp(when);
     if (fs::create_directory(root / relative, error)) {

@@ -13,7 +13,7 @@ namespace harness {
 
 // "counter-partition-kill"
 std::string run_name(const std::string& workload, const std::vector<std::string>& nemeses);
-// "20261122T151033.042Z": sorts as time passes, and needs no quotes.
+// A time such as "20261122T151033.042Z". These texts sort in the order of time, and need no quotes in a shell.
 std::string timestamp(std::chrono::system_clock::time_point when);
 
 // Makes a new directory for a run, points `latest` to it, and returns its absolute path. An error names the directory
@@ -22,7 +22,7 @@ tl::expected<std::filesystem::path, std::string> create_run_directory(const std:
                                                                       const std::string& name,
                                                                       std::chrono::system_clock::time_point when);
 
-// Writes a whole file. The error names it and the reason.
+// Writes a whole file. The error names the file and the reason.
 tl::expected<void, std::string> write_file(const std::filesystem::path& file, std::string_view text);
 
 // A path as people want to read it: relative to the working directory where that is shorter.

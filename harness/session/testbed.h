@@ -26,16 +26,18 @@ class Testbed {
   // Why a node crashed, if the testbed knows more than its log says.
   virtual std::optional<std::string> last_words(const std::string& /*node*/) { return std::nullopt; }
 
-  // The run has used up its budget of work (harness/sim/budget.h). It ends, and is judged as far as it came.
+  // True if the run has used up its budget of work (harness/sim/budget.h). The run then ends, and is judged as far as
+  // it came.
   virtual bool over_budget() const { return false; }
-  // Why the nodes cannot run here at all; empty if they can. The run ends without a verdict.
+  // Why the nodes cannot run on this testbed at all, or empty. If there is a reason, the run ends without a verdict.
   virtual std::string refusal() const { return ""; }
 
   // Called after the last phase, while the nodes still run.
   virtual void after_phases() {}
   // Reports the processes that have already ended, calls `stopping`, and ends all others.
   virtual void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) = 0;
-  // For the end of the history: rules that nodes broke, and counts of messages.
+  // broken_rules() and closing_events() return records for the end of the history: rules that nodes broke, and counts
+  // of messages.
   virtual std::vector<checkers::NodeExit> broken_rules() const { return {}; }
   virtual std::vector<checkers::Event> closing_events() { return {}; }
 

@@ -1,4 +1,4 @@
-// `harness up`: a cluster of real processes, as a run has it, for somebody to play with.
+// `harness up`: starts a cluster of real processes, like the cluster of a run, for somebody to play with.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace harness {
 
-// Hosts on which nodes can be added, beyond those of the settings.
+// How many extra hosts there are for adding nodes, beyond the hosts that the settings ask for.
 inline constexpr int kSpareHosts = 3;
 
 // Runs until ctrl-C, and leaves nothing behind. `listen` is the address of the dashboard. With `with_load` the clients

@@ -13,7 +13,7 @@ namespace harness {
 // the threads that are idle.
 class Workers {
  public:
-  // 0: as many as the machine has cores.
+  // If `threads` is 0, there are as many threads as the machine has cores.
   explicit Workers(size_t threads);
 
   size_t threads() const { return threads_; }

@@ -87,7 +87,8 @@ Checked check_world(const RunSettings& s, const System& system) {
       return tl::unexpected(fmt::format("storage {}: redis-server not found on PATH; Debian's package is redis-server",
                                         s.cluster.storage));
     }
-    // A request that is sent ahead is invoked when the node begins it, and only the simulated world knows that moment.
+    // A pipelined request (--send-ahead) counts as invoked when the node begins to work on it. Only the simulated world
+    // knows that moment.
     if (s.send_ahead > 0 && !s.schedule) return tl::unexpected(std::string("--send-ahead needs --sim"));
     if (s.trace.empty()) return {};
     return tl::unexpected(std::string("--trace writes the events of a simulated run: it needs --sim"));
@@ -139,7 +140,8 @@ Checked check_hosts(const RunSettings& s, const System& system) {
   return check_time("ssh-lease", ssh.lease, Millis(1'000), Millis(3'600'000));
 }
 
-// Each host gets a node, except that a store with derived quorums gets no more nodes than it has by default.
+// Reads the file of --hosts. Each host gets a node, but a store with derived quorums gets at most its default number of
+// nodes.
 Checked read_hosts(RunSettings& s, const std::string& file) {
   auto hosts = read_hosts_file(file);
   if (!hosts) return tl::unexpected(fmt::format("--hosts {}: {}", file, hosts.error()));
@@ -150,7 +152,8 @@ Checked read_hosts(RunSettings& s, const std::string& file) {
   return {};
 }
 
-// A comma makes it a list of hosts, so that a misspelt number is not taken for the name of one.
+// The value of --nodes is a list of hosts only if it contains a comma, so that a misspelt number is not taken for the
+// name of a host.
 RunFlag nodes_flag() {
   RunFlag flag = rows::number({"nodes", "COUNT", kClusterFlags,
                                "nodes, each a process on a host of its own (default 5); or hosts for ssh: n1,n2,n3"},
@@ -170,7 +173,8 @@ RunFlag nodes_flag() {
 
 }  // namespace
 
-// Hosts are not written to schedules, which can be replayed anywhere. --nodes is read after --hosts.
+// The flags for the hosts and the number of nodes. --nodes is read after --hosts. Hosts are not written to schedules,
+// so that a schedule can be replayed anywhere.
 std::vector<RunFlag> node_count_flags() {
   std::vector<RunFlag> table = {
       {.name = "hosts",

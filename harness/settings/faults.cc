@@ -15,7 +15,8 @@ bool has_nemesis(const RunSettings& settings, std::string_view name) {
   return std::find(settings.nemeses.begin(), settings.nemeses.end(), name) != settings.nemeses.end();
 }
 
-// The harness carries the messages of nodes on standard streams, in real time too.
+// Nodes that talk over standard streams count as simulated hosts even in real time, because the harness carries their
+// messages.
 const HostsKind& hosts_kind(const RunSettings& s, const System& system) {
   return s.sim || system.can(Capability::kStandardStreams) ? kSimulatedHosts : kRealHosts;
 }
@@ -41,7 +42,7 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
         fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));
   }
   const std::string why = nemesis::why_impossible(nemesis, hosts_kind(s, system).why_not);
-  if (!why.empty() && !s.schedule) {  // check_schedule() looks at the lines of a schedule instead
+  if (!why.empty() && !s.schedule) {  // with a schedule, check_schedule() checks each line instead
     return tl::unexpected(fmt::format("nemesis {}: {}", nemesis.name, why));
   }
   if (nemesis.needs_ackers && !system.can(Capability::kAcks)) {
@@ -226,7 +227,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
 }
 
 int spares_needed(const RunSettings& settings) {
-  constexpr int kUsual = 2;  // two can join at once
+  constexpr int kUsual = 2;  // two spare hosts, so that two nodes can join at once
   if (!settings.schedule) return changes_members(settings) ? kUsual : 0;
   const std::vector<std::string> most = node_names(kMaxNodes);
   int last = settings.nodes;
@@ -254,7 +255,7 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   out.kill_targets = settings.kill_targets;
   out.aim = settings.aim;
   out.fault_length = settings.fault_length;
-  // Lengths vary by a quarter around their mean, and even the shortest fault must outlast an election.
+  // The lengths of faults vary by a quarter around their mean, and even the shortest fault must outlast an election.
   if (!out.fault_length && out.aim == nemesis::kLeader && settings.elects_within > Millis(0)) {
     out.fault_length = std::max(settings.elects_within * 3 / 2, out.interval / 2);
   }

@@ -9,7 +9,8 @@
 namespace harness {
 namespace {
 
-// A plain number means milliseconds, as in Maelstrom. The flag is not written while it is 0.
+// Makes a flag for a duration in which a plain number means milliseconds, as in Maelstrom. A value of 0 is left out
+// when settings are written back as flags.
 FlagRow<ProgramSettings> milliseconds_of(FlagRow<ProgramSettings> flag, Millis ProgramSettings::*member) {
   flag = rows::duration(std::move(flag), member);
   flag.read = [read = flag.read](ProgramSettings& settings, const std::string& typed) {

@@ -111,7 +111,8 @@ void derive_quorums(RunSettings& settings, const TypedFlags& typed) {
   }
 }
 
-// A link such as store/latest will point elsewhere after the next run. Relative paths stay relative.
+// Resolves the links in `path`, because a link such as store/latest will point elsewhere after the next run. Relative
+// paths stay relative.
 std::string without_links(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path real =
@@ -143,7 +144,8 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   const workloads::WorkloadInfo* workload = workloads::find_workload(s.workload);
   if (workload != nullptr && !workload->mode.empty()) s.cluster.mode = workload->mode;
   if (system.can(Capability::kOneCopy) && s.cluster.mode == "strict") s.cluster.mode = "lin";
-  if (s.cluster.mode == "lin") s.cluster.plain = false;  // lin implies plain, and a header with both is refused
+  // MODE lin implies `plain`, and a schedule header that names both is refused.
+  if (s.cluster.mode == "lin") s.cluster.plain = false;
   derive_quorums(s, typed);
   if (is_typed("lin") && !is_typed("workload") && by_majorities(s)) s.workload = "register";
   if (!is_typed("concurrency")) s.concurrency = kClientsPerNode * s.nodes;
@@ -190,7 +192,7 @@ std::string command_line(const RunSettings& settings, const System& system) {
     const bool must_say = flag.name == "workload" || flag.name == "nemesis" || flag.name == "seed" ||
                           (flag.name == "target" && flag.value != "dynamo");
     const bool as_usual = flag.name == "target" || std::find(usual.begin(), usual.end(), flag) != usual.end();
-    // The hosts set the default of --nodes.
+    // If hosts are given, their number sets the default of --nodes.
     const bool hosts_decide = flag.name == "nodes" && !settings.ssh.hosts.empty();
     if (hosts_decide ? settings.ssh.hosts_file.empty() : as_usual && !must_say) continue;
     line += " --" + flag.name;

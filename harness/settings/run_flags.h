@@ -31,11 +31,12 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
 // The flags that make these settings, as they would be typed.
 struct Flag {
   std::string name;   // without dashes
-  std::string value;  // empty: a switch
+  std::string value;  // empty if the flag is a switch
   friend bool operator==(const Flag&, const Flag&) = default;
 };
 std::vector<Flag> all_flags(const RunSettings& settings);
-// Leaves out the flags that have their default, except the seed: "harness run --workload cart … --seed 7"
+// The command for these settings, such as "harness run --workload cart … --seed 7". Flags that have their default value
+// are left out, except the seed.
 std::string command_line(const RunSettings& settings, const System& system);
 std::string schedule_header(const RunSettings& settings);  // every flag: "workload=cart nodes=5 … seed=7"
 

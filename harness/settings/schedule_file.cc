@@ -15,7 +15,7 @@ namespace harness {
 
 namespace {
 
-// Is it NAME=VALUE with the name of a flag, or a switch such as "strict"?
+// True if `word` is NAME=VALUE with the name of a flag, or a switch such as "strict".
 bool is_setting(const std::string& word) {
   const size_t equals = word.find('=');
   return std::any_of(run_flags().begin(), run_flags().end(), [&](const RunFlag& flag) {
@@ -24,7 +24,8 @@ bool is_setting(const std::string& word) {
 }
 
 // The header is the first comment that consists of settings; other comments are remarks. If there is no such comment,
-// it is the first one that begins with NAME=VALUE or has a setting with a value, so that its typing error is reported.
+// the header is the first comment that begins with NAME=VALUE or has a setting with a value, so that a typing error in
+// the header is reported.
 std::string find_header(const std::string& text) {
   std::string doubtful;
   std::istringstream lines(text);

@@ -42,7 +42,7 @@ RunSettings default_settings(const System& system) {
 }
 
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system) {
-  // The other checks look the workload up.
+  // The name of the workload is checked first, because the other checks look the workload up.
   if (auto known = check_name("workload", settings.workload, workloads::all_workloads()); !known) return known;
   return first_error({check_flags_of_other_stores(settings, system), check_faults(settings, system),
                       check_cluster(settings, system), check_load(settings, system), check_schedule(settings, system),

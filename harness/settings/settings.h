@@ -30,7 +30,7 @@ struct WorldSettings {
 
 // Settings for nodes that speak Maelstrom's protocol (docs/maelstrom.md).
 struct ProgramSettings {
-  int first_node = 1;         // 1 if the names begin at n1, 0 if at n0
+  int first_node = 1;         // 1 if the names of the nodes begin at n1, 0 if they begin at n0
   std::string topology;       // one of maelstrom::kTopologies; empty means "total"
   Millis latency{0};          // the mean extra delay of messages among nodes and services
   std::string latency_dist;   // "uniform", "exponential" or "constant"; empty means "constant"
@@ -50,15 +50,15 @@ struct RunSettings {
   std::string workload = "cart";                // one of workloads::all_workloads()
   std::vector<std::string> nemeses = {"none"};  // names from nemesis::all_nemeses()
   bool all_nemeses = false;                     // --nemesis all: leave out what the hosts cannot do
-  std::string target = "dynamo";                // System::name()
+  std::string target = "dynamo";                // the store under test (System::name())
   int nodes = 5;                                // 1 to kMaxNodes
-  ClusterSettings cluster;                      // what concerns the store, and the seed
+  ClusterSettings cluster;                      // the settings of the store itself, and the seed
   bool derived_quorums = false;                 // N, R and W follow from the nodes (Traits::every_node_is_a_replica)
   Millis time_limit{20'000};                    // length of the main phase
   double rate = 200;  // operations a second over all clients; 0: each client as fast as it is answered
   std::string coordination =
-      "server";          // client i talks to node i mod nodes; with "client", to a home of the key (routes.h)
-  int concurrency = 10;  // clients, each with one open operation
+      "server";          // "server": client i talks to node i mod nodes; "client": to a home of the key (routes.h)
+  int concurrency = 10;  // the number of clients, each with one open operation
   int send_ahead = 0;    // percent of additions that are followed by a pipelined read of their key (operations.h)
   int keys = 0;          // how many keys are in use at a time; 0: two for each client
   int memory_mb = 0;     // the memory limit of each real node; 0: the default (base/subprocess.h)
@@ -71,23 +71,24 @@ struct RunSettings {
   std::string custom;                               // a comma list of the store's custom faults; empty: all
   std::vector<nemesis::CustomFault> custom_faults;  // the store's own faults, copied from its Traits
   Millis elects_within{0};                          // the time to elect a leader, copied from the store's Traits
-  std::string upgrade_from;                    // program that nodes run until they are upgraded; empty: the usual one
-  Millis convergence_limit{30'000};            // fault-free time after which unequal replicas are a violation
-  Millis time_budget{60'000};                  // the time limit of the checkers that search for an order
-  std::optional<double> require_availability;  // least share (0 to 1) of operations that must be answered
-  std::filesystem::path store = "store";       // runs are kept in store/<workload>-<nemesis>/<time>/
-  bool sim = false;                            // in the simulated world, on virtual time
-  WorldSettings world;                         // of a simulated run
+  std::string upgrade_from;                         // program that nodes run until upgraded; empty: no older program
+  Millis convergence_limit{30'000};                 // fault-free time after which unequal replicas are a violation
+  Millis time_budget{60'000};                       // the time limit of the checkers that search for an order
+  std::optional<double> require_availability;       // least share (0 to 1) of operations that must be answered
+  std::filesystem::path store = "store";            // runs are kept in store/<workload>-<nemesis>/<time>/
+  bool sim = false;                                 // run in the simulated world, on virtual time
+  WorldSettings world;                              // the latencies of a simulated run
   SshSettings ssh;
   ProgramSettings programs;
   std::optional<nemesis::Schedule> schedule;  // replayed instead of drawing operations and faults
   std::filesystem::path schedule_file;        // where the schedule was read from
-  std::filesystem::path trace;                // a simulated run writes a line per event there
+  std::filesystem::path trace;                // the file to which a simulated run writes a line per event
   bool json = false;                          // results on standard output, all else on standard error
   bool keep_running = false;                  // leave the cluster up after the verdict until ctrl-C
-  std::optional<std::string> dashboard;       // show the run in a browser, at this address; empty: the usual one
-  bool live = false;                          // run the live checkers while the run goes on
-  bool fail_fast = false;                     // end the run when a live checker finds a violation
+  // If set, the run is shown in a browser at this address. An empty string means the default address.
+  std::optional<std::string> dashboard;
+  bool live = false;       // run the live checkers while the run goes on
+  bool fail_fast = false;  // end the run when a live checker finds a violation
   bool verbose = false;
 };
 
@@ -96,15 +97,16 @@ inline constexpr int kMaxNodes = 50;
 inline constexpr int kMaxConcurrency = 10'000;
 inline constexpr int kMaxKeys = 1'000'000;
 
-// The settings of `harness run --target SYSTEM` without further flags: those of the system, and the first workload that
-// it takes.
+// The settings of `harness run --target SYSTEM` without further flags: the system's own defaults, and the first
+// workload that the system supports.
 RunSettings default_settings(const System& system);
 
 // Checks the settings for values out of range and for conflicts, including the store's own limits. The error is one
 // line that names the setting, its value and the limit.
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
 
-// What --nemesis all stands for: each nemesis that fits the settings and the nemeses chosen before it.
+// What --nemesis all stands for. The nemeses are tried in turn, and each is taken if it fits the settings and the
+// nemeses that were already taken.
 std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system);
 
 // What the keys of the workload hold: cart, counter, register or set.
@@ -115,10 +117,11 @@ bool changes_members(const RunSettings& settings);  // true if a nemesis adds or
 // True if R and W default to majorities: in mode lin, and for workloads that test quorums.
 bool by_majorities(const RunSettings& settings);
 
-// Call it after changing the number of nodes. If the quorums are derived, it adjusts them.
+// Adjusts derived quorums to the number of nodes. Call this function after changing that number.
 void count_replicas(RunSettings& settings);
 
-// How many extra nodes the nemesis membership or the schedule needs. They get the last numbers, and join later.
+// How many extra nodes the nemesis `membership` or the schedule needs. The extra nodes get the last numbers, and join
+// later.
 int spares_needed(const RunSettings& settings);
 std::vector<std::string> node_names(int nodes, int first = 1);  // n1, n2, …
 

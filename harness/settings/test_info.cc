@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-// The limits as the text of a promise; empty if there are none.
+// The limits of the checker `messages`, as the text of a promise; empty if there are no limits.
 std::string limits_of_messages(const ProgramSettings& p) {
   std::vector<std::string> limits;
   if (p.most_msgs_per_op > 0)
@@ -23,7 +23,7 @@ std::string limits_of_messages(const ProgramSettings& p) {
   return limits.empty() ? "" : fmt::format("at most {}", fmt::join(limits, ", "));
 }
 
-// What the nemeses or the schedule might do to a node's data. The promises depend on it.
+// What the nemeses or the schedule might do to a node's data. The run's promises depend on these effects.
 std::vector<std::string> effects_of(const RunSettings& s) {
   using checkers::Effect;
   using nemesis::Nemesis;

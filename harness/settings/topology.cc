@@ -5,7 +5,7 @@
 namespace harness::maelstrom {
 namespace {
 
-// The neighbours of a node, in Maelstrom's order. The caller drops numbers below 0 or from `count` on.
+// The numbers of a node's neighbours, in Maelstrom's order. The caller drops the numbers outside 0 to `count` - 1.
 std::vector<int> places_beside(std::string_view shape, int node, int count) {
   if (shape == "line") return {node - 1, node + 1};
   if (shape == "grid") {

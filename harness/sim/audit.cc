@@ -132,7 +132,7 @@ void Audit::on_vote(int node, const node::Message& message) {
   const auto promised = promised_.find(hash_of(told.proposer, told.round, static_cast<uint64_t>(node)));
   const std::string* bytes = disk_of_(node).find(node::Table::kState, node::Paxos::kStateKey);
   const Vote kept = bytes == nullptr ? Vote{} : read_vote(*bytes);
-  // The disk may already hold the node's vote on a later table, which also covers this one.
+  // The disk may already hold the node's vote in a later epoch, which also covers the promise that is being checked.
   const bool on_disk = promised != promised_.end() &&
                        (kept.epoch > promised->second || (kept.epoch == promised->second && kept.promised >= told));
   if (!on_disk) broke_(node, "told of a promise or a vote that is not on its disk");
@@ -183,14 +183,15 @@ void Audit::on_table(int node, const std::string& bytes) {
     broke_(node, "has another routing table of epoch " + std::to_string(table.epoch));
 }
 
-// Forgets each table that a majority of its members no longer has on disk, because its epoch may be decided again.
+// Forgets each routing table that a majority of the table's members no longer has on disk, because the table's epoch
+// may then be decided again.
 void Audit::on_lost_disk() {
   std::vector<uint64_t> heard;  // for each node, the highest epoch of a table or vote on its disk
   for (int node = 0; node < static_cast<int>(nodes_.size()); ++node) {
     heard.push_back(0);
     for (const char* key : {Replica::kTableKey, node::Paxos::kStateKey}) {
       const std::string* bytes = disk_of_(node).find(node::Table::kState, key);
-      // Both encodings begin with the epoch.
+      // A stored table and a stored Paxos state both begin with the epoch.
       if (bytes != nullptr) heard.back() = std::max(heard.back(), node::Reader(*bytes).u64());
     }
   }

@@ -55,12 +55,13 @@ class Audit {
   const DiskOf disk_of_;
   const Broke broke_;
   const std::vector<std::string> nodes_;
-  std::unordered_map<uint64_t, std::vector<Copy>> copies_;  // keyed by the hash of request and receiver
-  std::unordered_map<uint64_t, uint64_t> contents_;         // hash of an update's name -> hash of its content
-  std::map<uint64_t, Table> tables_;                        // keyed by epoch
-  std::set<int> outside_;                                   // nodes that have left or have not yet joined
-  std::unordered_map<uint64_t, uint64_t> promised_;         // hash of ballot and node -> the promise's epoch
-  node::EncodedRecord held_, asked_;                        // scratch space, reused to save allocations
+  // The copies of writes that were sent, keyed by the hash of request and receiver.
+  std::unordered_map<uint64_t, std::vector<Copy>> copies_;
+  std::unordered_map<uint64_t, uint64_t> contents_;  // hash of an update's name -> hash of its content
+  std::map<uint64_t, Table> tables_;                 // the routing table of each epoch
+  std::set<int> outside_;                            // nodes that have left or have not yet joined
+  std::unordered_map<uint64_t, uint64_t> promised_;  // hash of ballot and node -> the promise's epoch
+  node::EncodedRecord held_, asked_;                 // scratch space, reused to save allocations
 };
 
 }  // namespace harness::sim

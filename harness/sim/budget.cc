@@ -22,15 +22,15 @@ constexpr double kEventsPerNodeSecond = 4'000, kEventsPerLinkSecond = 400;
 // The allowance that a request earns. It is enough for every node to send every other node two messages about the
 // request, and to get the answers.
 constexpr double kEventsPerRequest = 100, kEventsPerRequestAndPair = 8;
-// A request also allows some messages in long exchanges. A leader has such exchanges if clients keep it busy, and it
-// sends each batch when the one before is acknowledged.
+// Each request also allows some messages in long exchanges (chains of messages). A leader has such exchanges if clients
+// keep it busy and it sends each batch when the previous batch is acknowledged.
 constexpr double kLateMessagesPerRequestAndNode = 4;
 // By how much each request raises the limits: after a fault, nodes may catch up on all requests at once or one by one.
 constexpr double kBacklogEvents = 20, kBacklogEventsPerNode = 4, kBacklogLateMessages = 10;
 constexpr double kBacklogMessageBytes = 4 << 10, kProcessBytesPerRequest = 32 << 10;
 
-// has_long_exchange() reports exchanges of at least this depth. On a slow network an endless exchange gets no deeper in
-// a short run.
+// has_long_exchange() reports chains of messages that are longer than this. The number is low because, in a short run
+// on a slow network, even an endless chain gets no longer.
 constexpr uint32_t kFollowedToItsEnd = 100;
 
 constexpr uint64_t kBytesPerEvent = 64 << 10;   // a large message counts as several events
@@ -52,7 +52,8 @@ double resident_bytes() {
   return resident_pages * static_cast<double>(sysconf(_SC_PAGESIZE));
 }
 
-// Earlier runs of this process leave free memory behind, which is not this run's fault.
+// Returns free memory to the system. Earlier runs in this process leave free memory behind, which must not count
+// against the current run.
 void return_free_memory() {
   if (mallctl != nullptr) mallctl("arena.4096.purge", nullptr, nullptr, nullptr, 0);  // 4096: all arenas
   malloc_trim(0);

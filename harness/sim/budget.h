@@ -22,20 +22,22 @@ struct BudgetSetup {
   uint64_t message_bytes = 256 * kMib;   // bytes of all messages that are under way at one time
   uint64_t process_bytes = 2048 * kMib;  // resident memory of this process
 
-  // For nodes that are programs: each of their steps wakes a process, and takes a hundred times as long.
+  // The limits for nodes that are programs. Each step of a program wakes a process, and takes a hundred times as long
+  // as a step of a built-in node.
   static BudgetSetup of_programs() { return {.events = 100'000, .message_bytes = 64 * kMib}; }
 };
 
 class Budget {
  public:
-  // An exchange is a chain of messages, each sent on receiving the one before. A message's depth is its place in it.
+  // An exchange is a chain of messages, each sent on receiving the previous message. The depth of a message is its
+  // position in the chain. An exchange counts as long beyond this depth.
   static constexpr uint32_t kLongExchange = 1'000;
 
   Budget(const BudgetSetup& setup, int nodes);
 
   void on_request();
   void on_events(uint64_t count) { unpaid_events_ += static_cast<double>(count); }
-  // Called when a message is sent, and when it arrives or is lost.
+  // on_departure() is called when a message is sent, and on_arrival() when the message arrives or is lost.
   void on_departure(uint64_t bytes, uint32_t depth);
   void on_arrival(uint64_t bytes, uint32_t depth);
 

@@ -1,8 +1,8 @@
-// The two clocks of a simulated node. The monotonic clock may run fast or slow, and the node's timers with it. The wall
-// clock runs at the same rate, but may also be off by any amount, and may jump.
+// The two clocks of a simulated node. The monotonic clock may run fast or slow, and the node's timers follow that
+// clock. The wall clock runs at the same rate, but may also be off by any amount, and may jump.
 //
-// Not modelled: leap seconds, and a monotonic clock that stops while the machine is suspended. It keeps running while
-// the node is paused, as it does under SIGSTOP.
+// Not modelled: leap seconds, and a monotonic clock that stops while the machine is suspended. The monotonic clock
+// keeps running while the node is paused, as it does under SIGSTOP.
 #pragma once
 
 #include <cstdint>

@@ -62,7 +62,7 @@ class Disk {
   uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
   void count_lost(size_t writes) { disturbed_ += writes; }
 
-  void replace(const std::vector<StoredItem>& image);  // also discards pending writes
+  void replace(const std::vector<StoredItem>& image);  // replaces the disk's contents and discards pending writes
   void erase() { replace({}); }
   // Saves a copy of the durable contents, which put_back_image() restores.
   void keep_image() { kept_ = durable_; }
@@ -85,7 +85,7 @@ class Disk {
   using Items = std::map<Where, std::string>;
   Items durable_;
   Items kept_;
-  // For each key whose write survived a crash without being synced: the value that it had before.
+  // For each key whose write survived a crash without being synced: the value that the key had before that write.
   std::map<Where, std::optional<std::string>> unsynced_;
   std::vector<Persist> waiting_;
   std::vector<Persist> syncing_;

@@ -26,7 +26,7 @@ using node::Instant;
 struct Delay {
   enum class Distribution { kConstant, kUniform, kExponential };
   std::chrono::milliseconds mean{0};
-  Distribution distribution = Distribution::kConstant;  // the other distributions reorder messages
+  Distribution distribution = Distribution::kConstant;  // all but kConstant reorder messages
 
   Duration of(uint64_t drawn) const;
   friend bool operator==(const Delay&, const Delay&) = default;
@@ -65,7 +65,8 @@ class Network {
   void set(const NetworkSetup& setup) { setup_ = setup; }
   const NetworkSetup& setup() const { return setup_; }
 
-  // Counts since the last call. Disturbed messages were lost, duplicated or reordered; delayed ones took a slow link.
+  // take_disturbed() and take_delayed() count the messages since their last call. Disturbed messages were lost,
+  // duplicated or reordered; delayed messages took a slow link.
   uint64_t take_disturbed() { return std::exchange(disturbed_, 0); }
   uint64_t take_delayed() { return std::exchange(delayed_, 0); }
 

@@ -183,7 +183,8 @@ void Quorums::on_persist(int node, const node::Persist& persist) {
   }
 }
 
-// The owners have agreed to erase a tombstone. The writes that it covers need not be on any disk from now on.
+// Called when the owners have agreed to erase a tombstone. The writes that the tombstone covers need not be on any disk
+// from now on.
 void Quorums::on_erased(int node, const node::StoredKey& key) {
   const auto& owners = layout_.at(key.slot()).owners.front();
   const bool owns =
@@ -243,7 +244,7 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   std::for_each(recent(sent), sent.end(), add_copy);
   if (write.deltas.empty()) return;
   if (!is_on_quorum(write)) add_held(write, *command);
-  // The recent copies may be later writes that only mention this one in their context, so try the older copies too.
+  // The recent copies may be later writes that only mention `write` in their context, so try the older copies too.
   if (!is_on_quorum(write)) std::for_each(sent.begin(), recent(sent), add_copy);
   if (!is_on_quorum(write)) {
     return broke_(node, reads ? "showed what is not on a majority in MODE lin"

@@ -11,16 +11,17 @@
 
 namespace harness {
 
-// The violations that the checkers found, in their order. If there are none: the losses that the settings allow.
-// `results` is the content of results.json.
+// Returns the violations that the checkers found, in the order of the checkers. If there is no violation, returns the
+// losses that the settings allow. `results` is the content of results.json.
 std::vector<Subject> subjects_of(const checkers::Value& results);
 
 struct WitnessStory {
   std::string checker;
-  size_t witness = 0;  // its index in the checker's result
+  size_t witness = 0;  // the index of the witness in the checker's result
   Story story;
 };
-// A story for each witness that names events. `run` is the run's folder; for `zero` see read_lives().
+// Returns a story for each witness that names events. `run` is the run's folder. `zero` is the nodes' time at which the
+// history's clock was 0.
 std::vector<WitnessStory> tell_witnesses(const checkers::History& history, const checkers::Judgement& judgement,
                                          const std::filesystem::path& run, checkers::Nanos zero);
 // Appends the conclusions of each story to the explanation of its witness.

@@ -24,12 +24,13 @@ class Trace {
   const std::string& name() const { return name_; }
   // False if the write cannot be told from others, because it has no tag, identity or value of its own.
   bool readable() const { return !tags_.empty() || !session_.empty() || !value_.is_null(); }
-  // Does this record hold the write? It holds a removal if it has seen the removed additions and keeps none of them.
+  // Does this record hold the write? A record holds a removal if the record has seen the removed additions and keeps
+  // none of them.
   bool in(const node::Record& record, const checkers::Versions& versions) const;
   // Does the result of a read show the write? Always false for a counter.
   bool in(const checkers::Operation& read) const;
   bool removal() const { return removal_; }
-  // True for registers: a later write may replace this one, so a correct read need not show it.
+  // True for a write to a register. A later write may replace it, so a correct read need not show it.
   bool replaceable() const { return !value_.is_null(); }
 
  private:
@@ -38,7 +39,7 @@ class Trace {
   bool removal_ = false;
   std::vector<std::string> tags_;  // carts and sets: the tag added, or the tags removed
   std::string session_;            // counters: the session of the increment
-  int64_t seq_ = 0;                // counters: its sequence number in that session
+  int64_t seq_ = 0;                // counters: the sequence number of the increment in its session
   checkers::Value value_;          // registers: the value that was written
 };
 

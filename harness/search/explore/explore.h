@@ -43,7 +43,7 @@ tl::expected<TinyFault, std::string> parse_fault(const std::string& name);
 
 struct ExploreSettings {
   std::string workload = "counter";   // counter, register, set, cart
-  int nodes = 3;                      // 2 or 3; all are homes, W = R = 2
+  int nodes = 3;                      // 2 or 3; every node is a home of the key, and W = R = 2
   std::vector<TinyStep> script = {};  // 1 to 4 operations, which begin in this order
   TinyFault fault = TinyFault::kCrash;
   size_t most_states = 200'000;
@@ -55,7 +55,7 @@ struct Explored {
   size_t depth = 0;                // steps to the violation, or else the greatest depth that was reached
   bool complete = false;           // every reachable state was visited
   std::vector<std::string> steps;  // the steps that lead to the violation; empty if there is none
-  size_t events = 0;               // how many of these steps are operations or faults
+  size_t events = 0;               // how many of the `steps` are operations or faults
   std::string violation;
 };
 

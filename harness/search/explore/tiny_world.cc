@@ -26,7 +26,7 @@ constexpr node::WallTime kWall{1'700'000'000'000};
 constexpr node::WallTime kHour{3'600'000};
 constexpr node::ClientId kObserver = 1;
 constexpr node::ClientId kFirstClient = 2;         // one client per operation, because a connection orders its requests
-constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from this number on are those of ask()
+constexpr uint64_t kQuestion = uint64_t{1} << 32;  // tickets from this number on belong to requests of ask()
 
 std::string name(int node) { return "n" + std::to_string(node + 1); }
 
@@ -245,7 +245,8 @@ void TinyWorld::strike(int node) {
   std::erase_if(under_way_, [node](const Message& m) { return m.from == node || m.to == node; });
   meeting_ = true;
   start(node);
-  // In a real cluster the restarted node would soon get heartbeats. Here it gets the first greetings again instead.
+  // In a real cluster the restarted node would soon get heartbeats. In the exploration, the node instead gets the
+  // greetings from the start of the run again.
   for (const Message& greeting : greetings_) {
     if (greeting.to == node) feed(node, node::PeerMessage{greeting.packet}, greeting.hash);
   }
@@ -299,7 +300,7 @@ uint64_t TinyWorld::fingerprint() const {
   for (const Message& m : under_way_) messages += draw(m.hash, {static_cast<uint64_t>(m.to)});
   hash = draw(hash, {messages});
   for (const Operation& operation : operations_) {
-    // Which operations ended before this one began is part of the state, because violation() depends on it.
+    // The state includes which operations ended before each operation began, because violation() depends on that order.
     uint64_t earlier = 0;
     for (const Operation& other : operations_) {
       earlier = earlier << 1 | uint64_t{other.answered() && operation.sent() && other.answered_at < operation.sent_at};
@@ -314,7 +315,7 @@ std::optional<std::string> TinyWorld::ask(int node, const node::Words& words) {
   answer_.reset();
   const uint64_t before = member(node).inputs_hash;
   feed(node, node::ClientRequest{kObserver, kQuestion + next_ticket_, words}, 0);
-  member(node).inputs_hash = before;  // a question changes nothing
+  member(node).inputs_hash = before;  // a request of ask() does not count as a change of state
   return answer_;
 }
 
@@ -349,7 +350,8 @@ bool TinyWorld::may_be_superseded(const Operation& write) const {
   });
 }
 
-// A read must show only updates that are on some disk, and all updates that were acknowledged before it began.
+// A read may show only updates that are on some disk, and must show all updates that were acknowledged before the read
+// began.
 std::string TinyWorld::wrong_read(const Operation& read, const std::vector<std::string>& records) const {
   const std::string where = fmt::format("the read through {}", name(read.step.node));
   const auto on_disk = [&](const std::string& update) {

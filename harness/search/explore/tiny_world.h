@@ -50,11 +50,11 @@ class TinyWorld {
   struct Operation {
     TinyStep step;
     std::string name;      // the update's name, such as "u1"; a retry has the name of the original
-    int64_t sent_at = -1;  // the number of the step in which it was sent, or -1
+    int64_t sent_at = -1;  // the number of the step in which the operation was sent, or -1
     int64_t answered_at = -1;
     std::string reply;
     bool refused = false;
-    std::set<std::string> before;  // the updates that were acknowledged when it was sent
+    std::set<std::string> before;  // the updates that were acknowledged before the operation was sent
     bool sent() const { return sent_at >= 0; }
     bool answered() const { return answered_at >= 0; }
     bool acknowledged() const { return answered() && !refused; }

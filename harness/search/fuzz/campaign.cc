@@ -55,14 +55,15 @@ std::string text_in(std::string field) {
   return field;
 }
 
-// Runs a user's program a second time, and returns how the two runs differ, or "". This is done for each failing seed,
-// which must be repeatable to be shrunk, and for the first seed, so that the user learns of the problem early.
+// Runs a user's program a second time, and returns how the two runs differ, or "". Each failing seed is run twice,
+// because only a repeatable failure can be shrunk. The first seed is run twice too, so that the user learns early if
+// the program is not repeatable.
 std::string difference_in(const Played& played, const RunSettings& settings, const System& system, bool first) {
   if (played.said.empty() || (played.failures.empty() && !first)) return "";
   return first_difference(settings, system, played.said, std::chrono::hours(1));
 }
 
-// Why the verdict is unknown, or "" if it is not.
+// Returns why the verdict is unknown, or "" if the verdict is valid or invalid.
 std::string lacking_evidence(const checkers::Judgement& judgement) {
   if (judgement.verdict != checkers::Verdict::kUnknown) return "";
   for (const checkers::Result& result : judgement.results) {
@@ -207,7 +208,7 @@ class SeedSearch {
   const Clock::time_point began_ = Clock::now();
   Clock::time_point saved_ = began_;
   Children children_;
-  std::vector<Job> jobs_;  // by the number of the child
+  std::vector<Job> jobs_;  // the job of each worker, indexed by the child's number
   SeedSet finished_;       // the finished seeds, each as its distance from the first seed
   CampaignState state_;
 };

@@ -31,8 +31,8 @@ struct Smallest {
 struct FoundClass {
   FailureClass failure;
   SeedSet seeds;            // the seeds that failed in this class
-  uint64_t first_seed = 0;  // the lowest of them
-  size_t rank = 0;          // the position of this class in Played::failures of the first seed
+  uint64_t first_seed = 0;  // the lowest of `seeds`
+  size_t rank = 0;          // the position of this class in the first seed's Played::failures
   int64_t found_after = 0;  // how many seeds had finished when the class was first seen
   std::optional<Smallest> smallest;
   std::string problem;  // why the failure could not be shrunk, or empty
@@ -48,7 +48,7 @@ struct CampaignState {
   int64_t consecutive_seeds = 0;
   int64_t failed_seeds = 0;
   SeedSet unknown_seeds;    // the seeds without a failure, but also without evidence for some promise
-  std::string why_unknown;  // the evidence that one of these seeds lacked
+  std::string why_unknown;  // the evidence that one of the `unknown_seeds` lacked
   std::chrono::nanoseconds virtual_time{0};
   uint64_t events = 0;
   std::chrono::nanoseconds search_time{0};
@@ -68,8 +68,9 @@ struct CampaignSettings {
   bool first_only = false;                        // stop at the lowest seed that fails
   bool first_class_only = false;                  // report and shrink only the first entry of `found`
   std::filesystem::path directory;                // each class gets a folder here; empty: nothing is written
-  std::chrono::milliseconds shrink_time{30'000};  // per class; 0: nothing is shrunk
-  // If set, it is called every few seconds and when the search ends, before shrinking. An error ends the search.
+  std::chrono::milliseconds shrink_time{30'000};  // the time for shrinking each class; 0: nothing is shrunk
+  // An optional callback that saves the state. It is called every few seconds and when the search ends, before
+  // shrinking. An error ends the search.
   std::function<tl::expected<void, std::string>(const CampaignState&)> save;
 };
 

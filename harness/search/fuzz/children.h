@@ -17,7 +17,7 @@ namespace harness {
 class ParentPipe {
  public:
   explicit ParentPipe(int fd) : fd_(fd) {}
-  // Appends the '\n'. Exits the child if the parent has closed the pipe.
+  // Writes `line` and a '\n' to the parent. Exits the child if the parent has closed the pipe.
   void write_line(const std::string& line) const;
 
  private:
@@ -49,10 +49,10 @@ class Children {
     LineReader lines;
   };
   void read_from(size_t worker, std::vector<Event>& events);
-  std::vector<std::optional<Child>> children_;  // by number; empty once the child has exited
+  std::vector<std::optional<Child>> children_;  // indexed by the child's number; empty once the child has exited
 };
 
-// For example "SIGABRT".
+// The name of a signal, for example "SIGABRT".
 std::string signal_name(int signal);
 
 }  // namespace harness

@@ -48,8 +48,8 @@ tl::expected<void, std::string> check_same_runs(const SearchFile& a, const Searc
   return {};
 }
 
-// All seeds from the lowest to the highest that a search was given. The gaps count: a task that never started has left
-// no file.
+// All seeds from the lowest to the highest that any search was given. Seeds in the gaps between searches are included,
+// because a search that never started has left no file.
 SeedSet assigned_seeds(const std::vector<SearchFile>& searches) {
   SeedSet all;
   for (const SearchFile& search : searches) all.add(seeds_from(search.task.first_seed, search.task.runs));
@@ -57,7 +57,7 @@ SeedSet assigned_seeds(const std::vector<SearchFile>& searches) {
   return all;
 }
 
-// Stops at the largest duration, 292 years, which a large cluster can simulate.
+// Adds `time` to `sum`, but stops at the largest duration, 292 years. A large cluster can simulate that much time.
 void add_time(std::chrono::nanoseconds& sum, std::chrono::nanoseconds time) {
   sum += std::min(time, std::chrono::nanoseconds::max() - sum);
 }
@@ -109,7 +109,8 @@ tl::expected<MergedSearches, std::string> merge_searches(const std::vector<Searc
   }
   merged.missing = (expected ? *expected : assigned_seeds(searches)).without(merged.searched);
 
-  // A search that was stopped may have results beyond its consecutive seeds. Its failures there are still reported.
+  // A search that was stopped may have finished further seeds after its consecutive seeds. Failures of those further
+  // seeds are still reported.
   SeedSet failed;
   for (const FoundClass& found : state.found) failed.add(found.seeds);
   state.unknown_seeds = state.unknown_seeds.without(state.unknown_seeds.without(merged.searched));

@@ -15,7 +15,7 @@ namespace harness {
 tl::expected<std::vector<SearchFile>, std::string> read_searches(const std::vector<std::filesystem::path>& folders);
 
 struct MergedSearches {
-  // As if one search had run all the seeds. A seed that several searches ran counts once; times are summed.
+  // The state as if one search had run all the seeds. A seed that several searches ran counts once; times are summed.
   CampaignState state;
   SeedSet searched;
   SeedSet missing;
@@ -31,7 +31,7 @@ struct MergedSearches {
 tl::expected<MergedSearches, std::string> merge_searches(const std::vector<SearchFile>& searches,
                                                          const std::optional<SeedSet>& expected);
 
-// The `count` seeds from `first` on, as far as there are any below 2^64.
+// The `count` seeds from `first` on, or fewer if the range would reach 2^64.
 SeedSet seeds_from(uint64_t first, int64_t count);
 
 }  // namespace harness

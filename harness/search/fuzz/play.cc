@@ -14,16 +14,16 @@ namespace harness {
 
 namespace {
 
-// Keeps freed memory in the process. A search makes a thousand worlds a minute, and each can then reuse the memory of
-// the one before without asking the kernel.
+// Keeps freed memory in the process. A search makes a thousand worlds a minute, and each world can then reuse the
+// memory of the previous world without asking the kernel.
 bool keep_memory() {
   constexpr int kMuch = 1 << 30;
   return mallopt(M_MMAP_THRESHOLD, kMuch) == 1 && mallopt(M_TRIM_THRESHOLD, kMuch) == 1;
 }
 
 // Orders failures by how well they explain a bug; the lowest number explains best. If the nodes are programs, a crash
-// explains everything after it. If they are the built-in node cores, the checker `crashes` only reports broken rules of
-// the simulator, which say less than what clients saw. Unanswered clients and replicas that differ are usually
+// explains every later failure. If the nodes are the built-in node cores, the checker `crashes` only reports broken
+// rules of the simulator, which say less than what clients saw. Unanswered clients and replicas that differ are usually
 // consequences of another failure.
 int distance_from_cause(const FailureClass& failure, bool programs) {
   if (failure.checker == "crashes") return programs ? 0 : 3;

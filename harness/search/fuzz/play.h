@@ -23,34 +23,35 @@ namespace maelstrom {
 class Cluster;
 }
 
-// A kind of failure: which checker said it, and which anomaly it named. Two runs that fail in the same class are taken
-// to show the same bug.
+// A kind of failure: the checker that reported it, and the anomaly that the checker named. Two runs that fail in the
+// same class are taken to show the same bug.
 struct FailureClass {
   std::string checker;
   std::string anomaly;
   friend auto operator<=>(const FailureClass&, const FailureClass&) = default;
 };
-// Adds the classes of a checker that said invalid: one per anomaly, or "violation" if it named none.
+// Adds the failure classes of a checker whose verdict is invalid: one class per anomaly, or the class "violation" if
+// the checker named no anomaly.
 void add_classes(std::set<FailureClass>& classes, const std::string& checker,
                  const std::vector<std::string>& anomalies);
 std::string to_text(const FailureClass& failure);    // "cart: lost addition"
 std::string to_folder(const FailureClass& failure);  // "cart-lost-addition"
 
 struct Played {
-  std::vector<FailureClass> failures;  // each class once, the one that best explains the bug first
+  std::vector<FailureClass> failures;  // each class once; the class that best explains the bug is first
   checkers::Judgement judgement;
   checkers::History history;
-  nemesis::Schedule schedule;  // as executed; running it repeats this run
+  nemesis::Schedule schedule;  // the schedule as it was executed; running it repeats this run
   uint64_t trace_hash = 0;
   uint64_t events = 0;                       // how many steps the nodes took
-  std::chrono::nanoseconds virtual_time{0};  // of the whole run
-  double budget_used = 0;                    // Budget::most_used()
-  std::vector<maelstrom::Said> said;         // where nodes are programs: what they wrote (maelstrom/cluster.h)
+  std::chrono::nanoseconds virtual_time{0};  // how long the whole run took in virtual time
+  double budget_used = 0;                    // the largest share of a limit of the budget that was used
+  std::vector<maelstrom::Said> said;         // if the nodes are programs: their output (maelstrom/cluster.h)
 };
 
 struct PlayOptions {
-  std::string only = {};                 // judge by this checker alone; empty: by all that fit
-  std::filesystem::path directory = {};  // keep the history there, and the logs of programs; empty: nowhere
+  std::string only = {};                 // the only checker to judge by; empty: all checkers that fit
+  std::filesystem::path directory = {};  // the folder for the history and programs' logs; empty: keep nothing
   // If the nodes are programs: called after each event with what they have written so far. True ends the play.
   std::function<bool(const std::vector<maelstrom::Said>&)> enough = nullptr;
   // If the nodes are programs: called at the end of the play, while they still run.

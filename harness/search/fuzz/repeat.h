@@ -27,7 +27,7 @@ class Repeated {
   // Runs `most_plays` times, and counts the failures.
   Rate rate(const RunSettings& settings);
 
-  Rate last() const { return last_; }  // the runs of the latest call of fails() that returned true
+  Rate last() const { return last_; }  // The rate measured by the latest call of fails() that returned true.
   int plays() const { return plays_; }
 
  private:

@@ -16,7 +16,7 @@ namespace {
 
 using maelstrom::Said;
 
-// The part of a line in which it differs from another one.
+// Returns the part of `line` in which it differs from `other`.
 std::string excerpt(const std::string& line, const std::string& other) {
   constexpr size_t kBefore = 60;
   constexpr int kWidth = 160;

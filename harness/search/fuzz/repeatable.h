@@ -12,9 +12,10 @@
 
 namespace harness {
 
-// Plays a run once more, for at most `most` of real time, and compares what its programs write with `said`. Describes
-// the first message that differs; empty if none does. Without a supervisor, the programs are then left alone for
-// `listen`, and a message from a timer of their own is a difference, too (harness/maelstrom/own_timers.h).
+// Plays a run once more, for at most `most` of real time, and compares what the programs write with `said`. Returns a
+// description of the first message that differs, or "". Without a supervisor, the programs are then left alone for the
+// time `listen`; a message that a program's own timer sends meanwhile is a difference, too
+// (harness/maelstrom/own_timers.h).
 std::string first_difference(const RunSettings& settings, const System& system,
                              const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most,
                              std::chrono::milliseconds listen = {});
@@ -24,7 +25,7 @@ inline constexpr const char* kHowToRepeat =
     "On virtual time a program repeats unless it reads what changes on the real machine, such as files or "
     "/proc/uptime (docs/maelstrom.md)";
 
-// A sentence if this machine cannot put a program's own timers on virtual time; else empty.
+// Returns a warning if this machine cannot put a program's own timers on virtual time, and otherwise "".
 std::string supervision_warning();
 
 // Describes how two messages differ; null means that nothing more was written.

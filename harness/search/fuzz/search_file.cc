@@ -20,7 +20,7 @@ using SearchJson = nlohmann::ordered_json;
 constexpr const char* kSearchFormat = "fuzz-search";
 constexpr int64_t kSearchFormatVersion = 1;
 
-// The functions that read a field throw this, with the reason.
+// The exception that the functions for reading a field throw. Its text says what is wrong with the field.
 using BadField = std::invalid_argument;
 
 const SearchJson& field_of(const SearchJson& object, const char* name, bool (SearchJson::*has_type)() const noexcept,

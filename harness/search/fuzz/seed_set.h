@@ -11,10 +11,10 @@ namespace harness {
 
 class SeedSet {
  public:
-  // The last seed of each range by its first seed. Ranges neither overlap nor touch.
+  // Maps the first seed of each range to the last seed of that range. Ranges neither overlap nor touch.
   using Ranges = std::map<uint64_t, uint64_t>;
 
-  void add(uint64_t first, uint64_t last);  // both are included
+  void add(uint64_t first, uint64_t last);  // adds the seeds from `first` to `last`, both included
   void add(uint64_t seed) { add(seed, seed); }
   void add(const SeedSet& other);
   SeedSet without(const SeedSet& other) const;

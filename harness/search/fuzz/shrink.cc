@@ -83,8 +83,8 @@ class Shrinker {
  private:
   static constexpr size_t kFew = 6;  // a schedule of this many lines is short enough to read
 
-  // Tries a short convergence limit. A run whose replicas never converge spends most of its time waiting for that
-  // limit, and a few seconds are usually enough to show the failure.
+  // Tries a short convergence limit. A run whose replicas never converge spends most of its time waiting for the limit
+  // to pass, and a few seconds are usually enough to show the failure.
   bool shorten_convergence_limit() {
     constexpr Millis kSoon{5'000};
     if (settings_.convergence_limit <= kSoon) return false;
@@ -98,8 +98,8 @@ class Shrinker {
     const Lines all = lines_;
     make_short();
     if (lines_.size() > kFew && depends_on_seed()) {
-      // Many lines may have been kept only because they preserve the timing of this seed. Start again with all lines,
-      // where a failure is most likely, and allow other seeds this time.
+      // Many lines may have been kept only because they preserve the timing of the current seed. Start again with the
+      // full schedule, which is the most likely to fail, and allow other seeds this time.
       RunSettings short_settings = std::exchange(settings_, failing);
       Lines short_lines = std::exchange(lines_, all);
       other_seeds_ = OtherSeeds::kOnTrial;
@@ -160,7 +160,7 @@ class Shrinker {
   bool attempt(RunSettings settings, Lines lines) {
     if (over()) return false;
     settings.schedule = schedule_of(lines);
-    settings.cluster.spares = spares_needed(settings);  // as `harness run --schedule` will compute it
+    settings.cluster.spares = spares_needed(settings);  // `harness run --schedule` computes the spares this way
     const std::string text = schedule_header(settings) + "\n" + nemesis::to_text(*settings.schedule);
     if (!tried_.insert(text).second) return false;  // this candidate was tried before
     ++so_far_.runs;
@@ -250,8 +250,8 @@ class Shrinker {
     return try_other_seeds(candidates);
   }
 
-  // The seed decides latencies and the nodes' rare paths. If a failure depends on these, removing any line may hide it,
-  // so that every line seems necessary. Under another seed, a shorter candidate may fail.
+  // The seed decides latencies and the nodes' rare paths. If a failure depends on the seed, removing any line may hide
+  // the failure, so that every line seems necessary. Under another seed, a shorter candidate may fail.
   bool try_other_seeds(const std::vector<Lines>& candidates) {
     constexpr size_t kRuns = 40;
     if (other_seeds_ == OtherSeeds::kNotTried) return false;
@@ -352,7 +352,8 @@ class Shrinker {
     }
   }
 
-  // Removing a nemesis changes no fault, because the schedule lists them. The names only decide what is promised.
+  // Tries to remove each nemesis from the settings. That changes no fault, because the schedule lists the faults. The
+  // names of the nemeses only decide what the run promises.
   void fewer_nemeses() {
     for (size_t i = settings_.nemeses.size(); i-- > 0;) {
       try_settings([&](RunSettings& s) {
@@ -480,9 +481,9 @@ class Shrinker {
   // Whether candidates are also tried under other seeds.
   enum class OtherSeeds {
     kNotTried,
-    kOnTrial,  // they are tried, but none has helped yet
+    kOnTrial,  // other seeds are being tried, but none has helped yet
     kAllowed,
-    kNoHelp,  // none helped in `trials_` attempts, so shrinking with other seeds is given up
+    kNoHelp,  // no other seed helped in `trials_` attempts, so no more are tried
   };
   OtherSeeds other_seeds_ = OtherSeeds::kNotTried;
   int trials_ = 2;

@@ -45,7 +45,8 @@ void draw_programs(RunSettings& s, const SwarmFrame& frame, Random& random) {
     s.cluster.mode = mode;
     s.nodes = std::max(s.nodes, 3);  // if one of two nodes fails, no majority is left
   }
-  s.convergence_limit = std::chrono::seconds(5);  // the harness cannot see a program's replicas
+  // Keep the wait for convergence short, because the harness cannot see a program's replicas.
+  s.convergence_limit = std::chrono::seconds(5);
   count_replicas(s);
   draw_latencies(s, random);
 }
@@ -140,7 +141,8 @@ bool is_possible(const RunSettings& s, const System& system) {
   return validate(s, system) && nemesis::draw_schedule(nemesis_settings(s));
 }
 
-// Some clusters store in Redis, and have its faults on top of the others.
+// Makes some clusters store their data in Redis. Those clusters get the faults of Redis in addition to the other
+// faults.
 void draw_redis(RunSettings& s, const System& system, Random& random) {
   if (s.cluster.storage != "lmdb" || !random.chance(20)) return;
   RunSettings on_redis = s;

@@ -16,11 +16,11 @@ namespace harness {
 
 // The settings that are the same for all seeds. Whatever is left empty is drawn.
 struct SwarmFrame {
-  std::string workload;              // empty: any
-  std::vector<std::string> nemeses;  // each seed uses some of these; empty: any that can be simulated
+  std::string workload;              // empty: any workload may be drawn
+  std::vector<std::string> nemeses;  // each seed uses some of these nemeses; empty: any that can be simulated
   std::string bug;
   std::string mend;
-  std::string mode;                            // empty: any
+  std::string mode;                            // empty: any mode may be drawn
   std::vector<std::string> program;            // the user's program (--bin); it requires a `workload`
   std::optional<Millis> time_limit;            // the length of the main phase
   std::optional<double> require_availability;  // least share of operations that is answered in every run

@@ -1,5 +1,6 @@
 // Tests a function that places the three copies of each key while a cluster grows. All nodes must compute the same
-// homes, each member must get a fair share, and when a node joins, almost all copies that move must move to it.
+// homes, and each member must get a fair share. When a node joins, almost all copies that move must move to the new
+// node.
 #pragma once
 
 #include <chrono>
@@ -16,7 +17,8 @@ using Names = std::vector<std::string>;
 // Returns the homes of each key among these members. The error says what the program under test did wrong.
 using Placement = std::function<tl::expected<std::vector<Names>, std::string>(const Names& members, const Names& keys)>;
 
-// A Placement that asks a program (docs/fuzzing.md). The program runs until the last copy of the result is destroyed.
+// A Placement that asks a program (docs/fuzzing.md). The program runs until the last copy of the returned Placement is
+// destroyed.
 tl::expected<Placement, std::string> make_program_placement(
     const Names& argv, std::chrono::milliseconds timeout = std::chrono::seconds(10));
 
@@ -32,7 +34,7 @@ struct PlacementSearch {
 };
 
 // Returns "" if all rules hold. Otherwise returns a few lines about the smallest cluster that breaks a rule. `other` is
-// a second instance of the same function, and stands for another node.
+// a second instance of the function `placement`, and stands for another node.
 std::string search_placement(const Placement& placement, const Placement& other, const PlacementSearch& search);
 
 }  // namespace harness

@@ -28,7 +28,7 @@ std::string listed(const Names& names) {
   return fmt::format("{} and {}", fmt::join(names.begin(), names.end() - 1, ", "), names.back());
 }
 
-// A growing cluster, with the homes that the function last returned for it.
+// A growing cluster, with the homes that the placement function last returned for its keys.
 class Cluster {
  public:
   Cluster(const PlacementSearch& search, uint64_t number) : search_(search), random_(search.seed * 1'000'003 + number) {

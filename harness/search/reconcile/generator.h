@@ -15,7 +15,8 @@ struct Drawing {
   bool crashes = true;  // whether there are crashes and restarts
 };
 
-// History number `index` of a search; it depends on nothing but the arguments. The first ones are short.
+// Draws history number `index` of a search. The result depends only on the arguments. Histories with a low `index` are
+// short.
 std::vector<Step> draw_history(const Rules& rules, const Drawing& drawing, int index);
 
 }  // namespace harness::reconcile

@@ -12,14 +12,14 @@
 namespace harness::reconcile {
 
 inline constexpr int kMostReplicas = 100;
-inline constexpr size_t kMostUpdates = 512;  // in one history
+inline constexpr size_t kMostUpdates = 512;  // the most updates in one history
 using Updates = std::bitset<kMostUpdates>;   // a set of updates, by their numbers
 
 // How the deltas that updates return are delivered.
 enum class Deltas {
   kNone,
-  kCausal,  // exactly once, and after the deltas of all updates that this one had seen
-  kAny,     // also late, twice, and out of order
+  kCausal,  // each delta arrives exactly once, and after the deltas of all updates that its update had seen
+  kAny,     // deltas may also arrive late, twice, and out of order
 };
 inline constexpr const char* kDeltasNames[] = {"none", "causal", "any"};
 std::optional<Deltas> deltas_named(const std::string& name);
@@ -27,13 +27,13 @@ std::optional<Deltas> deltas_named(const std::string& name);
 struct Rules {
   std::string kind;
   int replicas = 3;
-  // If true, an update sees what its replica holds. If false, it sees what its client last read, perhaps at another
-  // replica.
+  // If true, an update sees what its replica holds. If false, an update sees what its client last read, perhaps at
+  // another replica.
   bool local = false;
   Deltas deltas = Deltas::kNone;
   bool merges = true;                 // false: replicas exchange deltas only
   std::vector<int64_t> amounts = {};  // the amounts of increments; empty: a mix of small and large ones
-  size_t state_limit = 0;             // largest state in bytes once everything is removed or replaced; 0: none
+  size_t state_limit = 0;             // the most bytes of a state after everything is removed or replaced; 0: no limit
 };
 
 struct Step {
@@ -41,12 +41,12 @@ struct Step {
     kUpdate,   // an update at `replica`; unless the rules are local, its client last read at `other`
     kRemove,   // like kUpdate, but the operation removes something
     kRead,     // a client reads at `replica`
-    kMerge,    // `replica` merges the state of `other`, or an earlier one that arrives late
+    kMerge,    // `replica` merges the state of `other`, or an earlier state of `other` that arrives late
     kDeliver,  // `replica` applies a delta
     kPersist,  // what `replica` holds survives its next crash
     kCrash,    // `replica` restarts with what it persisted, as a new actor
     kRestart,  // `replica` becomes a new actor, and loses nothing
-    kCatchUp,  // `replica` applies all deltas that it lacks; a replay records these one by one
+    kCatchUp,  // `replica` applies all deltas that it lacks; a replay records each delta as a step
   };
   Do what = Do::kUpdate;
   int replica = 0;

@@ -19,7 +19,7 @@ class JsonProgram {
  public:
   struct Options {
     std::string name = {};                 // the program's name in error messages; empty: argv[0]
-    bool quiet = false;                    // its standard error is discarded
+    bool quiet = false;                    // discard the program's standard error
     std::function<bool()> cancelled = {};  // polled while waiting; true ends the wait with an error
   };
   // argv[0] is searched on PATH. The program and its descendants are killed by the destructor. If an answer takes
@@ -51,7 +51,7 @@ class JsonProgram {
   LineReader out_;
   const std::chrono::milliseconds timeout_;
   const Options options_;
-  std::vector<std::string> lines_;  // read, and not yet taken as answers
+  std::vector<std::string> lines_;  // lines that the program wrote and that are not yet taken as answers
   std::string given_up_;            // why the program is no longer asked, or empty
   bool timed_out_ = false;
 };

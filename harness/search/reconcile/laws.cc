@@ -10,7 +10,7 @@ std::string statement_of(const std::string& law) {
   return "replicas that know the same updates must show the same";
 }
 
-// Histories treat all replicas alike, so it is enough to try each law on the first ones.
+// Histories treat all replicas alike, so it is enough to try each law on the first two or three replicas.
 void check_merging(States& states, const std::vector<State>& held) {
   const State& a = held[0];
   const State& b = held[1];

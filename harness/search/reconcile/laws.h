@@ -20,8 +20,9 @@ std::string statement_of(const std::string& law);
 
 // Merges what two or more replicas hold, in several orders.
 void check_merging(States& states, const std::vector<State>& held);
-// Two replicas have each sent their state to the other, and made an update while it was under way. Few random histories
-// contain such a crossing. It catches merge functions that keep an item just because both sides show it.
+// Checks a crossing: two replicas have each sent their state to the other, and have each made an update while the
+// states were under way. Few random histories contain such a crossing. The check catches merge functions that keep an
+// item just because both sides show it.
 void check_crossing(States& states, const State& a, const State& a_sent, const State& b, const State& b_sent);
 // An update led from `before` to `after`: merging both must give `after`.
 void check_growth(States& states, const State& before, const State& after);

@@ -1,4 +1,4 @@
-// A map with observed removal: deleting a key undoes all updates below it that its author saw, and no others.
+// A map with observed removal: deleting a key undoes exactly those updates under the key that the deleting client saw.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -31,8 +31,8 @@ class MapModel : public Model {
     return map;
   }
 
-  // Some libraries show a key whose value is empty, and some do not. Both are allowed while an update under the key is
-  // live.
+  // Some libraries show a key whose value is empty, and some do not. Both behaviours are allowed while an update under
+  // the key is live.
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
     Json map = Json::object();
     for (const char* key : kKeys) {

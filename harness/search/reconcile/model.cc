@@ -60,7 +60,7 @@ class CounterModel : public Model {
   std::vector<int64_t> amounts_;
 };
 
-// Which wins when an item is both added and removed. A flag is a set with one item.
+// Whether the addition or the removal wins when an item is both added and removed. A flag is a set with one item.
 enum class Bias { kGrowOnly, kAddWins, kRemoveWins, kRemovedForEver };
 
 bool is_addition(const Json& operation) { return operation["op"] == "add" || operation["op"] == "enable"; }
@@ -82,8 +82,8 @@ bool is_present(Bias bias, const std::vector<Known>& known, bool shown) {
   if (bias == Bias::kAddWins || bias == Bias::kGrowOnly) return added;
   if (!added || removed) return false;
   if (bias == Bias::kRemovedForEver) return true;
-  // Every removal was seen by some addition. In some published remove-wins sets the item is then present. In others it
-  // is present only if a single addition has seen all removals. Both are allowed.
+  // At this point every removal was seen by some addition. In some published remove-wins sets the item is then present.
+  // In other sets the item is present only if a single addition has seen all removals. Both answers are allowed.
   return shown || std::any_of(known.begin(), known.end(), [&removals](const Known& each) {
            return each.live && (removals & ~each.update->saw).none();
          });
@@ -221,7 +221,7 @@ class FlagModel : public Model {
 // What all registers share: a write supersedes the writes that its author saw.
 class WritesModel : public Model {
  public:
-  // A value is not written over itself: some libraries skip such a write.
+  // No write repeats the value that the register shows, because some libraries skip such a write.
   Operations operations(const Json& shown) const override {
     Operations all;
     all.updates.assign(2, {{"op", "write"}});
@@ -257,7 +257,7 @@ class SiblingsModel : public MultiValueModel {
   bool has_causal_context() const override { return true; }
 };
 
-// A register that shows one of the live writes. If it is `timed`, that must be a write with the latest time.
+// A register that shows one of the live writes. If the register is `timed`, it must show a write with the latest time.
 class OneValueModel : public WritesModel {
  public:
   explicit OneValueModel(bool timed) : timed_(timed) {}
@@ -276,7 +276,8 @@ class OneValueModel : public WritesModel {
     if (winners.empty()) return nullptr;
     return holds(Json(winners), shown) ? shown : Json(fmt::format("{}", fmt::join(winners, " or ")));
   }
-  // A write is later than all that its author saw, by one tick or by a few. So concurrent writes often tie.
+  // A timed write is one tick or three ticks later than the latest write that its author saw. The steps are this small
+  // so that concurrent writes often have the same time.
   Operations operations(const Json& shown) const override {
     Operations all = WritesModel::operations(shown);
     if (timed_) all.updates.push_back({{"op", "write"}, {"ticks", 3}});
@@ -296,7 +297,7 @@ class OneValueModel : public WritesModel {
   const bool timed_;
 };
 
-// Any value is right. The program lists the operations.
+// The model for kinds that have none: every value counts as right, and the program under test lists the operations.
 class NoModel : public Model {
  public:
   Json empty() const override { return nullptr; }

@@ -1,5 +1,6 @@
-// A model computes what a replica must show from all the updates that the replica knows. It forgets and merges nothing,
-// so it shares no mistake with the code under test. There is one model for each kind (docs/reconcile.md).
+// A model computes what a replica must show from all the updates that the replica knows. A model forgets and merges
+// nothing, so it shares no mistake with the code under test. There is one model for each kind of CRDT
+// (docs/reconcile.md).
 #pragma once
 
 #include <memory>
@@ -12,8 +13,8 @@
 namespace harness::reconcile {
 
 struct Update {
-  Json operation;      // the fields of its request: "op", "item", "path" …
-  Updates saw;         // the updates that its author had seen
+  Json operation;      // the fields of the update's request: "op", "item", "path" …
+  Updates saw;         // the updates that the author of this update had seen
   Updates supersedes;  // the updates in `saw` that no longer count wherever this update is known
 };
 
@@ -21,15 +22,15 @@ struct Update {
 struct Known {
   size_t number;
   const Update* update;
-  bool live;  // no known update supersedes it
+  bool live;  // true if no known update supersedes this update
 };
 
 // The client that makes an update, and what it has seen.
 struct Author {
   const std::string& actor;
-  int& additions;                 // how many additions this actor has made; tags are numbered by it
+  int& additions;                 // how many additions this actor has made; the count numbers new tags
   const Json& answer;             // the answer to the author's last read, or null
-  const std::vector<Known>& saw;  // the updates that the replica knew when it gave that answer
+  const std::vector<Known>& saw;  // the updates that the replica knew at the author's last read
   size_t number;                  // the number of the new update
 };
 
@@ -46,7 +47,7 @@ class Model {
   virtual ~Model() = default;
 
   virtual Json empty() const = 0;  // the value of a key that nobody wrote
-  // The normal form of a value that was read; none if it does not have the shape().
+  // The normal form of a value that was read, or nothing if the value does not have the form that shape() describes.
   virtual std::optional<Json> normalise(const Json& value) const = 0;
   virtual std::string shape() const = 0;  // describes the form of a value, such as "a list of strings"
   // The value that the replica must show. If several values are allowed and `shown` is one of them, returns `shown`.
@@ -54,7 +55,8 @@ class Model {
   virtual std::string text(const Json& value) const;
 
   virtual Operations operations(const Json& shown) const = 0;
-  // Adds what depends on the history to one of the operations(): tags, values, times.
+  // Fills in the fields of an operation that depend on the history: tags, values and times. `operation` comes from
+  // operations().
   virtual void complete(Json& /*operation*/, const Author& /*author*/) const {}
   // Whether `later` supersedes `earlier`, given that the author of `later` saw `earlier`. complete() has been called
   // on both.
@@ -73,23 +75,23 @@ struct KindInfo {
   const char* field;  // the answer to a read may use this field instead of "value"
   // Whether an update carries what its client read at another replica: never, with --contexts, or unless --local.
   enum class Contexts { kNever, kOptional, kDefault } contexts;
-  bool in_maps;  // a map may hold values of this kind
+  bool in_maps;  // a map may hold values of this kind of CRDT
   std::unique_ptr<Model> (*make)(const Rules&);
 };
 const std::vector<KindInfo>& kinds();
 
-// The value of Rules::local for a kind. `wanted` is what the user, the program or a saved history asks for, if
-// anything.
+// The value of Rules::local for a kind of CRDT. `wanted` is the value that the user, the program or a saved history
+// asks for, if any.
 bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 
-// Looks up a kind. For "map:map:counter" it returns the kind "counter", and for "laws:text" the kind "laws". The error
-// lists the kinds that exist.
+// Looks up a kind of CRDT by name. For "map:map:counter" it returns the kind "counter", and for "laws:text" the kind
+// "laws". The error lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);
-// A map whose keys hold `values`. It is nested in `depth` other maps.
+// The model of a map whose values follow the model `values`. The map is nested in `depth` other maps.
 std::unique_ptr<Model> make_map_model(std::unique_ptr<Model> values, size_t depth);
 
 }  // namespace harness::reconcile

@@ -28,7 +28,7 @@ Record record_of(const Json& state) {
 Json state_of(const Record& record) { return node::to_hex(record.encode()); }
 
 // A context is returned as a list of runs [actor, first, last], not as the node's opaque token, so that the search can
-// check how many entries it has.
+// check how many entries the context has.
 Json runs_of(const Context& context) {
   Json runs = Json::array();
   for (const Context::Run& run : context.runs()) runs.push_back({run.actor.to_string(), run.first, run.last});

@@ -27,7 +27,7 @@ struct Failure {
 };
 
 struct TakenStep {
-  Step step;  // with its number, and with the operation or delta that was chosen
+  Step step;  // the step, with its number and with the operation or delta that was chosen
   std::string text;
   std::string state = {};  // JSON text of the replica's state afterwards; empty: unchanged, or there was no answer
   std::string delta = {};
@@ -36,7 +36,7 @@ struct TakenStep {
 // Counts of what happened in the histories that were tried.
 struct Coverage {
   std::vector<int64_t> updates;  // how many updates each replica made
-  int64_t changes = 0;           // updates after which their replica showed another value
+  int64_t changes = 0;           // how many updates changed the value that their replica showed
   int64_t removals = 0;
   int64_t concurrent_pairs = 0;  // pairs of updates of which neither saw the other
   int64_t equal_writes = 0;      // writes of a value that was written before

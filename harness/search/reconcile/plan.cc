@@ -79,7 +79,7 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
   return rules;
 }
 
-// A reconciler supports a kind if it can read an empty state of that kind, or update one.
+// A reconciler supports a kind of CRDT if it can read or update an empty state of that kind.
 bool has_kind(Reconciler& reconciler, Rules rules) {
   rules.deltas = Deltas::kNone;
   rules.local = true;  // local rules accept more forms of answers
@@ -149,7 +149,7 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
     }
   }
   reconciler.expect_failures(false);
-  // A program that supports no kind is broken. All kinds are searched then, so that the user sees the failures.
+  // A program that supports no kind of CRDT is broken. All kinds are searched then, so that the user sees the failures.
   return plan.searches.empty() ? Plan{all, {}} : plan;
 }
 

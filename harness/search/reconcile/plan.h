@@ -1,4 +1,5 @@
-// Decides which kinds are searched and under which rules, from the command line and the program's own description.
+// Decides which kinds of CRDT are searched and under which rules, from the command line and the program's own
+// description.
 #pragma once
 
 #include <optional>
@@ -10,9 +11,9 @@
 namespace harness::reconcile {
 
 // What the command line asks for. A field that is not set comes from the program's description, or else from the
-// default of the kind.
+// default for the kind of CRDT that is searched.
 struct Wishes {
-  std::vector<std::string> kinds = {};  // empty: all that the program has
+  std::vector<std::string> kinds = {};  // the kinds of CRDT to search; empty: all that the program supports
   int replicas = 3;
   std::optional<bool> local = {};
   std::optional<Deltas> deltas = {};
@@ -22,7 +23,7 @@ struct Wishes {
 
 struct Plan {
   std::vector<Rules> searches;
-  std::vector<std::string> lacking;  // kinds that a program without a description turned out not to have
+  std::vector<std::string> lacking;  // kinds of CRDT that a program without a description turned out not to support
 };
 
 // The error says what is wrong with the wishes or with the description.

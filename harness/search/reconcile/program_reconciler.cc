@@ -59,7 +59,7 @@ class ProgramReconciler : public Reconciler {
 
  private:
   struct Process {
-    std::unique_ptr<JsonProgram> program;  // started by its first request
+    std::unique_ptr<JsonProgram> program;  // started when the process gets its first request
     int requests = 0;
   };
 

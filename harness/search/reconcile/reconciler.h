@@ -1,5 +1,6 @@
-// The code under test: what a replica does to the state that it keeps under one key. It answers the requests of
-// docs/reconcile.md. The node's own code is one reconciler; any program that reads and writes lines of JSON is another.
+// The code under test: what a replica does to the state that it keeps under one key. A reconciler answers the requests
+// of docs/reconcile.md. The node's own code is one reconciler; any program that reads and writes lines of JSON is
+// another.
 #pragma once
 
 #include <chrono>

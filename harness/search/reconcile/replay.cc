@@ -62,7 +62,7 @@ class Replay {
     int number;        // the step's number in the outcome
   };
   struct Replica {
-    State state;  // its name is the name of the replica's current actor
+    State state;  // `state.name` is the name of the replica's current actor
     State disk;
     View client;                         // what the last read at this replica returned
     std::vector<Produced<State>> past;   // every state that the replica has held; the last one is `state`
@@ -215,7 +215,8 @@ class Replay {
                 (nothing ? "nothing" : abbreviated(states_.model().text(view.reading.value)));
       }
     }
-    // A causal context also covers the writes that its values replaced, even if this replica never held those writes.
+    // A causal context also covers the writes that the values read have replaced, even if this replica never held those
+    // writes.
     if (model.has_causal_context()) {
       for (const Known& each : saw) update.saw |= each.update->supersedes;
     }
@@ -230,7 +231,8 @@ class Replay {
     deltas_.push_back({std::move(updated.delta), given_number_, taken.step.number});
     change(replica, std::move(updated.state));
     coverage_.changes += states_.read(before).value != states_.read(replica.state).value;
-    // Only kinds without a model need this law: a model notices by itself when a merge undoes an update.
+    // Only kinds of CRDT without a model need the law of growth: a model notices by itself when a merge undoes an
+    // update.
     if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, replica.state);
     return true;
   }
@@ -248,8 +250,8 @@ class Replay {
     coverage_.amounts = {std::min(least, amount), std::max(greatest, amount)};
   }
 
-  // The updates whose deltas may be delivered to the replica now. With `repeated`, those that it already has; otherwise
-  // those that it lacks.
+  // The updates whose deltas may be delivered to the replica now. With `repeated`, these are updates that the replica
+  // already has; otherwise they are updates that the replica lacks.
   std::vector<size_t> deliverable(const Replica& replica, bool repeated) const {
     std::vector<size_t> updates;
     if (rules_.deltas == Deltas::kNone || (repeated && rules_.deltas == Deltas::kCausal)) return updates;
@@ -280,7 +282,8 @@ class Replay {
     return false;
   }
 
-  // Takes the oldest possible delta first, or the newest.
+  // Delivers the deltas that the replica lacks. The step decides whether the oldest or the newest possible delta comes
+  // first.
   void catch_up(const Step& step) {
     for (std::vector<size_t> lacking; !(lacking = deliverable(at(step.replica), false)).empty();) {
       apply(step.replica, step.choice % 2 == 0 ? lacking.front() : lacking.back());
@@ -299,8 +302,8 @@ class Replay {
     change(replica, states_.apply(replica.state, update, deltas_[update].what));
   }
 
-  // The first replica learns everything, and a client removes or replaces all that it is shown there. The state that
-  // remains must be small, unless the reconciler keeps data that it no longer needs.
+  // The first replica learns everything, and a client removes or replaces all that the first replica shows. The state
+  // that remains must be small, unless the reconciler keeps data that is no longer needed.
   void check_size_when_cleared() {
     constexpr size_t kQuoted = 60;
     const size_t length = outcome_.steps.size();
@@ -331,8 +334,8 @@ class Replay {
   const bool exact_;
   States states_;
   std::vector<Replica> replicas_;
-  int given_number_ = 0;                       // the input number of the current step
-  std::vector<Produced<std::string>> deltas_;  // by the number of the update
+  int given_number_ = 0;                       // the number that the current step has in the input
+  std::vector<Produced<std::string>> deltas_;  // the delta of each update, indexed by the update's number
   Outcome outcome_;
   Coverage& coverage_;
   std::set<std::string> authors_;

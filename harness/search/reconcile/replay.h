@@ -12,7 +12,7 @@ namespace harness::reconcile {
 // Steps that are not possible are left out, or get another operation. This history's counts are added to `coverage`.
 Outcome replay(Reconciler& reconciler, const Rules& rules, const std::vector<Step>& steps,
                Coverage* coverage = nullptr);
-// For a saved history: a step that is not possible ends it, with the cause kImpossible.
+// Replays a saved history. A step that is not possible ends the replay, with the cause kImpossible.
 Outcome replay_exactly(Reconciler& reconciler, const History& history);
 
 std::vector<Step> steps_of(const Outcome& outcome);

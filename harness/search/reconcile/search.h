@@ -1,4 +1,4 @@
-// Replays random histories until one fails, and shrinks that one.
+// Replays random histories until one fails, and shrinks the failing history.
 #pragma once
 
 #include <chrono>
@@ -11,16 +11,16 @@ namespace harness::reconcile {
 
 struct SearchLimits {
   std::chrono::milliseconds shrinking = std::chrono::seconds(10);
-  // Called after each history; true ends the search. That history is then ignored, because its last request may have
-  // been cancelled.
+  // Called after each history; true ends the search. The history that just ran is then ignored, because its last
+  // request may have been cancelled.
   std::function<bool()> stop = [] { return false; };
   std::function<void(int histories, bool shrinking)> progress = [](int, bool) {};
 };
 
 struct Findings {
-  int histories = 0;  // how many were tried
+  int histories = 0;  // how many histories were tried
   Coverage coverage;
-  Outcome smallest;  // has no failure if none was found
+  Outcome smallest;  // the smallest failing history; holds no failure if the search found none
   size_t steps_before_shrinking = 0;
   bool shrinking_unfinished = false;
   bool passes_locally = false;  // the smallest history fails only because its updates carry clients' contexts

@@ -88,7 +88,7 @@ class Shrinker {
     });
   }
 
-  // Tries to move the steps of a replica to one with a lower number, or to swap the two.
+  // Tries to move the steps of a replica to a replica with a lower number, or to swap the steps of the two replicas.
   void rename_replicas() {
     constexpr int kFirstReplicas = 4;
     for (int high = 1; high < rules_.replicas; ++high) {
@@ -112,7 +112,8 @@ class Shrinker {
       if (was.what == Step::Do::kMerge && was.source > 0) attempt([&](auto& steps) { steps[i].source = 0; });
       if (was.operation.is_null()) continue;
       if (was.replica > 0) attempt([&](auto& steps) { steps[i].replica = 0; });
-      // Simplifies this step alone, then all steps with the same operation: the failure may need them to be equal.
+      // Simplifies the operation of step `i` alone, and then of all steps with the same operation, because the failure
+      // may need these operations to be equal.
       for (uint32_t choice = 0; choice < std::min(was.choice, kSimplestOperations) && i < length(); ++choice) {
         const auto simplify = [&](Step& step) {
           if (step.operation != was.operation) return;

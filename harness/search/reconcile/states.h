@@ -1,7 +1,7 @@
 // The states of one history. This class sends every request to the reconciler, and checks what states show: against the
 // model, and against each other.
 //
-// A failure ends the history wherever it occurs, so it is thrown. replay() catches it.
+// A failure ends the history wherever it occurs, so failures are thrown as exceptions. replay() catches them.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@ struct State {
 };
 
 struct Reading {
-  Json value;  // in the model's normal form
+  Json value;  // the value that was read, in the model's normal form
   Json answer;
 };
 
@@ -32,7 +32,7 @@ class States {
   const Model& model() const { return *model_; }
   size_t updates() const { return updates_.size(); }
   std::vector<Known> known(const Updates& updates) const;
-  // The updates that happened before `update`: those that its replica knew, and their causes.
+  // The updates that happened before `update`: the updates that its replica knew, and the causes of those updates.
   const Updates& causes_of(size_t update) const { return causes_[update]; }
   // Whether a delta was applied before one of its causes. Until that cause arrives, any value is right.
   bool has_gaps(const Updates& known) const;
@@ -75,7 +75,8 @@ class States {
   std::vector<Updates> causes_;
   Updates uncertain_;  // updates whose authors saw a state with gaps; the model cannot know what they supersede
   size_t actors_ = 0;
-  // Reconcilers keep nothing between requests, so nothing is asked twice. Keys are JSON text.
+  // Caches the reconciler's answers, keyed by JSON text. A reconciler keeps nothing between requests, so no request
+  // needs to be sent twice.
   std::unordered_map<std::string, Reading> readings_;
   std::unordered_map<std::string, std::string> merges_;
   std::unordered_map<Updates, Seen> seen_;

@@ -14,7 +14,7 @@ std::string sentence_of(const Rules& rules, const Model& model, const Json& oper
 // The steps to print. There are none if a state was too large: such a history has hundreds of steps, and the text of
 // the failure says all that matters.
 std::span<const TakenStep> steps_to_print(const Outcome& outcome);
-// A line for each of these steps, and one for the failure.
+// Returns a line for each step that steps_to_print() returns, and a line for the failure.
 std::string story_of(const Outcome& outcome);
 
 }  // namespace harness::reconcile
