@@ -142,7 +142,7 @@ std::vector<Action> make_actions() {
       {.id = Id::kCopyDisk, .name = "copy-disk", .operands = Operands::kNodes},
       takes_down(Id::kOldDisk, "old-disk", Effect::kDiskLost),
       takes_down(Id::kCutPower, "cut-power", Effect::kDown),
-      // A damaged disk counts as a lost one: the other nodes must make up for whatever it held.
+      // A damaged disk counts as a lost disk: the other nodes must make up for whatever the damaged disk held.
       takes_down(Id::kFlipBit, "flip-bit", Effect::kDiskLost),
       takes_down(Id::kTruncateFile, "truncate-file", Effect::kDiskLost),
       {.id = Id::kBeginCustom,

@@ -24,22 +24,23 @@ struct Cut {
   friend auto operator<=>(const Cut&, const Cut&) = default;
 };
 
-// In place of a node's name, or as the shape of a partition: the node that is the leader when the fault begins.
+// A word that stands for the node that is the leader when the fault begins. It can take the place of a node's name, or
+// of the shape of a partition.
 inline constexpr std::string_view kLeader = "leader";
 
 struct FaultEvent {
   enum class Action {
-    kPartition,  // from now on exactly these cuts are in force
+    kPartition,  // from now on exactly the event's cuts are in force
     kHeal,
-    kDropAcks,  // some replies of exactly these nodes get lost on their way to clients
+    kDropAcks,  // exactly the named nodes lose some of their replies to clients
     kPassAcks,
     kBadNetwork,
     kGoodNetwork,
-    kSlowLinks,  // from now on exactly these links are slow
+    kSlowLinks,  // from now on exactly the named links are slow
     kFastLinks,
-    kNarrowLinks,  // from now on exactly these links have little bandwidth
+    kNarrowLinks,  // from now on exactly the named links have little bandwidth
     kWideLinks,
-    kResetConnections,  // resets all connections between these nodes and other nodes
+    kResetConnections,  // resets all connections between the named nodes and other nodes
     kSkewClock,
     kDriftClock,
     kTrueClock,
@@ -57,7 +58,7 @@ struct FaultEvent {
     kStallStorage,  // Redis answers MISCONF, READONLY, NOREPLICAS or MASTERDOWN
     kLruStorage,    // Redis restarts with maxmemory-policy allkeys-lru
     kLazyStorage,   // Redis restarts with no-appendfsync-on-rewrite yes
-    kTightStorage,  // Redis restarts with too little memory for two images
+    kTightStorage,  // Redis restarts with too little memory for two copies of the node's data
     kGoodStorage,
     kEvictStorage,  // Redis drops its largest table, once
     kUpgrade,       // the node runs the new program from its next start on
@@ -65,13 +66,13 @@ struct FaultEvent {
     kUnplug,        // the node dies with its host, and Redis keeps the connection
     kLoseDisk,      // kills nodes and storage servers, and wipes their disks
     kCopyDisk,      // copies the disks, as a kill would leave them
-    kOldDisk,       // like kLoseDisk, then puts the last copies back
+    kOldDisk,       // like kLoseDisk, then restores the latest copies that kCopyDisk made
     kCutPower,      // kills nodes and storage servers, and undoes what they have not synced
-    kFlipBit,       // kills nodes and storage servers, and damages one file of each node until its second restart
+    kFlipBit,       // kills nodes and storage servers; one file per node stays damaged until the node's second restart
     kTruncateFile,  // like kFlipBit, but the damaged file is cut short
     kBeginCustom,   // runs a command of the target file
     kEndCustom,
-    kRestart,  // starts the storage server, then the node, unless they run
+    kRestart,  // starts the storage server, then the node; skips whichever is already running
     kKillAckers,
     kRestartAckers,
     kJoin,
@@ -87,23 +88,24 @@ struct FaultEvent {
   int doubled_percent = 0;      // bad-network: the share of messages that are duplicated
   bool disordered = false;      // bad-network: messages overtake each other
   Millis delay{0};              // slow-links: added to each message
-  int kilobits_per_second = 0;  // narrow-links
+  int kilobits_per_second = 0;  // narrow-links: the bandwidth of each link
   Millis clock_skew{0};         // skew-clock: how far the wall clock is ahead
   int drift_millionths = 0;     // drift-clock: how much too fast the clocks run
-  // For join, leave and remove: the change starts at the next acknowledged write. If no node is named, a node that
-  // acknowledged that write is the one that goes.
+  // For join, leave and remove: the change starts at the next acknowledged write. If no node is named, the node that
+  // leaves or is removed is one of those that acknowledged that write.
   bool at_ack = false;
-  std::string custom;     // begin, end: the name of a fault of the target file
-  std::string shape;      // partition: the name of its shape, for people
-  std::vector<Cut> cuts;  // partition: these replace the cuts before; slow-links, narrow-links: the links
-  // Partition: groups that still talk among themselves, where that is meaningful.
+  std::string custom;  // begin, end: the name of a fault of the target file
+  std::string shape;   // partition: the name of its shape, for people
+  // For partition: the cuts, which replace all earlier cuts. For slow-links and narrow-links: the affected links.
+  std::vector<Cut> cuts;
+  // For partition: the groups of nodes that still talk among themselves, if the shape has such groups.
   std::vector<std::vector<std::string>> sides;
 
   friend bool operator==(const FaultEvent&, const FaultEvent&) = default;
 };
 
 struct Action {
-  // What follows the name in a schedule.
+  // What follows the name of an action in a line of a schedule.
   enum class Operands {
     kNone,
     kNodes,
@@ -126,9 +128,10 @@ struct Action {
   // shape. Empty if the action leaves no lasting state.
   std::string_view in_force = {};
   FaultEvent::Action undo = id;
-  std::string_view in_history = {};  // its name in histories, if that differs
-  std::string_view said = {};        // a wording for people, if its line in a schedule does not read well
-  // The runner carries it out and not the hosts, because it depends on what clients and members do.
+  std::string_view in_history = {};  // the action's name in histories, if that differs from `name`
+  std::string_view said = {};        // a wording for people, if the action's schedule line does not read well
+  // If true, the runner carries out the action instead of the hosts, because the action depends on what clients and
+  // members do.
   bool by_runner = false;
 };
 
@@ -136,7 +139,7 @@ struct Action {
 // whole again before nodes come back.
 const std::vector<Action>& all_actions();
 const Action& info(FaultEvent::Action action);
-const Action* find_action(std::string_view name);  // null: there is none
+const Action* find_action(std::string_view name);  // null if no action has this name
 
 // An event without further operands.
 FaultEvent event_of(Millis at, FaultEvent::Action action, std::vector<std::string> nodes = {});

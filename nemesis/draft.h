@@ -1,5 +1,5 @@
-// A schedule of faults under construction. Nemeses add to it in turn: first those that lose disks, then those that
-// kill, then all others. Each avoids conflicts with the faults that are already there.
+// A schedule of faults under construction. Nemeses add their faults in turn: first the nemeses that lose disks, then
+// those that kill, then all others. Each nemesis avoids conflicts with the faults that were added before.
 #pragma once
 
 #include <string_view>
@@ -15,35 +15,35 @@ class Draft {
 
   const Settings& settings;
 
-  // For each strike, adds the action `start` on its nodes at its beginning, and `end` at its end. `victims` is the
-  // number of nodes for actions that name none.
+  // For each strike, adds the action `start` at the beginning of the strike and the action `end` at the end of the
+  // strike, both on the strike's nodes. `victims` is the number of nodes for actions that name no nodes.
   void add(const std::vector<Strike>& strikes, FaultEvent::Action start, FaultEvent::Action end, int victims = 0);
   void add(FaultEvent fault) { faults_.push_back(std::move(fault)); }
-  // Nemeses that draw later treat the span like the repair of a disk, and do not strike in it.
+  // Keeps other faults out of `span`. Nemeses that draw later avoid the span, as they avoid the repair of a disk.
   void reserve(Span span) { reserved_.push_back(span); }
   const std::vector<FaultEvent>& faults() const { return faults_; }
 
-  // When which nodes are down, because they were killed or lost their disk.
+  // The periods in which nodes are down because they were killed or lost their disk, each with its nodes.
   const std::vector<Strike>& deaths() const { return deaths_; }
-  // When which nodes are down or paused.
+  // The periods in which nodes are down or paused, each with its nodes.
   const std::vector<Strike>& absences() const { return absences_; }
 
   // True if nodes store in memory, so that a kill also loses their data.
   bool kills_lose_disks() const { return settings.max_lost_disks > 0; }
   // The fault-free time in which a lost disk is refilled.
   Millis repair_time() const;
-  // How many disks may be lost at once. At most W-1, so that every acknowledged write survives on one disk. If members
-  // come and go, also fewer than half of the smallest membership, so that a majority remembers the agreed routing
-  // table.
+  // How many disks may be lost at once. The number is at most W-1, so that every acknowledged write survives on one
+  // disk. If members come and go, the number is also less than half of the smallest membership, so that a majority
+  // remembers the agreed routing table.
   size_t most_lost_disks() const;
   // The nodes whose disks may be lost. If members come and go, these are the same few nodes for the whole run: a
   // majority must keep the agreed routing table, and a wiped node may need any length of time to regain its vote.
   Nodes may_lose_disks() const;
 
   // ---- Times at which faults must not strike, sorted by their start
-  std::vector<Span> repairs() const;  // while lost disks are being refilled
-  // No kill may strike between the loss of a disk and the end of its repair. If kills lose data themselves, none may
-  // strike within one repair time before the loss either.
+  std::vector<Span> repairs() const;  // the spans in which lost disks are being refilled
+  // The spans in which no kill may strike: from the loss of a disk to the end of its repair. If kills lose data
+  // themselves, each span also covers one repair time before the loss.
   std::vector<Span> no_kills() const;
   // Returns `spans`, plus the spans in which all nodes are dead and none is left to strike. Each added span is extended
   // at its start by `before`.

@@ -12,8 +12,9 @@
 
 namespace nemesis {
 
-// What an action did, under the names that histories use (checkers/cluster/fault_effects.h): {"stopped_processes", 7}.
-// An action that found nothing to do measures 0. The action that ends a lasting fault measures what that fault did.
+// Measurements of what an action did, under the names that histories use (checkers/cluster/fault_effects.h), such as
+// {"stopped_processes", 7}. An action that found nothing to do measures 0. The action that ends a lasting fault
+// measures what that fault did.
 using Measurements = std::map<std::string, uint64_t>;
 using Applied = tl::expected<Measurements, std::string>;
 
@@ -26,14 +27,15 @@ class FaultTarget {
   // Why these hosts cannot do the action; empty if they can.
   virtual std::string why_not(FaultEvent::Action action) const = 0;
 
-  // Returns when the effect is in force. An event that finds nothing to do (a pause of a dead node, a restart of a live
-  // one) succeeds, so any subset of a schedule is legal.
+  // Carries out the event, and returns once its effect is in force. An event that finds nothing to do (a pause of a
+  // dead node, a restart of a live one) succeeds, so any subset of a schedule is legal.
   virtual Applied apply(const FaultEvent& event) = 0;
   Applied apply_to(FaultEvent::Action action, std::vector<std::string> nodes = {}) {
     return apply(event_of(Millis(0), action, std::move(nodes)));
   }
 
-  // Measures the faults that strike some time after apply() and that no action ends, since the last call.
+  // Returns what delayed faults have done since the last call. A delayed fault strikes some time after apply(), and no
+  // action ends it.
   virtual Measurements take_late_measurements() { return {}; }
 };
 

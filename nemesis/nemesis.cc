@@ -13,7 +13,7 @@ namespace {
 
 constexpr Millis kLeastInterval{100};
 
-// An error if `name` is not in `infos`, or else empty.
+// Returns an error if `name` is not in `infos`, and otherwise an empty text.
 template <typename Infos>
 std::string unknown_name(const char* what, const std::string& name, const Infos& infos) {
   std::vector<std::string_view> names;

@@ -23,10 +23,11 @@ struct Settings {
   std::vector<std::string> nemeses;  // names from all_nemeses(); "none" alone means no fault
   std::vector<std::string> nodes;
   uint64_t seed = 0;
-  Millis time_limit{20'000};  // length of the main phase; every fault ends before it does
-  Millis interval{4'000};     // mean time between the starts of two faults of one kind; a fault lasts about half of it
-  std::string partition_shape = {};  // fixed shape, or empty: drawn for each partition
-  std::string kill_targets = {};     // "one", "minority", "all", or empty: drawn for each kill
+  Millis time_limit{20'000};  // length of the main phase; every fault ends within this time
+  // The mean time between the starts of two faults of one kind. A fault lasts about half of this time.
+  Millis interval{4'000};
+  std::string partition_shape = {};  // the shape of all partitions; if empty, each partition draws its shape
+  std::string kill_targets = {};     // "one", "minority" or "all"; if empty, each kill draws its targets
   std::string aim = {};              // one of all_aims(); empty: each nemesis draws its victims
   // The mean length of a fault. If it is not set, each nemesis uses its own share of the interval.
   std::optional<Millis> fault_length = {};
@@ -41,18 +42,19 @@ struct Settings {
 
 class Draft;
 
-// A nemesis made of existing actions (action.h) is one file in nemesis/faults/ and a line in all.cc.
+// To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc.
 struct Nemesis {
   std::string_view name;
   std::string_view what;           // one line for `harness list nemeses`
-  void (*draw)(Draft&) = nullptr;  // adds its strikes to the draft (draft.h)
+  void (*draw)(Draft&) = nullptr;  // adds the nemesis's strikes to the draft (draft.h)
   // Returns why the nemesis cannot be drawn under these settings, or empty if it can. May be null.
   std::string (*why_not)(const Settings&) = nullptr;
-  // The actions that it may draw, without those that only undo them. Hosts must be able to do all of them.
+  // The actions that the nemesis may draw, apart from actions that only undo a fault. The hosts must be able to do all
+  // listed actions.
   std::vector<FaultEvent::Action> actions = {};
 
-  bool takes_aim = false;  // it obeys Settings::aim
-  // Whether `--nemesis all` includes it. Searches in the simulated world draw only those of kAlways.
+  bool takes_aim = false;  // the nemesis obeys Settings::aim
+  // Whether `--nemesis all` includes the nemesis. Searches in the simulated world draw only the nemeses marked kAlways.
   enum class InAll { kAlways, kOnRealHosts, kNever };
   InAll in_all = InAll::kAlways;
 
@@ -61,7 +63,7 @@ struct Nemesis {
   bool loses_disks = false;
   bool loses_too_many = false;  // loses more disks at once than an acknowledged write survives
   bool changes_members = false;
-  bool strikes_alone = false;  // other faults keep out of its way (Draft::reserve)
+  bool strikes_alone = false;  // other faults avoid the times of this nemesis's strikes (Draft::reserve)
 
   // What the nemesis needs from the store.
   bool needs_disk = false;            // storage that keeps something on a disk
@@ -70,7 +72,7 @@ struct Nemesis {
   bool needs_old_program = false;     // an older program, which nodes run until they are upgraded
 };
 const std::vector<Nemesis>& all_nemeses();
-const Nemesis* find_nemesis(std::string_view name);  // null: there is none
+const Nemesis* find_nemesis(std::string_view name);  // null if no nemesis has this name
 // Asks `why_not` about each action of the nemesis, and returns the first reason; empty if there is none.
 std::string why_impossible(const Nemesis& nemesis, const std::function<std::string(FaultEvent::Action)>& why_not);
 // Whether any of the named nemeses has this property: `any_of(names, &Nemesis::kills)`.

@@ -1,5 +1,5 @@
-// Shapes of partitions, as lists of directed cuts. Each is a pure function of the order of the nodes: shuffle them
-// first to get a random partition.
+// Shapes of partitions, as lists of directed cuts. Each shape is a pure function of the order of the nodes, so shuffle
+// the nodes first to get a random partition.
 #pragma once
 
 #include <string>

@@ -17,8 +17,8 @@ using Words = std::vector<std::string>;
 
 constexpr std::string_view kAtAck = "at-ack";
 
-// The version of the schedule format. It is written as a comment after the header, so that older programs ignore it. A
-// schedule without that comment has version 1.
+// The version of the schedule format. The version is written as a comment after the header, so that older programs
+// ignore it. A schedule without that comment has version 1.
 constexpr int kVersion = 1;
 constexpr std::string_view kVersionIs = "version=";
 
@@ -53,7 +53,7 @@ std::optional<Millis> parse_time(std::string_view word) {
   if (word.size() < 3 || word.front() != '@' || word.back() != 's') return std::nullopt;
   const Words parts = split(word.substr(1, word.size() - 2), '.');
   const std::string fraction = parts.size() == 2 ? parts[1] : "0";
-  constexpr size_t kMostDigits = 9;  // of whole seconds; enough for more than 30 years
+  constexpr size_t kMostDigits = 9;  // the most digits of whole seconds; enough for more than 30 years
   if (parts.size() > 2 || !is_number(parts[0]) || parts[0].size() > kMostDigits || !is_number(fraction) ||
       fraction.size() > 3) {
     return std::nullopt;
@@ -305,7 +305,7 @@ std::string to_text(const Schedule& schedule) {
 }
 
 tl::expected<Schedule, std::string> parse_schedule(std::string_view text) {
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors start a UTF-8 file with it
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";  // some editors start a UTF-8 file with these bytes
   if (text.substr(0, kByteOrderMark.size()) == kByteOrderMark) text.remove_prefix(kByteOrderMark.size());
   if (text.find('\0') != std::string_view::npos) {
     return tl::make_unexpected("it is no text in UTF-8; is it UTF-16? Save it as UTF-8");

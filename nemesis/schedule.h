@@ -33,7 +33,7 @@ struct OperationEvent {
 std::string to_line(const OperationEvent& event);
 
 struct Schedule {
-  std::string header;  // the first comment without its "# ", or empty
+  std::string header;  // the schedule's first comment without the leading "# ", or empty
   std::vector<FaultEvent> faults;
   std::vector<OperationEvent> operations;
 };

@@ -28,7 +28,8 @@ struct Strike {
 // A random duration between 3/4 and 5/4 of `mean`.
 Millis around(Millis mean, workloads::Random& random);
 
-// Each nemesis has its own random stream, so that adding one to a run does not change the numbers that the others draw.
+// Each nemesis has its own random stream, so that adding a nemesis to a run does not change the numbers that the other
+// nemeses draw.
 workloads::Random random_of(std::string_view nemesis, uint64_t seed);
 
 Nodes shuffled(Nodes nodes, workloads::Random& random);
@@ -37,9 +38,9 @@ Nodes choose(const Nodes& nodes, size_t count, workloads::Random& random);
 size_t largest_minority(size_t count);
 // Returns 1 or the size of the largest minority, each with probability 1/2.
 size_t one_or_minority(size_t count, workloads::Random& random);
-// The victims of one strike, as Settings::aim says; without an aim, `count` of the candidates.
+// Chooses the victims of one strike as Settings::aim says. If no aim is set, chooses `count` of the candidates.
 Nodes aimed(const Settings& settings, const Nodes& candidates, size_t count, workloads::Random& random);
-int between(int least, int most, workloads::Random& random);  // both included
+int between(int least, int most, workloads::Random& random);  // A random integer from `least` to `most`, both included.
 // The nodes that none of the strikes hits during this span.
 Nodes without(Nodes nodes, const std::vector<Strike>& strikes, const Span& span);
 

@@ -1,5 +1,5 @@
-// Planted bugs (`--bug NAME`). Each breaks one promise on purpose, to show that the checkers notice. bugs.cc describes
-// them; the code that implements one asks TestHooks::planted().
+// Planted bugs (`--bug NAME`). Each bug breaks one promise on purpose, to show that the checkers notice. bugs.cc
+// describes the bugs. The code that implements a bug asks TestHooks::planted() whether the bug is switched on.
 #pragma once
 
 #include <string_view>

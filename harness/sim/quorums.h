@@ -33,7 +33,7 @@ class Quorums {
       : disk_of_(std::move(disk_of)), broke_(std::move(broke)), nodes_(std::move(nodes)), pending_(nodes_.size()) {}
 
   void on_start(const node::Options& options);
-  void on_copy(const node::WriteRequest& write);  // a copy of a write is sent to a home
+  void on_copy(const node::WriteRequest& write);  // called when a copy of a write is sent to one of the key's homes
   void on_persist(int node, const node::Persist& persist);
   void on_synced(int node, uint64_t through);
   void on_lost_disk();
@@ -66,12 +66,13 @@ class Quorums {
   const Audit::DiskOf disk_of_;
   const Audit::Broke broke_;
   const std::vector<std::string> nodes_;
-  std::set<int> outdated_;  // nodes that run on an old backup and have not yet refilled it
+  std::set<int> outdated_;  // nodes that run on an old backup and have not yet refilled their disk
   std::set<int> ever_complete_;
   bool in_transition_ = false;
   // Nodes that refilled their disk during a membership change, each with the epoch that ends the change. If that epoch
-  // begins before such a node has fetched everything again, the node answers no reads in it
-  // (node/reconfiguration/transfer.h). It counts as an owner again from its next routing table on.
+  // begins before such a node has fetched all its data again, the node answers no reads during that epoch
+  // (node/reconfiguration/transfer.h). The node counts as an owner again once it stores the routing table of that epoch
+  // or a later one.
   std::map<int, uint64_t> refetching_;
   uint64_t epoch_ = 0;
   node::Directory directory_;
@@ -83,7 +84,8 @@ class Quorums {
     uint64_t number = 0;  // the write's number in the journal, or 0 if there is none
     const char* what = "";
   };
-  std::vector<Pending> pending_;  // for each node, a pending write whose sync triggers check_all()
+  // For each node, the storage write that it has not synced yet and whose sync will trigger check_all().
+  std::vector<Pending> pending_;
   node::EncodedRecord held_, asked_;
 };
 

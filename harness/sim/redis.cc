@@ -11,7 +11,8 @@ using node::RedisReply;
 
 namespace {
 
-constexpr size_t kScannedAtOnce = 64;  // ignores COUNT, which is only a hint
+// The most fields that one scan command returns. The argument COUNT is only a hint, and is ignored.
+constexpr size_t kScannedAtOnce = 64;
 
 RedisReply text_reply(std::string text) { return {RedisReply::Kind::kText, std::move(text)}; }
 RedisReply error_reply(std::string text) { return {RedisReply::Kind::kError, std::move(text)}; }
@@ -151,8 +152,8 @@ RedisReply Redis::read(const Words& words) const {
     return list_reply(std::move(found));
   }
   if (command != "HSCAN") return error_reply("ERR " + command + " is not simulated");
-  // A cursor is ">" and the name of the next field. The prefix keeps it distinct from "0", which starts and ends a
-  // scan.
+  // A cursor is ">" followed by the name of the next field. The ">" keeps a cursor distinct from "0", which starts and
+  // ends a scan.
   auto next = hash.lower_bound(words[2].substr(1));
   for (; next != hash.end() && found.size() < 2 * kScannedAtOnce; ++next) {
     found.push_back(text_reply(next->first));

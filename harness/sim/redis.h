@@ -18,7 +18,8 @@ class Redis {
  public:
   using Words = std::vector<std::string>;
   using Hash = std::map<std::string, std::string>;
-  using Keys = std::map<std::string, Hash>;  // a string is a hash with one field, whose name is empty
+  // Redis's data by key. A string is stored as a hash with one field, whose name is empty.
+  using Keys = std::map<std::string, Hash>;
 
   struct State {
     bool evicts = false;       // allkeys-lru with full memory: each transaction evicts the largest key
@@ -64,7 +65,8 @@ class Redis {
   node::Instant loaded_{0};
   int starts_ = 0;
   Keys keys_;
-  std::optional<Keys> synced_;  // the keys on disk; set only while `lazy`, when they differ from keys_
+  // The keys on disk. Set only in the `lazy` state, in which the disk lags behind the keys in memory.
+  std::optional<Keys> synced_;
   std::map<int64_t, Client> clients_;
   int64_t last_client_ = 0;
 };

@@ -124,8 +124,8 @@ void RedisHost::count_if_failed(const RedisKeeper::Try& tried) {
   if (badly_set && (!tried || tried->has_value())) ++failed_tries_;
 }
 
-// Makes the next attempt break off after a random number of commands. Usually that is within the few commands of a
-// batch, sometimes deep in an image that is being written back.
+// Makes the node's next attempt to store break off after a random number of Redis commands. Usually the break comes
+// within the few commands of a batch, and sometimes far into the writing back of all the node's data.
 void RedisHost::break_off_soon() {
   const uint64_t drawn = world_.draw_now(kLastCommand, node_);
   commands_left_ = (drawn >> 8) % (drawn % 2 == 0 ? 8 : 64);
@@ -181,8 +181,8 @@ void RedisHost::try_commit() {
   const std::vector<Persist>& batch = due_ ? world_.disk(node_).syncing() : kNoBatch;
   const bool undisturbed = redis_.running() && !commands_left_;
   if (tight_) make_room(batch);
-  // Evicts only when the node can notice it at once. The node promises nothing about a table that is evicted while it
-  // cannot.
+  // Evicts a table only when the node can notice the eviction at once. The node promises nothing about evictions at
+  // other times.
   const bool evicts = undisturbed && !needs_check_ && redis_.serves(now()) && std::exchange(to_evict_, false);
   if (evicts) {
     redis_.evict();

@@ -38,8 +38,8 @@ class RedisHost : private StorageServer, private node::RedisLink {
   void take_disk();           // copies the node's disk in the World to Redis; both must be down
   bool inflict(Fault fault);  // returns whether the fault restarted Redis
 
-  // Counts since the last call: attempts to start or store that failed while Redis was misconfigured, and evicted
-  // tables.
+  // These functions return counts since their last call: the attempts to start or store that failed while Redis was
+  // misconfigured, and the tables that Redis evicted.
   uint64_t take_failed_tries() { return std::exchange(failed_tries_, 0); }
   uint64_t take_evictions() { return std::exchange(evictions_, 0); }
 
@@ -74,11 +74,11 @@ class RedisHost : private StorageServer, private node::RedisLink {
   Redis redis_;
   std::unique_ptr<node::RedisKeeper> keeper_;
   Stage stage_ = Stage::kDown;
-  bool due_ = false;  // the disk's current batch waits to be committed
+  bool due_ = false;  // the current batch of the node's disk waits to be committed to Redis
 
   int64_t client_ = 0;
   std::deque<node::RedisReply> replies_;
-  std::optional<uint64_t> commands_left_;  // commands until the current attempt breaks off
+  std::optional<uint64_t> commands_left_;  // how many more commands run before the attempt to store breaks off
 
   bool tight_ = false;
   bool to_evict_ = false;

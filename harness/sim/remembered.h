@@ -9,7 +9,7 @@ namespace harness::sim {
 
 class Remembered {
  public:
-  // Returns the value for `hash`, after inserting `first` if there is none.
+  // Returns the value for `hash`. If the map has no such value yet, inserts `first` as the value.
   uint64_t& at(uint64_t hash, uint64_t first) {
     if (count_ >= kMost) *this = {};
     if (2 * count_ >= slots_.size()) grow();

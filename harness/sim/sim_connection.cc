@@ -43,8 +43,8 @@ class SimConnection : public Connection {
     written_ = false;
     // Nobody waits any more for the reply to an earlier pipelined request.
     if (behind_ && behind_->sent) behind_.reset();
-    // A schedule identifies an operation by its client and its time, so the cause is a hash of those. Requests that
-    // belong to no operation have cause 0.
+    // A schedule identifies an operation by its client and its time, so the cause of a request is a hash of client and
+    // time. Requests that belong to no operation have cause 0.
     cause_ =
         client_ == 0 ? 0 : draw(client_, {static_cast<uint64_t>(node_), static_cast<uint64_t>(world_.now().count())});
     world_.arm(deadline_, world_.now() + timeout);
@@ -91,7 +91,7 @@ class SimConnection : public Connection {
 
   void arrive() {
     if (!world_.running(node_)) return lose("connection refused");
-    // Reconnects if the node has restarted, which reset the idle connection.
+    // Reconnects if the node has restarted, because a restart resets the idle connection.
     if (connected_ == 0 || starts_ != world_.starts(node_)) {
       connected_ = ids_++;
       starts_ = world_.starts(node_);
@@ -144,8 +144,8 @@ class SimConnection : public Connection {
     auto parsed = reader.next();
     if (!parsed || !*parsed) return lose("broken reply");
     outcome_ = {true, std::move(**parsed), {}, ""};
-    // If a request was pipelined behind this one, the reply takes no time: the node starts that request now, and the
-    // client must record its start at the same moment.
+    // If a second request was pipelined behind the answered one, the reply takes no time to travel. The node starts the
+    // second request now, and the client must record that start at the same moment.
     world_.arm(end_, world_.now() + (behind_ ? Duration{0} : latency(kBack)));
   }
 
@@ -166,7 +166,8 @@ class SimConnection : public Connection {
     finish();
   }
 
-  // `done` may send the next request or destroy this connection, so no member may be used after it.
+  // The callback `done` may send the next request or destroy this connection, so no member may be used after calling
+  // it.
   void finish() {
     world_.disarm(deadline_);
     const Done done = std::exchange(done_, nullptr);

@@ -1,5 +1,5 @@
-// The hosts of a simulated run: a node is started by the same command line as a real one, and lives in the world. What
-// a fault does here, the world does at once.
+// The hosts of a simulated run. A simulated node is started by the same command line as a real one, and runs in the
+// World. Faults take effect in the World at once.
 #pragma once
 
 #include <functional>
@@ -20,7 +20,7 @@ class RedisHost;
 
 class SimHosts : public Hosts {
  public:
-  // Makes the program of a node from its command. Null if the commands are dynamo-node's.
+  // Creates the program of a node from the node's command line. The function is null if the nodes run dynamo-node.
   using MakeProgram = std::function<std::unique_ptr<Program>(int node, const std::vector<std::string>& command)>;
 
   // `on_exit` is called for every node that exits or is killed.
@@ -36,12 +36,12 @@ class SimHosts : public Hosts {
   void stop_all(std::chrono::milliseconds grace) override;
 
   std::string why_not(nemesis::FaultEvent::Action action) const override { return kSimulatedHosts.why_not(action); }
-  // A node counts as one process, and so does its Redis.
+  // Applies a fault. In the measurements, a node counts as one process, and its Redis as another.
   nemesis::Applied apply(const nemesis::FaultEvent& event) override;
   nemesis::Measurements take_late_measurements() override;
 
-  // Whether this reply gets lost on its way to a client, as one in twenty does under drop-acks. `identity` names the
-  // reply. A lost one is counted.
+  // Whether a reply gets lost on its way to a client. Under the fault drop-acks, one reply in twenty does. `identity`
+  // names the reply. Lost replies are counted.
   bool loses_reply(int node, uint64_t identity);
   // The node's number in the world, or -1.
   int number(const std::string& node) const;
@@ -76,7 +76,7 @@ class SimHosts : public Hosts {
   std::vector<nemesis::Cut> slow_;
   uint64_t lost_replies_ = 0;    // how many replies were lost since the last pass-acks
   std::set<int> without_redis_;  // nodes whose Redis was killed, and has not been started since
-  std::map<int, std::pair<nemesis::Millis, int>> clocks_;  // by node: skew and drift
+  std::map<int, std::pair<nemesis::Millis, int>> clocks_;  // the skew and the drift of each node's clock
   bool evictions_asked_ = false;
   uint64_t reported_cut_messages_ = 0;
   nemesis::Measurements measurements_;  // the measurements of the event that is being applied

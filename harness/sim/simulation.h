@@ -32,8 +32,8 @@ class Simulation {
 
   // Whether the run has exceeded its budget (budget.h) and must end.
   bool over_budget() const { return world_.over_budget().has_value(); }
-  // Call after the last phase. If nodes are in a long exchange of messages, lets it continue until it ends or exceeds
-  // the budget. Otherwise a short run would miss a slow livelock.
+  // Call after the last phase of a run. If nodes are in a long exchange of messages, lets the exchange continue until
+  // it ends or exceeds the budget. Otherwise a short run would miss a slow livelock.
   void finish_long_exchanges();
 
   // Reports violations of the nodes' contract (node/wire/effects.h) and an exceeded budget, in the form of node exits.

@@ -106,7 +106,8 @@ void World::hang_up(int node, ClientId client) {
     question = theirs ? questions_.erase(question) : std::next(question);
   }
   if (!running(node)) return;
-  // Delivered as a later event, because the caller may be in the middle of carrying out the node's effects.
+  // The node learns of the hang-up in a later event, because the caller may be in the middle of carrying out the node's
+  // effects.
   Event& event = schedule(now_, kNodesRank, Event::Kind::kGone, node);
   event.starts = machine(node).starts;
   event.number = client;
@@ -326,7 +327,7 @@ void World::happen(Event& event) {
       return;
     }
     case Event::Kind::kLinkBroken:
-      if (network_.is_cut(event.from, event.node)) return;  // the cut hides the broken connection
+      if (network_.is_cut(event.from, event.node)) return;  // a network cut hides the broken connection
       m.broken_links.insert(event.from);
       if (running(event.from)) link_changes(event.node, event.from, true);  // the peer has already restarted
       return input(event.node, node::LinkChanged{name_of(event.from), false});
@@ -459,7 +460,8 @@ uint64_t World::identity_of(int from, int to, std::string_view kind, uint64_t ca
   return draw(identity, {++occurrences_.at(identity, 0)});
 }
 
-// Counts the messages with this identity at the current time, and returns this one's number, starting at 1.
+// Counts the messages that have this identity at the current time. Returns the count including the present message, so
+// the first message gets 1.
 uint32_t World::occurrence_now(uint64_t identity) {
   if (moment_ != now_) occurrences_now_.clear();
   moment_ = now_;
@@ -494,8 +496,8 @@ void World::send(int node, node::Send send) {
   const int to = found->second;
   if (to != node && !node::contains(machine(node).links, send.to)) return;
   const std::string_view kind = node::kind_of(send.packet);
-  // A message carries its request's id at the coordinator. The first message with a new id links that id to the
-  // operation that is being handled, and later messages inherit the same cause.
+  // A message carries the id that the coordinator gave to its request. The first message with a new id links that id to
+  // the client operation that is being handled. Later messages with the same id get that operation as their cause.
   const std::string_view id = node::cause_of(send.packet);
   const bool background = id.find_first_not_of('\0') == std::string_view::npos;
   const uint64_t cause = background ? 0 : causes_.at(hash64(id), cause_);

@@ -74,7 +74,8 @@ class World {
 
   int size() const { return static_cast<int>(machines_.size()); }
   static std::string name(int node) { return "n" + std::to_string(node + 1); }
-  std::string name_of(int node) const { return name(node + setup_.first_number - 1); }  // honours first_number
+  // The node's name, numbered from first_number.
+  std::string name_of(int node) const { return name(node + setup_.first_number - 1); }
   Instant now() const { return now_; }
   uint64_t hash() const { return hash_; }
   uint64_t events() const { return events_done_; }  // how many steps the nodes have taken
@@ -102,7 +103,8 @@ class World {
   void crash(int node);
   void start(int node);  // does nothing if the node runs, or has neither peers nor a cluster to join
   void lose_disk(int node) { replace_disk(node, {}, true); }
-  // Replaces the disk of a node that is down. `lost` means that a fault did it, so the invariants excuse missing data.
+  // Replaces the disk of a node that is down. `lost` means that a fault replaced the disk, so the invariants excuse
+  // missing data.
   void replace_disk(int node, const std::vector<StoredItem>& image, bool lost);
   // copy_disk() makes a backup of the node's disk. put_back_disk() restores the latest backup while the node is down,
   // or empties the disk if there is none.
@@ -123,13 +125,13 @@ class World {
   // Hands a packet to the node as if it had come from the network.
   void deliver(int node, node::Packet packet) { input(node, node::PeerMessage{std::move(packet)}); }
 
-  // How often the node has been started. A connection made at an earlier count is broken.
+  // How often the node has been started. A connection that was made before the node's latest start is broken.
   uint64_t starts(int node) const { return machine(node).starts; }
   bool running(int node) const { return machine(node).core != nullptr; }
   bool paused(int node) const { return machine(node).paused; }
   // The exit code, if the node halted by itself.
   std::optional<int> exit_code(int node) const { return machine(node).exit_code; }
-  // Called when a node ends by itself.
+  // Sets the function that is called when a node ends by itself.
   void on_halt(std::function<void(int node, const node::Halt&)> call) { on_halt_ = std::move(call); }
 
   // ---- Storage servers
@@ -175,17 +177,19 @@ class World {
   };
   // What nodes sent to each other so far, by kind of message.
   const std::map<std::string, Traffic, std::less<>>& traffic() const { return traffic_; }
-  // Called with every message when it is sent.
+  // Sets the function that is called with every message at the moment of sending.
   void watch(std::function<void(int from, int to, const node::Packet& packet)> watcher) {
     watcher_ = std::move(watcher);
   }
   // The rules that nodes have broken: their contract (node/wire/effects.h), and the invariants of audit.h and
   // quorums.h.
   const std::vector<std::string>& violations() const { return violations_; }
-  void broke(int node, const std::string& rule);  // records a violation; `rule` follows the node's name in the message
+  // Records that the node broke a rule. The message is the node's name followed by `rule`.
+  void broke(int node, const std::string& rule);
   // Passes each node's change log (node/change_log.h), with the world's times, to `write`. Call before starting nodes.
   void log_changes(std::function<void(int node, std::string_view bytes)> write) { write_changes_ = std::move(write); }
-  // Passes one line to `tracer` for each event that goes into the hash. Compare these lines when two hashes differ.
+  // Passes one line to `tracer` for each event that goes into the hash of the run. Compare these lines when the hashes
+  // of two runs differ.
   void trace(std::function<void(const std::string& line)> tracer) { tracer_ = std::move(tracer); }
 
  private:
@@ -212,8 +216,8 @@ class World {
     enum class Kind : uint8_t { kDeliver, kLinkBroken, kLinkUp, kAlarm, kSynced, kGone, kCall };
     Kind kind = Kind::kCall;
     int node = 0;
-    // The node's start count when the event was scheduled, so that a restart voids the event. For kCall it is the
-    // timer's id instead.
+    // The node's start count when the event was scheduled, so that a restart voids the event. In an event of kind
+    // kCall, this field holds the timer's id instead.
     uint64_t starts = 0;
     uint64_t number = 0;  // the alarm's or sync's number, the client's id, or the timer's `armed` count
     int from = 0;
@@ -278,13 +282,13 @@ class World {
   std::vector<Timer> timers_;
   std::vector<TimerId> free_timers_;
 
-  std::vector<bool> answered_;            // indexed by ticket
+  std::vector<bool> answered_;            // whether each request was answered, indexed by ticket
   std::map<Ticket, Question> questions_;  // unanswered requests whose clients are still connected
 
   uint64_t cause_ = 0;      // the operation that caused the current step
   Remembered causes_;       // hash of a request id -> the operation that caused the request
   Remembered occurrences_;  // counts an operation's messages that are otherwise identical
-  // Counts identical messages that no operation caused. It covers only the current time, so the list stays short.
+  // Counts identical messages that no operation caused. The list covers only the current time, so it stays short.
   std::vector<std::pair<uint64_t, uint32_t>> occurrences_now_;
   Instant moment_{-1};
 

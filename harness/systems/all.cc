@@ -29,7 +29,7 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
   const char* path = std::getenv("PATH");
   std::istringstream folders(path == nullptr ? "" : path);
   for (std::string folder; std::getline(folders, folder, ':');) {
-    // Absolute: the process may start in another directory than this one.
+    // The path is made absolute, because the program may be started in another working directory than the harness's.
     std::error_code error;
     const fs::path candidate = fs::absolute(fs::path(folder) / program, error);
     if (!error && is_program(candidate)) return candidate;
@@ -37,7 +37,8 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
   return tl::unexpected(fmt::format("{} not found on PATH ({})", program, path == nullptr ? "not set" : path));
 }
 
-// The target files NAME/NAME.toml that come with the harness: those that are installed, else those of its source tree.
+// The target files NAME/NAME.toml that come with the harness. The installed files are used if there are any, and
+// otherwise the files in the harness's source tree.
 std::map<std::string, fs::path, std::less<>> shipped_targets() {
   constexpr const char* kNames[] = {"etcd",           "mongodb",        "nats",     "postgresql",
                                     "redis-everysec", "redis-sentinel", "zookeeper"};

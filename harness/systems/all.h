@@ -24,7 +24,7 @@ const std::vector<SystemInfo>& all_systems();
 tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name,
                                                                const std::filesystem::path& node_binary);
 
-// The target file that `name` stands for, as an absolute path; empty if it stands for none.
+// The absolute path of the target file that `name` stands for; empty if `name` stands for no target file.
 std::filesystem::path target_file_of(std::string_view name);
 
 // The flags that stores add to `harness run`.

@@ -18,22 +18,22 @@ class Attempts {
  public:
   struct Rules {
     bool writes = false;      // false for a read, which never has an effect
-    bool repeatable = false;  // the store applies it only once, so it may be sent again
+    bool repeatable = false;  // the store applies the operation only once, so it may be sent again
     int most = 1;             // the most attempts that may be made
   };
 
   explicit Attempts(Rules rules) : rules_(rules) {}
 
-  // Each of these returns the outcome of the operation, or nothing if it should be tried again. `why` goes into
-  // error().
+  // Each of the next three functions returns the outcome of the operation, or nothing if the operation should be tried
+  // again. `why` goes into error().
   //
-  // Nothing was sent, so any operation can safely be tried again.
+  // not_sent() reports that nothing was sent, so any operation can safely be tried again.
   std::optional<checkers::EventType> not_sent(const std::string& why);
   // The request was sent, and its effect is unknown.
   std::optional<checkers::EventType> unanswered(const std::string& why);
   // The request surely had no effect. `another_may_accept` means that the reason lies with the node, not the request.
   std::optional<checkers::EventType> refused(const std::string& why, bool another_may_accept);
-  // There will be no more attempts. `under_way` means that the last one has not been answered yet.
+  // There will be no more attempts. `under_way` means that the last attempt has not been answered yet.
   checkers::EventType given_up(const std::string& why, bool under_way);
 
   const std::string& error() const { return error_; }

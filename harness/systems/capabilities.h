@@ -11,8 +11,8 @@ enum class Capability {
   kContexts,         // a write says which values it replaces
   kSloppy,           // of two concurrent writes either may win, or other nodes stand in for unreachable replicas
   kOperationIds,     // an operation is carried out once, however often it is sent
-  kRequestIds,       // a node is told who sent an increment, in workloads that send increments again
-  kOrderedWrites,    // the later of two writes wins whatever the clocks say, if their quorums meet
+  kRequestIds,       // a retried increment carries an id by which nodes can recognise it
+  kOrderedWrites,    // of two writes whose quorums overlap, the later wins whatever the clocks say
   kCas,              // registers have compare-and-set
   kRestart,          // acknowledged writes are on disk
   kAcks,             // a reply names the nodes that acknowledged the write
@@ -20,12 +20,12 @@ enum class Capability {
   kMembership,       // nodes join and leave (Membership)
   kSimulation,       // the nodes can run in the simulated world
   kMendedParts,      // a library can replace parts of the nodes
-  kBlackBox,         // only its promises are known, not how it replicates
-  kOneCopy,          // it keeps one copy of the data, so it is linearizable
+  kBlackBox,         // only the store's promises are known, not how it replicates
+  kOneCopy,          // the store keeps one copy of the data, so it is linearizable
   kStandardStreams,  // the nodes talk on standard input and output, and the harness carries their messages
 };
 
-// The name in histories (docs/files.md).
+// The capability's name in histories (docs/files.md).
 std::string_view to_string(Capability capability);
 
 }  // namespace harness

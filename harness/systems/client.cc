@@ -86,7 +86,7 @@ struct Client::Impl {
     lose(fmt::format("{} within {} ms", missing, timeout_of_request.count()));
   }
 
-  // Ends the connection, and the open request with it.
+  // Closes the connection, and ends the open request as lost.
   void lose(std::string_view why) {
     disconnect();
     if (!open) return;
@@ -101,13 +101,14 @@ struct Client::Impl {
     event_del(deadline.get());
     result = std::move(outcome);
     if (inside_send) {
-      event_active(deferred.get(), EV_TIMEOUT, 1);  // the caller of send() is not called back from inside it
+      // Reports from the event loop, so that the callback never runs inside send().
+      event_active(deferred.get(), EV_TIMEOUT, 1);
     } else {
       deliver();
     }
   }
 
-  // `done` may send the next request or destroy this client: nothing is touched after it.
+  // The callback `done` may send the next request or destroy this client, so no member is used after calling it.
   void deliver() {
     open = false;
     const Done call = std::exchange(done, nullptr);

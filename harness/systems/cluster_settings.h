@@ -15,12 +15,15 @@ struct ClusterSettings {
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;
-  std::string mode = "sloppy";  // or strict; or lin, which uses majorities whatever the quorums are
-  bool plain = false;           // a register has one value instead of siblings, as it always has in mode lin
+  // "sloppy", "strict" or "lin". The mode "lin" uses majorities, whatever quorums are set.
+  std::string mode = "sloppy";
+  // If true, a register has one value instead of siblings. In mode lin, a register always has one value.
+  bool plain = false;
   std::string merge = "observed-remove";
-  std::string cart_layout = "object";  // or segregated: one key for each item of a cart
-  std::string storage = "lmdb";        // "memory" means that a killed node loses its data
-  std::string isolation;               // the model promised to transactions; empty: strict-serializable
+  // "object" keeps a cart under one key; "segregated" uses one key for each item of a cart.
+  std::string cart_layout = "object";
+  std::string storage = "lmdb";  // "memory" means that a killed node loses its data
+  std::string isolation;         // the model promised to transactions; empty: strict-serializable
 
   std::vector<std::string> program;  // the user's node and its arguments, for stores that run one
   int spares = 0;                    // the number of hosts, at the end of the list, whose nodes join later

@@ -21,10 +21,11 @@ bool begins_with_words(std::string_view text, std::string_view words) {
 const std::vector<std::string>& definite_redis_errors() {
   static const std::vector<std::string> kErrors = {// Another node has to be asked.
                                                    "MOVED", "ASK", "READONLY",
-                                                   // The node takes no such requests now.
+                                                   // Errors that mean that the node accepts no requests of this kind at
+                                                   // the moment.
                                                    "LOADING", "CLUSTERDOWN", "MASTERDOWN", "NOREPLICAS", "MISCONF",
                                                    "OOM", "BUSY", "ERR max number of clients reached",
-                                                   // The request is wrong, or not allowed.
+                                                   // Errors that mean that the request is wrong, or not allowed.
                                                    "WRONGTYPE", "CROSSSLOT", "NOSCRIPT", "NOAUTH", "NOPERM", "DENIED",
                                                    "ERR unknown command", "ERR wrong number of arguments",
                                                    "ERR syntax error", "ERR value is not an integer",

@@ -14,12 +14,13 @@ class DumpReader {
  public:
   // Begins a new round of dumps, and forgets the texts that the previous round did not contain.
   void begin();
-  // Parses one element and adds it to `dump`. It is a record, a hint (a record with a `home`), or the number of writes
-  // that are not on disk yet. The error names what is missing and shows the start of the text.
+  // Parses one element of a dump and adds it to `dump`. An element is a record, a hint (a record with a `home`), or the
+  // number of writes that are not on disk yet. The error names what is missing and shows the start of the text.
   tl::expected<void, std::string> add(const std::string& json, checkers::Dump& dump);
 
  private:
-  std::unordered_map<std::string, checkers::Record> known_, known_before_;  // by text
+  // The parsed records of the current and of the previous round of dumps, keyed by their JSON text.
+  std::unordered_map<std::string, checkers::Record> known_, known_before_;
 };
 
 }  // namespace harness

@@ -13,7 +13,7 @@ class DumpReader;
 class Dumps {
  public:
   virtual ~Dumps() = default;
-  // The first page has the cursor "0".
+  // The request for one page of a dump. The first page has the cursor "0".
   virtual Request page_request(const std::string& cursor) const = 0;
   // Adds the page to `dump`. Returns the cursor of the next page, or "0" after the last one.
   virtual Parsed<std::string> read_page(const Reply& reply, DumpReader& reader, checkers::Dump& dump) const = 0;

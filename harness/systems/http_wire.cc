@@ -1,5 +1,5 @@
-// A minimal HTTP/1.0 client. Every server understands it, and each connection carries one request, so a late answer
-// cannot be mistaken for the next one.
+// A minimal HTTP/1.0 client. Every server understands HTTP/1.0. Each connection carries one request, so a late answer
+// cannot be mistaken for the answer to the next request.
 #include <fmt/format.h>
 #include <strings.h>
 
@@ -75,7 +75,7 @@ class HttpReader : public WireReader {
     return "";
   }
 
-  // The value of the header that begins at offset `line`, if it has this name.
+  // The value of the header that begins at offset `line`, if that header is called `name`.
   std::string_view value_of(std::string_view name, size_t line) const {
     if (strncasecmp(text_.data() + line, name.data(), name.size()) != 0) return {};
     const size_t begin = text_.find_first_not_of(' ', line + name.size());

@@ -15,14 +15,15 @@ class Membership {
 
   // The next three functions read the reply to this request.
   virtual Request status_request() const = 0;
-  // Member, joining, leaving, lost or left; empty if the node that answered does not know `node`.
+  // The state of `node`: member, joining, leaving, lost or left. Empty if the node that answered does not know `node`.
   virtual std::string state_of(const Reply& status, const std::string& node) const = 0;
-  // Grows with each change of the members.
+  // The epoch, a number that grows with each change of the members.
   virtual uint64_t epoch(const Reply& status) const = 0;
-  // Equal on all nodes that know the same epoch.
+  // A digest that is equal on all nodes that know the same epoch.
   virtual std::string digest(const Reply& status) const = 0;
 
-  // `what` is "leave" or "remove". A node that joins asks by itself.
+  // The request that takes `node` out of the cluster. `what` is "leave" or "remove". There is no request for joining,
+  // because a new node asks to join by itself.
   virtual Request change_request(std::string_view what, const std::string& node) const = 0;
   // True if the reply to a change is a refusal that asking again will not overcome.
   virtual bool is_final_refusal(const Reply& reply) const = 0;

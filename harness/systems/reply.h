@@ -1,4 +1,4 @@
-// Requests to a store and its replies. Stores that do not speak RESP are translated into these.
+// Requests to a store, and the store's replies. Other protocols than RESP are translated into the same types.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ struct Reply {
   std::vector<Reply> elements;
 };
 
-// The error says what was expected and what came.
+// The result of parsing a reply. The error says what was expected and what came.
 template <typename T>
 using Parsed = tl::expected<T, std::string>;
 tl::unexpected<std::string> expected_but(std::string_view what, const Reply& reply);
@@ -28,7 +28,7 @@ bool is_text(const Reply& reply);
 // Accepts an integer, or a string of decimal digits.
 Parsed<int64_t> parse_integer(const Reply& reply);
 
-// For messages: "integer 3", "error \"TIMEOUT …\"", "array of 2". Long texts are cut.
+// Describes a reply for error messages: "integer 3", "error \"TIMEOUT …\"", "array of 2". Long texts are cut.
 std::string describe(const Reply& reply);
 
 }  // namespace harness

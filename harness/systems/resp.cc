@@ -8,8 +8,8 @@
 namespace harness {
 namespace {
 
-// hiredis reports a reply depth first, and each callback fills the slot that its parent reserved. Only the root is
-// allocated separately; next() takes ownership of it.
+// hiredis reports a reply depth first, and each callback fills the slot that the parent array reserved. Only the root
+// of the reply is allocated separately; next() takes ownership of the root.
 Reply* place(const redisReadTask* task) {
   if (task->parent == nullptr) return new Reply;
   auto* parent = static_cast<Reply*>(task->parent->obj);
@@ -26,8 +26,8 @@ void* create_string(const redisReadTask* task, char* text, size_t length) {
 }
 
 void* create_array(const redisReadTask* task, size_t elements) {
-  // A limit far above any real reply, so that a corrupt length cannot allocate 150 GB. On null, hiredis fails the
-  // reply.
+  // The most elements of an array. The limit is far above any real reply, and keeps a corrupt length from allocating
+  // 150 GB. Above the limit this callback returns null, which makes hiredis fail the reply.
   constexpr size_t kMostElements = 1'000'000;
   if (elements > kMostElements) return nullptr;
   Reply* reply = place(task);

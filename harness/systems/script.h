@@ -27,12 +27,13 @@ class Script {
     kNoAnswer,  // the deadline passed or the connection broke after sending, so the request may have had an effect
   };
   virtual ~Script() = default;
-  // Call it once for each time that the request is sent: from this call on, a write may have happened.
+  // The next request to send. Call this function once for each sending, because the script assumes from this call on
+  // that a write may have happened.
   virtual Request request() const = 0;
   virtual std::optional<Completion> on_reply(const Reply& reply) = 0;
   virtual std::optional<Completion> on_loss(Loss loss, const std::string& why) = 0;
-  // Asked when on_reply returned no completion. True if the next request is a retry, which should go to another node;
-  // false if it is the next step of the same attempt.
+  // Called when on_reply returned no completion. True if the next request is a retry, which should go to another node;
+  // false if the next request is the next step of the same attempt.
   virtual bool new_attempt() const { return false; }
   virtual Completion give_up(const std::string& why) = 0;
 };

@@ -24,8 +24,10 @@ bool split(std::string_view key, std::string_view& cart, std::string_view& item)
 
 void gather(std::vector<Record>& records) {
   std::vector<Record> gathered;
-  std::map<size_t, checkers::List> versions;                     // the versions of each joined cart, by its index
-  std::map<std::pair<std::string, std::string>, size_t> places;  // by cart and home
+  // The versions of each joined cart, keyed by the cart's index in `gathered`.
+  std::map<size_t, checkers::List> versions;
+  // The index of each joined cart in `gathered`, keyed by the cart and its home.
+  std::map<std::pair<std::string, std::string>, size_t> places;
   for (Record& record : records) {
     std::string_view cart, item;
     if (!split(record.key, cart, item)) {

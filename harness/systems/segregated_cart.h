@@ -1,5 +1,5 @@
-// A segregated cart: each item of it is a cart of its own, under the key {CART}:ITEM. The braces, a hash tag, keep all
-// of them in one slot, on the same nodes. The history knows the cart alone.
+// A segregated cart stores each item as a small cart of its own, under the key {CART}:ITEM. The braces are a hash tag,
+// which keeps all items of a cart in one slot, on the same nodes. The history shows only the whole cart.
 #pragma once
 
 #include <string>

@@ -35,12 +35,12 @@ class Routing;
 struct Traits {
   std::string name;
   std::vector<Capability> capabilities = {};
-  std::vector<std::string> data = {};  // what its keys can hold (workloads::name_of): counter, register …
+  std::vector<std::string> data = {};  // what the store's keys can hold (workloads::name_of): counter, register …
 
   // Defaults of a run.
   ClusterSettings settings = {};
   int nodes = 5;
-  int memory_mb = 0;  // the limit of each node; 0: the harness's default
+  int memory_mb = 0;  // the memory limit of each node; 0: the harness's default
 
   bool every_node_is_a_replica = true;              // false if the user chooses the number of replicas
   bool starts_one_by_one = false;                   // each node starts when the one before it is ready
@@ -50,11 +50,11 @@ struct Traits {
   std::chrono::milliseconds settles_within{0};      // the time from the last fault until all nodes show the same data
   std::vector<Request> greeting = {};               // sent first on every connection
 
-  // From a target file.
+  // The faults that a target file defines.
   std::vector<nemesis::CustomFault> custom_faults = {};
-  bool has_leader = false;                     // Launch::is_leader finds it
+  bool has_leader = false;                     // the store has a leader, which Launch::is_leader finds
   std::chrono::milliseconds elects_within{0};  // from the loss of a leader until there is a new one
-  std::vector<std::string> log_findings = {};  // a line of a node's log that contains one of these is a violation
+  std::vector<std::string> log_findings = {};  // a node's log line that contains one of these texts is a violation
 
   // The optional parts of a store. The objects must outlive the System.
   const Dumps* dumps = nullptr;
@@ -64,24 +64,27 @@ struct Traits {
   const Inspector* inspector = nullptr;
 };
 
-// A fault of the target file, for one node. Each command line may be empty.
+// The commands of a fault that a target file defines, for one node. Each command line may be empty.
 struct CustomCommands {
   std::vector<std::string> begin = {};
   std::vector<std::string> end = {};
-  bool wipes_node = false;                // the node's disk is wiped after `begin`
-  std::vector<std::string> restart = {};  // replaces Launch::node after `end`
+  bool wipes_node = false;  // the node's disk is wiped after `begin`
+  // The command line that starts the node after the fault, in place of Launch::node.
+  std::vector<std::string> restart = {};
 };
 
 // The command lines for one host. Only `node` is required.
 struct Launch {
   using Words = std::vector<std::string>;
   Words node;
-  Words storage = {};     // a storage server under the node, which faults can kill separately
-  Words sidecar = {};     // a second program that no fault touches; used instead of `storage`
-  Words ready = {};       // repeated until it succeeds, which means that the node is ready
-  Words initialise = {};  // run for the first host only, and repeated until it has joined the nodes into a cluster
-  Words is_leader = {};   // succeeds if the node is the leader
-  std::map<std::string, CustomCommands> faults = {};  // by name
+  Words storage = {};  // a storage server under the node, which faults can kill separately
+  Words sidecar = {};  // a second program that no fault touches; used instead of `storage`
+  Words ready = {};    // repeated until it succeeds, which means that the node is ready
+  // The command that joins the nodes into a cluster. It runs for the first host only, and is repeated until it
+  // succeeds.
+  Words initialise = {};
+  Words is_leader = {};                               // succeeds if the node is the leader
+  std::map<std::string, CustomCommands> faults = {};  // the commands of each custom fault, keyed by its name
 };
 
 // A request that finds out something about a node, and the test of its reply.
@@ -97,7 +100,8 @@ class System {
   const Traits& traits() const { return traits_; }
   std::string_view name() const { return traits_.name; }
   bool can(Capability capability) const;
-  // The error names a setting or a kind of data that the store cannot take, and what it can take.
+  // Checks that the store can run with these settings and this kind of data. The error says what the store cannot
+  // accept, and what it would accept.
   tl::expected<void, std::string> check(const ClusterSettings& settings, const std::string& data, int nodes) const;
 
   virtual Launch launch(const ClusterSettings& settings, const std::vector<Host>& hosts, size_t index) const = 0;
@@ -116,8 +120,8 @@ class System {
   virtual tl::expected<void, std::string> check_faults(const ClusterSettings& settings,
                                                        const std::vector<std::string>& nemeses,
                                                        const std::string& kill_targets) const;
-  // The settings for people, as labels and texts. The first text continues "5 nodes of NAME, ". By default it says what
-  // the store promises.
+  // The settings in words for people, as pairs of label and text. The first text completes the phrase "5 nodes of NAME,
+  // …", and by default says what the store promises.
   using Description = std::vector<std::pair<std::string, std::string>>;
   virtual Description describe(const ClusterSettings& settings, const std::string& data) const;
   // Adds the store's own settings to the first record of the history.

@@ -15,11 +15,13 @@ class WireReader {
  public:
   virtual ~WireReader() = default;
   virtual void feed(std::string_view bytes) = 0;
-  // The next reply, if it has arrived whole. The error is a broken protocol: the connection is of no more use.
+  // The next reply, if it has arrived whole. An error means that the protocol was violated, and that the connection can
+  // no longer be used.
   virtual tl::expected<std::optional<Reply>, std::string> next() = 0;
   // Called when the node has closed the connection. Returns the last reply, if the protocol ends replies that way.
   virtual std::optional<Reply> at_end() { return std::nullopt; }
-  // Asked after a reply. True if the connection cannot be reused: it has extra bytes, or serves only one request.
+  // Called after a reply. True if the connection cannot be reused, because it has extra bytes or serves only one
+  // request.
   virtual bool has_rest() const = 0;
 };
 
@@ -29,8 +31,8 @@ struct Wire {
 };
 
 const Wire& resp_wire();
-// A request is {method, path, body}, and has a connection to itself. A reply has its status as `integer`, and its body
-// as `text`.
+// The Wire for HTTP. A request is {method, path, body}, and each request gets its own connection. A reply has its
+// status in `integer`, and its body in `text`.
 const Wire& http_wire();
 
 }  // namespace harness

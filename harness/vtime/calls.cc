@@ -48,7 +48,7 @@ Outcome handle_call(const Call& call) {
     for (const Handler& handler : all_handlers()) table.at(static_cast<size_t>(handler.number)) = handler.handle;
     return table;
   }();
-  // A program may have a seccomp filter of its own, which stops it at any call.
+  // The call may have no handler, because a program can install its own seccomp filter that stops it at any call.
   const auto number = static_cast<size_t>(call.tracee.call());
   return number < kByNumber.size() && kByNumber[number] != nullptr ? kByNumber[number](call) : Outcome::kPassed;
 }

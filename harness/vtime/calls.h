@@ -11,9 +11,9 @@ namespace harness::vtime {
 
 // What becomes of the thread after a call.
 enum class Outcome {
-  kPassed,       // it runs on, and the kernel makes the call, which will not wait
-  kAnswered,     // it runs on with the result that it was given
-  kLeft,         // its turn is over: it waits in the scheduler, or is gone
+  kPassed,       // the thread runs on, and the kernel makes the call, which will not wait
+  kAnswered,     // the thread runs on with the result that the supervisor gave it
+  kLeft,         // the thread's turn is over: it waits in the scheduler, or is gone
   kUnsupported,  // the program cannot run on virtual time
 };
 
@@ -26,10 +26,10 @@ struct Call {
 
   Outcome answer(long result) const;
   Outcome park(Wait wait) const;
-  // For a call that found nothing to do: answers it, and lets other threads run first.
+  // Answers a call that found nothing to do, and lets other threads run before the calling thread continues.
   Outcome answer_in_vain(long result) const;
 
-  // Deadlines on the monotonic clock.
+  // These functions turn a duration into a deadline on the monotonic clock.
   Nanos after(Nanos time) const;
   Nanos after_timespec(Address time) const;  // kNever if the address is null
   Nanos at(Nanos time, bool on_wall_clock) const;
@@ -38,7 +38,8 @@ struct Call {
 struct Handler {
   long number;
   Outcome (*handle)(const Call&);
-  // The thread is stopped only if the first argument is a shown id (scheduler.h).
+  // If true, the call stops the thread only when the call's first argument is a shown id, that is, a made-up process id
+  // (scheduler.h).
   bool only_with_shown_id = false;
 };
 

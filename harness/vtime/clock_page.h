@@ -6,7 +6,8 @@
 namespace harness::vtime {
 
 struct ClockPage {
-  // Every reading of a clock takes this many nanoseconds, so a loop that waits for a time comes to its end.
+  // Every reading of a clock takes this many nanoseconds, so that a loop that reads the clock until a deadline does
+  // end.
   static constexpr int64_t kReadingTime = 1'000;
   // After this many readings without a stop, the vDSO calls sched_yield(), so that other threads get their turn.
   static constexpr uint64_t kReadingsPerYield = 256;
@@ -16,7 +17,8 @@ struct ClockPage {
   uint64_t readings;    // clock readings since the thread was resumed; the only field that the process writes
 };
 
-// CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM and CLOCK_TAI. All other clocks show the monotonic time.
+// True for CLOCK_REALTIME, CLOCK_REALTIME_COARSE, CLOCK_REALTIME_ALARM and CLOCK_TAI. All other clocks show the
+// monotonic time.
 constexpr bool is_wall_clock(int clock) { return clock == 0 || clock == 5 || clock == 8 || clock == 11; }
 
 }  // namespace harness::vtime

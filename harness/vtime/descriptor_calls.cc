@@ -1,5 +1,5 @@
-// Calls that wait for descriptors. The descriptors stay in the kernel: the supervisor borrows them to see whether they
-// are ready, and passes a call on only when it will not wait.
+// System calls that wait for descriptors. The descriptors stay in the kernel. The supervisor borrows them to see
+// whether they are ready, and passes a call on to the kernel only when the call will not wait.
 #include <fcntl.h>
 #include <sys/select.h>
 #include <sys/socket.h>
@@ -17,8 +17,8 @@ namespace {
 
 constexpr size_t kMostPolled = 1 << 16;
 
-// A thread whose descriptors are always ready must not keep the others from running: V8 wakes its own event loop again
-// and again until its collector's threads are done.
+// A thread whose descriptors are always ready must not keep other threads from running. For example, V8 wakes its own
+// event loop again and again until the threads of its garbage collector are done.
 Outcome pass_ready(const Call& call, Wait wait) {
   constexpr unsigned kReadyCallsPerTurn = 32;
   call.thread.vain_calls = 0;
@@ -55,7 +55,8 @@ Outcome on_read(const Call& call) {
     if (tracee.call() == SYS_read && is_random_device(file)) {
       return call.answer(call.scheduler.fill_randomly(tracee, tracee.argument(1), tracee.argument(2)));
     }
-    // How many files a runtime reads differs from machine to machine, so these reads leave no trace in the schedule.
+    // A read of a regular file must not affect the order of threads, because the number of files that a runtime reads
+    // differs from machine to machine.
     return S_ISREG(file.st_mode) ? Outcome::kPassed : pass_ready(call, std::move(wait));
   }
   const int mode = ::fcntl(descriptor, F_GETFL);
@@ -67,7 +68,7 @@ Outcome on_read(const Call& call) {
   return call.park(std::move(wait));
 }
 
-// A server outside the program answers in real time.
+// Refuses network connections, because a server outside the program would answer in real time.
 Outcome on_connect(const Call& call) {
   const auto family = call.tracee.get<sa_family_t>(call.tracee.argument(1));
   return family == AF_INET || family == AF_INET6 ? Outcome::kUnsupported : Outcome::kPassed;

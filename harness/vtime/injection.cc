@@ -25,8 +25,8 @@ tl::unexpected<std::string> injection_error(const char* call, long result) {
   return errno_error(call);
 }
 
-// Writes the vDSO's image into the file, and maps the ClockPage that follows it. The file is sealed, so that the
-// process cannot truncate it and take that page away.
+// Writes the vDSO's image into the file, and maps the ClockPage that follows the image. The file is sealed, so that the
+// process cannot take the ClockPage away by truncating the file.
 tl::expected<std::shared_ptr<volatile ClockPage>, std::string> fill_image_file(const Fd& file) {
   if (::ftruncate(file.get(), kFileSize) != 0 || ::pwrite(file.get(), kVdsoImage, sizeof kVdsoImage, 0) < 0 ||
       ::fcntl(file.get(), F_ADD_SEALS, F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_SEAL) != 0) {
@@ -66,8 +66,8 @@ long Injection::call(long number, std::initializer_list<uint64_t> arguments) {
   int index = 0;
   for (const uint64_t argument : arguments) tracee_.set_argument(index++, argument);
   tracee_.store_registers();
-  alive_ = alive_ && tracee_.run_to_call_boundary();  // its entry
-  alive_ = alive_ && tracee_.run_to_call_boundary();  // its exit
+  alive_ = alive_ && tracee_.run_to_call_boundary();  // to the entry of the system call
+  alive_ = alive_ && tracee_.run_to_call_boundary();  // to the exit of the system call
   return alive_ ? static_cast<long>(tracee_.registers.rax) : -ESRCH;
 }
 
@@ -82,7 +82,8 @@ Address Injection::auxiliary_value(uint64_t type) const {
   return 0;
 }
 
-// The process makes the file itself, because a confined program inherits no descriptors.
+// The supervised process creates the file for the vDSO's image itself, because a confined program inherits no
+// descriptors.
 tl::expected<std::shared_ptr<volatile ClockPage>, std::string> Injection::replace_vdso(const Fd& pidfd) {
   const Address entry = auxiliary_value(AT_SYSINFO_EHDR);
   if (entry == 0) return tl::unexpected(std::string("the kernel gives programs no vDSO"));

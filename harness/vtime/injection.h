@@ -1,5 +1,5 @@
-// Gives a process that has just called exec the vDSO of vdso.cc in place of the kernel's. Runtimes find the vDSO
-// through the auxiliary vector, so this reaches statically linked programs, too.
+// Replaces the kernel's vDSO by the one in vdso.cc, in a process that has just called exec. Runtimes find the vDSO
+// through the auxiliary vector, so the replacement works for statically linked programs, too.
 #pragma once
 
 #include <initializer_list>
@@ -13,7 +13,8 @@
 
 namespace harness::vtime {
 
-// The process has the image of the vDSO open under this number until its next exec, so that it can preload it.
+// The supervised process keeps the image of the vDSO open under this descriptor until its next exec, so that the image
+// can be preloaded as a library.
 inline constexpr int kImageDescriptor = 253;
 
 // A copy of a descriptor of the process that `pidfd` names; none if that fails.
@@ -28,11 +29,12 @@ class Injection {
   Injection(const Injection&) = delete;
   Injection& operator=(const Injection&) = delete;
 
-  // Returns a value, or a negative errno. No seccomp filter may stop the tracee at this call.
+  // Makes a system call in the tracee, and returns the result or a negative errno. No seccomp filter may stop the
+  // tracee at this call.
   long call(long number, std::initializer_list<uint64_t> arguments);
-  // The address of a value in the auxiliary vector; 0 if it has no entry of this type.
+  // The address of a value in the auxiliary vector; 0 if the vector has no entry of this type.
   Address auxiliary_value(uint64_t type) const;
-  // Returns the harness' view of the page from which the process and its later forks read the time.
+  // Replaces the vDSO. Returns the harness' view of the page from which the process and its later forks read the time.
   tl::expected<std::shared_ptr<volatile ClockPage>, std::string> replace_vdso(const Fd& pidfd);
 
  private:

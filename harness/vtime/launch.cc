@@ -23,7 +23,7 @@
 namespace harness::vtime {
 namespace {
 
-// Empty if libseccomp fails.
+// Compiles the seccomp filter. The result is empty if libseccomp fails.
 std::vector<sock_filter> compile_filter() {
   const std::unique_ptr<void, decltype(&seccomp_release)> rules(seccomp_init(SCMP_ACT_ALLOW), seccomp_release);
   bool good = rules != nullptr && seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ALLOW) == 0;
@@ -33,7 +33,8 @@ std::vector<sock_filter> compile_filter() {
                                           &is_shown_id) == 0;
   };
   for (const Handler& handler : all_handlers()) add(SCMP_ACT_TRACE(0), handler.number, handler.only_with_shown_id);
-  // These would wait, or tell of the real machine, behind the supervisor's back. Libraries do without them.
+  // These system calls are refused, because they would wait or reveal the real machine without the supervisor noticing.
+  // Libraries work without these calls.
   for (const long call : {SYS_io_uring_setup, SYS_rseq, SYS_splice, SYS_futex_waitv}) {
     add(SCMP_ACT_ERRNO(ENOSYS), call, false);
   }
@@ -44,7 +45,8 @@ std::vector<sock_filter> compile_filter() {
   return code;
 }
 
-// A list in a variable, with one more entry after those that the harness has inherited.
+// For an environment variable that holds a list: returns the variable as the harness inherited it, with `entry`
+// appended.
 std::string extended_variable(const char* name, const std::string& entry, char separator) {
   const char* inherited = std::getenv(name);
   return std::string(name) + "=" + (inherited == nullptr ? "" : inherited + std::string(1, separator)) + entry;
@@ -52,16 +54,17 @@ std::string extended_variable(const char* name, const std::string& entry, char s
 
 std::vector<std::string> variables_for_repeating() {
   return {extended_variable("LD_PRELOAD", "/proc/self/fd/" + std::to_string(kImageDescriptor), ':'),
-          extended_variable("ASAN_OPTIONS", "verify_asan_link_order=0", ':'),  // or ASan refuses any preload
-          // Files that one run leaves behind would change the next one.
+          extended_variable("ASAN_OPTIONS", "verify_asan_link_order=0", ':'),  // otherwise ASan refuses any preload
+          // Keeps Java and Python from leaving files behind, which would change the next run.
           extended_variable("JAVA_TOOL_OPTIONS", "-XX:-UsePerfData", ' '), "PYTHONDONTWRITEBYTECODE=1"};
 }
 
-// In the program's process: sends its id, waits until the harness traces it, and installs the filter.
+// Runs in the program's process: sends the process id to the harness, waits until the harness traces the process, and
+// installs the seccomp filter.
 bool submit_to_tracing(int socket, pid_t harness, const sock_fprog& filter) {
   constexpr int kLookForHarnessMs = 1000;
   const int dumpable = ::prctl(PR_GET_DUMPABLE);
-  ::prctl(PR_SET_DUMPABLE, 1);  // only such a process can be traced
+  ::prctl(PR_SET_DUMPABLE, 1);  // only a dumpable process can be traced
   const pid_t own = ::getpid();
   if (::write(socket, &own, sizeof own) != sizeof own) return false;
   for (pollfd traced{socket, POLLIN, 0}; ::poll(&traced, 1, kLookForHarnessMs) <= 0;) {

@@ -13,11 +13,11 @@ namespace harness::vtime {
 
 struct Launched {
   Subprocess program;
-  pid_t id;  // stopped before it executes the program
+  pid_t id;  // the new process, which is stopped before it executes the program
 };
 tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options);
 
-// "futex" for SYS_futex.
+// The name of a system call, such as "futex" for SYS_futex.
 std::string name_of_call(long number);
 
 }  // namespace harness::vtime

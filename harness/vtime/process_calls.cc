@@ -51,7 +51,7 @@ Outcome on_futex(const Call& call) {
       return wake(tracee.int_argument(2), FUTEX_BITSET_MATCH_ANY);
     case FUTEX_WAKE_BITSET:
       return wake(tracee.int_argument(2), bits);
-    case FUTEX_REQUEUE:  // waiters that are woken instead of moved find the other futex by themselves
+    case FUTEX_REQUEUE:  // waiters are woken instead of moved; they then find the second futex by themselves
     case FUTEX_CMP_REQUEUE:
       return wake(INT_MAX, FUTEX_BITSET_MATCH_ANY);
     default:
@@ -59,9 +59,11 @@ Outcome on_futex(const Call& call) {
   }
 }
 
-// ---- Ids. Programs seed random numbers with the id of their process, so they are shown one that the seed decides.
+// ---- Ids
+// Programs seed random numbers with their process id, so each process is shown a made-up id that depends on the seed.
 
-constexpr pid_t kShownIdOfStrangers = 2 * Scheduler::kFirstShownId - 1;  // no process has it
+// The id that is shown for a parent process outside the supervised program. No process has this id.
+constexpr pid_t kShownIdOfStrangers = 2 * Scheduler::kFirstShownId - 1;
 
 Outcome on_getpid(const Call& call) { return call.answer(call.process.shown_id); }
 
@@ -72,7 +74,7 @@ Outcome on_getppid(const Call& call) {
   return call.answer(parent != nullptr ? parent->shown_id : kShownIdOfStrangers);
 }
 
-// For a call whose first `kCount` arguments are ids.
+// Handles a system call whose first `kCount` arguments are process or thread ids.
 template <int kCount>
 Outcome with_real_ids(const Call& call) {
   Tracee changed = call.tracee;
@@ -119,7 +121,7 @@ Outcome on_exit_of_thread(const Call& call) {
   return Outcome::kPassed;
 }
 
-// Asks the kernel without waiting, and asks again when a child has ended.
+// Asks the kernel for an ended child without waiting. If there is none, asks again when a child has ended.
 Outcome on_wait(const Call& call) {
   Tracee& tracee = call.tracee;
   const bool is_waitid = tracee.call() == SYS_waitid;
@@ -135,7 +137,9 @@ Outcome on_wait(const Call& call) {
   return call.park({.what = Wait::For::kChild});
 }
 
-// ---- The machine: one processor, because runtimes that see several of them spin; and always the same memory.
+// ---- The machine
+// Programs see one processor, because runtimes that see several processors spin. They always see the same amount of
+// memory.
 
 Outcome on_getaffinity(const Call& call) {
   if (call.tracee.argument(1) < sizeof(uint64_t)) return call.answer(-EINVAL);

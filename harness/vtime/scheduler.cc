@@ -15,7 +15,8 @@ namespace {
 // While some threads stay busy, the waiting threads are checked once in this many turns.
 constexpr uint64_t kTurnsPerLook = 16;
 
-// A thread that polls in a loop would keep time from passing. So its calls take longer and longer, up to 1 ms each.
+// A thread that polls in a loop would keep virtual time from passing. To prevent that, a long series of fruitless
+// calls takes longer and longer, up to 1 ms per call.
 Nanos penalty_for(int vain_calls) {
   constexpr int kFree = 64, kMostMicroseconds = 1000;
   return std::chrono::microseconds(std::clamp(vain_calls - kFree, 0, kMostMicroseconds));
@@ -46,7 +47,7 @@ Nanos Scheduler::read_clock(int clock) {
 }
 
 long Scheduler::fill_randomly(const Tracee& tracee, Address to, size_t size) {
-  constexpr size_t kMost = 32 << 20;  // as the kernel's limit used to be
+  constexpr size_t kMost = 32 << 20;  // the most bytes per call, as in older kernels
   size = std::min(size, kMost);
   std::vector<uint64_t> numbers((size + sizeof(uint64_t) - 1) / sizeof(uint64_t));
   for (uint64_t& number : numbers) number = random_.next();
@@ -86,7 +87,7 @@ void Scheduler::reap(Process& process) {
     return thread.wait.child == process.id ||
            (thread.wait.what == Wait::For::kChild && thread.process->id == process.parent);
   });
-  note_signal();  // SIGCHLD
+  note_signal();  // the end of a process sends SIGCHLD to its parent
   note_changed_descriptors();
   processes_.remove_if([&process](const Process& each) { return &each == &process; });
 }
@@ -105,7 +106,8 @@ void Scheduler::leave_alone(Thread& thread) {
   for (auto next_one = threads_.begin(); next_one != threads_.end();) {
     Thread& other = *next_one++;
     if (other.process != &process || &other == &thread) continue;
-    if (other.tracee.id() != process.id) other.tracee.await_end();  // the kernel reports no end of the first thread
+    // After an exec, the kernel does not report the end of the process's first thread, so that thread is not awaited.
+    if (other.tracee.id() != process.id) other.tracee.await_end();
     remove_thread(other);
   }
   wake_if([&process](const Thread& each) { return each.wait.child == process.id; });
@@ -153,8 +155,8 @@ int Scheduler::wake_if(const Condition& condition) {
 }
 
 // A shared futex also wakes threads of other processes that wait at the same address, because forked processes share
-// memory there. If it is in fact other memory, the wake-up is spurious, which futexes allow. So these threads do not
-// count towards `most`.
+// the memory at that address. If the memory is in fact not shared, the wake-up is spurious, which futexes allow. Since
+// their wake-up may be spurious, threads of other processes do not count towards `most`.
 int Scheduler::wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits) {
   return wake_if([&](Thread& thread) {
     const Wait& wait = thread.wait;
@@ -213,9 +215,9 @@ void Scheduler::wake_due() {
   });
 }
 
-// Wakes one thread that has a pending signal. Call it only when no thread is ready, so that no other thread takes the
-// signal. The kernel then interrupts the thread's call. Sleeps and futex waits get EINTR here instead, because the
-// kernel would handle them in real time.
+// Wakes one thread that has a pending signal. Call this only when no thread is ready, so that no other thread takes the
+// signal. The kernel then interrupts the thread's call. Sleeps and futex waits are answered with EINTR by this function
+// instead, because the kernel would handle them in real time.
 bool Scheduler::wake_for_signal() {
   if (!std::exchange(signals_may_be_pending_, false)) return false;
   bool found = false;
@@ -248,7 +250,7 @@ Thread* Scheduler::next(Nanos horizon) {
     ready_.pop_front();
     if (thread->wait.what == Wait::For::kDescriptors) {
       if (thread->ready_at_change != changes_ && !thread->wait.has_ready_descriptor()) {
-        waiting_.push_back(thread);  // another thread has taken what was there
+        waiting_.push_back(thread);  // another thread has consumed what made the descriptor ready
         continue;
       }
       report_time_left(*thread);

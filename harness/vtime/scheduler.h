@@ -35,19 +35,19 @@ struct Process {
 
 struct Wait {
   enum class For {
-    kTurn,         // only for its turn: the call has been answered
-    kTime,         // a sleep
+    kTurn,         // the thread waits only for its turn; its call has been answered
+    kTime,         // the thread sleeps until a time
     kFutex,        //
-    kDescriptors,  // the kernel gets the call when one of them is ready
+    kDescriptors,  // the thread waits until a descriptor is ready; then the kernel gets the call
     kSignal,       //
-    kChild,        // for any child to end; then the call is repeated
-    kExec,         // after vfork(), until the child executes a program or ends
+    kChild,        // the thread waits for any child to end; then the call is repeated
+    kExec,         // after vfork(), the thread waits until the child executes a program or ends
   };
   For what = For::kTurn;
   Nanos until = kNever;
-  void (*on_timeout)(Tracee&) = nullptr;  // answers the call
+  void (*on_timeout)(Tracee&) = nullptr;  // answers the thread's call when the wait times out
 
-  Address time_left = 0;  // where the call reports how much of its time is left: a timespec, or a timeval
+  Address time_left = 0;  // the address of the timespec or timeval in which the call reports its remaining time
   bool time_left_in_microseconds = false;
 
   Address futex = 0;
@@ -62,7 +62,7 @@ struct Wait {
   uint64_t awaited_signals = 0;
   pid_t child = 0;  // the child that a kExec wait is for
 
-  // False if the process has no such descriptor.
+  // Adds a descriptor to wait for. Returns false if the process has no such descriptor.
   bool add_descriptor(const Process& process, int descriptor, short events);
   bool has_ready_descriptor();
 };
@@ -71,16 +71,17 @@ struct Thread {
   Tracee tracee;
   Process* process = nullptr;
   Wait wait = {};
-  uint64_t ready_at_change = 0;  // Scheduler::changes_ when its descriptors were found ready
+  uint64_t ready_at_change = 0;  // the value of Scheduler::changes_ when the thread's descriptors were found ready
   int vain_calls = 0;            // how many calls in a row did nothing: empty polls, yields, sleeps of no length
   unsigned ready_calls = 0;      // calls that found a descriptor ready
-  bool exits = false;            // it has called exit(2), which ends this thread alone
+  bool exits = false;            // the thread has called exit(2), which ends only this thread
   int processor = -1;            // the processor to which the thread is bound
 };
 
 class Scheduler {
  public:
-  // Shown ids lie above all that the kernel gives out, so they can be told from real ones.
+  // Shown ids are the made-up process ids that programs see. They are larger than any id that the kernel gives out, so
+  // they can be told from real ids.
   static constexpr uint32_t kShownIdMask = 0xffc0'0000, kFirstShownId = 0x0040'0000;
 
   explicit Scheduler(uint64_t seed);
@@ -100,7 +101,7 @@ class Scheduler {
   // Waits for the end of a process that is dying or whose threads have all ended, and removes it.
   void reap(Process& process);
   void reap_killed();
-  // Removes all other threads of this thread's process. Call it after exec, which has ended them.
+  // Removes all other threads of this thread's process. Call this after exec, which has ended those threads.
   void leave_alone(Thread& thread);
   std::list<Process>& processes() { return processes_; }
   Process* find_process(pid_t id);
@@ -113,12 +114,14 @@ class Scheduler {
   void requeue(Thread& thread) { ready_.push_back(&thread); }
   // Returns how many threads were woken.
   int wake_futex(const Process& process, Address futex, bool shared, int most, uint32_t bits);
-  // When a thread ends, the kernel clears its id and wakes that futex, which tells pthread_join() of the end.
+  // Wakes the threads that wait in pthread_join(). When a thread ends, the kernel clears the futex that holds the
+  // thread's id, and the joining threads wait on that futex.
   void wake_joiners(const Process& process);
   void note_signal() { signals_may_be_pending_ = true; }
   void note_changed_descriptors() { ++changes_; }
 
-  // The next thread to run. If all wait, the clock advances up to `horizon`. Null: none can run by then.
+  // The next thread to run. If all threads wait, the clock advances, at most to `horizon`. Null if no thread can run by
+  // then.
   Thread* next(Nanos horizon);
   Nanos next_deadline() const;
 
@@ -137,7 +140,7 @@ class Scheduler {
   std::deque<Thread*> ready_;
   std::vector<Thread*> waiting_;
   uint64_t turns_ = 0;
-  // Counts what may have made a descriptor ready or not ready: turns of threads, timers, input.
+  // changes_ counts the events that may have made a descriptor ready or not ready: turns of threads, timers and input.
   uint64_t changes_ = 1, polled_at_change_ = 0;
   std::vector<pollfd> polled_;
   bool signals_may_be_pending_ = false;

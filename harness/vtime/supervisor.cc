@@ -25,13 +25,17 @@ using namespace std::chrono_literals;
 
 // Runtimes hand work from thread to thread by very short sleeps. Sleeps up to this length end within the same run().
 constexpr Nanos kHorizon = 1ms;
-// Readings of the clock take time. A program that gets this far ahead waits for the caller's clock to catch up.
+// Each reading of the clock advances a program's virtual time. A program that gets this far ahead of the caller's clock
+// waits for that clock to catch up.
 constexpr Nanos kMostLead = 10ms;
 constexpr int kAnswersPerTurn = 200;
-// Processor time is checked once in this many calls of run(), since short calls end before the watchdog's first tick.
+// Processor time is checked once in this many calls of run(), because a short run() ends before the watchdog's first
+// tick.
 constexpr uint64_t kRunsPerCheck = 64;
-constexpr uint64_t kMostStopsWithoutRest = 250'000;  // this many stops take some seconds
-// How often a thread that has not stopped is looked at; more often once the program has filled a pipe.
+// A program that stops this often without ever resting is refused. So many stops take some seconds.
+constexpr uint64_t kMostStopsWithoutRest = 250'000;
+// How often the supervisor checks a running thread that has not stopped. The shorter interval applies once the program
+// has filled a pipe.
 constexpr Nanos kTick = 10ms, kTickForFullPipes = 250us;
 
 // Binds the calling thread to the processor that it is on. Tracer and tracee take turns, which is several times faster
@@ -63,7 +67,8 @@ bool is_writing_call(long call) {
 
 class PtraceSupervisor final : public Supervisor {
  public:
-  // Machines are not booted at the same nanosecond, and programs that seed random numbers with the time rely on that.
+  // Real machines are never booted at the same nanosecond. Programs that seed random numbers with the time rely on
+  // that.
   PtraceSupervisor(pid_t first, uint64_t seed)
       : scheduler_(seed), first_(first), clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)) {
     ::sched_getaffinity(0, sizeof processors_, &processors_);
@@ -73,7 +78,8 @@ class PtraceSupervisor final : public Supervisor {
   ~PtraceSupervisor() override {
     std::list<Process>& processes = scheduler_.processes();
     for (const Process& process : processes) {
-      // The id of a process that something else has killed may have been given out again; its pidfd has not.
+      // Kills through the pidfd if possible. If something else has already killed the process, its id may belong to a
+      // new process, but its pidfd cannot.
       if (process.pidfd) ::syscall(SYS_pidfd_send_signal, process.pidfd.get(), SIGKILL, nullptr, 0);
       if (!process.pidfd) ::kill(process.id, SIGKILL);
     }
@@ -293,7 +299,7 @@ class PtraceSupervisor final : public Supervisor {
   std::string refusal_;
 };
 
-// What the machine refuses; empty if a program that does nothing runs to its end.
+// Supervises a program that does nothing. Returns what the machine refuses, or "" if the program runs to its end.
 std::string try_supervising() {
   const Fd nothing = open_to_append("/dev/null");
   auto started = Supervisor::start({"/bin/true"}, {.output = nothing.get(), .errors = nothing.get()}, 0);

@@ -23,29 +23,32 @@
 
 namespace harness::vtime {
 
-// Why no program can be supervised on this machine, as a part of a sentence; empty if programs can. The first call
-// tries it out.
+// Says why no program can be supervised on this machine, as a part of a sentence; empty if supervising works. The first
+// call finds out by supervising a trivial program.
 const std::string& why_unavailable();
 
 struct Clocks {
-  std::chrono::nanoseconds monotonic{0};  // never less than in the call before
+  std::chrono::nanoseconds monotonic{0};  // never less than in the previous call of run()
   std::chrono::nanoseconds wall{0};       // since 1970
 };
 
-// The thread that has started a program must make all calls to its supervisor, and destroy it.
+// The thread that has started a program must make all calls to the program's supervisor, and must also destroy the
+// supervisor.
 class Supervisor {
  public:
   struct Started {
-    Subprocess program;  // destroy the supervisor first: kill() and ~Subprocess() wait for that
+    // Destroy the supervisor before the program, because kill() and ~Subprocess() wait until the supervisor is gone.
+    Subprocess program;
     std::unique_ptr<Supervisor> supervisor;
   };
   // The program does nothing until run() is called.
   static tl::expected<Started, std::string> start(const std::vector<std::string>& argv,
                                                   const Subprocess::Options& options, uint64_t seed);
-  virtual ~Supervisor() = default;  // kills all its processes
+  virtual ~Supervisor() = default;  // kills all processes of the program
 
   struct Rest {
-    std::optional<std::chrono::nanoseconds> until;  // on the monotonic clock; none: only input wakes the program
+    // When the program wants to run again, on the monotonic clock. If it is not set, only input wakes the program.
+    std::optional<std::chrono::nanoseconds> until;
     std::string refusal;  // why the program cannot continue on virtual time, as a sentence without its subject
   };
   // Runs the program until all its threads wait for input, or for a time more than 1 ms ahead.

@@ -21,7 +21,7 @@ std::string proc_file(pid_t thread, const char* name) {
   return text;
 }
 
-// The text behind the name of a line; empty if there is no such line.
+// The text that follows `name` in a thread's status file from /proc; empty if the file has no line with that name.
 const char* status_field(const std::string& status, std::string_view name) {
   const size_t at = status.find(name);
   return at == std::string::npos ? "" : status.c_str() + at + name.size();
@@ -32,7 +32,8 @@ char state_letter(pid_t thread) { return *status_field(proc_file(thread, "status
 }  // namespace
 
 SignalState signal_state_of(pid_t thread) {
-  // The supervisor lets no signal stop a process.
+  // The signals that have no effect by default. Stop signals are among them, because the supervisor lets no signal stop
+  // a process.
   constexpr uint64_t kIgnoredByDefault = signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) |
                                          signal_bit(SIGCONT) | signal_bit(SIGSTOP) | signal_bit(SIGTSTP) |
                                          signal_bit(SIGTTIN) | signal_bit(SIGTTOU);

@@ -8,20 +8,20 @@
 
 namespace harness::vtime {
 
-// Sets of signals, as the kernel has them.
+// The bit of a signal in the kernel's sets of signals.
 constexpr uint64_t signal_bit(int signal) { return uint64_t{1} << (signal - 1); }
 
 struct SignalState {
-  uint64_t pending = 0;  // for the thread or its process
+  uint64_t pending = 0;  // the signals pending for the thread or its process
   uint64_t blocked = 0;
-  uint64_t without_effect = 0;  // ignored, by choice or by default
+  uint64_t without_effect = 0;  // the signals that are ignored, by choice or by default
 };
 SignalState signal_state_of(pid_t thread);
 
 // The system call in which a thread sleeps. Nothing if it runs, is stopped, or waits for a disk.
 std::optional<long> sleeping_call_of(pid_t thread);
 
-// Whether it has ended, or is a zombie.
+// Whether the thread has ended, or is a zombie.
 bool has_ended(pid_t thread);
 
 }  // namespace harness::vtime

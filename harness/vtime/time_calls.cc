@@ -96,7 +96,7 @@ Outcome on_alarm(const Call& call) {
   return call.answer(left.tv_sec + (left.tv_nsec > 0 ? 1 : 0));
 }
 
-// A program uses no processor time, so only ITIMER_REAL ever goes off.
+// On virtual time a program uses no processor time, so only ITIMER_REAL ever goes off.
 Outcome on_itimer(const Call& call) {
   const Tracee& tracee = call.tracee;
   const bool sets = tracee.call() == SYS_setitimer;

@@ -14,7 +14,8 @@ namespace {
 
 constexpr int64_t kNanosPerSecond = 1'000'000'000;
 
-// The program can fill the counter by writing to it, and the harness must not wait then.
+// Adds to the counter of an eventfd, unless the counter is full. The program can fill the counter by writing to the
+// eventfd, and a write by the harness would then block.
 void add_to_event(const Fd& event, int64_t count) {
   constexpr int64_t kMost = 1 << 20;
   pollfd room{event.get(), POLLOUT, 0};

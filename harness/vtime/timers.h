@@ -26,10 +26,10 @@ struct Timer {
   enum class Kind { kAlarm, kPosix, kDescriptor };
   pid_t process = 0;
   Kind kind = Kind::kAlarm;
-  int id = 0;  // the number by which the process knows it
+  int id = 0;  // the number by which the process knows the timer
   bool on_wall_clock = false;
   Nanos due = kNever;
-  Nanos interval{0};  // 0: it goes off once
+  Nanos interval{0};  // the time between repetitions; 0 if the timer goes off only once
 
   Fd event = {};     // for kDescriptor: an eventfd that the program reads like a timerfd
   int signal = 0;    // for all kinds but kDescriptor: the signal to send; 0: none
@@ -39,7 +39,7 @@ struct Timer {
 
 class Timers {
  public:
-  Timer& add(Timer timer);  // replaces one of the same process, kind and id
+  Timer& add(Timer timer);  // replaces any timer of the same process, kind and id
   Timer* find(pid_t process, Timer::Kind kind, int id);
   void remove(pid_t process, Timer::Kind kind, int id);
   void remove_all_of(pid_t process);

@@ -15,8 +15,8 @@ constexpr unsigned long long user_regs_struct::*kArguments[] = {&user_regs_struc
                                                                 &user_regs_struct::rdx, &user_regs_struct::r10,
                                                                 &user_regs_struct::r8,  &user_regs_struct::r9};
 
-// Statuses that came while another tracee was awaited, by thread id. A wait for one id would not do: the kernel reports
-// the death of a process only after all its threads have been waited for.
+// Wait statuses that arrived while another tracee was awaited, keyed by thread id. Waiting for a single id would not
+// work, because the kernel reports the death of a process only after all its threads have been waited for.
 std::map<pid_t, int>& unclaimed_statuses() {
   static thread_local std::map<pid_t, int> statuses;
   return statuses;
@@ -90,7 +90,7 @@ bool Tracee::run_to_call_boundary() {
   ::ptrace(PTRACE_SYSCALL, id_, 0L, 0L);
   const int status = await_status();
   if (!WIFSTOPPED(status)) {
-    unclaimed_statuses()[id_] = status;  // for whoever resumes the thread next
+    unclaimed_statuses()[id_] = status;  // keeps the status for the next wait for this thread
     return false;
   }
   load_registers();

@@ -20,14 +20,14 @@ class Tracee {
 
   // ---- Running
   void resume(int signal = 0) const;
-  // Waits for its next stop or its end, and returns the status of waitpid(2). Nothing: a signal interrupted the wait.
-  // A thread that calls exec takes the id of its `process`.
+  // Waits for the thread's next stop or its end, and returns the status of waitpid(2). Returns nothing if a signal
+  // interrupted the wait. `process` is needed because a thread that calls exec takes the id of its process.
   std::optional<int> next_status(pid_t process);
-  int await_status();  // waits for its next stop or its end, even if signals interrupt the wait
+  int await_status();  // waits for the thread's next stop or its end, even if signals interrupt the wait
   void await_end();
-  bool is_stopped() const;  // false if it runs, or has been killed
+  bool is_stopped() const;  // false if the thread runs, or has been killed
 
-  // ---- While it is stopped
+  // ---- While the thread is stopped
   user_regs_struct registers = {};
   void load_registers();
   void store_registers() const;
@@ -48,20 +48,21 @@ class Tracee {
     if (to != 0) write(to, &value, sizeof value);
   }
 
-  // ---- While it is stopped at the entry of a system call, with its registers loaded
+  // ---- While the thread is stopped at the entry of a system call, with its registers loaded
   long call() const { return static_cast<long>(registers.orig_rax); }
   uint64_t argument(int index) const;
   int int_argument(int index) const { return static_cast<int>(argument(index)); }
   void set_argument(int index, uint64_t value);
   // The kernel will skip the call, and return `result`: a value, or a negative errno.
   void answer(long result);
-  // Runs the call that `changed` describes instead, which must not wait, and returns its result. Afterwards the thread
-  // is stopped at the exit of the call, and has its own arguments again.
+  // Replaces the thread's system call by the call in the registers of `changed`, runs that call, and returns its
+  // result. That call must not wait. Afterwards the thread is stopped at the exit of the call, and has its own
+  // arguments again.
   long run_instead(const Tracee& changed);
-  // After run_instead(): the thread will make its call again.
+  // Call after run_instead(), to let the thread make its original system call again.
   void repeat_call();
 
-  // Runs to the next entry or exit of a system call, and loads the registers. False if it died.
+  // Runs to the next entry or exit of a system call, and loads the registers. False if the thread died.
   bool run_to_call_boundary();
 
  private:

@@ -58,7 +58,7 @@ int __vdso_getcpu(unsigned* processor, unsigned* node) {
 }
 
 // std::random_device::_M_getval() of libstdc++ asks the processor for random numbers, which no supervisor can see.
-// Dynamically linked programs preload this image, and so ask the kernel instead.
+// Dynamically linked programs preload this vDSO, and so get this replacement, which asks the kernel instead.
 unsigned _ZNSt13random_device9_M_getvalEv(void* /*device*/) {
   unsigned value = 0;
   system_call(SYS_getrandom, &value, sizeof value);

@@ -12,7 +12,7 @@
 namespace harness::vtime {
 namespace {
 
-// SIGURG is ignored by default, so it does no harm where the handler is gone.
+// SIGURG is ignored by default, so a tick does no harm if it arrives when no handler is installed.
 constexpr int kTickSignal = SIGURG;
 
 Nanos processor_time_of(pid_t process) {

@@ -13,7 +13,7 @@
 
 namespace harness::vtime {
 
-// While it is on, a signal interrupts the waits of the thread that made it, again and again.
+// While a Ticker is on, a signal repeatedly interrupts the waits of the thread that created the Ticker.
 class Ticker {
  public:
   Ticker();
@@ -30,12 +30,12 @@ class Ticker {
   bool made_ = false;
 };
 
-// A program may compute for a while. One that needs far more processor time than a real machine would have given it
-// spins, and is better off in real time.
+// Notices a program that spins. A program may compute for a while. But if it needs far more processor time than a real
+// machine would have given it, the program is spinning, and should run in real time instead.
 class Watchdog {
  public:
-  // The most processor time that a program may use beyond what pay_for_time() and pay_for_output() allow it. It is also
-  // the longest real time that a thread may sleep in the kernel.
+  // The most processor time that a program may use beyond what pay_for_time() and pay_for_output() allow. This constant
+  // is also the longest real time that a thread may sleep in the kernel.
   static constexpr std::chrono::seconds kPatience{4};
 
   void pay_for_time(std::chrono::nanoseconds virtual_time) { paid_ += 2 * virtual_time; }

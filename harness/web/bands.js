@@ -10,14 +10,14 @@ import { labelOf } from "sides";
 
 /**
  * @param {Band[]} bands in order of their beginning
- * @param {string[]} nodes a row for each
+ * @param {string[]} nodes each of these nodes gets a row
  */
 export function rowsOf(bands, nodes) {
   let line = 0;
   /** @type {Row[]} */
   const rows = [];
   for (const node of bands.some((band) => band.node === "") ? [...nodes, ""] : nodes) {
-    /** @type {number[]} when each of its lines is free again */
+    /** @type {number[]} for each line of the node's row, the time at which the line is free again */
     const free = [];
     const placed = bands
       .filter((band) => band.node === node)

@@ -1,5 +1,6 @@
 // The charts of a run: latencies, throughput and the share of answered operations, over the shaded periods of faults. They show
-// the same period as the timeline, and dragging over one zooms all. One more shows how replicas caught up after the faults.
+// the same period as the timeline, and dragging over one chart zooms all of them. A further chart shows how replicas caught up
+// after the faults.
 
 import { h } from "dom";
 import "dygraph.min";
@@ -21,12 +22,12 @@ import { latencyCharts } from "latencies";
  * @property {[number, number]} [window] a fixed period, for a chart that does not follow the timeline
  */
 
-/** @param {number} operations each bucket should get about 20 */
+/** @param {number} operations their total number; each bucket should get about 20 operations */
 const bucketsFor = (operations) => Math.min(Math.max(Math.round(operations / 20), 20), 240);
 
 /**
- * Divides the run into buckets of time. Each has its middle, the count of each outcome among the operations that began in it, and
- * the sorted latencies of those that were answered.
+ * Divides the run into buckets of time. Each bucket has its middle time, the count of each outcome among the operations that
+ * began in the bucket, and the sorted latencies of the answered operations.
  * @param {History} history
  * @param {View} view
  */
@@ -52,7 +53,7 @@ export function byTime(history, view) {
 }
 
 /**
- * In milliseconds, and never below a microsecond, because the scale is logarithmic.
+ * A quantile of latencies, in milliseconds. It is never below a microsecond, because the chart's scale is logarithmic.
  * @param {Float64Array} sorted
  * @param {number} share
  */
@@ -114,7 +115,7 @@ function staleness(seconds) {
 }
 
 /**
- * How many keys differed between replicas, and for each node how many of them were not yet in their final state.
+ * How many keys differed between replicas, and how many of those keys were not yet in their final state on each node.
  * @param {{time: number, differing: number}[]} polls
  * @param {import("./replicas.js").Dump[]} dumps
  * @returns {Chart[]}
@@ -135,7 +136,7 @@ function catchingUp(polls, dumps) {
 
 // Dash patterns, so that lines differ in more than their colour.
 const strokes = [null, [6, 3], [2, 2], [8, 3, 2, 3], [10, 2]];
-// For lines that mean neither success nor failure: no green and no red.
+// The colours for lines that mean neither success nor failure, so without green and red.
 const NEUTRAL = ["--accent", "--hint", "--faint", "--ink"];
 
 /**
@@ -151,7 +152,7 @@ export function charts(history, view, bands, polls, dumps, results, contradictin
   const element = h("div", { class: "charts" });
   const faults = united(bands, view.last);
   const seen = () => [view.from / 1e6, view.to / 1e6];
-  /** @type {(() => void)[]} each moves one chart to the period of the view */
+  /** @type {(() => void)[]} each function moves one chart to the period of the view */
   let moving = [];
 
   /**

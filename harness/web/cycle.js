@@ -12,7 +12,7 @@ const LETTERS_IN_A_LINE = 29;
 /**
  * The boxes stand clockwise in two columns: the first at the top left, then down the right column and up the left one.
  * @param {number} count
- * @returns {Point[]} their centres
+ * @returns {Point[]} the centres of the boxes
  */
 function centresOf(count) {
   const onTheRight = Math.ceil(count / 2);

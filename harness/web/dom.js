@@ -3,7 +3,7 @@
 /** @typedef {Node | string | number | null | undefined | false} Child */
 
 /**
- * An element with attributes; those that begin with "on" are listeners.
+ * Creates an HTML element. Attributes whose names begin with "on" are listeners.
  * @param {string} name
  * @param {Record<string, any>} [attributes]
  * @param {...Child} children
@@ -14,7 +14,7 @@ export function h(name, attributes = {}, ...children) {
 }
 
 /**
- * An SVG element with attributes; those that begin with "on" are listeners.
+ * Creates an SVG element. Attributes whose names begin with "on" are listeners.
  * @param {string} name
  * @param {Record<string, any>} [attributes]
  * @param {...Child} children

@@ -1,9 +1,9 @@
 // The operations of a history, a typed array for each of their properties, as harness/report/page/columns.cc packs them.
 
 /**
- * Of operation i: when it began and ended (microseconds; in a history without times the index of an event), its client's lane
- * and its process, its outcome (a position in `outcomes`), its positions in the tables, and the indices of its two events. An
- * operation that never ended has `returned` = `invoked`.
+ * Element i of each typed array belongs to operation i. `start` and `end` are in microseconds, or are indices of events if the
+ * history has no times. `outcome` is a position in `outcomes`. `f`, `key`, `value`, `error` and `node` are positions in the
+ * tables of texts. `invoked` and `returned` are the indices of the operation's two events, and are equal if it never ended.
  * @typedef {object} History
  * @property {number} count
  * @property {number} left_out how many operations at the end of a very large history are missing
@@ -69,7 +69,7 @@ export function unpackHistory(packed) {
   const returned = big("returned");
   for (let i = 0; i < count; ++i) {
     end[i] += start[i];
-    // In a foreign history, times may run backwards. The order of its events then takes precedence.
+    // In a history from another tool, times may run backwards. The order of the events then takes precedence.
     if (i > 0 && start[i] < start[i - 1]) start[i] = start[i - 1];
     if (end[i] < start[i]) end[i] = start[i];
     returned[i] += invoked[i];
@@ -129,7 +129,7 @@ export function timeText(history, time) {
 }
 
 /**
- * "write "5"", or for a read what it returned: "read → "5"".
+ * An operation in words, such as `write "5"`. A read is shown with its result: `read → "5"`.
  * @param {History} history
  * @param {number} i
  */

@@ -31,7 +31,8 @@ function cross(canvas, x, y) {
 const kindOf = (name) => name.replace(/^final /, "");
 
 /**
- * A row for each point between two times: its start in seconds, and in the column of its series its latency in milliseconds.
+ * The points between the times `from` and `to`, one row for each. A row holds the operation's start in seconds, and the
+ * operation's latency in milliseconds in the column of the point's series.
  * @param {History} history
  * @param {string} kind
  * @param {Set<number>} contradicting operations
@@ -42,11 +43,11 @@ function pointsOf(history, kind, contradicting, from, to) {
   const ofKind = history.names.map((name) => kindOf(name) === kind);
   const taken = new Set();
   /** @type {(number | null)[][]} */
-  const rows = [[from / 1e6, ...SERIES.map(() => null)]]; // dygraphs needs a row
+  const rows = [[from / 1e6, ...SERIES.map(() => null)]]; // dygraphs needs at least one row
   for (let i = 0; i < history.count; ++i) {
     const start = history.start[i];
     if (!ofKind[history.f[i]] || start < from || start > to || history.returned[i] === history.invoked[i]) continue;
-    const microseconds = Math.max(history.end[i] - start, 1); // the scale is logarithmic
+    const microseconds = Math.max(history.end[i] - start, 1); // never 0, because the scale is logarithmic
     const column = Math.floor(((start - from) / (to - from)) * COLUMNS);
     const cell = (Math.floor(Math.log10(microseconds) * ROWS_IN_A_DECADE) * (COLUMNS + 1) + column) * 3 + history.outcome[i];
     if (taken.has(cell) && !contradicting.has(i)) continue;

@@ -1,4 +1,5 @@
-// Elements whose content changes. They are rebuilt only when it does, so that a button does not vanish under the pointer.
+// Elements whose content changes. An element is rebuilt only when its content has changed, so that a button does not vanish
+// under the pointer.
 
 /** @param {Element} element @param {string} text */
 export function write(element, text) {
@@ -6,7 +7,8 @@ export function write(element, text) {
 }
 
 /**
- * Returns a function that fills `place` with the result of `make`, but only when its argument has changed.
+ * Returns a function that fills `place` with the result of `make`. The returned function does nothing if its argument is
+ * the same as in the previous call.
  * @template T
  * @param {Element} place
  * @param {(of: T) => (Node | string | false)[]} make

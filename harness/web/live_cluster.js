@@ -7,7 +7,7 @@ import { data } from "dom";
  * @property {string} name
  * @property {boolean} takes_part
  * @property {boolean} answers
- * @property {number | null} port of redis-cli
+ * @property {number | null} port the port at which redis-cli reaches the node
  * @property {string[]} undo actions that would end the faults of this node
  * @property {number} [items]
  * @property {number} [hints]
@@ -68,7 +68,7 @@ export async function post(path, fields) {
 
 /**
  * Begins a fault, or undoes one.
- * @param {string} action by its name in schedules; or cut-off, reconnect, undo-all, start-load, stop-load
+ * @param {string} action the name of an action in schedules; or cut-off, reconnect, undo-all, start-load, stop-load
  * @param {string[]} [nodes]
  */
 export function act(action, nodes = []) {
@@ -76,7 +76,7 @@ export function act(action, nodes = []) {
 }
 
 /**
- * The nodes that are cut off: in `harness up` those that the user chose, in a run all but the largest side.
+ * The nodes that are cut off: in `harness up` the nodes that the user chose, and in a run all nodes outside the largest side.
  * @param {State} state
  * @returns {string[]}
  */
@@ -87,7 +87,7 @@ export function cutOff({ sides }) {
 }
 
 /**
- * The side of the partition that a node is on, or -1. In a run the largest side is the first, as in its report.
+ * The side of the partition that a node is on, or -1. In a run the largest side is the first, as in the run's report.
  * @param {State} state
  * @param {string} name
  */

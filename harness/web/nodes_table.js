@@ -32,7 +32,7 @@ function figuresOf(state, node) {
 /** @typedef {[word: string, press: () => Promise<string>]} Choice */
 
 /**
- * The buttons of a node. Each keeps its place when its label changes, as from Kill to Restart.
+ * The buttons of a node. Each button keeps its place when its label changes, as from Kill to Restart.
  * @param {State} state
  * @param {NodeState} node
  * @returns {Choice[]}

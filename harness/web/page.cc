@@ -9,7 +9,8 @@ namespace harness::web {
 
 namespace {
 
-// A page may load nothing from outside, whatever its data holds. It may only talk to the server that sent it.
+// The content security policy. A page may load nothing from outside, whatever the page's data holds, and may talk only
+// to the server that sent the page.
 constexpr std::string_view kPolicy =
     "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:; "
     "connect-src data: 'self'";
@@ -81,7 +82,8 @@ std::string page(std::string_view title, std::string_view module, std::string_vi
   const char* separator = "";
   for (const std::string_view name : modules) {
     const Asset& asset = *find(std::string(name) + ".js");
-    const std::string named = fmt::format("{}\n//# sourceURL={}\n", asset.text, asset.name);  // names it in errors
+    // The sourceURL gives the module a name in the browser's error messages.
+    const std::string named = fmt::format("{}\n//# sourceURL={}\n", asset.text, asset.name);
     html += fmt::format("{}\"{}\":\"data:text/javascript;base64,{}\"", separator, name, base64(named));
     separator = ",";
   }

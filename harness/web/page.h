@@ -13,7 +13,7 @@
 namespace harness::web {
 
 struct Asset {
-  std::string_view name;  // "dom.js"
+  std::string_view name;  // the file's name, such as "dom.js"
   std::string_view text;
 };
 const std::vector<Asset>& assets();
@@ -22,7 +22,7 @@ const std::vector<Asset>& assets();
 // data() of dom.js reads it.
 std::string page(std::string_view title, std::string_view module, std::string_view json);
 
-// For binary data in a page.
+// Encodes binary data as text, for embedding in a page.
 std::string base64(std::string_view bytes);
 
 }  // namespace harness::web

@@ -6,14 +6,14 @@ import { sideNumber, sideLook } from "sides";
 /**
  * @typedef {object} RingNode
  * @property {string} name
- * @property {number} share percent of the keys that have their first home there
- * @property {number} [items] records that it holds
+ * @property {number} share percent of the keys whose first home is this node
+ * @property {number} [items] records that the node holds
  * @property {string} [trouble] "down", "paused": the reason to draw it faint
- * @property {number} side of the partition; -1 if it is on none
+ * @property {number} side the node's side of the partition; -1 if the node is on no side
  */
 /**
  * @typedef {object} Ring
- * @property {number} slots how many there are; slot 0 is at the top, the others follow clockwise
+ * @property {number} slots the number of slots; slot 0 is at the top, the others follow clockwise
  * @property {[number, number, string][]} ranges first slot, last slot, owner
  * @property {RingNode[]} nodes in the order of their colours
  * @property {{ slot: number, name: string }} [mark] a key to point at
@@ -84,7 +84,7 @@ function slice(node, from, to, radius, look) {
 }
 
 /**
- * The rim around the slices of one side, with its name.
+ * The rim around the slices of one side of a partition, with the side's name.
  * @param {number} side
  * @param {number} from
  * @param {number} to

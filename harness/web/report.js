@@ -124,7 +124,7 @@ const last = Math.max(
   history.end.reduce((latest, end) => Math.max(latest, end), first + 1),
   ...report.moments.map((/** @type {any} */ moment) => moment.time),
 );
-const view = new View(first, last + (last - first) * 0.03); // room for the name of the last moment
+const view = new View(first, last + (last - first) * 0.03); // leaves room for the name of the last moment
 
 const explored = explorer({ history, nodes: report.nodes, bands, moments: report.moments, contradicting }, view);
 
@@ -165,7 +165,7 @@ function replicasSection() {
 }
 
 function runSection() {
-  if (report.facts.length === 0) return null; // a history from elsewhere
+  if (report.facts.length === 0) return null; // the history does not come from a run of the harness
   return h(
     "section",
     {},

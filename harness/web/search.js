@@ -28,7 +28,7 @@ export function parseQuery(query) {
         text = quoted.slice(1, -1); // text that was typed by hand need not be valid JSON
       }
     }
-    // If the part before the colon names no field, as in "cart:17", the whole is an ordinary word.
+    // If the part before the colon names no field, as in "cart:17", the whole text is an ordinary word.
     words.push({
       field: known ? field : "",
       exact: known && sign === "=",

@@ -1,5 +1,5 @@
 // The story of one key or item as a picture: a column for each node, time downwards, and a sentence beside each moment. A node's
-// line is thick while it has the item, and dashed while it has it as a hint. Arrows are messages.
+// line is thick while the node has the item, and dashed while the node keeps the item as a hint. Arrows are messages.
 
 import { cycleGraph } from "cycle";
 import { h, s } from "dom";
@@ -118,7 +118,7 @@ function draw(story, rows) {
   const middles = rows.map((row) => row.offsetTop + row.offsetHeight / 2);
   /** @param {string | undefined} node */
   const x = (node) => story.nodes.indexOf(node ?? "") * column + column / 2;
-  /** A time is drawn at the first moment that is not before it.
+  /** The vertical position of `time`, which is drawn at the first moment of the story at or after `time`.
    * @param {number} time */
   const y = (time) => {
     const next = story.moments.findIndex((moment) => moment.time >= time);
@@ -195,7 +195,7 @@ function bands(story, x, y, column, height) {
 const kHolds = { taken: "has", kept: "keeps", dropped: "lacks", lost: "lacks" };
 
 /**
- * How the line of a node or client looks after moment `i`; undefined if that moment does not change it.
+ * How the line of a node or client looks after moment `i`; undefined if that moment does not change the line.
  * @param {Story} story
  * @param {number} i
  * @returns {string | undefined}
@@ -210,7 +210,8 @@ function lookAfter({ moments, among_clients }, i) {
 }
 
 /**
- * The pieces of a line. For a node they show when it had the first write, for a client when it waited for an answer.
+ * The pieces of a line. A node's line shows when the node had the story's first write. A client's line shows when the client
+ * waited for an answer.
  * @param {Story} story
  * @param {string} node
  * @param {number} x
@@ -240,7 +241,7 @@ function line(story, node, x, middles, height) {
  * @param {number} from
  * @param {number} to
  * @param {number} y
- * @param {string} kind of its moment
+ * @param {string} kind the kind of the moment that the arrow belongs to
  */
 function arrow(from, to, y, kind) {
   const way = Math.sign(to - from);

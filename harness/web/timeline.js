@@ -13,7 +13,7 @@ import { labelOf, shadeOf } from "sides";
 /** @typedef {import("./history.js").History} History */
 /** @typedef {import("./view.js").View} View */
 /** @typedef {import("./bands.js").Band} Band */
-/** @typedef {{time: number, name: string}} Moment in their order */
+/** @typedef {{time: number, name: string}} Moment A named point in time. Lists of moments are sorted by time. */
 /** @typedef {{operation: number, letter: string}} Mark */
 /** @typedef {import("./lanes.js").Lane} Lane */
 
@@ -27,7 +27,7 @@ const longBar = 4; // pixels; a longer operation is never merged with its neighb
 const looks = { hidden: 0, ok: 1, unknown: 2, failed: 3 };
 const lookOfOutcome = [looks.ok, looks.failed, looks.unknown];
 
-/** The colour of a fault, and the slope of its hatching, which tells it apart without colour. */
+/** The colour of a fault, and the slope of its hatching, which tells faults apart without colour. */
 const bandLooks = /** @type {Record<string, {colour: string, lines: number}>} */ ({
   cut: { colour: "--cut", lines: 1 },
   side0: { colour: "--side0", lines: 0 },
@@ -84,7 +84,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
   /** @type {Record<string, string>} */
   let colours = {};
 
-  /** @param {Uint8Array | null} found 1 for each operation to be seen */
+  /** @param {Uint8Array | null} found 1 for each operation that is to be shown */
   function highlight(found) {
     for (let place = 0; place < order.length; ++place) {
       const i = order[place];
@@ -208,7 +208,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
     if (wide > 30) context.fillText(fitted(labelOf(band), wide - 8), left + 5, top + lineHeight / 2);
   }
 
-  // A run of pixels that look the same; `only` is its operation if it is a single one, and else -1.
+  // A run of pixels that look the same; `only` is the operation drawn there, or -1 if there are several.
   const run = { from: 0, to: -1, look: 0, only: -1 };
 
   /**
@@ -280,7 +280,7 @@ export function timeline({ history, nodes, bands, moments, contradicting }, view
         context.fillStyle = colours["--bad"];
         context.fillRect(left, top, bar, room);
         break;
-      case looks.unknown: // two lines: it may have happened, or not
+      case looks.unknown: // two lines: the operation may or may not have happened
         context.fillStyle = colours["--unsure"];
         context.fillRect(left, top, bar, Math.max(room * 0.25, 1));
         context.fillRect(left, top + room * 0.75, bar, Math.max(room * 0.25, 1));

@@ -49,7 +49,7 @@ export function tryValue(mark) {
   const value = /** @type {HTMLInputElement} */ (h("input", { id: "try-value", value: "hello", autocomplete: "off" }));
   const replaces = /** @type {HTMLInputElement} */ (h("input", { id: "try-replaces", type: "checkbox", checked: true }));
   const told = h("div", { role: "status" });
-  /** @type {Record<string, string>} by key: the context from its last Get or Put */
+  /** @type {Record<string, string>} for each key, the context from the key's last Get or Put */
   const contexts = {};
 
   /** @param {boolean} writes */

@@ -32,14 +32,14 @@ export class View {
     for (const listener of this.listeners) listener();
   }
 
-  /** @param {number} share of the visible period; to the right if positive */
+  /** @param {number} share how far to move, as a share of the visible period; positive moves to the right */
   pan(share) {
     const by = (this.to - this.from) * share;
     this.show(this.from + by, this.to + by);
   }
 
   /**
-   * @param {number} factor above 1: closer
+   * @param {number} factor a factor above 1 zooms in
    * @param {number} around the time that keeps its place
    */
   zoom(factor, around = (this.from + this.to) / 2) {

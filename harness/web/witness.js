@@ -14,7 +14,7 @@ import { actionText, factsOf, operationOf, outcomes, timeText } from "history";
 
 /**
  * Splits an explanation "Let A = …, B = …. Then …" into the definitions of its letters and the conclusion. Quoted text comes from
- * the history and may hold anything, so it is masked. A quote that was cut ends with "…".
+ * the history and may hold anything, so such text is masked. A quote that was cut ends with "…".
  * @param {string} text
  */
 export function parseExplanation(text) {
@@ -52,8 +52,8 @@ export function operationsOf(history, witness) {
 }
 
 /**
- * The operations of a witness that returned something wrong: those that its story names, or else its last read. In a cycle no
- * single operation is to blame.
+ * The operations of a witness that returned something wrong: the operations that the story names, or else the witness's last
+ * read. In a cycle no single operation is to blame.
  * @param {History} history
  * @param {Witness} witness
  * @param {Story | undefined} story

@@ -16,7 +16,7 @@ void draw_bad_storage(Draft& draft) {
     constexpr Id kKinds[] = {Id::kStallStorage, Id::kLruStorage,   Id::kLazyStorage,
                              Id::kTightStorage, Id::kEvictStorage, Id::kUnplug};
     const Id kind = kKinds[random.below(std::size(kKinds))];
-    // A Redis may also be struck while its node is down. The node then meets the fault when it starts.
+    // A Redis may also be struck while its node is down. The node then meets the fault at its next start.
     const Nodes exposed = kind == Id::kUnplug ? without(settings.nodes, draft.absences(), *span) : settings.nodes;
     if (exposed.empty()) continue;
     const Nodes one = choose(exposed, 1, random);

@@ -8,8 +8,9 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// Damage may go unnoticed for a long time, so it strikes the same few nodes all through the run. A node is restarted
-// twice. The first restart finds the damaged file. The second finds it repaired, in case the node has refused to start.
+// Damage may go unnoticed for a long time, so the same few nodes are damaged all through the run. A damaged node is
+// restarted twice. At the first restart it finds the damaged file. At the second restart the file is intact again, so
+// that a node that refused to start comes back.
 void draw_damage(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("damaged-files", settings.seed);

@@ -8,7 +8,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A failing or torn disk takes its node down, so it must not strike while other nodes are refilling lost disks.
+// A failing or torn disk takes its node down, so these faults must not strike while other nodes are refilling lost
+// disks.
 void draw_disks(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("disk", settings.seed);
@@ -28,7 +29,7 @@ void draw_disks(Draft& draft) {
   }
 }
 
-// A node may end when its disk is full, so it is restarted afterwards.
+// A node may exit when its disk is full, so the node is restarted after the fault.
 void draw_full_disks(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("full-disk", settings.seed);

@@ -11,8 +11,9 @@ using Id = FaultEvent::Action;
 // The longest outage of a storage server. A node waits for its storage, but not forever.
 constexpr Millis kLongestWithoutStorage{2'000};
 
-// A node that dies before it has written its data back to an emptied server has lost its disk, and not every death can
-// be foreseen. So if members come and go, only nodes whose disks may be lost can lose their storage.
+// If a storage server is emptied, and its node dies before writing the data back, the node has in effect lost its disk.
+// Not every such death can be foreseen. So if members come and go, only nodes whose disks may be lost can lose their
+// storage.
 bool may_lose_storage(const Draft& draft, const std::string& node) {
   const Nodes few = draft.may_lose_disks();
   return draft.settings.spares.empty() || (draft.most_lost_disks() > 0 && std::count(few.begin(), few.end(), node) > 0);

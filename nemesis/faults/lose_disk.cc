@@ -12,7 +12,8 @@ using workloads::Random;
 using Id = FaultEvent::Action;
 
 // The minimum age of a restored backup. A node may mistake a very recent backup for its current disk
-// (node/reconfiguration/introductions.h), and other faults may delay telling its peers that disk's age.
+// (node/reconfiguration/introductions.h). It detects a backup only if its peers have learned the age of the newer disk,
+// and other faults may delay that message.
 constexpr Millis kSurelyOlder{3'000};
 
 constexpr char kLoseDisk[] = "lose-disk", kOldDisk[] = "old-disk", kLoseMany[] = "lose-many-disks";
@@ -21,7 +22,8 @@ void draw_losses(Draft& draft, std::string_view name, const Nodes& nodes, size_t
                  Id action = Id::kLoseDisk) {
   const Settings& settings = draft.settings;
   Random random = random_of(name, settings.seed);
-  // If old-disk is active too, other losses leave gaps for it. Each loss gets its own repair time.
+  // If the nemesis old-disk is active too, the other nemeses that lose disks leave gaps for its strikes. Each loss gets
+  // its own repair time.
   const bool leaves_room =
       action != Id::kOldDisk && std::count(settings.nemeses.begin(), settings.nemeses.end(), kOldDisk) > 0;
   const Millis room = leaves_room ? 2 * draft.repair_time() + settings.interval : Millis(0);
@@ -57,7 +59,8 @@ void draw_old_disks(Draft& draft) {
   draw_losses(draft, "old-disk", nodes, 1, std::min(draft.most_lost_disks(), nodes.size()), Id::kOldDisk);
 }
 
-// Loses more disks than writes are promised to survive: at least W, and up to all but one.
+// Loses more disks at once than an acknowledged write is promised to survive: at least W disks, and at most all but
+// one.
 void draw_many_losses(Draft& draft) {
   const Nodes& nodes = draft.settings.nodes;
   const size_t least = std::min(static_cast<size_t>(draft.settings.write_quorum), nodes.size());

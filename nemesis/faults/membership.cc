@@ -8,8 +8,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A removal loses a disk, so a run has at most W-1 of them. It has none if other faults lose disks too, because a
-// removal could fall into their repair.
+// Removing a member loses that member's disk, so a run has at most W-1 removals. A run has no removals if other faults
+// lose disks too, because a removal could fall into the repair of such a disk.
 int most_removals(const Draft& draft) {
   const std::vector<std::string>& others = draft.settings.nemeses;
   const bool disks_are_lost = draft.kills_lose_disks() || any_of(others, &Nemesis::loses_disks) ||
@@ -18,8 +18,8 @@ int most_removals(const Draft& draft) {
 }
 
 // Nodes join (one or two at once), leave, or die for good and are removed. A change takes an unknown time, and the next
-// one waits for it. With `at_ack`, each change starts when a write is acknowledged. The node that goes is then one that
-// acknowledged the write, so the schedule does not name it.
+// change waits until it is over. With `at_ack`, each change starts when a write is acknowledged. The node that goes is
+// then one of those that acknowledged the write, so the schedule cannot name that node.
 void draw_changes(Draft& draft, bool at_ack) {
   const Settings& settings = draft.settings;
   Random random = random_of(at_ack ? "change-at-ack" : "membership", settings.seed);

@@ -20,7 +20,7 @@ void draw_bad_network(Draft& draft) {
   }
 }
 
-// The links from some nodes to all others, and perhaps back.
+// Draws the links from some nodes to all other nodes, and sometimes the links in the opposite direction too.
 std::vector<Cut> draw_links(const Nodes& nodes, Random& random) {
   const Nodes order = shuffled(nodes, random);
   const size_t senders = 1 + random.below(order.size() - 1);
@@ -42,7 +42,7 @@ void draw_slow_links(Draft& draft) {
   if (settings.nodes.size() < 2) return;
   while (const std::optional<Span> span = track.next()) {
     FaultEvent slow = event_of(span->from, Id::kSlowLinks);
-    // Long enough that a coordinator turns to other nodes, too short for a node to be taken for dead.
+    // The delay is long enough that a coordinator turns to other nodes, but too short for a node to be taken for dead.
     slow.delay = Millis(between(1, 8, random) * 40);
     slow.cuts = draw_links(settings.nodes, random);
     draft.add(std::move(slow));

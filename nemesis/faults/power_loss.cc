@@ -8,8 +8,8 @@ namespace {
 using workloads::Random;
 using Id = FaultEvent::Action;
 
-// A cut at a random moment rarely meets a sync that is under way. So before half of the cuts, syncs are slow for this
-// long, and the cut tears what they were writing.
+// A power cut at a random moment rarely meets a sync that is under way. So before half of the power cuts, syncs are
+// made slow for this long, and the power cut tears what the syncs were writing.
 constexpr Millis kTearingLead{250};
 
 void draw_power_losses(Draft& draft) {
@@ -21,14 +21,15 @@ void draw_power_losses(Draft& draft) {
   std::vector<Strike> cuts;
   std::vector<Strike> tears;
   while (const std::optional<Span> span = track.next()) {
-    // Replicas make up for what one node loses, so most cuts strike all nodes.
+    // Replicas make up for what one node loses, so most power cuts strike all nodes.
     const size_t all = settings.nodes.size();
     const size_t count = random.chance(70) ? all : one_or_minority(all, random);
     cuts.push_back({*span, aimed(settings, settings.nodes, count, random)});
     const Millis lead = std::min(kTearingLead, settings.interval / 8);
     if (random.chance(50)) tears.push_back({{span->from - lead, span->from}, cuts.back().nodes});
   }
-  // The cuts are added first, so that a cut comes before the end of its tearing when both have the same time.
+  // The power cuts are added first. So if a power cut and the end of its slow syncs have the same time, the power cut
+  // comes first.
   draft.add(cuts, Id::kCutPower, Id::kRestart);
   draft.add(tears, Id::kTearDisk, Id::kGoodDisk);
 }

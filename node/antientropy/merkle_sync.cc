@@ -52,8 +52,8 @@ void MerkleSync::begin_epoch() {
 
 unsigned MerkleSync::compared_until() const { return replica_.hooks.planted(Bug::kSkipRange) ? kSkippedFrom : kSlots; }
 
-// Whether this node compares the slot. During a transfer only the old owners do; the new ones fetch the slot instead
-// (reconfiguration/transfer.h).
+// Whether this node compares the slot. During a transfer only the slot's old owners compare it; the new owners fetch
+// the slot instead (reconfiguration/transfer.h).
 bool MerkleSync::compared(Slot slot) const {
   return slot < compared_until() && contains(replica_.layout().at(slot).owners.front(), replica_.self());
 }
@@ -72,7 +72,7 @@ bool MerkleSync::busy(Slot slot, Instant now) const {
   return changed > Instant{0} && now - changed <= kQuiet;
 }
 
-// Updates the group digests to the slot's current digest.
+// Updates the digests of the slot's group, so that they include the slot's current digest.
 void MerkleSync::count(Slot slot) {
   const uint64_t change = replica_.records.tree().digest(slot) ^ counted_[slot];
   if (change == 0 || !compared(slot)) return;
@@ -164,7 +164,7 @@ struct MerkleSync::Answer {
   bool full() const { return items >= limits.sync_items || branches.branches.size() >= limits.sync_branches; }
 };
 
-// Adds this node's details of a region that differs to the answer.
+// For a region that differs between the two nodes, adds this node's details of the region to the answer.
 void MerkleSync::look_into(const Region& region, Answer& answer) const {
   const Tree& tree = replica_.records.tree();
   if (answer.full()) {
@@ -192,7 +192,7 @@ void MerkleSync::send(Turn& turn, NodeIndex to, Answer answer) {
   if (answer.cut_short) schedule_follow_up(turn, to);
 }
 
-// Schedules a follow-up exchange soon, for the differences that did not fit into this one.
+// Schedules a follow-up exchange soon, for the differences that did not fit into the current exchange.
 void MerkleSync::schedule_follow_up(Turn& turn, NodeIndex peer) {
   if (peer >= follow_up_due_.size() || follow_up_due_[peer]) return;
   follow_up_due_[peer] = true;

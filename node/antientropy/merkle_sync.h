@@ -25,12 +25,12 @@ namespace node {
 class MerkleSync {
  public:
   explicit MerkleSync(Replica& replica) : replica_(replica), limits_(replica.options().limits) { begin_epoch(); }
-  void begin_epoch();  // the routing table has changed
+  void begin_epoch();  // called when the routing table has changed
 
   // Begins an exchange with the next peer that is up. Called every anti_entropy_interval.
   void begin(Turn& turn);
-  // Begins an exchange with `peer`. If the peer has just come back, it covers all slots. If the last exchange was cut
-  // short, it covers the slots that were left over.
+  // Begins an exchange with `peer`. If the peer has just come back, the new exchange covers all slots. If the last
+  // exchange was cut short, the new exchange covers the slots that were left over.
   void begin_with(Turn& turn, NodeIndex peer);
 
   void on_groups(Turn& turn, NodeIndex from, const SyncGroups& message);

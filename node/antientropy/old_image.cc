@@ -13,8 +13,8 @@ void OldImage::load(const std::string& key, std::string value) {
 }
 
 // Sets ReadGuard::may_resurrect if the disk was last written more than half of reap_after ago. The other half allows
-// for clock skew. The flag is not set in a cluster without a name: its members may run an old version, which never
-// sends the Hello that clears the flag.
+// for clock skew. The flag is not set in a cluster without a name, because the members of such a cluster may run an old
+// version, which never sends the Hello that clears the flag.
 void OldImage::begin(Turn& turn) {
   const auto safe = std::chrono::duration_cast<WallTime>(replica_.options().reap_after) / 2;
   replica_.guard.may_resurrect = !replica_.table().cluster.is_null() && turn.wall > WallTime(written_ms_) + safe;

@@ -14,7 +14,8 @@ constexpr Duration kTick = std::chrono::milliseconds(50);
 void Recovery::begin_epoch(Turn& turn) {
   sources_.clear();
   if (replica_.guard.complete || last_write_ > 0) return;
-  // Finish at once if there is nothing to pull: this node is alone, or owns no slots. Without a table it cannot tell.
+  // Finish at once if there is nothing to pull, because this node is alone or owns no slots. A node that has no routing
+  // table yet cannot know whether that is so.
   if (replica_.table().epoch > 0 && enough()) {
     end(turn);
     replica_.guard.complete = true;
@@ -54,7 +55,7 @@ void Recovery::tick(Turn& turn) {
     Source& source = sources_[peer];
     const bool lost = turn.now - source.asked > replica_.options().request_timeout;
     if (source.asked >= Instant{0} && !lost) continue;
-    // Pull again from a source that was incomplete, since it may be complete by now.
+    // Pull again from a source that was incomplete, since the source may be complete by now.
     if (source.finished && source.complete) continue;
     if (source.finished) source = Source{};
     ask(turn, peer, source);

@@ -27,10 +27,11 @@ class Recovery {
 
   // Called at start-up and for every new routing table, since the homes to pull from may have changed.
   void begin_epoch(Turn& turn);
-  void begin_anew(Turn& turn);       // restarts recovery, even if the disk is marked as complete
-  void mark_incomplete(Turn& turn);  // erases the mark on disk, so that recovery also runs after a crash
-  void tick(Turn& turn);             // handles Timer::Kind::kRecovery
-  void settle(Turn& turn);           // makes the node complete once its mark is on disk
+  void begin_anew(Turn& turn);  // restarts recovery, even if the disk is marked as complete
+  // Erases the mark on disk which says that the node is complete, so that recovery also runs after a crash.
+  void mark_incomplete(Turn& turn);
+  void tick(Turn& turn);    // handles Timer::Kind::kRecovery
+  void settle(Turn& turn);  // Ends recovery once the mark which says that the node is complete has reached the disk.
 
   void on_pull(Turn& turn, NodeIndex from, const SyncPull& message);
   void on_page(Turn& turn, NodeIndex from, const SyncPage& message);
@@ -39,13 +40,13 @@ class Recovery {
   // complete homes.
   std::function<void(Turn& turn, bool sources_were_complete)> before_end;
 
-  // The key of the mark in Table::kState.
+  // The key in Table::kState of the mark which says that the node is complete.
   static constexpr const char* kCompleteKey = "whole";
 
  private:
   struct Source {
     std::string next;   // first key that was not pulled yet
-    Instant asked{-1};  // when the outstanding page was requested; -1: none is
+    Instant asked{-1};  // when the outstanding page was requested; -1 if no page is outstanding
     Actor incarnation;  // the source's incarnation; if it changes, the pull starts again
     bool finished = false;
     bool complete = false;  // the source was complete for every page so far
@@ -60,7 +61,8 @@ class Recovery {
   Replica& replica_;
   const MerkleSync& merkle_sync_;
   std::map<NodeIndex, Source> sources_;
-  uint64_t last_write_ = 0;  // journal number of the mark; 0: not written yet
+  // The journal number of the write that marks the node as complete; 0 if the mark was not written yet.
+  uint64_t last_write_ = 0;
   bool timer_set_ = false;
 };
 

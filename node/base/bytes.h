@@ -33,7 +33,7 @@ class Writer {
     const uint64_t bytes = big_endian(value);
     out_.append(reinterpret_cast<const char*>(&bytes), sizeof bytes);
   }
-  void string(std::string_view s);  // varint length, bytes
+  void string(std::string_view s);  // writes the length as a varint, then the bytes
 
  private:
   void long_u64(uint64_t value);
@@ -73,7 +73,8 @@ class Reader {
     next_ += size;
     return s;
   }
-  // Reads an element count. Fails if the count exceeds the number of bytes left, so the result is safe to reserve.
+  // Reads an element count. Fails if the count exceeds the number of bytes left, so it is safe to reserve memory for
+  // that many elements.
   uint64_t count();
   bool ok() const { return ok_; }
   bool done() const { return ok_ && next_ == end_; }

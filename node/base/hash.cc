@@ -8,7 +8,7 @@
 namespace node {
 
 namespace {
-// kCrc16[n][byte] is the CRC of that byte followed by n zero bytes. With it, crc16() handles four bytes per step.
+// kCrc16[n][byte] is the CRC of `byte` followed by n zero bytes. With this table, crc16() handles four bytes per step.
 constexpr auto kCrc16 = [] {
   std::array<std::array<uint16_t, 256>, 4> tables{};
   for (unsigned i = 0; i < 256; ++i) {

@@ -8,7 +8,7 @@ namespace node {
 using Duration = std::chrono::nanoseconds;
 // Time since an arbitrary start. It never goes back, and all timers use it.
 using Instant = std::chrono::nanoseconds;
-// Time since 1970. It may jump, so it orders writes only under last-write-wins.
+// Time since 1970. Because this time may jump, it is used to order writes only under last-write-wins.
 using WallTime = std::chrono::milliseconds;
 
 }  // namespace node

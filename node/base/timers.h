@@ -28,8 +28,8 @@ struct Timer {
   };
   static constexpr size_t kKinds = 13;
   Kind kind = Kind::kHeartbeat;
-  // The timer's argument. For kReconcile it is the peer. For kHintTimeout and the kinds after it, it is a request
-  // number or a journal number.
+  // The timer's argument. For kReconcile the argument is the peer. For kHintTimeout and all later kinds in the enum,
+  // the argument is a request number or a journal number.
   uint64_t request = 0;
 };
 

@@ -1,8 +1,8 @@
-// A causal context: the set of updates that someone has seen. A version vector with room for gaps, because the n-th
-// update of an actor can arrive before the one before it (a client's session moves from node to node).
+// A causal context: the set of updates that someone has seen. It is a version vector with room for gaps. Gaps arise
+// because a client's session moves from node to node, so an actor's update n can arrive before its update n-1.
 //
-// Kept as sorted, disjoint, non-touching runs (actor, first … last): a plain version vector is one run from 1 for
-// each actor, a gap begins another, and filling the gap joins them. Equal sets have equal runs.
+// The set is kept as sorted, disjoint, non-touching runs (actor, first … last). A plain version vector has one run per
+// actor, starting at 1. A gap begins another run, and filling the gap joins the two runs. Equal sets have equal runs.
 #pragma once
 
 #include <string>
@@ -28,7 +28,7 @@ class Context {
   // The highest n of this actor's dots in the set, or 0 if there is none.
   uint64_t last(const Actor& actor) const;
   void add(const Dot& dot);
-  bool add(const Context& other);  // set union; false if it changed nothing
+  bool add(const Context& other);  // adds all dots of `other`; false if this context did not change
   bool empty() const { return runs_.empty(); }
   const std::vector<Run>& runs() const { return runs_; }
 

@@ -1,5 +1,6 @@
-// The planted bugs. Quorums and anti-entropy repair most damage, so each bug comes with the flags of a run in which its
-// damage stays visible: the fault that it needs, often enough to strike several times in a few seconds.
+// The planted bugs. Quorums and anti-entropy repair most damage, so each bug comes with the flags of a run in which the
+// bug's damage stays visible. The flags choose the fault that the bug needs, and make that fault strike several times
+// in a few seconds.
 #include "harness/systems/dynamo/bugs.h"
 
 #include <algorithm>
@@ -31,7 +32,8 @@ const std::vector<BugInfo>& all_bugs() {
        "--workload cart --nemesis kill --kill all --time-limit 8s --nemesis-interval 2s"},
       {"reuse-actor", "a node that lost its disk takes its old actor id and counts on from one", "siblings",
        "--workload register --storage memory --nemesis kill --kill one --time-limit 8s --nemesis-interval 2s"},
-      // The bugs with --sim need a rare coincidence. A simulated run has dozens of those in a second.
+      // The bugs whose flags include --sim need a rare coincidence. A simulated run produces dozens of such
+      // coincidences in a second.
       {"reuse-request-ids", "a restarted node numbers its requests from one again, and takes late answers for new ones",
        "siblings",
        "--sim --workload register --strict --nodes 3 --nemesis kill --kill one --nemesis-interval 400ms --rate 200 "
@@ -95,7 +97,8 @@ const std::vector<BugInfo>& all_bugs() {
 
 namespace {
 
-// The bugs for students: a search finds each within seconds, and shrinks it to a few lines.
+// The bugs for students. A search finds each of these bugs within seconds, and shrinks the failing schedule to a few
+// lines.
 constexpr std::string_view kStrange[] = {"acknowledge-early", "repair-with-first-reply",
                                          "no-anti-entropy",   "double-increment",
                                          "forget-hints",      "persist-late",

@@ -14,8 +14,8 @@ struct BugInfo {
 };
 const std::vector<BugInfo>& all_bugs();
 
-// The bug that a name stands for. The lab uses "strange:WHO:N" for the N-th bug that the student WHO has to find: it
-// differs between students, and no output reveals it.
+// The bug that a name stands for. The lab uses "strange:WHO:N" for the N-th bug that the student WHO has to find. That
+// bug differs between students, and no output reveals which bug it is.
 std::string_view bug_behind(std::string_view name);
 
 }  // namespace harness

@@ -63,7 +63,8 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
     flag("--write-quorum", std::to_string(settings.write_quorum));
     if (!own.ring.empty()) flag("--ring", own.ring);
   } else {
-    std::vector<std::string> contacts;  // rotated, so that joining nodes begin with different members
+    // The nodes to contact. The list is rotated, so that each joining node begins with a different member.
+    std::vector<std::string> contacts;
     for (size_t i = 0; i < members; ++i) {
       const Host& member = hosts[(index + i) % members];
       contacts.push_back(fmt::format("{}:{}", member.ip, member.port));
@@ -83,7 +84,7 @@ std::vector<std::string> node_command(const std::filesystem::path& program, cons
   if (!own.repair_first) flag("--read-repair", "background");
   if (!own.experiment.empty()) flag("--experiment", own.experiment);
   flag("--request-timeout", std::to_string(settings.request_timeout.count()));
-  argv.emplace_back("--debug-commands");  // dumps need them
+  argv.emplace_back("--debug-commands");  // the harness needs DEBUG DUMP to read the replicas
   if (!host.changes.empty()) flag("--change-log", host.changes.string());
   if (!own.bug.empty()) flag("--bug", std::string(bug_behind(own.bug)));
   if (!own.mend.empty()) flag("--mend", own.mend);
@@ -111,11 +112,13 @@ class Dynamo : public System {
     return dynamo_script(operation);
   }
 
-  // A node is ready when it has heard from every other node since the last fault. If it has not, it may still declare
-  // one of them down because of the silence during that fault.
+  // A node is ready when it has heard from every other node since the last fault. Before that, the node may still
+  // declare a peer down because the peer was silent during the fault.
   Question ready(std::chrono::milliseconds calm) const override {
     const auto in_touch = [calm](const Reply& node) {
-      constexpr size_t kState = 2, kSilence = 5;  // RING lists: node, address, up|down, points, share, milliseconds
+      // Positions in a row of the reply to RING. A row holds: node, address, up or down, points, share, milliseconds of
+      // silence.
+      constexpr size_t kState = 2, kSilence = 5;
       return node.elements.size() > kSilence && node.elements[kState].text == "up" &&
              std::strtoll(node.elements[kSilence].text.c_str(), nullptr, 10) <= calm.count();
     };

@@ -15,7 +15,7 @@ class DynamoMembership : public Membership {
   }
   std::string digest(const Reply& reply) const override { return field(reply, "digest"); }
   std::string state_of(const Reply& reply, const std::string& node) const override {
-    const std::string list = "," + field(reply, "members") + ",";  // n1=member,n2=left
+    const std::string list = "," + field(reply, "members") + ",";  // the field reads like "n1=member,n2=left"
     const size_t at = list.find("," + node + "=");
     if (at == std::string::npos) return "";
     const size_t begin = at + node.size() + 2;

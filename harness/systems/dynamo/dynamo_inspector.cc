@@ -23,7 +23,7 @@ const std::string& named(const Reply& reply, std::string_view name) {
 
 int64_t number(const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); }
 
-// "n1=member,n6=joining"
+// Parses a list of members and their states, such as "n1=member,n6=joining".
 Value members(const std::string& text) {
   Map all;
   std::istringstream in(text);
@@ -34,8 +34,9 @@ Value members(const std::string& text) {
   return all;
 }
 
-constexpr size_t kRingRow = 6;     // node, address, state, virtual nodes, share, milliseconds of silence
-constexpr size_t kTableRow = 3;    // first slot, last slot, node, …
+// A row of the reply to RING holds: node, address, state, virtual nodes, share, milliseconds of silence.
+constexpr size_t kRingRow = 6;
+constexpr size_t kTableRow = 3;    // a row of the routing table begins with first slot, last slot and node
 constexpr int64_t kSlots = 16384;  // the number of slots, as in Redis Cluster
 
 class DynamoInspector : public Inspector {

@@ -13,7 +13,7 @@ class DynamoRouting : public Routing {
     Route route;
     route.epoch = static_cast<uint64_t>(reply.elements[0].integer);
     for (size_t i = 1; i < reply.elements.size(); ++i) {
-      const Reply& node = reply.elements[i];  // its name and its address
+      const Reply& node = reply.elements[i];  // holds the node's name and address
       if (node.elements.empty()) return std::nullopt;
       route.nodes.push_back(node.elements[0].text);
     }

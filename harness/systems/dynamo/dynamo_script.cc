@@ -52,7 +52,7 @@ class OneRequest : public Script {
     under_way_ = true;
     return request_;
   }
-  // There is only one step, so any further request is a retry.
+  // The operation has only one step, so any further request is a retry.
   bool new_attempt() const override { return true; }
 
   std::optional<Completion> on_reply(const Reply& reply) override {
@@ -74,7 +74,7 @@ class OneRequest : public Script {
 
  private:
   std::optional<EventType> after_error(const Reply& error) {
-    // A read that got an error is not retried: it changed nothing, and nothing depends on it.
+    // A read that got an error is not retried: the read changed nothing, and no other step depends on it.
     if (!rules_.writes || means_wrong(error)) return attempts_.refused(error.text, false);
     if (means_unreachable(error)) return attempts_.refused(error.text, true);
     return attempts_.unanswered(error.text);
@@ -101,7 +101,8 @@ class OneRequest : public Script {
   mutable bool under_way_ = false;  // request() was called, and there is no outcome yet
 };
 
-// VGET, then VPUT with what it returned. Until the VPUT is sent nothing is written.
+// Writes a register: sends VGET, then VPUT with the context that VGET returned. Nothing is written until the VPUT is
+// sent.
 class RegisterWrite : public Script {
  public:
   explicit RegisterWrite(Operation operation)
@@ -164,8 +165,8 @@ class RegisterWrite : public Script {
   Versions versions_;
 };
 
-// Reads the items of a cart one after another. After a failure it goes on at another node and keeps the items that it
-// already has.
+// Reads the items of a cart one after another. After a failure the script goes on at another node, and keeps the items
+// that were already read.
 class SegregatedCartRead : public Script {
  public:
   explicit SegregatedCartRead(Operation operation) : operation_(std::move(operation)) {}
@@ -227,7 +228,8 @@ Parsed<Value> read_removed(const Operation& operation, const Reply& reply) {
 
 Parsed<Value> read_cart(const Operation& /*operation*/, const Reply& reply) { return parse_cart(reply); }
 
-// SADD returns whether the member was new to one replica. That promises nothing, so only its type is checked.
+// SADD returns whether the member was new to one replica. That answer promises nothing, so only the type of the reply
+// is checked.
 Parsed<Value> read_member_added(const Operation& operation, const Reply& reply) {
   const Parsed<int64_t> added = parse_integer(reply);
   if (!added) return tl::unexpected(added.error());
@@ -265,7 +267,7 @@ Parsed<Value> read_register(const Operation& /*operation*/, const Reply& reply) 
   return Value(std::move(versions->siblings));
 }
 
-// GET: the value, or none.
+// Reads the reply to GET, which is the value, or none if the key has no value.
 Parsed<Value> read_value(const Operation& /*operation*/, const Reply& reply) {
   if (reply.kind == Reply::Kind::kNull) return Value(List{});
   if (reply.kind != Reply::Kind::kString) return tl::unexpected("expected a string or null, got " + describe(reply));
@@ -279,7 +281,7 @@ Parsed<Value> read_stored(const Operation& operation, const Reply& reply) {
 
 std::string joined(const std::vector<std::string>& tags) { return fmt::format("{}", fmt::join(tags, ",")); }
 
-// A removal with a context may be repeated: it removes the same tags.
+// A removal with a context may be repeated, because each repetition removes the same tags.
 std::unique_ptr<Script> remove(const Operation& operation, Request request, OneRequest::Read read) {
   if (operation.has_observed) {
     request.emplace_back("CTX");

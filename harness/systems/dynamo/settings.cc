@@ -34,8 +34,8 @@ std::vector<FlagRow<DynamoSettings>> planted_flags() {
                    &Own::rare_paths)};
 }
 
-// The flag --experiment switches off the repairs that would hide the staleness being measured. It sets the mode to
-// strict, unless the user types a mode, which is read later.
+// The flag --experiment switches off the repairs that would hide the staleness being measured. The flag also sets the
+// mode to strict. A mode that the user gives is read later, and overrides that choice.
 FlagRow<ClusterSettings> experiment_flag() {
   return {.name = "experiment",
           .argument = "NAME",
@@ -108,7 +108,7 @@ std::vector<FlagRow<DynamoSettings>> repair_flags() {
           &Own::repair_first, false)};
 }
 
-// GET and SET are commands of registers, and MODE lin has no others.
+// GET and SET work only on registers, and MODE lin supports no other kind of data.
 Checked check_one_value(const ClusterSettings& cluster, const std::string& data) {
   if (!cluster.one_value() || data == "register") return {};
   return tl::unexpected(fmt::format("{} is for registers, and the workload is {}: take --workload register",
@@ -124,7 +124,7 @@ Checked check_experiment(const ClusterSettings& cluster) {
       "experiment non-expanding needs --strict, --no-hints and --no-anti-entropy: they repair what it measures"));
 }
 
-// The library is not loaded here, because loading would run its code.
+// Checks the library without loading it, because loading would run the library's code.
 Checked check_library(const std::string& path) {
   if (path.empty()) return {};
   std::ifstream library(path, std::ios::binary);
@@ -176,8 +176,8 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
     return tl::unexpected(std::string(
         "these nemeses lose disks, and without anti-entropy nothing brings back what they held: nothing is promised"));
   }
-  // The members agree on a change by a majority of their disks, and the cluster may shrink to N members. If most of
-  // those lose their disks, no majority remembers what was agreed.
+  // A membership change is agreed once it is on the disks of a majority of the members, and the cluster may shrink to N
+  // members. If most of these N members lose their disks, no majority remembers what was agreed.
   const bool kills_many = in_memory && !kill_targets.empty() && kill_targets != "one";
   if (any(&Nemesis::changes_members) &&
       (any(&Nemesis::loses_too_many) || kills_many || (loses_disks && cluster.replicas < 3))) {
@@ -186,7 +186,8 @@ Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::str
         "these nemeses may wipe the disks of most at once: nothing is promised",
         cluster.replicas));
   }
-  if (!kill_targets.empty()) std::erase(nemeses, "kill");  // a user who names the targets wants the loss
+  // A user who gives --kill asks for the loss of data, so the kills are not checked any further.
+  if (!kill_targets.empty()) std::erase(nemeses, "kill");
   if (in_memory && any(&Nemesis::kills) && cluster.write_quorum < 2) {
     return tl::unexpected(fmt::format(
         "nemesis kill with storage memory loses data, and write_quorum {} allows for 0 lost nodes: take storage lmdb, "

@@ -19,7 +19,7 @@ struct DynamoSettings {
   std::string experiment;    // "non-expanding", or empty
   std::string bug;           // one of all_bugs(), or empty
   std::string mend;          // the path of a library that replaces parts of the node (node/mend/)
-  uint64_t rare_paths = 0;   // each number makes other rare code paths common (node/test_hooks.h); 0: none
+  uint64_t rare_paths = 0;   // selects which rare code paths become common (node/test_hooks.h); 0 selects none
 };
 
 const DynamoSettings& dynamo_of(const ClusterSettings& cluster);
@@ -27,7 +27,8 @@ DynamoSettings& dynamo_of(ClusterSettings& cluster);
 
 std::vector<FlagRow<ClusterSettings>> dynamo_flags();
 
-// These three implement check_settings, check_faults and the first text of describe (harness/systems/system.h).
+// The next three functions implement System::check_settings, System::check_faults and the first text of
+// System::describe (harness/systems/system.h).
 tl::expected<void, std::string> check_dynamo_settings(const ClusterSettings& cluster, const std::string& data);
 tl::expected<void, std::string> check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::string> nemeses,
                                                     const std::string& kill_targets);

@@ -25,7 +25,7 @@ tl::unexpected<std::string> expected(std::string_view what, const Value& got) {
   return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, to_json(got)));
 }
 
-constexpr int kAttempts = 3;  // for an increment whose id the nodes recognise
+constexpr int kAttempts = 3;  // the most attempts at an increment whose id the nodes recognise
 
 // True for operations whose answer has a value. The others are only acknowledged.
 bool asks(const Operation& operation) {
@@ -124,7 +124,7 @@ class JsonScript : public Script {
     return {to_json(line)};
   }
 
-  // There is only one step, so any further request is a retry.
+  // The operation has only one step, so any further request is a retry.
   bool new_attempt() const override { return true; }
 
   std::optional<Completion> on_reply(const Reply& reply) override {

@@ -9,8 +9,8 @@ namespace harness {
 
 std::unique_ptr<Script> json_script(const workloads::Operation& operation);
 
-// json_ping() is a harmless operation on an unused key. is_alive() is true if the node answered it or refused it
-// itself, as followers do.
+// json_ping() is a harmless operation on an unused key. is_alive() is true if the node answered the ping, or if the
+// node itself refused the ping, as followers do.
 Request json_ping(std::string_view data);
 bool is_alive(const Reply& reply);
 

@@ -33,7 +33,7 @@ class Maelstrom : public System {
   std::unique_ptr<Script> script(const workloads::Operation& operation) const override {
     return json_script(operation);
   }
-  // No message is understood by the nodes of all workloads, so the harness answers this one for them.
+  // Nodes of different workloads have no message in common, so the harness answers the ping in their place.
   Question ping() const override { return {{R"({"f":"ping"})"}, is_alive}; }
 
  private:

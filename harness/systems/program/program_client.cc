@@ -22,7 +22,8 @@ constexpr std::chrono::seconds kLongestStart{10};
 
 class ProgramConnector::Process {
  public:
-  // With `waits`, a late answer does not end the program at once. That is for pinging nodes that are still starting.
+  // If `waits` is set, the program is not killed at once when its answer is late. This is used for pinging nodes that
+  // are still starting.
   Process(event_base* base, const std::vector<std::string>& command, bool waits)
       : command_(command), waits_(waits), base_(base) {
     deadline_.reset(evtimer_new(
@@ -85,7 +86,7 @@ class ProgramConnector::Process {
     return "";
   }
 
-  // Ends the process. Returns how it exited, if it did so by itself.
+  // Ends the process. If the process had already exited by itself, returns how it exited.
   std::string end() {
     readable_.reset();
     channel_ = {};
@@ -119,8 +120,8 @@ class ProgramConnector::Process {
     deliver();
   }
 
-  // Called at a time-out. A program that has never answered may still be starting, and one that waits for a node may be
-  // about to reach it. Those get more time, and their late answer is dropped.
+  // Called at a time-out. A program that has never answered may still be starting, and a program that waits for a node
+  // may be about to reach that node. Both kinds of program get more time, and their late answer is dropped.
   void late() {
     if ((!has_answered_ || waits_) && std::chrono::steady_clock::now() - started_ < kLongestStart) {
       ++to_drop_;
@@ -130,7 +131,7 @@ class ProgramConnector::Process {
     lose(fmt::format("no answer of the client program within {} ms (does it flush its output?)", timeout_.count()));
   }
 
-  // Reports the loss from the loop, so that the caller of send() is not called back from inside it.
+  // Reports the lost request from the event loop, so that the callback never runs inside send().
   void lose(std::string why, Script::Loss loss = Script::Loss::kNoAnswer) {
     event_del(deadline_.get());
     result_.answered = false;
@@ -139,7 +140,7 @@ class ProgramConnector::Process {
     event_active(deferred_.get(), EV_TIMEOUT, 1);
   }
 
-  // `done` may send the next request or destroy this object, so nothing is touched after it.
+  // The callback `done` may send the next request or destroy this object, so no member is used after calling it.
   void deliver() {
     const Connection::Done done = std::exchange(done_, nullptr);
     if (done) done(std::move(result_));
@@ -149,7 +150,7 @@ class ProgramConnector::Process {
   const bool waits_;
   event_base* base_;
   std::optional<Subprocess> program_;
-  LineReader channel_;  // a socket, which also carries the requests
+  LineReader channel_;  // the socket that carries both the program's answers and the requests
   EventPtr readable_;
   EventPtr deadline_;
   EventPtr deferred_;

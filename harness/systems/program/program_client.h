@@ -1,6 +1,6 @@
-// Runs the client program of a target file, one process per client. It gets an operation as a line of JSON on its
-// standard input, and answers with another line. If it does not answer in time, it is killed with its descendants,
-// because a late answer would be mistaken for the next one. The next operation starts a new process.
+// Runs the client program of a target file, one process per client. The process gets an operation as a line of JSON on
+// its standard input, and answers with another line. A process that does not answer in time is killed with its
+// descendants, because a late answer would be mistaken for the next answer. The next operation starts a new process.
 #pragma once
 
 #include <map>

@@ -27,8 +27,9 @@ tl::expected<std::string, std::string> find_program_of(const std::filesystem::pa
   return tl::unexpected(program.empty() ? name + " is not on PATH" : program + " is no program that can be run");
 }
 
-// The words to put before a command so that the program believes it runs as `user`. That holds only inside its own user
-// namespace. Its files belong to whoever runs the harness, who needs no privileges and can delete them.
+// The words to put before a command so that the program believes it runs as `user`. The program is that user only
+// inside its own user namespace. The program's files belong to whoever runs the harness, who needs no privileges and
+// can delete the files.
 tl::expected<Words, std::string> become_user(const std::string& user) {
   if (user.empty()) return Words{};
   const passwd* entry = ::getpwnam(user.c_str());
@@ -118,8 +119,8 @@ class ProgramTarget : public System {
     if (target_.requests.protocol == Protocol::kNone) return json_script(operation);
     return template_script(target_.requests, workloads::name_of(operation.kind), json_script(operation));
   }
-  // If the harness speaks the store's protocol, answers come from the node itself, so any answer shows that it is
-  // there.
+  // If the harness speaks the store's protocol, answers come from the node itself, so any answer shows that the node is
+  // running.
   Question ping() const override {
     const Request request = json_ping(target_.workloads.front());
     if (target_.requests.protocol == Protocol::kNone) return {request, is_alive};
@@ -132,7 +133,7 @@ class ProgramTarget : public System {
   }
 
  private:
-  // The command with its environment, and as the target's user.
+  // Extends the command so that it runs with `environment`, and as the user that the target file names.
   Words on_host(const Words& command, const Words& environment) const {
     if (command.empty()) return {};
     Words words = become_;

@@ -34,7 +34,7 @@ std::string percent_encoded(const std::string& text) {
   return out;
 }
 
-// "PUT /{key} {"value":{value}}": method, path and body.
+// Splits a template such as "PUT /{key} {"value":{value}}" into method, path and body.
 Request http_parts(const std::string& text) {
   const size_t first = text.find(' '), second = first == std::string::npos ? first : text.find(' ', first + 1);
   if (second == std::string::npos) return {text.substr(0, first), first == second ? "" : text.substr(first + 1), ""};
@@ -48,7 +48,7 @@ std::optional<Value> json_of(const std::string& text) {
 }
 Value parsed(const std::string& text) { return json_of(text).value_or(Value(text)); }
 
-// Follows a path of field names and list indices, such as "kvs.0.value". Returns null if it leads nowhere.
+// Follows a path of field names and list indices, such as "kvs.0.value". Returns null if the path leads nowhere.
 Value found_at(Value value, const std::string& path) {
   std::istringstream steps(path);
   for (std::string step; std::getline(steps, step, '.');) {

@@ -1,5 +1,5 @@
-// Stores that speak HTTP or Redis' protocol need no client program: their target file has the requests as templates,
-// and says where an answer has the value (docs/targets.md).
+// Stores that speak HTTP or Redis' protocol need no client program. Their target file gives the requests as templates,
+// and says where the value is in an answer (docs/targets.md).
 #pragma once
 
 #include <map>
@@ -15,25 +15,30 @@ namespace harness {
 struct Requests {
   enum class Protocol { kNone, kHttp, kRedis } protocol = Protocol::kNone;
   struct Data {
-    std::map<std::string, std::string> templates;  // by operation: "GET /{key}"
-    std::string value;                             // path in an answer of JSON: "node.value"; empty: all of it
+    // The template of each operation's request, such as "GET /{key}", keyed by the operation.
+    std::map<std::string, std::string> templates;
+    // The path to the value in a JSON answer, such as "node.value". If the path is empty, the whole answer is the
+    // value.
+    std::string value;
   };
-  std::map<std::string, Data> data = {};          // by what a key holds: counter, register, set
-  std::vector<std::string> definite_errors = {};  // after any other error a write may have happened (definite_errors.h)
+  std::map<std::string, Data> data = {};  // keyed by the kind of data: counter, register or set
+  // The errors which mean that a request had no effect. After any other error a write may have happened
+  // (definite_errors.h).
+  std::vector<std::string> definite_errors = {};
 };
 
-// The operations on a kind of data, each with its default request in Redis' protocol. Data without any needs a client
-// program.
+// An operation on a kind of data, with its default request in Redis' protocol. A kind of data that has no known
+// requests needs a client program.
 struct KnownRequest {
   std::string_view operation;
   std::string_view redis;
 };
 std::vector<KnownRequest> known_requests(std::string_view data);
 
-// Why `text` is not a valid template for that operation; empty if it is.
+// Says why `text` is not a valid template for `operation`; empty if the template is valid.
 std::string template_error(Requests::Protocol protocol, std::string_view operation, const std::string& text);
 
-// Fills in the template for an operation. `line` is the JSON that a client program would get for it.
+// Fills in the template for an operation. `line` is the JSON that a client program would get for that operation.
 Request filled_request(const Requests& requests, std::string_view data, const Request& line);
 // Converts the store's answer into the JSON that a client program would return.
 Reply read_answer(const Requests& requests, std::string_view data, bool reads, const Reply& answer);
@@ -41,7 +46,8 @@ Reply read_answer(const Requests& requests, std::string_view data, bool reads, c
 // True if this answer to a read shows that the node has finished starting. A refusal can show that too.
 bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer);
 
-// Wraps a script for a client program, so that it talks to the store directly. `requests` must outlive it.
+// Wraps a script that was made for a client program, so that the script talks to the store directly. `requests` must
+// outlive the returned script.
 std::unique_ptr<Script> template_script(const Requests& requests, std::string_view data,
                                         std::unique_ptr<Script> script);
 

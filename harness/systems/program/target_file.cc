@@ -26,7 +26,7 @@ constexpr std::string_view kData[] = {"counter",    "register", "set",    "queue
                                       "unique-ids", "echo",     "append", "txn-register", "bank"};
 constexpr std::string_view kLinearizable = "linearizable", kEventual = "eventual";
 
-// Returns nothing if there is no such placeholder.
+// The value of the placeholder `name`, or nothing if there is no such placeholder.
 std::optional<std::string> value_of(const std::string& name, const Placeholders& known) {
   constexpr std::string_view kPeers = "peers", kUsual = "NAME=IP:PORT";
   if (!known.peers.empty() && name.rfind(kPeers, 0) == 0) {
@@ -50,7 +50,7 @@ std::string names_of(const Placeholders& known) {
   return fmt::format("{}", fmt::join(names, ", "));
 }
 
-// The command of a section.
+// Reads the field `command` of the section `name` of a target file.
 std::string read_command(Fields& top, std::string_view name, Words& command, TargetFile& target) {
   const toml::table* section = top.section(name);
   if (section == nullptr) return top.error_so_far();
@@ -144,7 +144,8 @@ std::string read_requests(Fields& client, const std::string& data, Requests& req
   return client.error_so_far();
 }
 
-// Reads which errors mean that a request had no effect. Without that field, the protocol's defaults are used.
+// Reads the list of errors which mean that a request had no effect. If the target file has no such list, the protocol's
+// defaults are used.
 void read_definite_errors(Fields& client, Requests& requests) {
   constexpr std::string_view kField = "definite_errors";
   const bool http = requests.protocol == Requests::Protocol::kHttp;
@@ -191,7 +192,8 @@ std::string read_client(Fields& top, TargetFile& target) {
   return client.error();
 }
 
-// Checks that the programs and files that the target needs exist. The error names the package of a missing one.
+// Checks that the programs and files that the target needs exist. If one is missing, the error names the package that
+// provides it.
 std::string read_needs(Fields& top, const fs::path& folder) {
   const toml::table* section = top.section("needs");
   if (section == nullptr) return top.error_so_far();

@@ -1,5 +1,5 @@
-// A store of the user's own, described by a file (docs/targets.md): how its nodes are started, which program speaks to
-// them, and what it promises.
+// A store of the user's own, described by a target file (docs/targets.md): how the store's nodes are started, which
+// program speaks to the nodes, and what the store promises.
 #pragma once
 
 #include <chrono>
@@ -18,41 +18,43 @@ struct TargetFault {
   std::string node = "running";  // the node's state during the fault: "running", "killed" or "wiped"
   std::vector<std::string> begin;
   std::vector<std::string> end;
-  std::vector<std::string> restart_with;  // further arguments of the node after `end`
+  std::vector<std::string> restart_with;  // extra arguments for the node when it restarts after the fault
 };
 
 struct TargetFile {
-  std::string name;  // for reports; by default the name of the file
+  std::string name;  // the store's name in reports; by default the name of the file
   std::filesystem::path file;
   int nodes = 3;
-  std::vector<std::string> workloads;  // data that it keeps: counter, register, set, queue …
-  bool linearizable = false;           // if false, it only promises to have all acknowledged writes after the faults
-  std::string isolation;               // promised to transactions: a model's name; empty: nothing
-  int settle_seconds = 5;              // the time from the last fault until all nodes show the same data
-  bool survives_kill = true;           // an acknowledged write outlives kill -9 of all nodes
-  int start_seconds = 30;              // the time that nodes have to get ready
-  int stop_seconds = 2;                // from SIGTERM to SIGKILL
-  int memory_mb = 0;                   // the limit of each node; 0: the harness' default
-  bool one_by_one = false;             // each node starts when the one before it is ready
-  std::string user;                    // the user that nodes appear to run as; empty: our own
-  // Command lines, with placeholders. Only `node` is required, and `client` unless the file has requests.
+  std::vector<std::string> workloads;  // the kinds of data that the store keeps: counter, register, set, queue …
+  bool linearizable = false;  // if false, the store only promises to have all acknowledged writes after the faults
+  std::string isolation;      // the name of the model promised to transactions; empty if none is promised
+  int settle_seconds = 5;     // the time from the last fault until all nodes show the same data
+  bool survives_kill = true;  // an acknowledged write outlives kill -9 of all nodes
+  int start_seconds = 30;     // the time that nodes have to get ready
+  int stop_seconds = 2;       // from SIGTERM to SIGKILL
+  int memory_mb = 0;          // the memory limit of each node; 0: the harness' default
+  bool one_by_one = false;    // each node starts when the one before it is ready
+  std::string user;           // the user that nodes appear to run as; empty: our own
+  // Command lines, with placeholders. `node` is always required. `client` is required unless the file has requests. The
+  // other commands are optional.
   std::vector<std::string> node;
   std::vector<std::string> sidecar;     // a second program on every host
-  std::vector<std::string> initialise;  // makes a cluster of the nodes once they run
+  std::vector<std::string> initialise;  // joins the running nodes into a cluster
   std::vector<std::string> ready;       // succeeds once a node is ready
   std::vector<std::string> leader;      // succeeds if a node is the leader
   std::vector<std::string> client;
   std::chrono::milliseconds election{0};      // from the loss of a leader until there is a new one; 0: unknown
-  std::map<std::string, TargetFault> faults;  // by name
-  std::vector<std::string> environment;       // of nodes and sidecars: "NAME=value", with placeholders
-  std::vector<std::string> log_findings;      // a line of a log that contains one of these is a violation
+  std::map<std::string, TargetFault> faults;  // the file's own faults, keyed by name
+  std::vector<std::string> environment;       // variables for nodes and sidecars: "NAME=value", with placeholders
+  std::vector<std::string> log_findings;      // a log line that contains one of these texts is a violation
   std::chrono::milliseconds timeout{1000};    // the time that a client has for an operation
   Requests requests;                          // for a store that speaks a protocol which the harness knows
-  std::map<std::string, int> lines;           // the line of "user", "node.command" …, for error messages
+  // The line number of each field of the file, such as "user" or "node.command", for error messages.
+  std::map<std::string, int> lines;
 };
 
-// Also checks that what the file needs is installed. The error names the file, the line, the field and what was
-// expected.
+// Reads a target file, and checks that the programs and files it needs are installed. The error names the file, the
+// line, the field and what was expected.
 tl::expected<TargetFile, std::string> read_target_file(const std::filesystem::path& file);
 
 // What a command line may refer to.

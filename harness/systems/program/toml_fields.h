@@ -13,13 +13,13 @@
 
 namespace harness {
 
-// Reads the fields of one table. It remembers the first error, and treats an unknown field as one.
+// Reads the fields of one TOML table, and remembers the first error. An unknown field counts as an error.
 class Fields {
  public:
   // `section` is the prefix of field names in errors, such as "client."
   Fields(const toml::table& table, std::string section) : table_(table), section_(std::move(section)) {}
 
-  // Each function with a parameter `out` reads a field into it, and leaves it unchanged if the field is missing.
+  // Each function with a parameter `out` reads a field into `out`, and leaves `out` unchanged if the field is missing.
   void text(std::string_view name, std::string& out);
   void one_of(std::string_view name, const std::vector<std::string>& words, std::string& out);
   void number(std::string_view name, int least, int most, int& out);
@@ -27,9 +27,10 @@ class Fields {
   void seconds(std::string_view name, std::chrono::milliseconds least, std::chrono::milliseconds most,
                std::chrono::milliseconds& out);
   void words(std::string_view name, std::vector<std::string>& out);
-  // A list of texts and whole numbers, all as texts. It may be empty, and replaces `out`.
+  // Reads a list of texts and whole numbers, and converts the numbers to texts. The list may be empty, and replaces the
+  // contents of `out`.
   void codes(std::string_view name, std::vector<std::string>& out);
-  const toml::table* section(std::string_view name);                // null: it is missing
+  const toml::table* section(std::string_view name);                // null if the section is missing
   std::vector<const toml::table*> sections(std::string_view name);  // all tables [[name]]
 
   // Marks a field as known without reading it now.
@@ -53,7 +54,8 @@ class Fields {
   std::string error_;
 };
 
-// `read` returns what is wrong with the file, or nothing. The error names the file.
+// Parses a TOML file and passes its table to `read`, which returns what is wrong with the file, or nothing. The error
+// names the file.
 tl::expected<void, std::string> read_toml(const std::filesystem::path& file,
                                           const std::function<std::string(const toml::table&)>& read);
 

@@ -9,7 +9,8 @@
 
 namespace harness {
 
-// For the command line of a redis-server in the foreground. `sync` is its appendfsync; if empty, nothing is saved.
+// Settings for the command line of a redis-server that runs in the foreground. `sync` is the value of appendfsync; if
+// `sync` is empty, nothing is saved.
 struct RedisSettings {
   std::string ip;
   uint16_t port = 0;

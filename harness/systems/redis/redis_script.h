@@ -1,5 +1,5 @@
-// The scripts that turn operations into commands to one redis-server. Requests have no ids, so none is retried once it
-// may have had an effect.
+// The scripts that turn operations into commands to one redis-server. Requests have no ids, so a request that may have
+// had an effect is never retried.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// `operation` is one on a register, a counter or a set.
+// `operation` must be an operation on a register, a counter or a set.
 std::unique_ptr<Script> redis_script(const workloads::Operation& operation);
 
 }  // namespace harness
