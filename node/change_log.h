@@ -47,18 +47,18 @@ class ChangeLog {
   };
   struct Changed {
     Instant at{0};
-    uint64_t number = 0;  // the number of the Persist; 0: the item was on disk at the start
+    uint64_t number = 0;  // the number of the write's Persist effect; 0: the item was on disk at the start
     Table table = Table::kRecords;
     std::string_view key;  // a storage key
     Cause::Kind cause = Cause::Kind::kOther;
     std::string_view peer;
     bool erased = false;
     bool merged = false;     // true: `bytes` is a delta merged into the previous state; false: the whole state
-    std::string_view bytes;  // a record; a routing table under Replica::kTableKey
+    std::string_view bytes;  // an encoded record, or a routing table if the key is Replica::kTableKey
   };
   struct OnDisk {
     Instant at{0};
-    uint64_t through = 0;  // all Changed entries up to this number are on disk
+    uint64_t through = 0;  // all Changed entries with a number up to `through` are on disk
   };
   using Entry = std::variant<Started, Held, Changed, OnDisk>;
   static constexpr uint64_t kVersion = 1;

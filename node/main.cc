@@ -71,7 +71,8 @@ std::string describe(const node::CommandLine& line) {
   return "";
 }
 
-// Raises the limit on file descriptors, which is often only 1,024. Returns how many of `clients` fit.
+// Raises the limit on file descriptors, which is often only 1,024. Returns how many clients fit within the new limit,
+// at most `clients`.
 size_t make_room_for(size_t clients) {
   const size_t others = 32 + 8 * kPeers;  // listeners, storage, log, and old and new peer links in both directions
   rlimit limit{};
@@ -110,7 +111,8 @@ int run(const node::CommandLine& line) {
     step = node::logged(std::move(step), line.options, std::move(*file));
   }
   node::Runtime runtime(std::move(options), std::move(step));
-  running = &runtime;  // set before the "ready" line, whose reader may send a signal at once
+  // Set `running` before logging the "ready" line, because whoever reads that line may send a signal at once.
+  running = &runtime;
   const auto stop = [](int) {
     if (running != nullptr) running->stop();
   };

@@ -76,7 +76,8 @@ struct Node::Core {
     RequestId id;
     ReadRequest read;
   };
-  std::map<uint64_t, Question> to_answer_late;  // for the rare path late-answer, by timer argument
+  // Reads delayed by the rare path "late-answer", keyed by their timer's argument.
+  std::map<uint64_t, Question> to_answer_late;
   uint64_t late_answers = 0;
   std::vector<StoredKey> prefetched;  // scratch buffer, kept to avoid allocations
   std::string second_address;
@@ -126,8 +127,8 @@ Cause::Kind cause_of(const Timer& timer) {
   return timer.kind == Timer::Kind::kHandoff ? Cause::Kind::kHandoff : Cause::Kind::kOther;
 }
 
-// Whether handling this message is safe only if the disk is not an old image. That holds for votes, for strict reads,
-// and for messages that make the node pass its records on, which could resurrect deleted keys.
+// Whether handling the message is safe only if the disk is not an old image. Such messages are votes, strict reads, and
+// messages that make the node pass its records on, because old records could resurrect deleted keys.
 bool relies_on_disk(const Body& body) {
   if (const auto* read = std::get_if<ReadRequest>(&body)) return !read->hints;
   return std::holds_alternative<Prepare>(body) || std::holds_alternative<Accept>(body) ||
@@ -258,13 +259,14 @@ void Node::Core::on_message(Turn& turn, const PeerMessage& input) {
   if (!greets && std::holds_alternative<ReadReply>(message.body)) coordinator.on_witness(turn, from);
 }
 
-// Whether to answer a read from a peer at `epoch`. No witnesses are required while members may run an old version,
-// which never sends Hello.
+// Whether to answer a read from a peer at `epoch`. Normally other homes must first confirm this node's disk with a
+// Hello. No such confirmation is required while members may run an old version, which never sends Hello.
 bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch, bool sender_greets) const {
   const Slot slot = slot_of(read.key);
   ReadGuard::Read kind{.sloppy = read.hints, .for_peer = true};
   if (!kind.sloppy && sender_greets) {
-    // Under the peer's newer table, this node may already count as an owner of a slot that it has not fetched.
+    // Under the peer's newer routing table, this node may already count as an owner of a slot whose data it has not
+    // fetched.
     if (epoch > replica.table().epoch && transfer.lacks(slot)) return false;
     const Options& options = replica.options();
     kind.witnesses = ReadGuard::witnesses_for(static_cast<size_t>(options.read_quorum),
@@ -276,13 +278,13 @@ bool Node::Core::may_answer(const ReadRequest& read, uint64_t epoch, bool sender
 void Node::Core::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   const bool was_complete = replica.guard.complete;
   membership.introductions.on_hello(turn, from, epoch, hello);
-  // If the Hello revealed that our disk is an old image, restart the reads that may have used it.
+  // If the Hello revealed that our disk is an old image, restart the reads that may have used data from the disk.
   if (was_complete && !replica.guard.complete) coordinator.begin_epoch(turn);
   coordinator.on_witness(turn, from);
 }
 
-// Compares the message's epoch with ours, and returns whether to process the message. If the epochs differ, it also
-// makes sure that the node with the older table gets the newer one.
+// Compares the message's epoch with ours, and returns whether to process the message. If the epochs differ, also makes
+// sure that the node with the older routing table gets the newer table.
 bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message) {
   const uint64_t ours = replica.table().epoch;
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message.body)) {
@@ -304,12 +306,13 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   if (older) {
     const bool planted = replica.hooks.planted(Bug::kStaleTable);
     if (!planted) membership.tell_table(turn, from);
-    // Refuse requests under an older table, which would bypass the new owners (reconfiguration/transfer.h).
+    // Refuse requests that were sent under an older routing table, because they would bypass the new owners
+    // (reconfiguration/transfer.h).
     return harmless || answer || (request && planted);
   }
   if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
-  // Ignore answers from a newer epoch: the peer may have stored the write after the new owners fetched its data. The
-  // coordinator asks again once it has the newer table.
+  // Ignore answers from a newer epoch: the peer may have stored the write after the new owners fetched the peer's data.
+  // The coordinator asks again once it has the newer routing table.
   return harmless || request || (answer && replica.hooks.planted(Bug::kStaleTable));
 }
 
@@ -397,15 +400,15 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
   const NodeIndex peer = replica.nodes().index(link.peer);
   if (peer == Ring::kNobody || !replica.liveness.link(peer, link.up)) return;
   if (link.up) {
-    heartbeats.send(turn, peer);  // the peer has missed heartbeats
+    heartbeats.send(turn, peer);  // the peer has missed our heartbeats while the link was down
   } else {
     coordinator.on_link_broken(turn, peer);
   }
 }
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
-  // The rare path late-answer is taken only for strict reads. A sloppy read would turn to fallbacks, and get their
-  // empty answers.
+  // The rare path "late-answer" delays the answer to a read. Only strict reads take that path, because a sloppy read
+  // would turn to fallbacks, and get their empty answers.
   if (!read.hints && replica.hooks.rare_path("late-answer", id.n)) {
     to_answer_late[++late_answers] = {from, id, read};
     replica.timers.add(turn.now + TestHooks::kWhile * (5 + id.n % 32), {Timer::Kind::kLateAnswer, late_answers});
@@ -513,8 +516,8 @@ void Node::Core::on_due(Turn& turn, Instant due, const Timer& timer) {
   }
 }
 
-// Runs the actions whose writes have reached the disk. An action can queue further ones, hence the loop. It ends
-// because each request has only a bounded number of local copies.
+// Runs the actions whose writes have reached the disk. An action can queue further actions, so the function loops. The
+// loop ends because each request has only a bounded number of local copies.
 void Node::Core::settle(Turn& turn) {
   recovery.settle(turn);
   membership.introductions.settle(turn);
@@ -548,7 +551,8 @@ Node::Node(Options options) : options_(with_rare_paths(std::move(options))) {}
 Node::~Node() = default;
 
 void Node::prefetch(std::span<const Input* const> inputs) {
-  constexpr size_t kCachedRecords = 1000;  // fewer records than this stay in the cache anyway
+  // With fewer records than this, all of them stay in the processor's cache, and prefetching is useless.
+  constexpr size_t kCachedRecords = 1000;
   if (core_ == nullptr || core_->replica.records.size() < kCachedRecords) return;
   std::vector<StoredKey>& keys = core_->prefetched;
   keys.resize(std::max(keys.size(), inputs.size()));
@@ -566,7 +570,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   turn.effects.reserve(kFewEffects);
   if (auto* start = std::get_if<Start>(&input)) {
     core_ = std::make_unique<Core>(options_, Actor::incarnation(start->incarnation[0], start->incarnation[1]), now);
-    // The node counts as incomplete until load() finds the mark that Recovery stores when it ends.
+    // The node assumes that its data is incomplete until load() finds the mark that a finished recovery leaves on disk.
     core_->replica.guard.complete = false;
     core_->second_address = start->addresses[1];
     core_->client_api.set_addresses(start->addresses);
@@ -576,7 +580,8 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   }
   if (core_ == nullptr || core_->halted || core_->loading) return std::move(turn.effects);
   if (std::holds_alternative<Alarm>(input)) core_->alarm = Instant{-1};
-  // Timers run before the input, so that after a pause the failure detector notices the pause before it judges peers.
+  // Timers run before the input is handled. If the process was paused, the failure detector then notices the pause
+  // before judging any peer.
   Timers& timers = core_->replica.timers;
   while (!timers.empty() && timers.next() <= now) {
     const Instant due = timers.next();

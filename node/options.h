@@ -39,8 +39,8 @@ std::string_view name_of(Mode mode);
 // How the ring of slots is divided among the members.
 struct RingKind {
   enum class Cut {
-    kTokens,  // at random points, `count` per member of ordinary weight
-    kEqual,   // into `count` equal partitions
+    kTokens,  // the ring is cut at random points, `count` per member of ordinary weight
+    kEqual,   // the ring is cut into `count` equal partitions
   };
   Cut cut = Cut::kTokens;
   int count = 64;  // a larger count gives better balance and a longer routing table
@@ -66,7 +66,7 @@ struct Limits {
 struct Peer {
   std::string name;     // 1–15 characters of A-Za-z0-9_-
   std::string address;  // ip:port
-  int weight = 100;     // its share of the slots, in percent of an ordinary member's
+  int weight = 100;     // the peer's share of the slots, in percent of an ordinary member's share
 };
 
 // Settings for sockets and storage, which the runtime uses. The core only reports them in CONFIG GET.
@@ -91,8 +91,9 @@ struct Asked {
 struct Options {
   std::string name = "n1";
   std::vector<Peer> peers;  // every member, this node included; empty: this node alone, unless it joins
-  // For a node that joins a running cluster: the addresses of members to contact in turn, its own address, and the dead
-  // member that it replaces, if any. Such a node uses the cluster's N, R, W and ring, not the values below.
+  // Settings for a node that joins a running cluster: the addresses of members to contact in turn, the node's own
+  // address, and the dead member that the node replaces, if any. A joining node uses the cluster's N, R, W and ring
+  // instead of its own options.
   std::vector<std::string> join;
   std::string address;
   std::string replaces;
@@ -100,8 +101,8 @@ struct Options {
   int replicas = 3;      // N: how many homes each key has
   int read_quorum = 2;   // R: how many answers a read waits for
   int write_quorum = 2;  // W: how many acknowledgements a write waits for
-  // The N, R, W and ring that the operator gave explicitly. The cluster's routing table overrides them, except that a
-  // higher R or W applies to the requests that this node coordinates.
+  // The N, R, W and ring that the operator gave explicitly. The cluster's routing table overrides these values. The
+  // exception is an R or W that is higher than the table's: it applies to the requests that this node coordinates.
   Asked asked;
   Mode mode = Mode::kSloppy;
   Merge merge = Merge::kObservedRemove;
@@ -113,8 +114,9 @@ struct Options {
   bool debug_commands = false;
   Bug bug = Bug::kNone;
   std::string mend;                    // path of a library that replaces a part of the node (mend/part.h); empty: none
-  const mend::Plug* mended = nullptr;  // the part loaded from that library
-  uint64_t rare_paths = 0;             // seed that makes rare paths common (test_hooks.h); 0, as in production: off
+  const mend::Plug* mended = nullptr;  // the part loaded from the library named by `mend`
+  // A seed that makes the node take rare code paths often (test_hooks.h). 0, as in production, turns this off.
+  uint64_t rare_paths = 0;
   Limits limits;
   Process process;
 
@@ -137,11 +139,13 @@ struct Options {
   Duration gossip_interval = std::chrono::milliseconds(250);
   // How often a node compares digests with the next peer. With 5 nodes, every pair is compared in about 4 intervals.
   Duration anti_entropy_interval = std::chrono::milliseconds(250);
-  // How often hints are sent to homes that are up, how many may be in flight to one home, and their total size limit.
+  // Settings of hinted handoff: how often hints are sent to homes that are up, how many hints may be in flight to one
+  // home, and the limit on the total size of all hints.
   Duration handoff_interval = std::chrono::milliseconds(100);
   size_t hint_batch = 256;
   size_t max_hint_bytes = 256u << 20;
-  // No new hints are kept for a home that has been silent for longer than this. Anti-entropy repairs it instead.
+  // No new hints are kept for a home that has been silent for longer than this. Anti-entropy repairs such a home
+  // instead.
   Duration max_hint_age = std::chrono::hours(3);
   // How old a tombstone must be before it may be erased. Must exceed max_hint_age, and the time for which any client
   // retries an operation.
@@ -149,10 +153,11 @@ struct Options {
   // The rate limit at which a new owner fetches its slots. A lower rate leaves more capacity for clients.
   size_t transfer_bytes_per_second = 32u << 20;
 
-  static constexpr size_t kMaxKeyBytes = 500;         // LMDB's limit is 511; two bytes are the slot
+  static constexpr size_t kMaxKeyBytes = 500;  // LMDB allows keys of 511 bytes, and two of those hold the key's slot
   static constexpr size_t kMaxValueBytes = 1u << 20;  // applies to a value, and to a whole cart, set or counter
   static constexpr size_t kMaxSiblings = 100;  // limit for clients' writes to a plain value; merges may exceed it
-  static constexpr size_t kManySiblings = 25;  // writes that leave this many are counted in INFO
+  // INFO counts the writes that leave a key with at least this many siblings.
+  static constexpr size_t kManySiblings = 25;
 };
 
 // Checks a node's name. The error says what is wrong with it.

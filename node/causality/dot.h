@@ -19,7 +19,8 @@ class Actor {
 
   Actor() = default;
   static Actor incarnation(uint64_t high, uint64_t low) { return Actor(high | uint64_t{1} << 63, low); }
-  // 1–16 characters of A-Za-z0-9._-; anything else gives the null actor.
+  // The actor for a session's name. The name must be 1–16 characters of A-Za-z0-9._-; any other name gives the null
+  // actor.
   static Actor session(std::string_view name);
 
   bool is_null() const { return high_ == 0 && low_ == 0; }
@@ -49,8 +50,9 @@ class Actor {
 
 // The n-th update of an actor, counted from 1. A dot names one update and is never reused.
 struct Dot {
-  // The largest n that a client may use in a tag, token or sequence number. A node counts on from such values, and must
-  // never reach 2^64, because a record with that dot could not be decoded.
+  // The largest update number (n) that a client may use in a tag, token or sequence number. A node goes on counting
+  // from the numbers that clients give, and must never reach 2^64, because a record with such a dot could not be
+  // decoded.
   static constexpr uint64_t kMaxNamed = uint64_t{1} << 62;
 
   Actor actor;

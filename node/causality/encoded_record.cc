@@ -48,7 +48,7 @@ class EncodedRecord::Siblings {
   Part part_;
 };
 
-// Accepts only what Record::decode accepts.
+// Accepts only bytes that Record::decode would accept too.
 bool EncodedRecord::read(std::string_view bytes) {
   trust(bytes);
   Siblings sibling(rest_);
@@ -108,8 +108,8 @@ EncodedRecord::Joined EncodedRecord::join(const EncodedRecord& newer, std::strin
   }
   w.u64(count);
   for (const std::string_view siblings : kept_) out.append(siblings);
-  w.u64(0);  // no tallies
-  w.u64(0);  // no register of MODE lin
+  w.u64(0);  // the record has no counter tallies
+  w.u64(0);  // the record has no register of MODE lin
   return Joined::kNews;
 }
 

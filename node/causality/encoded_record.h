@@ -1,6 +1,6 @@
-// A view of an encoded record that parses only its context and dots, not the contents. That is enough to merge two
-// states of a key, because dots and contexts alone decide which siblings survive. Decoding, merging and encoding gives
-// the same bytes at ten times the cost.
+// A view of an encoded record that parses only the record's context and dots, not the contents. That is enough to merge
+// two states of a key, because dots and contexts alone decide which siblings survive. Fully decoding, merging and
+// encoding the records would give the same bytes at ten times the cost.
 #pragma once
 
 #include <string>
@@ -22,8 +22,8 @@ class EncodedRecord {
   enum class Joined {
     kSame,  // this record already contained everything in `newer`
     kNews,  // the merged record was written to `out`
-    // The caller must decode and merge: a trusted record holds more than siblings, or one dot has two different
-    // contents because a disk or a bug damaged one.
+    // join() cannot merge the records, so the caller must decode and merge them. Either a record given to trust() holds
+    // more than siblings, or a disk or a bug has left one dot with two different contents.
     kUnclear,
   };
   // Merges this record with `newer`. Both objects keep their buffers, so reusing them avoids allocations.
@@ -33,8 +33,9 @@ class EncodedRecord {
   class Siblings;
 
   Context context_;
-  std::string_view rest_;               // the bytes after the context
-  std::vector<std::string_view> kept_;  // join()'s surviving siblings; adjacent ones form one piece
+  std::string_view rest_;  // the bytes after the context
+  // The siblings that survive join(). Siblings that are adjacent in memory are kept as one piece.
+  std::vector<std::string_view> kept_;
 };
 
 }  // namespace node

@@ -6,8 +6,8 @@
 namespace node {
 
 // Iterates over the siblings of `a` and `b` in dot order. Calls `keep_a` or `keep_b` for a surviving sibling that only
-// one side has. Calls `keep_one` for a dot that both have; it returns whether the sibling it keeps differs from a's.
-// Returns false if the result has the same siblings as `a`.
+// one side has. Calls `keep_one` for a dot that both sides have; `keep_one` must return whether the sibling that it
+// keeps differs from the sibling in `a`. The function returns false if the result has the same siblings as `a`.
 template <typename IteratorA, typename EndA, typename IteratorB, typename EndB, typename KeepA, typename KeepB,
           typename KeepOne>
 bool join_siblings(IteratorA&& a, const EndA& a_end, const Context& context_a, IteratorB&& b, const EndB& b_end,

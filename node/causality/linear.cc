@@ -28,7 +28,8 @@ const Claim* Linear::find(const Actor& session) const {
 }
 
 void Linear::merge(const Linear& other) {
-  // Equal tags have equal values unless a disk damaged one. Comparing the values too makes replicas converge even then.
+  // Equal tags have equal values unless a disk damaged a value. Comparing the values too makes replicas converge even
+  // after such damage.
   if (std::tie(tag, value) < std::tie(other.tag, other.value)) {
     tag = other.tag;
     value = other.value;
@@ -50,7 +51,7 @@ void Linear::merge(const Linear& other) {
 
 void Linear::encode(Writer& w) const {
   w.u64(tag.counter);
-  if (empty()) return;  // records of other types spend only one byte here
+  if (empty()) return;  // an unused register takes only one byte of a record
   tag.actor.encode(w);
   w.u64(value.has_value());
   if (value) w.string(*value);

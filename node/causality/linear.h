@@ -30,8 +30,9 @@ struct Claim {
 
 struct Linear {
   Tag tag;
-  std::optional<std::string> value;  // none: never written, or deleted under this tag
-  std::vector<Claim> claims;         // sorted by session
+  // The register's value; nullopt if it was never written, or if the write with `tag` was a deletion.
+  std::optional<std::string> value;
+  std::vector<Claim> claims;  // sorted by session
 
   bool empty() const { return tag.counter == 0; }
   const Claim* find(const Actor& session) const;
@@ -39,7 +40,7 @@ struct Linear {
   void merge(const Linear& other);
 
   void encode(Writer& w) const;
-  static Linear decode(Reader& r);  // refuses what is not in canonical form
+  static Linear decode(Reader& r);  // rejects bytes that are not in canonical form
   friend bool operator==(const Linear&, const Linear&) = default;
 };
 

@@ -8,7 +8,7 @@ namespace node {
 
 namespace {
 
-// std::variant's index is part of the stored format: only ever append to Content.
+// The position of each type in the variant Content is part of the stored format, so add new types only at the end.
 void encode(Writer& w, const CartLine& line) {
   w.string(line.item);
   w.i64(line.quantity);
@@ -81,8 +81,8 @@ bool merge_siblings(Record& a, const Record& b) {
       a.siblings.begin(), a.siblings.end(), a.context, b.siblings.begin(), b.siblings.end(), b.context,
       [&](Sibling& ours) { kept.push_back(std::move(ours)); }, [&](const Sibling& theirs) { kept.push_back(theirs); },
       [&](Sibling& ours, const Sibling& theirs) {
-        // One dot names one update, so both are equal unless a disk or a bug damaged one. Keeping the larger makes
-        // replicas converge even then.
+        // A dot names one update, so two siblings with the same dot are equal unless a disk or a bug damaged one of
+        // them. Keeping the larger sibling makes replicas converge even after such damage.
         const bool other = ours < theirs;
         kept.push_back(other ? theirs : ours);
         return other;
@@ -111,7 +111,7 @@ bool merge_tallies(std::vector<Tally>& a, const std::vector<Tally>& b) {
 
 void skip_content(Reader& r) {
   switch (r.u64()) {
-    case 0:  // a PlainValue and a CartLine are both a string and a number
+    case 0:  // a PlainValue and a CartLine are each encoded as a string and a number
     case 1:
       r.string();
       r.i64();

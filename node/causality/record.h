@@ -66,7 +66,7 @@ struct Sibling {
   friend auto operator<=>(const Sibling&, const Sibling&) = default;
 };
 
-// Everything that one actor ever added to a counter, as of its n-th operation on it.
+// The totals of everything that one actor has added to a counter, up to the actor's n-th operation on the counter.
 struct Tally {
   Actor actor;
   uint64_t n = 0;
@@ -90,7 +90,7 @@ struct Record {
   // Merges `other` into this record. Returns false if nothing changed.
   bool merge(const Record& other);
 
-  // Canonical: equal records have equal bytes.
+  // The encoding is canonical: equal records give equal bytes.
   std::string encode() const;
   static bool decode(std::string_view bytes, Record& record);
   friend bool operator==(const Record&, const Record&) = default;

@@ -79,7 +79,8 @@ Pipelines::Scope ClientApi::scope_of(const ClientRequest& request) const {
   if (access == Access::kNone) return {};
   const std::string& key = request.words[1];
   if (replica_.hooks.planted(Bug::kBeginEarly)) return {Access::kRead, key};
-  // Forwarded writes must run one at a time, because the second could overtake the first on the way to the home.
+  // Forwarded writes must run one at a time, because a later write could overtake an earlier one on the way to the
+  // key's home.
   const bool forwarded = access == Access::kBlindWrite && !coordinator_.coordinates(slot_of(key));
   return {forwarded ? Access::kOther : access, key};
 }
@@ -116,7 +117,8 @@ void ClientApi::begin(Turn& turn, const ClientRequest& request, std::optional<Du
   const Words& command = only ? *only : words;
   if (!is_data_command(name)) return run_local_command(turn, asker, session, request.listener, command);
   if (waited) {
-    // Time spent behind requests of the same connection is no sign of overload, so refuse() is skipped.
+    // This request waited behind others of its own connection. Such a wait is no sign of overload, so refuse() is not
+    // called.
     asker.waited = *waited;
   } else if (const std::string* refusal = refuse(turn, request)) {
     return answer(*refusal);
@@ -134,7 +136,8 @@ Result<void> ClientApi::may_be_queued(const Words& words) const {
   }
   const Result<std::string_view> command = own_command(words);
   if (!command) return tl::unexpected(command.error());
-  // ADMIN may reply later, and HELLO and CLIENT REPLY change the form of all replies.
+  // These commands are not allowed in a transaction: ADMIN may reply later, and HELLO and CLIENT REPLY change the form
+  // of all replies.
   const bool alone = name == "ADMIN" || name == "HELLO" || (name == "CLIENT" && to_upper(words[1]) == "REPLY");
   if (!alone) return {};
   return tl::unexpected(Error{Error::Kind::kBadRequest, name + " is not allowed inside a transaction"});
@@ -167,9 +170,9 @@ void ClientApi::run_local_command(Turn& turn, Asker asker, Session& session, int
   turn.effects.push_back(std::move(reply));
 }
 
-// Refuses a request under overload. It does so before the request is parsed, so that refusing costs little. One long
+// Refuses a request if the node is overloaded. The check comes before parsing, so that refusing costs little. One long
 // wait is not overload, because a pause or a burst also causes a queue for a moment. The node is overloaded only if
-// every request during kStanding had a long wait (Nichols, Jacobson: "Controlling queue delay", 2012).
+// every request has had a long wait for the duration kStanding (Nichols, Jacobson: "Controlling queue delay", 2012).
 const std::string* ClientApi::refuse(Turn& turn, const ClientRequest& request) {
   const Options& options = replica_.options();
   const Duration waited = request.arrived > Instant{0} ? turn.now - request.arrived : Duration{0};
@@ -228,7 +231,8 @@ void ClientApi::run_data_command(Turn& turn, const Asker& asker, Session& sessio
                 std::min(pick(command->w, session.w, options.write_quorum), replica_.replicas()), mode};
   if (mode == Mode::kLin) quorum.r = quorum.w = replica_.replicas() / 2 + 1;
   Duration timeout = command->timeout.value_or(options.request_timeout);
-  // With over half of its time gone, the request would probably time out with an unknown outcome, so refuse it cleanly.
+  // A request that has used up over half of its timeout would probably time out with an unknown outcome. Refuse the
+  // request instead, so that the client knows that nothing happened.
   if (asker.waited > timeout / 2) {
     ++replica_.counters.busy;
     Coordinator::answer(turn, replica_, asker,
@@ -239,8 +243,8 @@ void ClientApi::run_data_command(Turn& turn, const Asker& asker, Session& sessio
   coordinator_.begin(turn, with_meta, std::move(*command), words, quorum, timeout);
 }
 
-// A key deleted after the snapshot stays deleted only while its tombstone exists. So a snapshot from before the last
-// erased tombstones could resurrect keys.
+// A key that was deleted after a snapshot was taken stays deleted only while the key's tombstone exists. So restoring a
+// snapshot that is older than the last erased tombstones could bring deleted keys back.
 std::string ClientApi::why_restore_is_refused(const Command& command, const Asker& asker,
                                               const Session& session) const {
   const bool asked_here = asker.peer == Ring::kNobody;
@@ -272,7 +276,8 @@ void ClientApi::on_forward(Turn& turn, NodeIndex from, const RequestId& id, cons
   asker.peer = from;
   asker.peer_request = id;
   asker.meta = message.meta;
-  // Check this before parsing: a node with the wrong settings might reject the command as malformed.
+  // Check whether the node may serve clients before parsing the command, because a node with the wrong settings might
+  // reject the command as malformed.
   if (const std::string why = membership_.introductions.why_not_serving(turn.now); !why.empty()) {
     const Error refusal{Error::Kind::kUnavailable, std::string(kUnfitHome) + why};
     return Coordinator::answer(turn, replica_, asker, error_reply(refusal));

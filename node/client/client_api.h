@@ -27,7 +27,7 @@ class ClientApi {
   void set_addresses(const std::array<std::string, 2>& addresses) { addresses_ = addresses; }
   void on_came(const ClientCame& came, Instant now);
   void on_request(Turn& turn, ClientRequest&& request);
-  // Called for every reply. Starts the pipelined requests that were waiting for it.
+  // Called for every reply. Starts the pipelined requests that were waiting for the answered request.
   void on_answered(Turn& turn, const Reply& reply);
   void on_gone(ClientId client) {
     if (pipelines_.hang_up(client)) sessions_.erase(client);
@@ -35,15 +35,15 @@ class ClientApi {
   }
   // Coordinates a write that another node forwarded. Duplicates of the message are ignored.
   void on_forward(Turn& turn, NodeIndex from, const RequestId& id, const Forward& message);
-  // Whether a client has mentioned a newer routing table since the last call. The node should then ask its peers for
-  // it.
+  // Whether a client has mentioned a newer routing table since the last call. If so, the node should ask its peers for
+  // that table.
   bool heard_of_newer_table() { return std::exchange(heard_of_newer_table_, false); }
 
  private:
   // Returns the -BUSY reply if the node is overloaded, and otherwise null.
   const std::string* refuse(Turn& turn, const ClientRequest& request);
   Pipelines::Scope scope_of(const ClientRequest& request) const;
-  // Starts a request. `waited` is set if it had to wait for earlier requests of its connection.
+  // Starts a request. `waited` is set if the request had to wait for earlier requests of its connection.
   void begin(Turn& turn, const ClientRequest& request, std::optional<Duration> waited);
   void run_data_command(Turn& turn, const Asker& asker, Session& session, int listener, const Words& words);
   // Returns a STALE or MOVED error if the client should ask another node, and otherwise an empty string.

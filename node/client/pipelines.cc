@@ -19,7 +19,7 @@ bool Pipelines::admit(Instant now, ClientRequest& request) {
   return false;
 }
 
-// Opens the request and returns true, or queues it behind others for its key and returns false.
+// Marks the request as running and returns true, or queues the request behind others for its key and returns false.
 bool Pipelines::begin(Connection& connection, const Scope& scope, ClientRequest& request) {
   if (scope.access == Access::kNone) {
     assert(connection.open.empty() && "a request about the node runs alone");
@@ -75,7 +75,7 @@ bool Pipelines::answered(ClientId client, uint64_t ticket, Instant now, bool pro
   return over;
 }
 
-// Starts the next waiting request for a key, and all following ones that may run concurrently with it.
+// Starts the next waiting request for a key, and all following requests that may run at the same time.
 void Pipelines::start_next(Connection& connection, KeyQueues::value_type& entry, Instant now, std::vector<Next>& next) {
   KeyQueue& queue = entry.second;
   if (queue.waiting.empty()) {

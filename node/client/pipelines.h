@@ -26,14 +26,15 @@ namespace node {
 class Pipelines {
  public:
   struct Scope {
-    Access access = Access::kNone;  // kNone: about the node or the connection
+    Access access = Access::kNone;  // kNone: the request concerns the node or the connection, not a key
     std::string_view key = {};
   };
   using ScopeOf = std::function<Scope(const ClientRequest&)>;
 
   explicit Pipelines(ScopeOf scope_of) : scope_of_(std::move(scope_of)) {}
 
-  // Returns true if the request may start now. Otherwise moves it into a queue, from which answered() returns it later.
+  // Returns true if the request may start now. Otherwise moves the request into a queue, and answered() returns it
+  // later.
   bool admit(Instant now, ClientRequest& request);
 
   struct Next {
@@ -46,13 +47,14 @@ class Pipelines {
   // reply was -TIMEOUT or -BUSY. Returns true if this was the last open request of a closed connection.
   bool answered(ClientId client, uint64_t ticket, Instant now, bool progressed, std::vector<Next>& next);
 
-  // Records that the connection has closed. Its queued requests still run. Returns true if it has none left.
+  // Records that the connection has closed. Its queued requests still run. Returns true if the connection has no
+  // requests left.
   bool hang_up(ClientId client);
 
   size_t waiting() const { return waiting_; }  // queued requests of all connections
 
  private:
-  // The requests of one connection for one key. Those that are open all have the same kind of access.
+  // The requests of one connection for one key. The requests that are running all have the same kind of access.
   struct KeyQueue {
     size_t open = 0;
     Access access = Access::kOther;
@@ -65,7 +67,8 @@ class Pipelines {
     // runs alone.
     std::map<uint64_t, KeyQueues::value_type*> open;
     KeyQueues queues;
-    // The requests that wait because of a request about the node: that request until it can start, and all later ones.
+    // The queue that forms when a request about the node (such as INFO) must run alone. It holds such a request until
+    // the request can start, and all requests that arrived later.
     std::list<ClientRequest> behind;
     bool gone = false;
 

@@ -137,8 +137,8 @@ void put_docs(std::string& resp, const Entry& entry) {
                      entry.has_key ? "generic" : "server"});
 }
 
-// The entries for the command names in `words`, in that order, with null for an unknown name. Without names, all
-// entries.
+// The entries for the command names in `words`, in the same order, with null for an unknown name. Returns all entries
+// if `words` names no command.
 std::vector<const Entry*> chosen(const std::vector<Entry>& entries, const Words& words) {
   std::vector<const Entry*> list;
   for (size_t i = 2; i < words.size(); ++i) {
@@ -213,7 +213,7 @@ Result<std::string_view> own_command(const Words& words) {
 }
 
 resp::Types types_of(const Words& words) {
-  // An empty `what` matches any second word.
+  // The RESP3 reply types of commands. `what` is the subcommand; an empty `what` matches any subcommand.
   constexpr struct {
     std::string_view name, what;
     resp::Types types;

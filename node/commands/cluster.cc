@@ -13,7 +13,8 @@ namespace {
 
 using Homes = std::vector<NodeIndex>;
 
-// A node id of 40 hex digits, as Redis tools expect. It is derived from the name, so all nodes report the same id.
+// A node id of 40 hex digits, as Redis tools expect. The id is derived from the node's name, so all nodes report the
+// same id for that node.
 std::string id_of(const std::string& name) {
   std::string bytes;
   Writer writer(bytes);

@@ -11,7 +11,7 @@
 
 namespace node {
 
-// The reply, encoded.
+// The encoded reply to the CLUSTER command.
 std::string cluster_command(const RingView& view, const Words& words);
 
 // The redirection to the key's first home that is up: "MOVED 866 10.0.0.2:7000". Empty if no home is up.

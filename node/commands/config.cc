@@ -10,7 +10,8 @@
 
 namespace node {
 
-// On a mismatch, backtracks to the last `*` and lets it match one more character.
+// Matches `text` against a glob pattern. On a mismatch, goes back to the last `*` and lets the `*` match one more
+// character.
 bool matches(std::string_view pattern, std::string_view text) {
   const auto same = [](char a, char b) {
     return a == '?' || std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));

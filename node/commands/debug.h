@@ -8,7 +8,7 @@
 
 namespace node {
 
-// The reply, encoded.
+// The encoded reply to the DEBUG command.
 std::string debug_command(Turn& turn, Replica& replica, const Stats& stats, const Words& words);
 
 }  // namespace node

@@ -11,7 +11,7 @@ namespace node {
 std::string record_json(const std::string& key, const Record& record, const std::string& home);
 
 struct DumpPage {
-  std::string next;  // cursor of the next page; "0" when this was the last
+  std::string next;  // cursor of the next page; "0" on the last page
   std::vector<std::string> lines;
 };
 // Fills `page` with up to `limit` lines. `cursor` is "0" or the previous page's `next`. Returns false if the cursor is

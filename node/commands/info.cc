@@ -33,7 +33,8 @@ std::string persistence() {
          line("aof_rewrite_in_progress", 0);
 }
 
-// Keys never expire and are never evicted, so those two counters are always 0.
+// The lines of INFO about clients' traffic. Keys never expire and are never evicted, so expired_keys and evicted_keys
+// are always 0.
 std::string traffic_lines(const Replica& replica, const Traffic& traffic) {
   return line("total_connections_received", traffic.connections) + line("total_commands_processed", traffic.requests) +
          line("instantaneous_ops_per_sec", replica.meter.load().ops) + line("expired_keys", 0) +

@@ -47,7 +47,8 @@ std::string RingView::address(NodeIndex node) const {
   }
   const Member* member = replica_.table().find(name(node));
   const std::string address = member == nullptr ? "" : member->address;
-  // A single node started with port 0 has no usable address in the table, so report the port that it got.
+  // A single node that was started with port 0 has no usable address in the routing table, so report the port on which
+  // the node actually listens.
   const bool unknown = address.empty() || (address.size() > 2 && address.substr(address.size() - 2) == ":0");
   return self && unknown && !listeners_.own[0].empty() ? listeners_.own[0] : address;
 }

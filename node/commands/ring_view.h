@@ -10,8 +10,8 @@
 
 namespace node {
 
-// The node's listening addresses (Start::addresses), and the index of the one that a request came in on. The view shows
-// other nodes' addresses in that same network.
+// The node's listening addresses (Start::addresses), and the index of the address at which a request arrived. The view
+// shows the other nodes' addresses in the network that the request came from.
 struct Listeners {
   std::array<std::string, 2> own;
   int used = 0;
@@ -22,13 +22,13 @@ class RingView {
   RingView(const Replica& replica, const Listeners& listeners, Instant now)
       : replica_(replica), listeners_(listeners), now_(now) {}
 
-  // The slots of one point, `first` to `last`. The ranges are sorted and cover every slot once. The lowest point's
-  // range wraps around the end of the ring, and appears as two ranges.
+  // The slots, `first` to `last`, that belong to one point of the ring. The ranges are sorted and cover every slot
+  // once. The lowest point's range wraps around the end of the ring, and appears as two ranges.
   struct Range {
     int first = 0;
     int last = 0;
     NodeIndex owner = 0;
-    int virtual_id = 0;  // which of the owner's points, counted from 0
+    int virtual_id = 0;  // the number of this range's point among its owner's points, counted from 0
   };
   std::vector<Range> ranges() const;
 
@@ -40,9 +40,9 @@ class RingView {
     Duration since_contact{0};  // time since the member last said that it hears this node
     int weight = 100;
     size_t points = 0;
-    int first_slots = 0;  // slots that it is the first home of
-    int slots = 0;        // slots that it is a home of
-    Profile profile;      // the latest version received by gossip
+    int first_slots = 0;  // the number of slots whose first home is this member
+    int slots = 0;        // the number of slots that have this member as a home
+    Profile profile;      // the member's latest profile, received by gossip
   };
   std::vector<Node> members() const;
 

@@ -15,7 +15,7 @@ namespace node {
 
 // The details that CLIENT LIST shows.
 struct Caller {
-  std::string address;  // the client's ip:port; this and local_address are empty in simulations
+  std::string address;  // the client's ip:port; `address` and `local_address` are empty in simulations
   std::string local_address;
   Instant since{0};
   Instant last{0};           // the time of the latest request
@@ -31,7 +31,7 @@ struct Session {
   std::string name;
   Transaction transaction;
 
-  // The remaining fields are set by SESSION.
+  // `meta` and the fields after it are set by the SESSION command.
   bool meta = false;
   std::optional<int> r;
   std::optional<int> w;

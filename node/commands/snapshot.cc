@@ -15,12 +15,12 @@ namespace {
 constexpr size_t kPageBytes = 1u << 20;
 
 struct SnapshotPage {
-  std::string next;                   // cursor of the following page; "0" after the last
-  std::string requests;               // RESP: RESTORE key record AT time, one after the other
+  std::string next;                   // cursor of the next page; "0" on the last page
+  std::string requests;               // a series of "RESTORE key record AT time" requests, encoded in RESP
   std::vector<std::string> left_out;  // keys whose records are too large for one request
 };
 
-// Returns false if the cursor is invalid.
+// Fills one page of a snapshot of the slots `first` to `last`. Returns false if the cursor is invalid.
 bool snapshot_page(const Replica& replica, Slot first, Slot last, const std::string& cursor, WallTime now,
                    SnapshotPage& page) {
   const std::string at = std::to_string(now.count());

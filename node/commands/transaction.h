@@ -33,7 +33,7 @@ class Transaction {
  private:
   bool open_ = false;
   bool watches_ = false;
-  bool failed_ = false;  // a command was refused
+  bool failed_ = false;  // a command of the transaction was refused, so EXEC will fail
   size_t size_ = 0;
   Words first_;  // the first queued command; later ones are only counted
 };

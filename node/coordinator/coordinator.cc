@@ -8,7 +8,7 @@
 
 namespace node {
 
-// ---- Beginning and ending
+// ---- Beginning and ending a request
 
 uint64_t Coordinator::left(const Turn& turn, const Request& request) {
   const auto time = std::chrono::duration_cast<std::chrono::milliseconds>(request.deadline - turn.now).count();
@@ -60,7 +60,8 @@ void Coordinator::succeed(Turn& turn, Request& request) {
 
 void Coordinator::finish(Turn& turn, Request& request, std::string resp) {
   assert(request.state != State::kAnswered && "a request gets only one reply");
-  // The first home that the write was forwarded to may have executed it, so any error becomes "outcome unknown".
+  // The write was forwarded to a home earlier, and that home may have executed it. So any error is reported to the
+  // client as "outcome unknown".
   if (request.may_have_happened && resp.starts_with('-') && !resp.starts_with("-TIMEOUT")) {
     const std::string last = resp.substr(1, resp.find('\r') - 1);
     resp.clear();
@@ -149,8 +150,8 @@ bool Coordinator::keeps_hints(const Request& request) const {
 }
 
 void Coordinator::start_hint_timeout(Turn& turn, Request& request) {
-  // The rare path no-patience is not taken for reads: a sloppy read would ask fallbacks at once, and get their empty
-  // answers.
+  // The rare path "no-patience" makes the hint timeout expire at once. Reads never take that path, because a sloppy
+  // read would then ask fallbacks at once, and get their empty answers.
   const bool none = request.state != State::kReading && replica_.hooks.rare_path("no-patience", request.id.n);
   request.hint_deadline = none ? turn.now : turn.now + replica_.options().hint_timeout;
   replica_.timers.add(request.hint_deadline, {Timer::Kind::kHintTimeout, request.id.n});
@@ -184,8 +185,8 @@ void Coordinator::begin_epoch(Turn& turn) {
   }
 }
 
-// Whether the request is a write with an ID in MODE lin, and the new routing table gives it to another home to
-// coordinate. That home receives the client's retries, and could give the write a second tag.
+// Whether the request is a write with an ID in MODE lin whose coordinator has changed with the new routing table. The
+// new coordinator receives the client's retries, and could give the write a second tag.
 bool Coordinator::coordinator_changed(const Request& request) const {
   const bool open = request.state != State::kForwarded && request.state != State::kAnswered;
   return open && has_one_home(request) && !may_coordinate(request, replica_.self());
@@ -209,8 +210,8 @@ Request& Coordinator::renumber(uint64_t n) {
   return request;
 }
 
-// Restarts a read and discards its answers. A joining owner may have answered before it had all its data, and under the
-// new table that answer would count fully.
+// Restarts a read under a new routing table, and discards the answers so far. A joining owner may have answered before
+// it had all its data, and under the new table such an answer would count fully.
 void Coordinator::read_again(Turn& turn, uint64_t n) {
   Request& request = renumber(n);
   request.asked.clear();
@@ -222,8 +223,9 @@ void Coordinator::read_again(Turn& turn, uint64_t n) {
   begin_read(turn, request);
 }
 
-// Continues a write under a new table. Existing copies count according to the new placement. The write is sent again to
-// holders that have not acknowledged, since they may have refused the old epoch, and to the new homes.
+// Continues a write under a new routing table. Existing copies count according to the new placement. The write is sent
+// to the new homes. It is also sent again to nodes that have not acknowledged it, since they may have refused the old
+// epoch.
 void Coordinator::replicate_again(Turn& turn, Request& request) {
   for (const Request::Copy& copy : request.copies) {
     if (copy.acknowledged || copy.holder == replica_.self()) continue;
@@ -285,8 +287,8 @@ void Coordinator::on_deadline(Turn& turn, uint64_t n) {
       if (request->command.is_read()) return close_read(turn, *request);
       break;
   }
-  // Keep a hint here for each home that has not acknowledged the write, unless a fallback has acknowledged in its
-  // place.
+  // Keep a hint on this node for each home that has not acknowledged the write, unless a fallback has acknowledged in
+  // place of that home.
   if (keeps_hints(*request) && !request->command.is_read()) {
     uint64_t number = 0;
     turn.cause = {Cause::Kind::kWrite};

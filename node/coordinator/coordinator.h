@@ -38,19 +38,21 @@ class Coordinator {
   void on_local_copy(Turn& turn, const LocalCopy& copy);
   void on_hint_timeout(Turn& turn, uint64_t request);  // hint_timeout has passed since the replicas were contacted
   void on_deadline(Turn& turn, uint64_t request);
-  // Handles the writes that were forwarded to `peer`, which may be lost: each goes to another home, or fails with
-  // -TIMEOUT.
+  // Called when the link to `peer` breaks, which may lose the writes that were forwarded to `peer`. Each such write
+  // goes to another home, or fails with -TIMEOUT.
   void on_link_broken(Turn& turn, NodeIndex peer);
   void on_disk_failure(Turn& turn, const std::string& reason);
   // Continues all open requests under a new routing table.
   void begin_epoch(Turn& turn);
-  // Called when `member` has confirmed this node's disk (replica/read_guard.h). Retries the reads that waited for that.
+  // Called when `member` has confirmed that this node's disk is not an old image (replica/read_guard.h). Retries the
+  // reads that waited for the confirmation.
   void on_witness(Turn& turn, NodeIndex member);
-  // Notes this incarnation's dots and totals in a record that is not kept here, so that they are never reused.
+  // Remembers the dots and counter totals that this incarnation has used in `record`, which this node does not keep. A
+  // later write of the key then never reuses a dot or lowers a total.
   void remember(const std::string& key, const Record& record);
 
-  // Set if a student's part does read repair (mend/part.h). It is called for reads whose answers differ, and calls
-  // on_repaired() when the client may get its reply.
+  // This function is set if a student's part does read repair (mend/part.h). The function is called for reads whose
+  // answers differ, and must call on_repaired() when the client may get its reply.
   std::function<void(const Request& request)> repair_elsewhere;
   void on_repaired(Turn& turn, uint64_t request);
 
@@ -103,8 +105,8 @@ class Coordinator {
   void read_again(Turn& turn, uint64_t n);
   void replicate_again(Turn& turn, Request& request);
   void start_hint_timeout(Turn& turn, Request& request);
-  // note_own_copy records a local copy, which counts once journal write `number` is on disk. hand_to sends a copy to
-  // `holder`. The copy is a hint if its holder is not `home`.
+  // note_own_copy() records this node's own copy of a write; the copy counts towards W once journal write `number` is
+  // on disk. hand_to() sends a copy to `holder`. In both functions, the copy is a hint if its holder is not `home`.
   void note_own_copy(Request& request, NodeIndex home, uint64_t number);
   void hand_to(Turn& turn, Request& request, NodeIndex holder, NodeIndex home);
   void replicate(Turn& turn, Request& request);
@@ -136,11 +138,13 @@ class Coordinator {
   Requests requests_;
   std::deque<uint64_t> answered_;  // numbers of answered requests, oldest first; some have ended since
 
-  // What this incarnation has written to a key that it is not a home of. Its hints for the key disappear once they are
-  // delivered, but it must never reuse a dot or lower a counter's totals.
+  // What this incarnation has written to a key whose homes are other nodes. The hints for the key disappear once they
+  // are delivered, but the incarnation must never reuse a dot or lower a counter's totals.
   struct OwnPast {
     uint64_t last_n = 0;
-    uint64_t own_count = 0;  // for Bug::kReuseActor, which trusts its own count instead of the key's history
+    // The number of this incarnation's writes of the key. Bug::kReuseActor trusts this count instead of the key's
+    // history.
+    uint64_t own_count = 0;
     Tally tally;
   };
   std::map<std::string, OwnPast> own_past_;

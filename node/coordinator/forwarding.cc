@@ -9,8 +9,9 @@
 
 namespace node {
 
-// Whether only one particular home may coordinate the request. That holds for a write with an ID in MODE lin: a retry
-// must reach the node that remembers the first attempt's tag, or it would get a second tag and become a second write.
+// Whether only one particular home may coordinate the request, as is the case for a write with an ID in MODE lin. A
+// retry of such a write must reach the node that remembers the first attempt's tag. Otherwise the retry would get a
+// second tag and become a second write.
 bool Coordinator::has_one_home(const Request& request) const {
   return request.quorum.mode == Mode::kLin && request.command.identified();
 }
@@ -56,8 +57,8 @@ void Coordinator::forward(Turn& turn, Request& request, NodeIndex home, const Wo
   ++replica_.counters.forwards;
   auto left = std::chrono::duration_cast<std::chrono::milliseconds>(request.deadline - turn.now);
   Forward message{request.asker.meta, words};
-  // Append the effective options, since the home does not know this connection's defaults. The last value of an option
-  // wins.
+  // Append the options in force to the forwarded command, since the home does not know this connection's defaults. If
+  // an option is given twice, the last value wins.
   for (const std::string& word :
        {std::string("R"), std::to_string(request.quorum.r), std::string("W"), std::to_string(request.quorum.w),
         std::string("MODE"), std::string(name_of(request.quorum.mode)), std::string("TIMEOUT"),
@@ -75,8 +76,8 @@ bool Coordinator::repeatable(const Request& request) const {
   return request.command.repeatable() || replica_.hooks.planted(Bug::kRepeatIncrement);
 }
 
-// A forwarded write may have been executed, or may still be. A repeatable write is forwarded again. For any other write
-// the client is told at once that the outcome is unknown.
+// A write that was forwarded over the broken link may have been executed, or may be executed later. If the write is
+// safe to repeat, it is forwarded again. Otherwise the client is told at once that the outcome is unknown.
 void Coordinator::on_link_broken(Turn& turn, NodeIndex peer) {
   for (uint64_t n : requests_.numbers()) {
     Request* request = find(n);

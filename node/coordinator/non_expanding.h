@@ -29,7 +29,7 @@ class NonExpanding {
     return homes;
   }
 
-  // The context that this node's next write of the key supersedes: all its own earlier writes of that key.
+  // The context that this node's next write of the key supersedes: all of this node's earlier writes of the key.
   Record building_on(const std::string& key) const {
     Record record;
     auto past = past_.find(key);

@@ -12,8 +12,8 @@ namespace node {
 
 class OnceOnly {
  public:
-  // Returns true the first time that `id` is seen. Also returns false for an id too old to be tracked; the forwarding
-  // node then times out.
+  // Returns true the first time that `id` is seen, and false afterwards. Returns false for an id that is too old to be
+  // tracked; the forwarding node then times out.
   bool first(const RequestId& id) {
     Window& window = windows_[id.incarnation];
     if (id.n + kWidth <= window.newest || !window.seen.insert(id.n).second) return false;
@@ -28,7 +28,7 @@ class OnceOnly {
     uint64_t newest = 0;
     std::set<uint64_t> seen;  // the request numbers seen so far that are within kWidth of the newest
   };
-  std::map<Actor, Window> windows_;  // by the sender's incarnation
+  std::map<Actor, Window> windows_;  // one window per sender, keyed by the sender's incarnation
 };
 
 }  // namespace node

@@ -36,7 +36,7 @@ void Coordinator::ask(Turn& turn, Request& request, std::vector<NodeIndex> nodes
   const bool sloppy = request.quorum.mode == Mode::kSloppy;
   const bool ourselves = std::erase(nodes, replica_.self()) > 0;
   replica_.send(turn, nodes, request.id, ReadRequest{request.command.key, sloppy, left(turn, request)});
-  // The local answer comes last, because it may end the request.
+  // This node's own answer is taken last, because taking an answer may end the request.
   const size_t witnesses = ReadGuard::witnesses_for(request.quorum.r, request.quorum.w, replica_.replicas());
   if (!ourselves || !replica_.guard.allows(placement_of(request), {.sloppy = sloppy, .witnesses = witnesses})) return;
   request.doubtful = replica_.guard.may_resurrect;
@@ -64,7 +64,8 @@ void Coordinator::take_answer(Turn& turn, Request& request, NodeIndex node, std:
   if (!request.take(node, std::move(record))) return;
   bool is_read = request.command.is_read();
   if (request.state == State::kReading && request.enough_answers(placement_of(request))) finish_read(turn, request);
-  if (is_read) end_read(turn, request);  // for a write, finish_read may have destroyed the request
+  // Only reads go on to end_read(), because finish_read() may already have destroyed a write's request.
+  if (is_read) end_read(turn, request);
 }
 
 // Closes the read if the client has its reply and all asked nodes have answered.
@@ -72,7 +73,8 @@ void Coordinator::end_read(Turn& turn, Request& request) {
   if (request.state == State::kAnswered && request.answers.size() == request.asked.size()) close_read(turn, request);
 }
 
-// Stops waiting: replies if that is still due, repairs the homes that answered, and ends the request.
+// Stops waiting for answers: replies if the client has no reply yet, repairs the homes that answered, and ends the
+// request.
 void Coordinator::close_read(Turn& turn, Request& request) {
   if (request.state == State::kRepairing) answer_repaired(turn, request);
   repair(turn, request);
@@ -99,8 +101,8 @@ void Coordinator::finish_read(Turn& turn, Request& request) {
   }
 }
 
-// The second phase of a read in MODE lin. The value found may be on a minority only, where a later read could miss it,
-// so it is written to a majority before the reply.
+// The second phase of a read in MODE lin. The value that was found may be on a minority only, so a later read could
+// miss it. The value is therefore written to a majority before the reply.
 void Coordinator::write_back(Turn& turn, Request& request) {
   Record found;
   found.linear = request.merged.linear;
@@ -126,8 +128,8 @@ bool Coordinator::repairs(const Request& request) const {
   return !request.agreed && !request.doubtful && !replica_.hooks.non_expanding();
 }
 
-// The record that read repair sends to stale homes (Dynamo §5): the merge of the answers, with its context. Sending it
-// as a new write would add a dot and create siblings.
+// The record that read repair sends to stale homes (Dynamo §5): the merge of the answers, with the merged context.
+// Sending the value as a new write instead would add a dot and create siblings.
 std::string Coordinator::repair_record(const Request& request) const {
   Record repaired = request.merged;
   if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return repaired.encode();
@@ -147,8 +149,9 @@ std::vector<NodeIndex> Coordinator::behind(const Request& request, const std::st
   return homes;
 }
 
-// Repairs the homes that answered before replying. Otherwise this read could see a write that only a few homes have,
-// and the next read could miss it. The wait ends after hint_timeout, so a slow home may still miss the write.
+// Repairs the homes that answered, and replies to the client only afterwards. Otherwise this read could see a write
+// that only a few homes have, and the next read could miss that write. The wait for the repairs ends after
+// hint_timeout, so a slow home may still miss the write.
 void Coordinator::repair_before_answer(Turn& turn, Request& request) {
   request.state = State::kRepairing;
   start_hint_timeout(turn, request);

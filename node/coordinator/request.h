@@ -16,7 +16,8 @@ namespace node {
 struct Asker {
   ClientId client = 0;
   Instant arrived{0};  // when the request arrived; 0: now
-  Duration waited{0};  // time spent behind earlier requests of the connection that made no progress
+  // How long the request waited behind earlier requests of its connection while they made no progress.
+  Duration waited{0};
   uint64_t ticket = 0;
   NodeIndex peer = Ring::kNobody;
   RequestId peer_request;
@@ -28,8 +29,8 @@ struct Asker {
 // Converts the reply to RESP3, and wraps it for EXEC, as the asker requires.
 std::string in_form_for(const Asker& asker, std::string reply);
 
-// The start of the error with which a home rejects a forwarded write because it serves no clients
-// (Introductions::why_not_serving). The write has not happened, so another home may take it.
+// The first words of the error that a home returns for a forwarded write when the home serves no clients
+// (Introductions::why_not_serving). The write has not happened, so it may be forwarded to another home.
 inline constexpr std::string_view kUnfitHome = "a home of the key serves no clients: ";
 
 // A request's R and W, and the mode that decides which nodes count towards them.
@@ -50,11 +51,11 @@ struct Request {
   };
   struct Answer {
     NodeIndex node;
-    std::string record;  // encoded
+    std::string record;  // the encoded record that the node answered with
   };
   struct Copy {
     NodeIndex holder;
-    NodeIndex home;  // equals `holder`, unless the copy is a hint for this home
+    NodeIndex home;  // the home that the copy is meant for; differs from `holder` only if the copy is a hint
     bool acknowledged = false;
   };
 
@@ -74,11 +75,12 @@ struct Request {
 
   std::vector<NodeIndex> asked;  // the nodes that a read was sent to
   std::vector<Answer> answers;
-  Record merged;          // the merge of the answers
-  bool agreed = true;     // all answers were equal
-  bool doubtful = false;  // no read repair: the local answer may hold deleted data (replica/read_guard.h)
-  std::string delta;      // the encoded record that a write or a repair sends
-  std::string reply;      // the reply, held until the quorum is reached
+  Record merged;       // the merge of the answers
+  bool agreed = true;  // all answers were equal
+  // This node's own answer may hold deleted data (replica/read_guard.h), so the read repairs no replica.
+  bool doubtful = false;
+  std::string delta;  // the encoded record that a write or a repair sends
+  std::string reply;  // the reply, held until the quorum is reached
   std::vector<Copy> copies;
 
   bool asked_node(NodeIndex node) const;
@@ -89,13 +91,14 @@ struct Request {
   std::vector<NodeIndex> unacknowledged_homes() const;
   bool holds_copy(NodeIndex node) const;
   bool all_acknowledged() const;  // whether every copy that was sent is acknowledged
-  // Whether this is a read outside MODE lin. Its copies are repairs, and need no write quorum.
+  // Whether the request is a read outside MODE lin. The copies that such a read sends are repairs, and need no write
+  // quorum.
   bool plain_read() const { return command.is_read() && quorum.mode != Mode::kLin; }
   // The number of distinct nodes that count towards W.
   size_t acknowledgements() const;
-  bool counts_copies = false;  // set under Bug::kCountCopies
+  bool counts_copies = false;  // set under Bug::kCountCopies: count copies towards W, not distinct nodes
   // Whether every set of owners has its quorum. A fallback's answer to a read counts for every set. A fallback's
-  // acknowledgement of a write counts only for the sets that contain the home it stands in for.
+  // acknowledgement of a write counts only for the sets that contain the home for which the fallback stands in.
   bool enough_answers(const Placement& placement) const;
   bool enough_acknowledgements(const Placement& placement, size_t needed) const;
   // Adds a node's answer; each node may answer only once. Returns false, adding nothing, if the record is malformed.

@@ -38,7 +38,7 @@ class Requests {
     return request;
   }
   size_t size() const { return size_; }
-  std::vector<uint64_t> numbers() const {  // ascending
+  std::vector<uint64_t> numbers() const {  // the numbers of the open requests, in ascending order
     std::vector<uint64_t> numbers;
     for (const auto& request : window_) {
       if (request != nullptr) numbers.push_back(request->id.n);

@@ -14,7 +14,7 @@ void Coordinator::begin_write(Turn& turn, Request& request, const Words& words) 
   const Placement& placement = placement_of(request);
   const bool ours = request.asker.peer == Ring::kNobody;
   const bool lin = request.quorum.mode == Mode::kLin;
-  // This node has lost its disk, and with it the tags that it gave to sessions' writes. A retry would get a new tag and
+  // This node has lost its disk, and so the tags that it gave to sessions' writes. A retry would get a new tag and
   // become a second write, so refuse the write until recovery has ended.
   if (has_one_home(request) && !replica_.guard.complete) {
     fail(turn, request, {Error::Kind::kUnavailable, "this node is filling its lost disk again"});
@@ -120,7 +120,8 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
       done(request);
       return;
     }
-    // Remember the write only after its hint was kept. Otherwise a refused increment would be part of a later total.
+    // Remember the write only after its hint was kept. Otherwise an increment whose hint was refused would still be
+    // counted in this node's later totals for the counter.
     remember(key, delta);
   }
 }
@@ -139,7 +140,8 @@ void Coordinator::note_own_copy(Request& request, NodeIndex home, uint64_t numbe
 }
 
 void Coordinator::hand_to(Turn& turn, Request& request, NodeIndex holder, NodeIndex home) {
-  // An acknowledgement names only its sender, so with two hints at one fallback it would count for both.
+  // An acknowledgement names only its sender. If one fallback held two hints of a write, one acknowledgement would
+  // count for both hints.
   assert((holder == home || !request.holds_copy(holder)) && "a fallback gets only one hint of a write");
   request.copies.push_back({holder, home});
   replica_.send(
@@ -168,7 +170,7 @@ void Coordinator::replicate(Turn& turn, Request& request) {
   for (size_t i = 0; i < placement.homes; ++i) {
     NodeIndex home = placement.preference_list[i];
     if (request.has_copy_for(home)) continue;
-    // In strict mode, also send to a home that seems down: the message may still reach it.
+    // In strict mode, also send the write to a home that seems down, because the message may still arrive.
     if (replica_.up(home, turn.now) || !fallbacks_count(request)) {
       request.copies.push_back({home, home});
       reached.push_back(home);
@@ -188,8 +190,8 @@ void Coordinator::keep_few(const Turn& turn, const Request& request, size_t enou
     return replica_.up(home, turn.now) && (home != replica_.self() || replica_.guard.complete);
   };
   const bool all_answer = !homes.empty() && std::all_of(homes.begin(), homes.end(), answers);
-  // Keep all homes if one of them may not answer, or if the slot is changing owners. With fewer, the request could
-  // fail.
+  // Contact all homes if any home may fail to answer, or if the slot is changing owners. With fewer homes, the request
+  // could fail.
   if (!all_answer || placement_of(request).changes_hands()) return;
   const size_t there = request.acknowledgements();
   std::rotate(homes.begin(), homes.begin() + static_cast<std::ptrdiff_t>(request.id.n % homes.size()), homes.end());

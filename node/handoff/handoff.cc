@@ -40,14 +40,14 @@ void Handoff::readdress(Turn& turn) {
   }
 }
 
-// Replaces a hint with one for each remaining home. Merging it into this node's own record would not be enough: this
-// node may be leaving, and the new owners may already have fetched its data.
+// Replaces a hint with one hint for each of the key's homes that remain members. Merging the hint into this node's own
+// record would not be enough: this node may be leaving, and the new owners may already have fetched this node's data.
 void Handoff::readdress_hint(Turn& turn, const std::string& hint_key) {
   const Record latest = replica_.hints.latest(hint_key);
   if (latest.empty()) return;  // the hint is already being dropped
   const std::string stored = Replica::storage_key_of_hint(hint_key);
   const std::vector<NodeIndex> to = remaining_homes(slot_of_storage_key(stored));
-  if (to.empty()) return;  // try again under the next table
+  if (to.empty()) return;  // no home remains, so try again under the next routing table
   for (const NodeIndex home : to) {
     if (home == replica_.self()) {
       replica_.merge(turn, key_of_storage_key(stored), latest);
@@ -55,7 +55,7 @@ void Handoff::readdress_hint(Turn& turn, const std::string& hint_key) {
       replica_.hints.merge(turn, replica_.timers, Replica::hint_key(replica_.name(home), stored), latest.encode());
     }
   }
-  replica_.drop_hint(turn, hint_key);  // last, so that the new hints reach the disk first
+  replica_.drop_hint(turn, hint_key);  // drop the old hint last, so that the new hints reach the disk first
 }
 
 std::vector<NodeIndex> Handoff::remaining_homes(Slot slot) const {
@@ -66,7 +66,7 @@ std::vector<NodeIndex> Handoff::remaining_homes(Slot slot) const {
   return homes;
 }
 
-// The node to send a hint to: its home, or under Bug::kMisdeliverHints any other node that is up.
+// The node to send a hint to: the hint's home, or under Bug::kMisdeliverHints any other node that is up.
 NodeIndex Handoff::receiver(NodeIndex home, Instant now) const {
   if (!replica_.hooks.planted(Bug::kMisdeliverHints)) return home;
   for (NodeIndex node = 0; node < replica_.nodes().size(); ++node) {

@@ -19,12 +19,12 @@ class Handoff {
   explicit Handoff(Replica& replica) : replica_(replica) {}
 
   // Forgets all deliveries in flight. A home that leaves in the new epoch may have accepted a hint after the new owners
-  // fetched its data, so its acknowledgement must not count.
+  // fetched that home's data, so an acknowledgement from that home must not count.
   void begin_epoch();
   // Offers hints to the homes that are up. Called every handoff_interval, and when a home comes back.
   void deliver(Turn& turn);
-  // Once per epoch, turns each hint for a former or leaving home into hints for all remaining homes. It is called every
-  // handoff_interval, because it must wait until all writes of the previous epoch are on disk.
+  // Once per epoch, turns each hint for a former or leaving home into hints for all remaining homes. The work must wait
+  // until all writes of the previous epoch are on disk, so the function is called again every handoff_interval.
   void readdress(Turn& turn);
   // Handles a home's acknowledgement. Returns false if `id` does not belong to a hint delivery.
   bool delivered(Turn& turn, const RequestId& id);
@@ -43,8 +43,8 @@ class Handoff {
   NodeIndex receiver(NodeIndex home, Instant now) const;
 
   Replica& replica_;
-  std::map<uint64_t, Flight> flights_;       // by request number
-  std::map<std::string, uint64_t> by_hint_;  // hint key → request number
+  std::map<uint64_t, Flight> flights_;       // the hint deliveries in flight, keyed by request number
+  std::map<std::string, uint64_t> by_hint_;  // the request number of each hint in flight, keyed by the hint's key
   // The journal's newest number when the epoch began; nullopt once the hints have been readdressed.
   std::optional<uint64_t> last_of_before_;
 };

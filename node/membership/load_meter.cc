@@ -8,7 +8,7 @@ namespace {
 constexpr uint64_t kWindowUs = 1'000'000;
 }
 
-// Computes average += (sample - average) × passed / window. It uses integers, so that the result is the same on every
+// Computes average += (sample - average) × passed / window, in integers, so that the result is the same on every
 // machine.
 void LoadMeter::smooth(uint64_t& average, uint64_t sample, uint64_t passed_us) {
   const uint64_t share = std::min(passed_us, kWindowUs);

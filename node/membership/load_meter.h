@@ -16,14 +16,14 @@ class LoadMeter {
   // long input waits in the sockets.
   void measure(Instant now, Duration late);
 
-  // The rates and the delay. The caller fills in `keys` and `bytes`.
+  // The measured request rates and queueing delay. The caller fills in the fields `keys` and `bytes`.
   Load load() const;
 
  private:
   static void smooth(uint64_t& average, uint64_t sample, uint64_t passed_us);
 
   Instant last_;
-  uint64_t clients_ = 0;  // requests since last_
+  uint64_t clients_ = 0;  // the number of client requests since the last measurement
   uint64_t peers_ = 0;
   uint64_t client_rate_ = 0;  // thousandths of a request per second
   uint64_t peer_rate_ = 0;

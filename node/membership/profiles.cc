@@ -70,7 +70,7 @@ std::optional<Gossip> Profiles::hear(const Gossip& gossip) {
   return Gossip{Gossip::Step::kBetter, 0, std::move(better)};
 }
 
-// Generation and version identify a profile's content, so the digest covers only them and the name.
+// A profile's name, generation and version identify its content, so the digest covers only these three fields.
 uint64_t Profiles::digest() const {
   std::string bytes;
   Writer w(bytes);
@@ -85,8 +85,9 @@ uint64_t Profiles::digest() const {
 void Profiles::take(const std::vector<Profile>& told) {
   for (const Profile& profile : told) {
     if (profile.name == name_) {
-      // If this profile of ours looks newer than our own, an earlier incarnation had a clock that ran ahead. Take a
-      // higher generation than it had, or peers would ignore our profile.
+      // A peer has sent a profile of this node. If that profile looks newer than our current one, an earlier
+      // incarnation had a clock that ran ahead. Take a higher generation than the received profile has, or peers would
+      // ignore our profile.
       Profile& me = all_[name_];
       if (newer(profile, me)) me.generation = profile.generation + 1;
       continue;
@@ -98,7 +99,7 @@ void Profiles::take(const std::vector<Profile>& told) {
 
 std::vector<Profile> Profiles::better_than(const std::vector<Profile>& told) const {
   const auto by_name = [](const Profile* a, const Profile* b) { return a->name < b->name; };
-  std::vector<const Profile*> sorted;  // `told` by name; it usually arrives sorted
+  std::vector<const Profile*> sorted;  // the profiles of `told`, sorted by name; they usually arrive sorted
   sorted.reserve(told.size());
   for (const Profile& profile : told) sorted.push_back(&profile);
   std::stable_sort(sorted.begin(), sorted.end(), by_name);

@@ -39,15 +39,15 @@ class Profiles {
   // Merges a received message, and returns the answer, if one is needed.
   std::optional<Gossip> hear(const Gossip& gossip);
 
-  // Picks the next gossip partner. Usually it is a node that is up, but sometimes one that is down, so that two halves
-  // of a cluster find each other again. Returns an empty string if there are no peers.
+  // Picks the next gossip partner. The partner is usually a node that is up, but sometimes a node that is down, so that
+  // two halves of a cluster find each other again. Returns an empty string if there are no peers.
   std::string draw_partner(const std::vector<std::string>& up, const std::vector<std::string>& down);
 
  private:
   static constexpr size_t kFew = 16;  // up to this many profiles are sent without a digest first
 
   void take(const std::vector<Profile>& told);
-  // The profiles that are newer here than in `told`, or missing from it.
+  // The profiles of which this node has a newer version than `told` has, or which `told` lacks.
   std::vector<Profile> better_than(const std::vector<Profile>& told) const;
   uint64_t digest() const;
 

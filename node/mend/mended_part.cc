@@ -170,8 +170,8 @@ void MendedPart::overwrite(const Key& key, const State& state) {
   if (!record.empty()) merge(key, record.encode());
 }
 
-// Does nothing while a new table is being written: under that table the node may own the key again, and would rely on a
-// record that is being erased.
+// Erases a key's record, but not while a new routing table is being written. Under the new table the node may own the
+// key again, and would rely on a record that is being erased.
 void MendedPart::erase(const Key& key) {
   const State state = latest(key);
   if (state.empty() || replica_.awaits_table()) return;

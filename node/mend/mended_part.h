@@ -1,5 +1,5 @@
-// Runs a student's part (part.h) inside the node. It implements mend::Node on top of the replica, and reports events to
-// the part.
+// Runs a student's part (part.h) inside the node. This class implements mend::Node on top of the replica, and reports
+// events to the part.
 #pragma once
 
 #include <deque>
@@ -22,7 +22,8 @@ class MendedPart : private mend::Node {
   void on_synced(Turn& turn, uint64_t through);
   void on_other_table(Turn& turn, NodeIndex from, uint64_t epoch);
   bool hears(Turn& turn, uint64_t epoch, bool request);
-  // Replaces Replica::settle. Also runs the part's callbacks that waited for the disk or for the coordinator.
+  // Used instead of Replica::settle when the node runs a student's part. Also runs the part's callbacks that waited for
+  // the disk or for the coordinator.
   const std::vector<Continuation>& settle(Turn& turn);
 
  private:
@@ -64,8 +65,9 @@ class MendedPart : private mend::Node {
   Coordinator& coordinator_;
   Membership& membership_;
   const mend::Role role_;
-  Turn* turn_;                      // valid during calls into the part
-  std::deque<mend::Action> reads_;  // deferred on_read calls, since the part calls back into the coordinator
+  Turn* turn_;  // the current turn; valid only during calls into the student's part
+  // Calls of the part's on_read(). They are deferred, because the part calls back into the coordinator.
+  std::deque<mend::Action> reads_;
   std::deque<std::pair<uint64_t, mend::Action>> waiting_;  // when_stored callbacks, with their journal numbers
   uint64_t last_change_ = 0;                               // the last journal number reported to the part
   std::vector<Continuation> promised_;                     // actions for which the part has called `tell`

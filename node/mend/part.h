@@ -45,12 +45,12 @@ struct Note {
   State state;
 };
 
-// Describes one of the node's built-in messages about a client's read or write, sent by a node whose routing table
-// differs from ours.
+// Describes one of the node's built-in messages about a client's read or write. The message comes from a node whose
+// routing table differs from ours.
 struct Letter {
-  uint64_t their_table = 0;  // tables are numbered 1, 2, 3, …
+  uint64_t their_table = 0;  // the number of the sender's routing table; tables are numbered 1, 2, 3, …
   uint64_t our_table = 0;
-  bool request = false;  // true: a request to store or read a key; false: the answer to such a request of ours
+  bool request = false;  // true: a request to store or read a key; false: an answer to such a request from this node
 };
 
 // What your part can ask of the node that it lives in.
@@ -61,40 +61,45 @@ class Node {
   // ---- The cluster
   virtual Name name() const = 0;
   virtual int64_t now_ms() const = 0;              // this node's own clock, which never goes back
-  virtual std::vector<Name> others() const = 0;    // all members but this one
-  virtual bool is_up(const Name& node) const = 0;  // in this node's opinion
-  // The nodes that keep the key, in the same order at every node. During a membership change: the old and the new
-  // homes.
+  virtual std::vector<Name> others() const = 0;    // all members except this node
+  virtual bool is_up(const Name& node) const = 0;  // whether this node believes that `node` is up
+  // The nodes that keep the key, in the same order at every node. During a membership change, the list has both the old
+  // and the new homes.
   virtual std::vector<Name> homes(const Key& key) const = 0;
   virtual bool is_home(const Name& node, const Key& key) const = 0;
   virtual void send(const Name& to, const Message& message) = 0;  // `to` must be another node
 
   // ---- Records. A change takes a while to reach the disk, and is lost if the node is killed before that.
-  virtual std::vector<Key> keys() const = 0;                       // the keys of all records on the disk
-  virtual State stored(const Key& key) const = 0;                  // the state on the disk
-  virtual State latest(const Key& key) const = 0;                  // includes changes not yet on the disk
-  virtual void merge(const Key& key, const State& state) = 0;      // merges `state` into the record
-  virtual void overwrite(const Key& key, const State& state) = 0;  // values that `state` lacks count as removed
-  virtual void erase(const Key& key) = 0;                          // leaves no tombstone
+  virtual std::vector<Key> keys() const = 0;       // the keys of all records on the disk
+  virtual State stored(const Key& key) const = 0;  // the state on the disk
+  virtual State latest(const Key& key) const = 0;  // the newest state, including changes that are not on the disk yet
+  virtual void merge(const Key& key, const State& state) = 0;  // merges `state` into the record
+  // Replaces the key's values with the values in `state`. Values that `state` lacks count as removed.
+  virtual void overwrite(const Key& key, const State& state) = 0;
+  virtual void erase(const Key& key) = 0;     // erases the key's record without leaving a tombstone
   virtual void when_stored(Action then) = 0;  // calls `then` once all changes so far are on the disk
 
   // ---- States
   virtual State join(const State& a, const State& b) const = 0;  // the merge of both states
   virtual bool is_tombstone(const State& state) const = 0;   // true if the key was written, and every value was removed
-  virtual uint64_t hash(const std::string& text) const = 0;  // the same at every node
+  virtual uint64_t hash(const std::string& text) const = 0;  // a hash that is the same at every node
 
   // ---- Notes (hints). The node creates them, and merges later writes for the same home and key into the same note.
-  virtual std::vector<Note> notes() const = 0;                            // the notes on the disk
-  virtual State latest_note(const Name& home, const Key& key) const = 0;  // includes changes not yet on the disk
+  virtual std::vector<Note> notes() const = 0;  // the notes on the disk
+  // The newest state of the note for `home` and `key`, including changes that are not on the disk yet.
+  virtual State latest_note(const Name& home, const Key& key) const = 0;
   virtual void erase_note(const Name& home, const Key& key) = 0;
 
   // ---- Role kJournal. The node numbers its changes 1, 2, 3, …
-  virtual void sync(uint64_t through) = 0;  // writes the changes up to this number to the disk; see on_synced
-  virtual void show(uint64_t through) = 0;  // makes these changes visible to readers and other nodes
+  // Writes the changes up to number `through` to the disk. The node calls on_synced() when they are stored.
+  virtual void sync(uint64_t through) = 0;
+  // Makes the changes up to number `through` visible to readers and other nodes.
+  virtual void show(uint64_t through) = 0;
 
   // ---- Role kTables
   virtual std::vector<Name> next_homes(const Key& key) const = 0;  // the homes after the current membership change
-  virtual void send_table(const Name& to) = 0;  // sends our table; the receiver adopts it if it is newer
+  // Sends this node's routing table. The receiver adopts the table if it is newer than the receiver's own.
+  virtual void send_table(const Name& to) = 0;
 };
 
 // The events that the node reports to your part. Override those that you need.
@@ -103,7 +108,7 @@ class Part {
   explicit Part(Node& own) : node(own) {}
   virtual ~Part() = default;
 
-  virtual void on_tick() {}  // every 100 ms
+  virtual void on_tick() {}  // called every 100 ms
   virtual void on_message(const Name& /*from*/, const Message& /*message*/) {}
 
   // ---- Role kRepair. Called when a read got differing answers, which are listed in order of arrival. The client waits
@@ -115,9 +120,10 @@ class Part {
   // A change was made in memory. It stays there until you call sync().
   virtual void on_change(uint64_t /*number*/) {}
   // The node wants to confirm that change `number` is stored, for example by acknowledging a write. Call `tell` to let
-  // it. The number may be an old one, or 0.
+  // the node send the confirmation. `number` may belong to an old change, or be 0.
   virtual void on_promise(uint64_t /*number*/, const Action& /*tell*/) {}
-  virtual void on_synced(uint64_t /*through*/) {}  // the changes up to this one survive a power failure
+  // Called when the changes up to number `through` are on the disk, and would survive a power failure.
+  virtual void on_synced(uint64_t /*through*/) {}
 
   // ---- Role kTables
   // A message has arrived from a node whose routing table has another number than ours.

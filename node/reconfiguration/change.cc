@@ -7,7 +7,7 @@ namespace node {
 namespace {
 
 constexpr size_t kMostMembers = 256;
-constexpr size_t kMostNames = 1000;  // includes members that have left
+constexpr size_t kMostNames = 1000;  // limit on the names in a routing table, including members that have left
 
 using State = Member::State;
 
@@ -51,7 +51,7 @@ Step to_join(const RoutingTable& table, const Change& change) {
     if (change.moved) return to_move_in(table, change);
     return refusal(change.name + " is a member already, at " + known->address);
   }
-  // A node with this disk has joined before and left again, so this is a stale or delayed request.
+  // A node with this disk has joined before and left again, so the join request is stale or delayed.
   if (known != nullptr && change.disk != Actor{} && known->disk == change.disk) return {};
   const Member* dead = table.find(change.replaces);
   if (!change.replaces.empty() && dead == nullptr) return refusal("no member is named " + change.replaces);
@@ -129,7 +129,7 @@ Step to_move(const RoutingTable& table, const Change& change) {
   return {Step::Kind::kChange, "", std::move(next)};
 }
 
-// Names a member's new disk. No slots move, so this is allowed during another change.
+// Records a member's new disk in the routing table. No slots move, so this step is allowed during another change.
 Step to_renew(const RoutingTable& table, const Change& change) {
   const Member* member = table.find(change.name);
   if (member == nullptr || member->disk == change.disk || !(member->before() || member->after())) return {};

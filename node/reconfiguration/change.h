@@ -1,4 +1,4 @@
-// The kinds of membership change, and pure functions that compute the routing table after each.
+// The kinds of membership change, and pure functions that compute the routing table that each change leads to.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@ namespace node {
 
 struct Change {
   enum class Kind {
-    kJoin,     // a node becomes a member; it fetches its share first
-    kLeave,    // a member leaves; the others fetch its share first
+    kJoin,     // a node fetches its share of the data, and then becomes a member
+    kLeave,    // a member leaves after the other members have fetched its share of the data
     kRemove,   // a dead member is removed; data that only it held is lost
     kMove,     // ranges move between members
     kRenew,    // a member has a new disk, which the table must name before the member can vote
@@ -41,11 +41,13 @@ struct Step {
   bool moves_slots = false;  // assigned() must compute the new points
 };
 
-// Decides what `change` requires next, given the current table. Changes that move slots wait for the one in progress.
-// The removal of a dead member does not wait, or a death during a change would block the cluster.
+// Decides what `change` requires next, given the current table. A change that moves slots waits for any change that is
+// in progress. The removal of a dead member does not wait, because a death during a change would otherwise block the
+// cluster.
 Step next_step(const RoutingTable& table, const Change& change);
 
-// The table that a step of kind kChange leads to. On an equal ring, computing it takes some milliseconds.
+// The table that a step of kind kChange leads to. On a ring of equal partitions, computing the table takes some
+// milliseconds.
 RoutingTable assigned(const Step& step);
 
 // The table that ends the change that is under way.

@@ -11,7 +11,8 @@ namespace {
 constexpr Duration kJitter = std::chrono::milliseconds(200);
 }  // namespace
 
-// The bits refer to positions in the routing table, so call this only if the sender has the same epoch.
+// The bits of `heartbeat.hears` refer to positions in the routing table, so call this function only if the sender has
+// the same epoch as this node.
 void Heartbeats::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) {
   const std::vector<Member>& members = replica_.table().members;
   for (size_t place = 0; place < std::min(members.size(), 8 * heartbeat.hears.size()); ++place) {
@@ -24,14 +25,14 @@ void Heartbeats::vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now) 
 void Heartbeats::on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat) {
   bool was_silent = !replica_.liveness.hears(from, turn.now);
   bool came_back = replica_.liveness.heard(from, heartbeat.hears_you, turn.now);
-  // A peer that we have not heard for a while gets a heartbeat at once, so that it learns that we hear it again. The
-  // Hello goes first, so that the peer learns whether its disk is an old image before it gets any request.
+  // A peer that was silent for a while gets a heartbeat at once, to show that we hear the peer again. A Hello is sent
+  // before the heartbeat, so that the peer learns whether its disk is an old image before any request arrives.
   if (was_silent) membership_.introductions.meet(turn, from);
   if (was_silent || heartbeat.asks) send(turn, from);
   if (!came_back) return;
-  // The peer has missed gossip too, including the addresses at which clients reach other nodes.
+  // A peer that was down has missed gossip, including the addresses at which clients reach other nodes.
   replica_.send(turn, from, {}, replica_.profiles.tell());
-  // Start handoff and anti-entropy soon, after a random delay so that not all pairs of nodes do it at once.
+  // Start handoff and anti-entropy soon, after a random delay, so that not all pairs of nodes start at the same moment.
   const uint64_t drawn = hash64(replica_.incarnation().to_string(), from + static_cast<uint64_t>(turn.now.count()));
   replica_.timers.add(turn.now + Duration(drawn % static_cast<uint64_t>(kJitter.count())),
                       {Timer::Kind::kReconcile, from});

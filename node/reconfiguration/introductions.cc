@@ -13,8 +13,10 @@ namespace {
 constexpr const char* kAgeKey = "~age";        // our disk's age
 constexpr const char* kOtherAgeKey = "~age:";  // followed by a peer's name: that peer's disk age
 constexpr Duration kGrowInterval = std::chrono::seconds(1);
-constexpr Duration kTellInterval = std::chrono::seconds(1);     // between Hellos until the peer knows our age
-constexpr Duration kRepeatInterval = std::chrono::seconds(10);  // between Hellos after that
+// The time between Hellos to a peer that does not know our disk's age yet.
+constexpr Duration kTellInterval = std::chrono::seconds(1);
+// The time between Hellos to a peer that knows our disk's age.
+constexpr Duration kRepeatInterval = std::chrono::seconds(10);
 
 uint64_t hash_of(const RoutingTable& table) {
   std::string bytes;
@@ -142,7 +144,7 @@ void Introductions::settle(Turn& turn) {
     being_written_ = 0;
     age_on_disk_ = age_;
     for (Other& one : others_) one.knows_us = false;
-    // Only this many peers are told the new age at once. tick() tells the others.
+    // Only a few peers are told the disk's new age at once. tick() tells the other peers later.
     const size_t few = replica_.options().heartbeat_fanout;
     for (size_t i = 0; i < std::min(few, replica_.others().size()); ++i) {
       if (replica_.liveness.hears(replica_.others()[i], turn.now)) tell(turn, replica_.others()[i]);
@@ -167,15 +169,17 @@ void Introductions::remember(Turn& turn, NodeIndex node, const DiskAge& disk) {
 void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   Other& one = other(from);
   one.introduced = true;
-  replica_.guard.may_resurrect = false;  // if this disk is an old image, the code below sets its records aside
+  // If the Hello shows that this disk is an old image, this function sets the disk's records aside, so the records
+  // cannot resurrect deleted keys.
+  replica_.guard.may_resurrect = false;
   if (hello.forgotten_ms > replica_.forgotten_ms) replica_.forget_until(turn, hello.forgotten_ms);
   compare(turn, from, epoch, hello);
 
   const DiskAge ours{voters_.disk(), replica_.incarnation(), age_on_disk_};
   one.knows_us = hello.yours == ours;
   const bool another_life = hello.yours.disk == ours.disk && hello.yours.life != ours.life;
-  // The peer remembers a different disk for this node. Either ours is an image of a disk that was replaced since, or
-  // the peer has not heard of ours yet. Recovering is harmless in the second case.
+  // The peer remembers a different disk for this node. Either our disk is an image of a disk that was replaced since,
+  // or the peer has not heard of our disk yet. In the second case a recovery is needless but harmless.
   const bool another_disk = !hello.yours.disk.is_null() && hello.yours.disk != ours.disk && found_age() > 0;
   const bool old = another_disk || (another_life && hello.yours.age > found_age_);
   if (old && !replica_.hooks.planted(Bug::kTrustOldDisk)) {
@@ -194,8 +198,8 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
                                   : !one.disk.disk.is_null() && hello.found_age > 0;
   if (outdated) return meet(turn, from);  // our Hello tells the peer that its disk is an old image
   // Do not remember the name of a peer's first disk until the peer has stored that name. If the peer crashed before
-  // storing it, the peer would pick a new name. We would then take its disk for an old image, and it would lose its
-  // vote.
+  // storing the name, the peer would pick a new one. We would then take the peer's disk for an old image, and the peer
+  // would lose its vote.
   DiskAge theirs = hello.mine;
   if (theirs.age == 0 && one.disk.disk.is_null()) theirs.disk = {};
   if (theirs == one.disk || (same_disk && theirs.age < one.disk.age)) return;
@@ -203,9 +207,9 @@ void Introductions::on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const H
   tell(turn, from);
 }
 
-// Compares the peer's table with ours, if both have the same epoch. In epoch 1 each node derives its own table, and a
-// node without a majority for its table stops serving. Later tables were agreed on, and differ only if two clusters
-// have met.
+// Compares the peer's routing table with ours, if both have the same epoch. In epoch 1 each node derives its own table,
+// and a node stops serving unless its table has a majority among the members that it has met. The tables of later
+// epochs were agreed on, and differ only if two clusters have met.
 void Introductions::compare(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello) {
   Other& one = other(from);
   if (epoch != replica_.table().epoch) return;

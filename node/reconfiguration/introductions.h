@@ -42,12 +42,12 @@ class Introductions {
   void settle(Turn& turn);       // called after every step, to advance and announce the disk's age
 
   void meet(Turn& turn, NodeIndex other);  // sends a Hello to a peer that is new or was silent
-  // Whether the peer has sent a Hello since this process started. If it has not, this function sends it a Hello. Until
-  // the peer's Hello arrives, this node must not answer the peer from its disk, because the peer may know that the disk
-  // is an old image.
+  // Whether the peer has sent a Hello since this process started. If not, this function sends a Hello to the peer.
+  // Until the peer's Hello arrives, this node must not answer the peer with data from our disk, because the peer may
+  // know that our disk is an old image.
   bool met(Turn& turn, NodeIndex other);
-  // Whether a peer at this epoch may run an old version that never sends Hello. That is impossible once the cluster has
-  // a name. A peer with a newer table may know a name that this node has not learnt yet.
+  // Whether a peer at this epoch may run an old version that never sends Hello. No peer runs such a version once the
+  // cluster has a name. A peer with a newer routing table may know of a cluster name that this node has not learnt yet.
   bool may_never_greet(uint64_t epoch) const;
   void on_hello(Turn& turn, NodeIndex from, uint64_t epoch, const Hello& hello);
 
@@ -82,12 +82,12 @@ class Introductions {
   Voters& voters_;
   OldImage& old_image_;
   bool greeted_ = false;
-  uint64_t found_age_ = 0;      // our disk's age at start-up; 0: it was empty
+  uint64_t found_age_ = 0;      // our disk's age at start-up; 0: the disk was empty
   Actor found_disk_ = {};       // our disk's name at start-up
-  uint64_t age_ = 0;            // the newest age, which may not be on disk yet
-  uint64_t age_on_disk_ = 0;    // the age that may be announced
-  uint64_t being_written_ = 0;  // journal number of the write of age_; 0: it is on disk
-  uint64_t changes_ = 0;        // Journal::changes() when the age last grew
+  uint64_t age_ = 0;            // our disk's newest age, which may not be stored yet
+  uint64_t age_on_disk_ = 0;    // our disk's newest stored age, which may be announced
+  uint64_t being_written_ = 0;  // journal number of the pending write of age_; 0: no write is pending
+  uint64_t changes_ = 0;        // the value of Journal::changes() when our disk's age last grew
   Instant grown_{0};
   std::map<std::string, DiskAge> loaded_;  // the peers' disk ages read from storage, by node name
   std::deque<Other> others_;               // indexed by node; a deque, so that references survive growth
@@ -95,7 +95,8 @@ class Introductions {
   std::string alone_;    // How our first routing table differs from that of most other members; empty if it does not.
   std::string refused_;  // why a peer last rejected this node's greeting
   Instant refused_at_ = kNever;  // when a peer last rejected our greeting
-  // The last rejection said that our name is taken. Such a rejection is ignored while any peer is up.
+  // Whether a peer's last rejection of our greeting said that our name is taken. Such a rejection is ignored while any
+  // peer is up.
   bool name_taken_ = false;
   std::string settings_;  // in epoch 1: the settings from which the table was derived
 };

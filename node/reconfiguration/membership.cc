@@ -15,7 +15,8 @@ namespace node {
 namespace {
 
 constexpr Duration kCommandPatience = std::chrono::seconds(10);
-constexpr Duration kJoinPatience = std::chrono::seconds(3);  // short, because a joining node repeats its request
+// How long a member works on a join request. The time is short, because a joining node repeats its request.
+constexpr Duration kJoinPatience = std::chrono::seconds(3);
 constexpr Duration kJoinInterval = std::chrono::milliseconds(500);
 constexpr Duration kSpeakInterval = std::chrono::milliseconds(20);
 constexpr Duration kRemindInterval = std::chrono::seconds(1);
@@ -94,12 +95,13 @@ bool Membership::may_speak_to(NodeIndex peer, Instant now) {
 
 void Membership::tell_table(Turn& turn, NodeIndex to) {
   if (replica_.table().epoch == 0 || !may_speak_to(to, turn.now)) return;
-  refresh_links(turn);  // the receiver may be a former member, to which there is no link
+  refresh_links(turn);  // the receiver may be a former member, to which this node has no link yet
   replica_.send(turn, to, {}, NewTable{replica_.table()});
 }
 
-// Sends the table to members that are connected but silent. Such a member may have lost its disk, and with it the names
-// of all nodes that joined later. It ignores messages from unknown nodes, but accepts a table from anybody.
+// Sends the routing table to members that are connected but silent. Such a member may have lost its disk, and so the
+// names of all nodes that joined later. The member then ignores messages from those unknown nodes, but still accepts a
+// table from anybody.
 void Membership::send_table_to_silent_members(Turn& turn) {
   if (replica_.table().epoch == 1 || turn.now - reminded_ < kRemindInterval) return;
   reminded_ = turn.now;
@@ -119,9 +121,9 @@ std::string Membership::own_address() const {
   return vague ? "" : address;
 }
 
-// The address at which to contact a member. If --peers and the table disagree, either may be outdated, so they are
-// tried in turn until the member answers. A node that has itself moved uses only --peers: it may run on a copied disk,
-// and must not contact the original cluster.
+// The address at which to contact a member. If --peers and the routing table give different addresses, either may be
+// outdated, so the two are tried in turn until the member answers. If this node has itself moved, it uses only --peers,
+// because it may run on a copied disk and must not contact the original cluster.
 std::string Membership::expected_at(const Member& member, Instant now) {
   constexpr Duration kTry = std::chrono::seconds(3);
   const std::vector<Peer>& peers = replica_.options().peers;
@@ -136,7 +138,7 @@ std::string Membership::expected_at(const Member& member, Instant now) {
   return place.as_asked ? peer->address : member.address;
 }
 
-// If the table lists this node under another address, asks the members to agree on the current one.
+// If the routing table lists this node under an outdated address, asks the members to agree on the current address.
 void Membership::tell_address(Turn& turn) {
   const std::string address = own_address();
   const Member* me = replica_.table().find(replica_.name(replica_.self()));
@@ -147,8 +149,8 @@ void Membership::tell_address(Turn& turn) {
   on_join(turn, here);
 }
 
-// Whether this node accepts greetings from any cluster. It does while it joins, and when it has lost its disk and hears
-// none of its configured peers, which may all have left since.
+// Whether this node accepts greetings from any cluster. That is so while the node joins. It is also so when the node
+// has lost its disk and hears none of its configured peers, because those peers may all have left the cluster.
 bool Membership::takes_any_cluster(Instant now) const {
   constexpr Duration kLongAlone = std::chrono::seconds(5);
   const RoutingTable& table = replica_.table();
@@ -214,7 +216,7 @@ void Membership::tick(Turn& turn) {
     if (turn.now - asked_to_join_ < kJoinInterval && asked_to_join_.count() > 0) return;
     asked_to_join_ = turn.now;
     const Options& options = replica_.options();
-    // Ask a different contact each time, since any one may be down or have left.
+    // Ask a different contact each time, since any single contact may be down or may have left the cluster.
     replica_.send(turn, replica_.contacts()[next_contact_++ % replica_.contacts().size()], {},
                   Join{options.name, options.address, options.replaces, voters.disk()});
     return;
@@ -234,7 +236,7 @@ void Membership::tick(Turn& turn) {
   }
 }
 
-// The first member in the table that is up proposes, which avoids competing proposals.
+// Of the members that are up, only the first in the routing table proposes, so that proposals do not compete.
 bool Membership::proposes_for_all(Instant now) const {
   const std::vector<Member>& members = replica_.table().members;
   const auto first = std::find_if(members.begin(), members.end(), [&](const Member& member) {
@@ -258,7 +260,7 @@ void Membership::on_join(Turn& turn, const Join& request) {
   advance_changes(turn);
 }
 
-// The check that needs the failure detector: a member that is up cannot be replaced. Returns the reason, or empty.
+// Returns why the failure detector forbids the change, or an empty string. A member that is up cannot be replaced.
 std::string Membership::why_not(const Change& change, Instant now) const {
   const auto lives = [&](const std::string& name) {
     const Member* member = replica_.table().find(name);
@@ -300,8 +302,8 @@ void Membership::maintain_votes(Turn& turn) {
   voters.give_up(turn, std::move(dead));
 }
 
-// Advances each pending change: answers it if it is done, impossible or timed out, and otherwise proposes it when no
-// other proposal is running.
+// Advances each pending change. A change that is done, impossible or timed out gets its reply. Any other change is
+// proposed as soon as no other proposal is running.
 void Membership::advance_changes(Turn& turn) {
   for (auto request = pending_.begin(); request != pending_.end();) {
     Step step = next_step(replica_.table(), request->change);
@@ -313,7 +315,8 @@ void Membership::advance_changes(Turn& turn) {
     std::string resp;
     if (step.kind == Step::Kind::kDone) {
       resp::status(resp, "OK");
-      // A member that asks to join again has lost its disk or missed the new table, so send it the table.
+      // A member that asks to join again has lost its disk or missed the new routing table, so send the table to that
+      // member.
       const NodeIndex node = replica_.nodes().index(request->change.name);
       if (!request->asker && node != Directory::kNobody) tell_table(turn, node);
     } else if (step.kind == Step::Kind::kRefused) {

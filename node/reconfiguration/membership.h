@@ -55,7 +55,8 @@ class Membership {
   // Whether this node has finished its part of the current change.
   bool done(Instant now) const;
 
-  // Executes an ADMIN command. Replies at once if it is refused, and otherwise when the change has begun or timed out.
+  // Executes an ADMIN command. Replies at once if the command is refused, and otherwise when the change has begun or
+  // timed out.
   void command(Turn& turn, ClientId client, uint64_t ticket, const Words& words);
   // The reply to ADMIN STATUS, encoded.
   std::string status(Instant now) const;
@@ -75,13 +76,13 @@ class Membership {
   bool may_finish(Instant now) const;
   bool takes_part(const Member& member) const;  // whether the member has data to fetch or to hand over
   bool is_done(NodeIndex node, Instant now) const;
-  bool proposes_for_all(Instant now) const;  // whether this node is the one that ends changes and names the cluster
+  bool proposes_for_all(Instant now) const;  // whether this node is the member that ends changes and names the cluster
   void advance_changes(Turn& turn);
   void maintain_votes(Turn& turn);
   void refresh_links(Turn& turn);
   std::string expected_at(const Member& member, Instant now);
   bool takes_any_cluster(Instant now) const;
-  std::string own_address() const;  // empty if it is a wildcard or has port 0
+  std::string own_address() const;  // empty if this node's address is a wildcard or has port 0
   void tell_address(Turn& turn);
   void refuse(Turn& turn, std::string why);  // logs why a node's request was refused
   std::string why_not(const Change& change, Instant now) const;
@@ -102,7 +103,8 @@ class Membership {
     bool as_asked = true;  // true: the address from --peers is being tried; false: the address from the table
     Instant since{0};
   };
-  std::map<std::string, Place> places_;  // for members whose address in --peers differs from the table
+  // Which address is being tried, for each member whose address in --peers differs from the routing table's.
+  std::map<std::string, Place> places_;
   Instant reminded_{0};
   Instant asked_to_join_{0};
   Instant told_address_{0};

@@ -152,8 +152,8 @@ bool MisplacedRecords::acknowledged(Turn& turn, const RequestId& id) {
   return true;
 }
 
-// Ends the slot's round if all homes have answered: drops the slot if they have everything, or else lets a new round
-// start.
+// Ends the slot's handover round if all homes have answered. Drops the slot if the homes have all its records, and
+// otherwise lets a new round start.
 void MisplacedRecords::look_at(Turn& turn, Slot slot) {
   auto it = moving_.find(slot);
   bool all = true;
@@ -161,7 +161,8 @@ void MisplacedRecords::look_at(Turn& turn, Slot slot) {
     if (state.asked || state.under_way > 0) return;
     all = all && !state.held_back;
   }
-  // Drop the slot only if it is unchanged, since the homes were asked about its old contents.
+  // Drop the slot only if it has not changed during the round, since the homes confirmed only the slot's earlier
+  // contents.
   if (all && tree().digest(slot) == it->second.digest) return drop(turn, slot);
   moving_.erase(it);
 }
@@ -169,7 +170,7 @@ void MisplacedRecords::look_at(Turn& turn, Slot slot) {
 void MisplacedRecords::drop(Turn& turn, Slot slot) {
   assert(!replica_.is_home(slot, replica_.self()) && "a home never drops its slot");
   moving_.erase(slot);
-  // Drop nothing while a new routing table is being written. Under that table this node may own the slot again, and
+  // Drop nothing while a new routing table is being written. Under the new table this node may own the slot again, and
   // would then rely on records that are still visible but already being erased.
   if (replica_.awaits_table()) return;
   std::vector<std::string> keys;

@@ -39,7 +39,7 @@ class MisplacedRecords {
     size_t under_way = 0;    // records sent to the home and not yet acknowledged
   };
   struct Moving {
-    uint64_t round = 0;   // acknowledgements from earlier rounds are ignored
+    uint64_t round = 0;   // identifies the slot's handover round; acknowledgements from earlier rounds are ignored
     uint64_t digest = 0;  // the slot's digest when the round began
     std::map<NodeIndex, Home> homes;
     Instant since{0};
@@ -61,7 +61,8 @@ class MisplacedRecords {
   std::map<Slot, Moving> moving_;
   std::map<uint64_t, InFlight> by_request_;  // the records in flight, by request number
   uint64_t last_round_ = 0;
-  // The value of Tree::filled() when a scan last found nothing misplaced. While it stays the same, no scan is needed.
+  // The value of Tree::filled() when a scan last found no misplaced records. While Tree::filled() still returns this
+  // value, no scan is needed.
   std::optional<uint64_t> none_at_;
 };
 

@@ -102,7 +102,7 @@ void Paxos::begin_round(Turn& turn) {
   promised_.clear();
   accepted_.clear();
   // Randomised exponential back-off, so that two proposers do not outbid each other for ever. The wait also grows when
-  // answers arrive too late, which means that disks or links are slower than the rounds.
+  // answers arrive too late, because late answers show that a round is too short for the disks or links.
   setbacks_ += std::exchange(too_short_, false);
   const uint64_t longest = static_cast<uint64_t>(kRound.count()) << std::min(setbacks_, 3u);
   const uint64_t drawn = hash64(replica_.incarnation().to_string(), ballot_.round) % longest;

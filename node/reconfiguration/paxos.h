@@ -29,7 +29,7 @@ class Paxos {
   // Loads the vote from storage. Returns false if it is malformed.
   bool load(const std::string& bytes);
 
-  // Keeps proposing until some table, not necessarily this one, is decided for the next epoch. Does nothing if a
+  // Keeps proposing until some table, not necessarily `table`, is decided for the next epoch. Does nothing if a
   // proposal is already running.
   void propose(Turn& turn, RoutingTable table);
   bool proposing() const { return goal_.has_value(); }
@@ -67,13 +67,13 @@ class Paxos {
   Voters& voters_;
   Vote vote_;
 
-  std::optional<RoutingTable> goal_;  // the table to propose, unless a promise reports another
+  std::optional<RoutingTable> goal_;  // the table to propose, unless a promise reports an accepted table
   Ballot ballot_;
   Ballot learnt_;       // the highest accepted ballot reported in a promise
   RoutingTable value_;  // what is proposed in this ballot
   std::map<NodeIndex, bool> promised_, accepted_;
   uint64_t highest_round_ = 0;
-  unsigned setbacks_ = 0;   // rounds for this goal that were outbid or timed out too early
+  unsigned setbacks_ = 0;   // how many rounds of the current proposal were outbid or timed out too early
   bool too_short_ = false;  // an answer arrived for a round that was already abandoned
   Instant retry_at_{0};
 };

@@ -10,7 +10,8 @@ namespace {
 
 constexpr size_t kMostPageBytes = 256u << 10;
 constexpr size_t kLeastPageBytes = 4u << 10;
-constexpr size_t kPagesPerSecond = 20;  // pages are sized so that the rate limit allows at least this many
+// Pages are sized so that the rate limit allows at least this many pages per second.
+constexpr size_t kPagesPerSecond = 20;
 constexpr size_t kSlotsPerPage = 4096;
 constexpr Duration kPumpInterval = std::chrono::milliseconds(10);
 constexpr Duration kAnswerWithin = std::chrono::milliseconds(500);
@@ -96,7 +97,8 @@ void Transfer::on_due(Turn& turn) {
   pump(turn);
 }
 
-// Sends the next request if one is due. It stays with the same owner until that owner is finished or stops answering.
+// Sends the next fetch request if one is due. The requests go to the same old owner until that owner has sent
+// everything or stops answering.
 void Transfer::pump(Turn& turn) {
   if (asked_ && turn.now - asked_->at < kAnswerWithin) return;
   if (asked_) ++last_;

@@ -46,8 +46,8 @@ class Transfer {
   bool done(Instant now) const;
   // Whether this node is gaining the slot, and has not fetched it yet.
   bool lacks(Slot slot) const { return needy_ > 0 && needed_[slot] > 0 && gained_[slot]; }
-  // Whether `table` makes this node an owner of a slot that it still lacks. Call it before begin_epoch() for that
-  // table.
+  // Whether `table` makes this node an owner of a slot whose data the node has not fetched. Call this function before
+  // calling begin_epoch() for `table`.
   bool is_cut_short_by(const RoutingTable& table) const;
   size_t slots_left() const { return needy_; }
   // The nodes that must fetch something in the current change.
@@ -57,8 +57,8 @@ class Transfer {
   struct Source {
     NodeIndex node = Directory::kNobody;
     std::vector<Slot> slots;  // the slots to fetch from this owner
-    size_t complete = 0;      // how many of them are finished
-    std::string next;         // storage key at which to resume in the next slot; empty: at its start
+    size_t complete = 0;      // how many entries of `slots` have been fetched completely
+    std::string next;         // storage key at which to resume in the next slot; empty: at the start of the slot
     bool finished() const { return complete == slots.size(); }
   };
   struct Question {
@@ -72,8 +72,8 @@ class Transfer {
   Replica& replica_;
   std::set<NodeIndex> gaining_;
   std::vector<Source> sources_;
-  std::vector<bool> gained_;      // per slot: this node is a new owner
-  std::vector<uint16_t> needed_;  // per slot: how many more owners it must be fetched from
+  std::vector<bool> gained_;      // per slot: whether this node is a new owner of the slot
+  std::vector<uint16_t> needed_;  // per slot: from how many more old owners the slot must be fetched
   size_t needy_ = 0;              // the number of slots for which needed_ is not 0
   std::optional<Question> asked_;
   size_t last_ = 0;  // index of the source that was asked last

@@ -77,8 +77,8 @@ bool Voters::awaits_founders(Instant now) {
   return !(votes() || must_be_named()) || std::any_of(replica_.others().begin(), replica_.others().end(), awaited);
 }
 
-// Makes this node a founder, which may vote in a new cluster. The condition is that every other live member saw this
-// node's disk before that member had a vote itself.
+// Makes this node a founder, which may vote in a new cluster, once every other live member has seen this node's disk.
+// Each member must have seen the disk before the member had a vote itself.
 void Voters::check_founder(Turn& turn) {
   if (founder_ || replica_.table().epoch != 1) return;
   if (met_us_ < replica_.others().size() && given_up_.empty()) return;

@@ -24,29 +24,31 @@ class Voters {
  public:
   explicit Voters(Replica& replica) : replica_(replica) {}
 
-  // These load items from storage, and return false if an item is malformed.
+  // load_disk() and load_founder() each load an item from storage, and return false if the item is malformed.
   bool load_disk(const std::string& bytes);
   bool load_founder(const std::string& bytes);
   void begin(Turn& turn);  // called once storage is loaded
-  // Gives the disk a new name, which has no vote. Used when the disk turns out to be an old image.
+  // Gives the disk a new name, under which the disk has no vote. Used when the disk turns out to be an old image.
   void take_another_disk(Turn& turn);
 
   const Actor& disk() const { return disk_; }
-  // Whether the disk's name is on disk. Until then it must not be announced, because a crash would change it.
+  // Whether the disk's name has been stored. Until then the name must not be announced, because after a crash the node
+  // would pick a new name.
   bool name_is_stored() const { return replica_.journal.visible_through() >= named_by_; }
   bool votes() const;
-  // Whether this node has no vote while others do, so that they must agree on a table that names its disk.
+  // Whether this node has no vote while other members do. Those members must then agree on a routing table that names
+  // this node's disk.
   bool must_be_named() const;
   // Whether a proposal in epoch 1 should wait. A member that is not yet a founder when that epoch ends loses its vote.
   // So proposals wait until all members report that they vote, for at most ten seconds from the first call.
   bool awaits_founders(Instant now);
 
-  // Records the members that an operator has declared dead to this node.
+  // Records the members that an operator has declared dead by a command to this node.
   void give_up(Turn& turn, std::vector<std::string> names);
   void on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat);
   void put_into(Heartbeat& heartbeat, NodeIndex to) const;
 
-  static constexpr const char* kDiskKey = "disk";  // in Table::kState
+  static constexpr const char* kDiskKey = "disk";  // the key of the disk's name in Table::kState
   static constexpr const char* kFounderKey = "founder";
 
  private:
@@ -66,10 +68,11 @@ class Voters {
   bool founder_ = false;
   uint64_t founded_by_ = 0;  // journal number of the write that made this node a founder
   std::optional<Instant> awaited_since_;
-  std::map<std::string, Actor> loaded_;                     // from storage: the peers' disks that this founder saw
-  std::vector<Other> others_;                               // indexed by node
-  size_t met_us_ = 0;                                       // how many peers have met_us set
-  std::map<NodeIndex, std::vector<std::string>> given_up_;  // per node: the members that it reports as declared dead
+  std::map<std::string, Actor> loaded_;  // from storage: the peers' disks that this founder saw
+  std::vector<Other> others_;            // indexed by node
+  size_t met_us_ = 0;                    // how many peers have met_us set
+  // Per node: the members that, according to that node, an operator has declared dead.
+  std::map<NodeIndex, std::vector<std::string>> given_up_;
 };
 
 }  // namespace node

@@ -14,7 +14,7 @@ namespace node {
 
 class Background {
  public:
-  static constexpr size_t kFloor = 1u << 20;  // bytes per second
+  static constexpr size_t kFloor = 1u << 20;  // the lowest rate limit, in bytes per second
   static constexpr size_t kCeiling = 64u << 20;
   static constexpr Duration kWindow = std::chrono::milliseconds(100);
   static constexpr Duration kSlow = std::chrono::milliseconds(20);
@@ -28,8 +28,8 @@ class Background {
     requests_ += requests;
     slow_ += requests;
   }
-  // Whether `bytes` may be sent now; if so, takes them from the bucket. The bucket may go into debt, so that even a
-  // large record is sent eventually.
+  // Whether `bytes` may be sent now; if so, takes that many bytes from the token bucket. The bucket may go into debt,
+  // so that even a large record is sent eventually.
   bool may(Instant now, size_t bytes) {
     refill(now);
     if (level_ <= 0) return false;

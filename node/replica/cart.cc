@@ -93,8 +93,8 @@ Dot tag_of(const Command& command, const Coordinating& by) {
   return command.identified() ? Dot{command.session, command.seq} : Dot{by.actor, by.next_n};
 }
 
-// Returns those of the additions in `held` that a new addition of the same set member supersedes. An addition to a cart
-// supersedes none.
+// Returns the additions in `held` that are superseded by a new addition of the same member to a set. An addition to a
+// cart supersedes nothing.
 std::vector<Dot> superseded(const Command& command, const Dot& tag, std::vector<Dot> held) {
   const auto stays = [&tag](const Dot& earlier) { return earlier.actor != tag.actor || earlier.n >= tag.n; };
   if (!command.of_set()) return {};
@@ -107,8 +107,8 @@ Applied observed_remove(const Command& command, const Record& local, const Recor
   if (command.adds_item()) {
     const Dot tag = tag_of(command, by);
     const std::vector<Dot> held = command.of_set() ? tags_of(local, by.merge, command) : std::vector<Dot>();
-    // A known tag means a retry. Send the addition again, for replicas that missed it. If it has been removed since,
-    // send only its dot, so that it stays removed.
+    // If the tag is already known, the command is a retry. Send the addition again, for replicas that missed it. If the
+    // addition has been removed since, send only its dot, so that the addition stays removed.
     const Sibling* before = local.find(tag);
     if (before != nullptr) {
       applied.delta.put(*before);
@@ -161,7 +161,8 @@ void put_cart(std::string& reply, const Items& items) {
     for (const CartEntry& entry : entries) quantity += entry.line.quantity;
     resp::array(reply, 3);
     resp::bulk(reply, item);
-    // Clamp only in the reply. The record keeps negative quantities, which may arrive before the addition they cancel.
+    // A negative quantity is shown as 0, but only in the reply. The record keeps negative quantities, because they may
+    // arrive before the addition that they cancel.
     resp::integer(reply, std::max<int64_t>(quantity, 0));
     resp::array(reply, entries.size() * 2);
     for (const CartEntry& entry : entries) {

@@ -50,8 +50,8 @@ class Journal {
   // Emits a Persist effect and returns its number. `news` is the delta that produced `value`, for the change log.
   uint64_t write(Turn& turn, Timers& timers, Table table, const std::string& key, std::optional<std::string> value,
                  std::string_view news = {});
-  // Queues `then`, which take_due() returns once write `number` is on disk. For any one key, the numbers must not
-  // decrease from call to call.
+  // Queues the action `then`, which take_due() returns once write `number` is on disk. In calls that concern the same
+  // key, `number` must not decrease from one call to the next.
   void when(uint64_t number, Continuation then);
   // Cancels the acknowledgements of all writes that are still waiting for the disk.
   void acknowledge_nothing();
@@ -72,7 +72,7 @@ class Journal {
     uint64_t number;
     Continuation then;
   };
-  void release(Turn& turn, uint64_t through);  // emits the held-back writes up to this number
+  void release(Turn& turn, uint64_t through);  // emits the held-back writes up to number `through`
   std::deque<Wait> take_all() { return std::exchange(waits_, {}); }
 
  private:

@@ -16,9 +16,9 @@ const Claim* claim_of(const Actor& session, const Linear& local, const Linear& s
   return ours == nullptr || (theirs != nullptr && *ours < *theirs) ? theirs : ours;
 }
 
-// The first tag counter of an epoch, which is above all counters of earlier epochs. This matters when a former home
-// delivers a write late, after the write's retry got a second tag here and was overwritten. The late copy must lose to
-// everything written since.
+// The first tag counter of an epoch, which is above all counters of earlier epochs. The reason: a former home may
+// deliver a write late, after a retry of the write got a second tag at this node and was overwritten. The late copy
+// must lose to everything written since.
 uint64_t first_counter(uint64_t epoch) { return (epoch - 1) << 32; }
 
 }  // namespace

@@ -59,7 +59,7 @@ Types types_in(const Record& record) {
 }
 
 // Fails if the key holds another type than the command expects. A key can hold two types after a partition heals; each
-// command then sees its own type.
+// command then sees only the data of the type that it expects.
 Result<void> check_type(const Command& command, const Record& record) {
   if (command.kind == Command::Kind::kExists && record.linear.empty()) return {};
   const Type wanted = type_of(command);
@@ -69,8 +69,8 @@ Result<void> check_type(const Command& command, const Record& record) {
     if (!held[static_cast<size_t>(type)]) continue;
     const bool counter = type == Type::kCounter;
     const bool linear = type == Type::kLinear || wanted == Type::kLinear;
-    // As in Redis, GET can read a counter, and DEL deletes any type. But DEL cannot delete a counter, because its
-    // totals only grow (counter.cc).
+    // As in Redis, GET can read a counter, and DEL deletes any type. The exception is that DEL cannot delete a counter,
+    // because a counter's totals only grow (counter.cc).
     if (!linear && (counter ? command.kind == Command::Kind::kGet : command.kind == Command::Kind::kDel)) return {};
     if (counter && !linear && command.kind == Command::Kind::kDel) {
       return tl::unexpected(Error{Error::Kind::kWrongType, "a counter cannot be deleted; DECRBY what GET shows"});

@@ -16,23 +16,23 @@
 
 namespace node {
 
-// The data types. A key holds one of them, and each command applies to one.
+// The data types. Each key holds one type, and each command applies to one type.
 enum class Type { kPlain, kCart, kSet, kCounter, kLinear };
 
 // What a write needs to know about its coordinator.
 struct Coordinating {
   Actor actor;      // this incarnation
-  uint64_t next_n;  // the number of its next dot for this key
-  Tally tally;      // its totals for this key so far, from increments without an ID
+  uint64_t next_n;  // the number of the coordinator's next dot for the key
+  Tally tally;      // the coordinator's counter totals for the key so far, from increments without an ID
   int64_t wall_ms = 0;
   Merge merge = Merge::kObservedRemove;
   TestHooks hooks = {};
-  uint64_t epoch = 1;  // the epoch of its routing table
+  uint64_t epoch = 1;  // the epoch of the coordinator's routing table
 };
 
 struct Applied {
   Record delta;
-  std::string reply;           // RESP
+  std::string reply;           // the client's reply, encoded in RESP
   bool many_siblings = false;  // the write leaves at least Options::kManySiblings siblings
 };
 

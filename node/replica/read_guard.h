@@ -21,12 +21,12 @@ struct ReadGuard {
   // The node holds everything that it ever acknowledged: it has kept its disk, or has recovered from losing it.
   bool complete = true;
 
-  // The members that have not sent a Hello since this node started with data on its disk. Any of them may know that the
-  // disk is an old image.
+  // The members that have not sent a Hello since this node started with data on its disk. Any of these members may know
+  // that the disk is an old image.
   std::vector<NodeIndex> silent_witnesses;
 
-  // The disk was last written so long ago that tombstones may have been erased since, and no member has confirmed it
-  // yet. While this is set, the node also delivers no hints, and repairs no replica from its own copy.
+  // The disk was last written so long ago that tombstones may have been erased since, and no member has confirmed the
+  // disk yet. While this flag is set, the node also delivers no hints, and repairs no replica from its own copy.
   bool may_resurrect = false;
 
   struct Read {
@@ -41,7 +41,8 @@ struct ReadGuard {
   // Smaller quorums promise nothing, and need no witnesses.
   static size_t witnesses_for(size_t r, size_t w, size_t n) { return r + w > n ? w : 0; }
 
-  // Whether the node answers reads of this kind at all. If not, it counts as unavailable for them.
+  // Whether the node answers any reads of the given kind, sloppy or strict. If not, the node counts as unavailable for
+  // such reads.
   bool takes_part(bool sloppy) const { return sloppy || complete; }
 
   // Whether the node's copy of a key with this placement may be shown to the read.

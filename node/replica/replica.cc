@@ -33,14 +33,15 @@ Replica::Replica(const Options& options, Actor incarnation, Instant now)
   if (options.join.empty()) {
     set_table(RoutingTable::first(options));
   } else {
-    // The contacts' names are not known yet, so their addresses serve as names.
+    // The names of the members given with --join are not known yet, so their addresses serve as names.
     for (const std::string& contact : options.join) contacts_.push_back(nodes_.add(contact));
     set_table({});
   }
 }
 
 void Replica::adopt(Turn& turn, RoutingTable table) {
-  // Ignore tables that are not newer, and tables of other clusters, which omit this node or have another cluster name.
+  // Ignore a routing table that is not newer than ours, or that belongs to another cluster. A table of another cluster
+  // omits this node or has another cluster name.
   if (table.epoch <= std::max(table_.epoch, adopted_) || table.find(name(self_)) == nullptr) return;
   if (!table_.cluster.is_null() && table.cluster != table_.cluster) return;
   adopted_ = table.epoch;

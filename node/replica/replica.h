@@ -29,7 +29,7 @@
 namespace node {
 
 struct CommandStats {
-  uint64_t failed = 0;     // answered with an error
+  uint64_t failed = 0;     // requests that were answered with an error
   Histogram microseconds;  // latency from request to reply, including failed requests
 };
 
@@ -41,9 +41,9 @@ struct Counters {  // since the start of the process, for DEBUG STATS and INFO
   uint64_t forwards = 0;
   uint64_t timeouts = 0;
   uint64_t unavailable = 0;
-  uint64_t busy = 0;           // refused for overload
+  uint64_t busy = 0;           // requests that were refused because of overload
   uint64_t expired = 0;        // requests from peers that were dropped because their deadline had passed
-  uint64_t many_siblings = 0;  // writes that left a key with Options::kManySiblings or more
+  uint64_t many_siblings = 0;  // writes that left a key with at least Options::kManySiblings siblings
   uint64_t repairs = 0;        // records sent by read repair
   uint64_t exchanges = 0;      // anti-entropy rounds begun
   uint64_t synced = 0;         // records sent by anti-entropy
@@ -73,12 +73,12 @@ class Replica {
   // ---- Who keeps a key
   const RoutingTable& table() const { return table_; }
   const Layout& layout() const { return layout_; }
-  // Persists a newly agreed routing table. Once it is on disk, the journal returns an Install action for it
-  // (journal.h).
+  // Persists a newly agreed routing table. Once the table is on disk, the journal returns an Install action for the
+  // table (journal.h).
   void adopt(Turn& turn, RoutingTable table);
-  // Switches to a routing table that is on disk. Its epoch must be higher than the current one.
+  // Switches to a routing table that is on disk. The table's epoch must be higher than the current epoch.
   void install(RoutingTable table);
-  // Like install(), but for start-up, when the table comes from the settings or from storage and may have any epoch.
+  // Sets the routing table at start-up, from the settings or from storage. The table may have any epoch.
   void set_table(RoutingTable table);
   bool member() const;   // this node is a member, or is joining
   bool leaving() const;  // this node is leaving or has left, so it takes no more hints
@@ -102,8 +102,8 @@ class Replica {
     }
   }
   bool up(NodeIndex node, Instant now) const { return liveness.up(node, now); }
-  // The queueing delay that the node reports by gossip, in units of 10 ms. Smaller differences should not affect
-  // routing.
+  // The queueing delay that `node` reports by gossip, in units of 10 ms. The unit is coarse so that small differences
+  // do not affect routing.
   uint64_t delay_of(NodeIndex node) const;
 
   // ---- Sending
@@ -119,18 +119,20 @@ class Replica {
     return records.merge(turn, timers, key, delta);
   }
   uint64_t replace(Turn& turn, const std::string& key, const Record& record);
-  // Merges an encoded record into the hint for `home`. Returns false if a limit on hints forbids it, or `delta` is
-  // malformed.
+  // Merges an encoded record into the hint for `home`. Returns false if keeping the hint would break a limit on hints,
+  // or if `delta` is malformed.
   bool keep_hint(Turn& turn, NodeIndex home, const StoredKey& key, std::string_view delta, uint64_t& number);
   void drop_hint(Turn& turn, const std::string& hint_key);
-  bool keeps_hint_of(const std::string& storage_key) const;  // for any home
-  // Erases a tombstone, but remembers this incarnation's highest dot in it, so that the dot is never reused.
+  bool keeps_hint_of(const std::string& storage_key) const;  // whether a hint of the key is kept for any home
+  // Erases a tombstone. Remembers the highest dot that this incarnation has in the tombstone, so that the dot is never
+  // reused.
   void reap(Turn& turn, const std::string& storage_key);
-  // Erases a record without leaving a tombstone. If it holds updates of this incarnation, `before_drop` is called
-  // first, so that the coordinator's dots and totals for the key never go back.
+  // Erases a record without leaving a tombstone. If the record holds updates of this incarnation, `before_drop` is
+  // called first, so that the coordinator never reuses a dot or lowers a total for the key.
   void drop(Turn& turn, const std::string& storage_key);
   std::function<void(const std::string& key, const Record& record)> before_drop;
-  // Called before a new table is persisted, so whatever it writes is on disk no later than the table.
+  // Called before a new routing table is persisted, so whatever this callback writes is on disk no later than the
+  // table.
   std::function<void(Turn& turn, const RoutingTable& table)> before_adopt;
   uint64_t reaped_dots() const { return reaped_dots_; }
   // The encoded record that a read of the key gets: the state on disk, merged with the key's hints if `with_hints`. Ask
@@ -138,11 +140,11 @@ class Replica {
   std::string shown(const StoredKey& key, bool with_hints) const;
   // The state that the next write coordinated here builds on, including changes that are not on disk yet.
   Record building_on(const StoredKey& key) const;
-  // Makes the writes that reached the disk visible, and returns the actions that waited for them. Call it until the
-  // result is empty.
+  // Makes the writes that reached the disk visible, and returns the actions that waited for those writes. Call this
+  // function repeatedly until the result is empty.
   const std::vector<Continuation>& settle(Instant now);
 
-  static constexpr const char* kTableKey = "table";  // in Table::kState
+  static constexpr const char* kTableKey = "table";  // the key of the routing table in Table::kState
 
   static std::string hint_key(const std::string& home, const std::string& storage_key);
   static std::string hint_prefix(const std::string& home);
@@ -160,8 +162,8 @@ class Replica {
   Counters counters;
   Background background;
   ReadGuard guard;
-  // Set when the node starts with an empty disk. By this time, every request that the node's earlier incarnation
-  // acknowledged has ended, so every acknowledged write can be fetched from the other replicas.
+  // The time by which every request that the node's earlier incarnation acknowledged has ended. From then on, every
+  // acknowledged write can be fetched from the other replicas. Set when the node starts with an empty disk.
   Instant former_life_over{0};
   // Tombstones made up to this wall clock time, in ms, may have been erased on all members (antientropy/reaper.h). An
   // older copy of a record could therefore resurrect a deleted key.

@@ -27,22 +27,22 @@ class RecordTable {
   // The visible state; empty if there is none. The bytes are valid until the next change.
   std::string_view visible_bytes(const StoredKey& key) const;
   Record visible(const StoredKey& key) const;
-  // The newest state, staged or visible. The next write builds on it.
+  // The key's newest state, whether or not it is on disk yet. The next write builds on this state.
   std::string_view latest_bytes(const StoredKey& key) const;
   Record latest(const StoredKey& key) const;
   // Whether the key's visible state has this digest, and the key has no staged state.
   bool unchanged_since(const StoredKey& key, uint64_t digest) const;
-  // Merges an encoded record into the latest state. Returns the journal number to wait for before acknowledging it:
-  // that of a new write, of a staged write that already contains the delta, or 0 if the disk already has it. Returns
-  // nullopt if `delta` is malformed.
+  // Merges an encoded record into the key's latest state. Returns the journal number to wait for before acknowledging
+  // the merge: the number of a new write, or of a pending write that already contains the delta, or 0 if the disk
+  // already has the delta. Returns nullopt if `delta` is malformed.
   std::optional<uint64_t> merge(Turn& turn, Timers& timers, const StoredKey& key, std::string_view delta);
   // Replaces the key's state without merging.
   uint64_t replace(Turn& turn, Timers& timers, const StoredKey& key, const Record& record);
   void erase(Turn& turn, Timers& timers, const StoredKey& key);
-  // Hides the records that are being erased at once, without waiting for the disk.
+  // Immediately hides the records that are being erased, without waiting for the erasure to reach the disk.
   void hide_erased(Instant now);
 
-  // Makes visible what has reached the disk.
+  // Makes the states visible whose writes, up to journal number `through`, have reached the disk.
   void show(uint64_t through, Instant now);
 
   const Tree& tree() const { return tree_; }  // holds the visible states

@@ -9,8 +9,8 @@ namespace node {
 namespace {
 constexpr unsigned kWord = 64;
 
-// Prefetches only the first cache lines and the last; the hardware prefetcher follows a longer read. Inlining is
-// forced, because g++ would otherwise remove the call as having no effect.
+// Prefetches only the first few cache lines and the last line; the hardware prefetcher takes care of the rest of a long
+// read. Inlining is forced, because g++ would otherwise remove the call as having no effect.
 [[gnu::always_inline]] inline void prefetch_bytes(const void* begin, size_t size) {
   constexpr size_t kLine = 64, kMost = 8 * kLine;
   const auto* bytes = static_cast<const char*>(begin);
@@ -61,8 +61,8 @@ std::vector<Slot> Tree::take_changed() {
   return std::exchange(news_, {});
 }
 
-// Scans linearly. A leaf is small and seldom cached, so a scan loads it all at once, while a binary search would take
-// one cache miss after another.
+// Finds the key's position by a linear scan. A leaf is small and seldom cached. A scan loads the whole leaf at once,
+// while a binary search would take one cache miss after another.
 size_t Tree::place_of(const std::vector<Kept>& items, const StoredKey& key) {
   size_t place = 0;
   for (const Kept& kept : items) place += kept.hash < key.hash;

@@ -24,7 +24,7 @@ namespace node {
 
 class Tree {
  public:
-  struct Item {            // valid until the next change
+  struct Item {            // an Item is valid until the tree next changes
     uint64_t hash = 0;     // hash of the key
     uint64_t digest = 0;   // hash of key and bytes
     std::string_view key;  // a storage key
@@ -35,8 +35,8 @@ class Tree {
   ~Tree();
 
   std::optional<Item> find(const StoredKey& key) const;
-  // Prefetches the memory that find() will need for these keys. One lookup has three cache misses in a row; this
-  // overlaps the misses of all the keys.
+  // Prefetches the memory that find() will need for these keys. One lookup has three cache misses in a row; prefetching
+  // lets the misses of all the keys overlap.
   void prefetch(std::span<const StoredKey> keys) const;
   void put(const StoredKey& key, std::string_view bytes, uint64_t digest, Instant now);
   void erase(const StoredKey& key, Instant now);
@@ -55,21 +55,22 @@ class Tree {
   std::vector<Slot> take_changed();
   size_t count(const Region& region) const;
 
-  // Calls visit(item) for each item of the region in the order of hash and key, until it returns false.
+  // Calls visit(item) for each item of the region in the order of hash and key, until `visit` returns false.
   template <typename Visit>
   bool each(const Region& region, Visit visit) const {
     const Branch& branch = closest(region);
     return each_below(branch, region, visit);
   }
-  // Like each(), for the items in the slot of `key`, starting at the position of `key`, which need not exist. A key
-  // that consists of the slot number alone starts at the slot's first item.
+  // Calls visit(item) for the items in the slot of `key`, until `visit` returns false. Starts at the position of `key`,
+  // which need not exist. A key that consists of the slot number alone starts at the slot's first item.
   template <typename Visit>
   bool each_in_slot_from(const StoredKey& key, Visit visit) const {
     return each({key.slot(), 0, 0}, [&](const Item& item) {
       return (key.bytes.size() > kSlotBytes && before(item.hash, item.key, key)) || visit(item);
     });
   }
-  // Like each(), for all items from `key` on, across slots. An empty key starts at the first item.
+  // Calls visit(item) for all items from `key` on, across slots, until `visit` returns false. An empty key starts at
+  // the first item.
   template <typename Visit>
   bool each_from(const std::string& key, Visit visit) const {
     const StoredKey from = key.size() < kSlotBytes ? storage_key(0, "") : key;
@@ -111,7 +112,7 @@ class Tree {
   Branch& branch_of(Slot slot);
   void change(Slot slot, uint64_t digest, Instant now);
   void mark(Slot slot, bool holds);
-  // The deepest branch that contains the region. If that is a leaf, it may also hold items outside the region.
+  // The deepest branch that contains the region. If that branch is a leaf, it may also hold items outside the region.
   const Branch& closest(const Region& region) const;
   static void split(Branch& leaf, unsigned depth);
 
@@ -130,7 +131,7 @@ class Tree {
   }
 
   size_t leaf_items_;
-  std::vector<std::unique_ptr<Branch>> slots_;  // null for a slot that never held an item
+  std::vector<std::unique_ptr<Branch>> slots_;  // the root of each slot's tree; null for a slot that never held an item
   // The root digest of each slot, stored contiguously because anti-entropy scans all of them.
   std::vector<uint64_t> digests_;
   std::vector<Instant> changed_;

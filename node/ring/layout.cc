@@ -49,9 +49,9 @@ bool Placement::is_home(NodeIndex node) const {
   return std::find(preference_list.begin(), fallbacks, node) != fallbacks;
 }
 
-// While N changes, the old and the new set of owners differ in size, and `asked` is meant for the larger set. For the
-// smaller set, the sum of R and W is reduced by the difference in size, so reads and writes still overlap. The result
-// is never below the set's own quorum, unless the request asked for less.
+// While N changes, the old and the new set of owners differ in size, and the quorum `asked` is meant for the larger
+// set. For the smaller set, the sum of R and W is reduced by the difference in size, so that reads and writes still
+// overlap. The result is never below the set's own R or W, unless `asked` is lower.
 size_t Placement::needed(size_t set, size_t asked, bool writes) const {
   const size_t size = owners[set].size();
   if (quorums.empty()) return std::min(asked, size);
@@ -96,7 +96,7 @@ Layout::Layout(const RoutingTable& table, Directory& directory) {
     placement.end = end;
     const Nodes& owners = placement.owners.front();
     for (size_t i = 0; i < owners.size(); ++i) {
-      if (owners[i] >= kept_.size()) continue;  // kNobody: the Directory was full
+      if (owners[i] >= kept_.size()) continue;  // the owner is kNobody, because the Directory was full
       const int slots = static_cast<int>(end - begin);
       kept_[owners[i]].slots += slots;
       if (i == 0) kept_[owners[i]].first += slots;

@@ -16,7 +16,7 @@ struct Placement {
   // The sets of homes that must each supply a quorum. Normally there is one. While the slot changes owners there are
   // two: the homes before the change and the homes after it.
   std::vector<std::vector<NodeIndex>> owners;
-  std::vector<Quorums> quorums = {};  // while N changes: the N, R and W of each set; otherwise empty
+  std::vector<Quorums> quorums = {};  // while N changes: the N, R and W of each set in `owners`; otherwise empty
 
   // How many nodes of owners[set] must take part in a read or write whose quorum is `asked`.
   size_t needed(size_t set, size_t asked, bool writes) const;
@@ -31,7 +31,8 @@ class Layout {
   Layout(const RoutingTable& table, Directory& directory);
 
   const Placement& at(Slot slot) const { return placements_[placement_of_slot_[slot]]; }
-  // All distinct placements, in slot order. Neighbouring slots mostly share one, so there are far fewer than slots.
+  // All distinct placements, in slot order. Neighbouring slots mostly share a placement, so there are far fewer
+  // placements than slots.
   const std::vector<Placement>& placements() const { return placements_; }
   // How many slots the node is a home of (or the first home of), ignoring a membership change in progress.
   int slots_kept(NodeIndex node, bool first_only) const;

@@ -18,8 +18,8 @@ struct Member {
   std::string name;
   std::string address;
   State state = State::kMember;
-  int weight = kOrdinary;  // its share of the slots, in percent of an ordinary member's
-  // The disk that holds the member's vote (reconfiguration/voters.h). If it is null, the member votes with the disk
+  int weight = kOrdinary;  // the member's share of the slots, in percent of an ordinary member's share
+  // The disk that holds the member's vote (reconfiguration/voters.h). If `disk` is null, the member votes with the disk
   // that it had when the cluster was founded.
   Actor disk = {};
 

@@ -14,7 +14,7 @@ struct Region {
 
   Slot slot = 0;
   uint8_t depth = 0;    // length of the prefix, in nibbles
-  uint64_t prefix = 0;  // in the upper bits; the other bits are 0
+  uint64_t prefix = 0;  // the prefix of the hashes, in the upper bits; the other bits are 0
 
   bool contains(uint64_t hash) const { return depth == 0 || (hash ^ prefix) >> (64 - 4 * depth) == 0; }
   Region child(unsigned nibble) const {

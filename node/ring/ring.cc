@@ -17,7 +17,8 @@ Slot slot_of(std::string_view key) {
 
 Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_of_slot_(kSlots, 0) {
   const size_t numbers = members.empty() ? 0 : *std::max_element(members.begin(), members.end()) + size_t{1};
-  std::vector<size_t> met(numbers, points.size());  // per member: the last starting point whose list includes it
+  // Per member: the last point whose preference list the member was added to.
+  std::vector<size_t> met(numbers, points.size());
   lists_.reserve(points.size());
   ends_.reserve(points.size());
   size_t next = 0;  // the first slot that has no preference list yet
@@ -39,7 +40,7 @@ Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_o
     lists_.push_back(std::move(preference_list));
     ends_.push_back(points[start].slot + 1u);
   }
-  // The slots after the last point keep index 0, because they belong to the first point.
+  // The slots after the last point belong to the first point, so their entries in list_of_slot_ stay 0.
   if (lists_.empty()) {
     lists_.push_back(members);
     ends_.push_back(kSlots);

@@ -30,18 +30,18 @@ using Points = std::vector<Point>;  // sorted by slot; no slot occurs twice
 
 class Ring {
  public:
-  // `members` lists all members on the ring. Those without a point come last in every preference list.
+  // `members` lists all members on the ring. Members without a point come last in every preference list.
   Ring(const Points& points, const std::vector<NodeIndex>& members);
   static constexpr NodeIndex kNobody = Directory::kNobody;
 
   // All members, homes first.
   const std::vector<NodeIndex>& preference_list(Slot slot) const { return lists_[list_of_slot_[slot]]; }
-  // The end (exclusive) of the range of slots from `slot` on that share its preference list.
+  // The end (exclusive) of the range of slots that starts at `slot` and has the same preference list throughout.
   unsigned end(Slot slot) const;
 
  private:
-  std::vector<std::vector<NodeIndex>> lists_;  // one for each point
-  std::vector<unsigned> ends_;                 // for each point, the first slot after it
+  std::vector<std::vector<NodeIndex>> lists_;  // one preference list for each point
+  std::vector<unsigned> ends_;                 // for each point, the first slot after the point
   std::vector<uint16_t> list_of_slot_;         // for each slot, an index into the preference lists
 };
 

@@ -9,8 +9,8 @@ namespace node {
 namespace {
 
 // The format version of the optional fields that follow the points in an encoded table. Tables written by commit
-// db89b7f lack these fields. The decoder notices that because the input ends: a table always comes last in a message or
-// stored item.
+// db89b7f lack these fields. The decoder recognises such a table because the input ends after the points: a table
+// always comes last in a message or stored item.
 constexpr uint64_t kFormat = 2;
 
 void put(Writer& w, const Points& points) {

@@ -27,29 +27,29 @@ struct Quorums {
 
 struct RoutingTable {
   uint64_t epoch = 0;  // 0: this node knows of no cluster yet
-  int replicas = 0;    // N; the next two fields are R and W
+  int replicas = 0;    // N: how many homes each key has
   int read_quorum = 0;
   int write_quorum = 0;
   RingKind ring;
   std::vector<Member> members;  // the founding members sorted by name, then the others in the order of joining
   Points points;                // the owners; during a transition, the old owners
   Points next;                  // during a transition, the new owners; otherwise empty
-  // The cluster's permanent random name, chosen once all founding members have met. It stays null until then, and as
-  // long as some member runs an old version that cannot read tables with a name.
+  // The cluster's permanent random name, chosen once all founding members have met. The name stays null until then, and
+  // also while some member runs an old version that cannot read tables with a name.
   Actor cluster = {};
   Quorums next_quorums = {};  // the new N, R and W while they are being changed; otherwise all 0
 
   // The table of epoch 1, which each founding member derives from its --peers.
   static RoutingTable first(const Options& options);
 
-  // Computes `next` by the rule of the ring's kind. Call it after marking members as joining, leaving or lost.
-  // Rebalancing does not call it, and sets `next` directly.
+  // Computes the new owners (`next`) by the rule of the ring's kind. Call this function after marking members as
+  // joining, leaving or lost. Rebalancing sets `next` directly instead.
   void begin_change();
   // Ends the transition: the new owners become the only owners.
   void end_change();
   bool in_transition() const { return !next.empty(); }
   bool changes_quorums() const { return next_quorums.n > 0; }
-  // N, R and W. While they are being changed, the larger of the old and the new value of each.
+  // The cluster's N, R and W. While they are being changed, each is the larger of its old and its new value.
   Quorums quorums() const {
     return {std::max(replicas, next_quorums.n), std::max(read_quorum, next_quorums.r),
             std::max(write_quorum, next_quorums.w)};

@@ -26,14 +26,15 @@ Spread::Spread(Points points, std::vector<int> weights, size_t replicas, std::ve
 
 void Spread::add(int64_t& load, int64_t more, NodeIndex member, int64_t& cost) const {
   constexpr int64_t kPrecision = 100 * Member::kHeaviest;
-  // A member of weight 0 is priced like one of weight 1, which is the highest price.
+  // The price of load falls as the member's weight grows. A member of weight 0 pays the highest price, the same as a
+  // member of weight 1.
   const int64_t price = kPrecision / std::max(weights_[member], 1);
   cost -= load * load * price;
   load += more;
   cost += load * load * price;
 }
 
-// Adds the load of the range that ends at point `start` to its homes (sign 1), or subtracts it (sign -1).
+// Adds the load of the range that ends at point `start` to the range's homes (sign 1), or subtracts the load (sign -1).
 void Spread::count(size_t start, int64_t sign) {
   const int64_t load = sign * static_cast<int64_t>(loads_[start]);
   met_.clear();
@@ -50,7 +51,7 @@ void Spread::count(size_t start, int64_t sign) {
 }
 
 void Spread::hand_over(size_t point, NodeIndex taker) {
-  // Find the ranges whose homes depend on this point: go backwards from it until N distinct members were passed.
+  // Find the ranges whose homes depend on the point, by going backwards from the point past N distinct members.
   starts_.clear();
   between_.clear();
   for (size_t i = point; starts_.size() < points_.size() && between_.size() < replicas_;) {

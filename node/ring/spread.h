@@ -15,7 +15,7 @@ namespace node {
 class Spread {
  public:
   // `weights` has one entry per member; 0 means that the member should keep nothing. `loads` has one entry per point,
-  // the load of its range, and must sum to at most 2^18. If it is empty, all ranges have the same load.
+  // the load of the point's range, and must sum to at most 2^18. If `loads` is empty, all ranges have the same load.
   Spread(Points points, std::vector<int> weights, size_t replicas, std::vector<uint32_t> loads = {});
 
   // Gives movable points to members in `takers` until no single move lowers the cost, or `most` points have moved. A
@@ -45,8 +45,8 @@ class Spread {
   std::vector<int> weights_;
   size_t replicas_;
   std::vector<uint32_t> loads_;
-  std::vector<int64_t> kept_;   // per member: the load of the ranges that it keeps
-  std::vector<int64_t> first_;  // per member: the load of the ranges that it is the first home of
+  std::vector<int64_t> kept_;   // per member: the load of the ranges that the member keeps
+  std::vector<int64_t> first_;  // per member: the load of the ranges whose first home is the member
   Cost cost_;
   std::vector<int64_t> kept_before_;  // This field and the next four are scratch buffers, kept to avoid allocations.
   std::vector<int64_t> first_before_;

@@ -38,12 +38,13 @@ class AdmissionControl {
   // How long one turn of the loop may spend on clients' requests before it polls the sockets again.
   Duration turn() const { return overloaded_at_ ? kTurnUnderPressure : kTurn; }
 
-  // Updates the cap after a turn of the loop. `served` requests ran in the turn, `waiting` are still queued, and the
-  // oldest of those arrived at `first_came`. Returns the number of refusals since the last call.
+  // Updates the cap on the queue's length after a turn of the loop. `served` requests ran in the turn, `waiting` are
+  // still queued, and the oldest queued request arrived at `first_came`. Returns the number of refusals since the last
+  // call.
   size_t turned(Instant now, size_t served, size_t waiting, Instant first_came);
 
  private:
-  const Duration wait_;  // the target delay, half of the limit; 0: no limit
+  const Duration wait_;  // the target queueing delay, half of the longest allowed wait; 0: no limit
   const std::string reply_;
   size_t room_ = SIZE_MAX;
   size_t refused_ = 0;

@@ -34,7 +34,8 @@ tl::expected<ChangeLogFile, std::string> ChangeLogFile::open(const std::filesyst
     return tl::unexpected(fmt::format("--change-log {}: {}", path.string(), why));
   }
   ChangeLogFile file(fd, most);
-  // Find the end of the last entry. A killed process leaves zeros after it, up to the end of its window.
+  // Find the end of the last entry. A killed process leaves zeros after that entry, up to the end of the part of the
+  // file that was mapped.
   const auto size = static_cast<size_t>(facts.st_size);
   if (size > 0) {
     void* all = mmap(nullptr, size, PROT_READ, MAP_SHARED, fd, 0);

@@ -103,8 +103,8 @@ CLI::Option* declare(CLI::App& app, const Setting& setting, Options& options) {
   return app.add_option_function<std::string>(flag, take_text);
 }
 
-// Rejects empty values, which usually come from an unset variable in a template. Treating one as "none" could, for
-// example, start a node without its disk. Only settings that the example file shows as "" may be empty.
+// Rejects empty values, which usually come from an unset variable in a template. Treating an empty value as "none"
+// could, for example, start a node without its disk. Only settings that the example file shows as "" may be empty.
 void refuse_empty(CLI::Option& option, const Setting& setting) {
   if (setting.in_files && setting.example.empty() && default_of(setting).empty()) return;
   const auto why_not = [](const std::string& value) -> std::string {
@@ -114,7 +114,7 @@ void refuse_empty(CLI::Option& option, const Setting& setting) {
   option.transform(CLI::Validator(why_not, ""));  // a transform runs before the other checks
 }
 
-// Declares the flags of all settings. `app` writes into `options` when it parses, so it must not outlive them.
+// Declares the flags of all settings. `app` writes into `options` when it parses, so `app` must not outlive `options`.
 void declare_all(CLI::App& app, Options& options) {
   app.footer(kEnd);
   app.formatter(std::make_shared<HelpFormat>());
@@ -176,7 +176,7 @@ tl::expected<void, std::string> take_storage(const CLI::App& app, CommandLine& l
   return {};
 }
 
-// Defaults that depend on how many members there are.
+// Fills in the defaults of N, R and W, which depend on the number of members.
 void fill_in_quorums(const CLI::App& app, Options& options) {
   const int usual = Options{}.replicas;
   if (!given(app, "--replicas")) {

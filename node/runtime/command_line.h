@@ -25,7 +25,7 @@ struct CommandLine {
   Address listen;
   StorageKind storage = StorageKind::kMemory;
   RedisAddress redis;
-  bool bare = false;  // started without any setting
+  bool bare = false;  // the node was started without any setting
 };
 struct HelpAsked {
   std::string text;
@@ -34,8 +34,8 @@ struct HelpAsked {
 // Returns the value of an environment variable, or null. Simulated nodes have no environment.
 using Environment = std::function<const char*(const char* name)>;
 
-// Parses `argv`. Settings missing there are taken from the environment, and then from the --config file. The error is
-// one line that names the argument and the problem.
+// Parses `argv`. Settings that `argv` lacks are taken from the environment, and then from the --config file. The error
+// is one line that names the argument and the problem.
 tl::expected<std::variant<CommandLine, HelpAsked>, std::string> parse_command_line(int argc, const char* const* argv,
                                                                                    const Environment& environment = {});
 

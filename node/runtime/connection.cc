@@ -17,7 +17,8 @@ namespace node {
 namespace {
 
 constexpr size_t kReadBytes = 128u << 10;
-// Limits for the lingering state: how long it lasts, and how much input is discarded, before the connection is closed.
+// A connection that is closing lingers: it reads and discards input. These constants limit how long it lingers, and how
+// much input it discards.
 constexpr auto kLingerTime = std::chrono::seconds(1);
 constexpr size_t kLingerBytes = 4u << 20;
 
@@ -94,14 +95,15 @@ void Connection::take_requests() {
   }
 }
 
-// Whether the queue is full, and mostly of this connection's requests. Such a client is slowed down instead of refused.
+// Whether the queue is full, and holds mostly this connection's requests. Such a client is slowed down instead of
+// refused.
 bool Connection::crowds_the_queue() const {
   const size_t waiting = host_.inbox->clients.size();
   return !host_.inbox->admission.admits(waiting) && peer().empty() && open_.size() > waiting / 2;
 }
 
-// Refuses the next request if the queue is full, and returns whether it did. Only data commands are refused; cheap ones
-// such as PING pass.
+// Refuses the next request if the queue is full, and returns whether the request was refused. Only data commands are
+// refused; cheap commands such as PING pass.
 bool Connection::refuse_if_overloaded() {
   AdmissionControl& admission = host_.inbox->admission;
   if (admission.admits(host_.inbox->clients.size()) || !peer().empty() || !refusal_.empty()) return false;
@@ -238,7 +240,8 @@ void Connection::flush() {
   }
   if (paused_ && state_ == State::kOpen && !over_limits(2)) {
     paused_ = false;
-    read_at_ = std::chrono::steady_clock::now().time_since_epoch();  // the pause does not count as queueing delay
+    // The time for which reading was paused does not count as queueing delay.
+    read_at_ = std::chrono::steady_clock::now().time_since_epoch();
     event_add(readable_.get(), nullptr);
     take_requests();
   }

@@ -32,7 +32,8 @@ struct Greeting {
 
 // Bounds of one connection.
 struct ConnectionLimits {
-  // Reading pauses when the unanswered requests or unsent bytes reach these limits, and resumes at half of them.
+  // Reading pauses when the unanswered requests or the unsent bytes reach their limit, and resumes at half of the
+  // limits.
   size_t max_open_requests = 1024;
   size_t max_unsent_bytes = 16u << 20;
   // A client is disconnected if its unread replies exceed this size.
@@ -48,14 +49,14 @@ class Connection {
   struct Host {
     Inbox* inbox;
     std::function<void(Connection&)> wants_flush;
-    std::function<void(Connection&)> is_gone;  // called once
+    std::function<void(Connection&)> is_gone;  // called once, when the connection has closed
     // Returns why the peer is rejected, or an empty string. Accepting a peer closes its older connections.
     std::function<std::string(Connection&, const Greeting&)> admit_peer;
-    std::string name;  // for log lines
+    std::string name;  // this node's name, for log lines
     ConnectionLimits limits;
   };
-  // If `refusal` is not empty, a client gets it as an error and is disconnected; a peer is still accepted. `listener`
-  // is the index of the listening socket (see ClientRequest).
+  // If `refusal` is not empty, a client gets `refusal` as an error and is disconnected; a peer is still accepted.
+  // `listener` is the index of the listening socket (see ClientRequest).
   Connection(event_base* base, Fd fd, ClientId id, int listener, Host& host, std::string refusal);
 
   ClientId id() const { return id_; }
@@ -64,13 +65,15 @@ class Connection {
   // Whether the other end has sent something in the last second, and has not closed the connection.
   bool is_alive() const;
   bool gone() const { return state_ == State::kGone; }
-  // Whether the core knows this connection as a client: it was not refused, and has not turned out to be a peer.
+  // Whether the core knows this connection as a client: the connection was not refused, and has not turned out to be a
+  // peer.
   bool known_to_core() const { return peer().empty() && refusal_.empty(); }
 
   void reply(Reply&& reply);
-  // Writes the pending replies. Then resumes reading, if it was paused and is now within its limits.
+  // Writes the pending replies. Then resumes reading, if reading was paused and the connection is within its limits
+  // again.
   void flush();
-  // Accepts no more requests. Those that are open will still be answered.
+  // Accepts no more requests. Requests that are already open will still be answered.
   void stop_reading();
   // Closes at once, discarding unsent replies.
   void drop();
@@ -114,7 +117,7 @@ class Connection {
   bool paused_ = false;       // reading is paused until replies have gone out
   bool http_ = false;         // an HTTP request; everything after its first line is ignored
   bool end_of_file_ = false;  // the other side sends nothing more
-  bool refused_one_ = false;  // a request was refused since the last one passed to the core
+  bool refused_one_ = false;  // a request was refused after the last request that was passed to the core
   Answers answers_ = Answers::kAll;
   bool flush_wanted_ = false;
   resp::RespReader reader_;

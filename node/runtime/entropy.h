@@ -1,4 +1,4 @@
-// The node's only source of randomness: the kernel's.
+// The node's only source of randomness, which is the kernel's random number generator.
 #pragma once
 
 #include <cstdint>

@@ -38,7 +38,7 @@ void ImageReader::hand_over(std::vector<StoredItem> items) {
 
 tl::expected<ImageReader::Page, std::string> ImageReader::next() {
   std::unique_lock lock(mutex_);
-  // Hold one page back until it is known whether it is the last.
+  // Hold the newest page back until it is known whether more pages follow.
   changed_.wait(lock, [this] { return pages_.size() > 1 || end_; });
   if (end_ && !*end_) return tl::unexpected(end_->error());
   Page page;

@@ -19,13 +19,13 @@ struct Inbox {
   bool empty() const { return first.empty() && clients.empty(); }
 
   // The time from which a request's queueing delay is counted. Waiting behind the same client's pipelined requests is
-  // no sign of overload. So if a request directly follows another from the same client, its delay counts as no longer
-  // than the earlier request's.
+  // no sign of overload. So if a request directly follows another from the same client, the later request's delay is
+  // capped at the earlier request's delay.
   Instant came(Instant now, const ClientRequest& request) const {
     const bool behind_its_own = request.client == last_client && request.arrived <= last_turn;
     return behind_its_own ? std::max(request.arrived, now - last_waited) : request.arrived;
   }
-  // Called when the request is handed to the core. Sets its `arrived` to the result of came().
+  // Called when the request is handed to the core. Sets `request.arrived` to the result of came().
   void take_turn(Instant now, ClientRequest& request) {
     request.arrived = came(now, request);
     last_client = request.client;
@@ -33,7 +33,7 @@ struct Inbox {
     last_waited = now - request.arrived;
   }
 
-  // These describe the last request that was handed to the core.
+  // The next three fields describe the last request that was handed to the core.
   ClientId last_client = 0;
   Instant last_turn{0};
   Duration last_waited{0};

@@ -39,7 +39,7 @@ using Cursor = std::unique_ptr<MDB_cursor, CloseCursor>;
 MDB_val view(const std::string& bytes) { return {bytes.size(), const_cast<char*>(bytes.data())}; }
 std::string copy(const MDB_val& value) { return {static_cast<const char*>(value.mv_data), value.mv_size}; }
 
-// The text for an LMDB error code. LMDB reports a full disk as an I/O error, so this checks the free space.
+// The text for an LMDB error code. LMDB reports a full disk as an I/O error, so this function checks the free space.
 std::string reason(const std::string& directory, int rc) {
   constexpr uintmax_t kFull = 1u << 20;
   std::error_code ignored;
@@ -111,7 +111,7 @@ class LmdbStorage : public Storage {
 
   std::string directory_;
   size_t map_bytes_;
-  Fd lock_;  // released after the environment is closed
+  Fd lock_;  // the lock on the directory; released after the LMDB environment is closed
   Environment env_;
   Tables tables_;
 };
@@ -120,7 +120,7 @@ tl::unexpected<std::string> trouble(const std::string& what, const std::string& 
   return tl::unexpected(fmt::format("data directory {}: {}", what, why));
 }
 
-// What was just made in a directory survives power loss only once the directory is synced too.
+// Syncs a directory. A file that was just created survives a power loss only once its directory is synced too.
 tl::expected<void, std::string> sync_directory(const std::string& directory) {
   const Fd fd(open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!fd || fsync(fd.get()) != 0) return trouble(directory, fmt::format("cannot be synced: {}", strerror(errno)));
@@ -179,8 +179,9 @@ tl::expected<Opened, std::string> open_environment(const std::string& directory,
   }
 }
 
-// Checks the directory's format version, or stores it if there is none. The version also applies to the write-ahead
-// logs. It is kept in LMDB's main database beside the table names, where older programs do not look.
+// Checks the directory's format version, or stores the version if the directory has none. The version also applies to
+// the write-ahead logs. The version is kept in LMDB's main database beside the table names, where older programs do not
+// look.
 tl::expected<void, std::string> note_version(const std::string& directory, MDB_txn* txn) {
   static const std::string kName = "version", kCurrent = std::to_string(kStorageVersion);
   MDB_dbi names = 0;
@@ -214,8 +215,8 @@ tl::expected<LmdbStorage::Tables, std::string> open_tables(const std::string& di
   return tables;
 }
 
-// Creates the LMDB file under a temporary name, and renames it when complete. LMDB could never open a file whose first
-// pages were torn by a power cut.
+// Creates the LMDB file under a temporary name, and renames the file when it is complete. Otherwise a power cut could
+// leave a file whose first pages are half written, which LMDB could never open.
 tl::expected<void, std::string> make_file(const std::string& directory, size_t map_bytes) {
   const std::string unfinished = std::string(kFile) + ".new";
   const std::filesystem::path folder(directory);

@@ -16,7 +16,8 @@ LoopPtr make_loop() {
 }
 
 Wakeup::Wakeup(event_base* base) : fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  // The callback only drains the counter, because the runtime checks every source of input after each wake-up.
+  // The callback only resets the eventfd's counter. It need not do more, because the runtime checks every source of
+  // input after each wake-up.
   const auto drain = [](evutil_socket_t fd, short, void*) {
     uint64_t rings = 0;
     while (read(fd, &rings, sizeof rings) < 0 && errno == EINTR) {
@@ -29,7 +30,7 @@ Wakeup::Wakeup(event_base* base) : fd_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
 void Wakeup::ring() const {
   const int saved = errno;
   const uint64_t one = 1;
-  // Fails only when the counter is full, and then the loop wakes anyway.
+  // The write fails only when the eventfd's counter is full, and then the loop wakes anyway.
   [[maybe_unused]] const ssize_t written = write(fd_.get(), &one, sizeof one);
   errno = saved;
 }

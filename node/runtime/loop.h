@@ -33,7 +33,7 @@ inline timeval to_timeval(std::chrono::nanoseconds time) {
 class Wakeup {
  public:
   explicit Wakeup(event_base* base);
-  void ring() const;  // async-signal-safe; many rings may wake the loop once
+  void ring() const;  // wakes the loop; safe in a signal handler; several calls may cause only one wake-up
 
  private:
   Fd fd_;

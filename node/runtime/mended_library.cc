@@ -8,7 +8,7 @@
 namespace node {
 
 tl::expected<const mend::Plug*, std::string> load_mended(const std::string& file) {
-  // dlopen would search the system's directories for a bare name.
+  // Use the absolute path, because dlopen would look for a bare file name in the system's directories.
   const std::string path = std::filesystem::absolute(file).string();
   void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) return tl::unexpected(std::string(::dlerror()));

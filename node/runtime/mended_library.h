@@ -8,7 +8,7 @@
 
 namespace node {
 
-// The library is never unloaded. The error names the file and the reason.
+// Loads the library, which is never unloaded. The error names the file and the reason.
 tl::expected<const mend::Plug*, std::string> load_mended(const std::string& file);
 
 }  // namespace node

@@ -13,7 +13,7 @@ namespace node {
 class OutBuffer {
  public:
   enum class Flush {
-    kDone,     // nothing is left
+    kDone,     // all bytes have been sent
     kBlocked,  // the socket is full; flush again when it is writable
     kFailed,   // errno says why; the connection is lost
   };
@@ -21,12 +21,13 @@ class OutBuffer {
   // Appends a piece. A small piece is copied, so the caller can reuse the string's memory. A large piece is moved.
   void append(std::string&& piece);
   void copy(std::initializer_list<std::string_view> parts);  // appends the concatenated parts as one piece
-  // Inserts bytes at the front; they do not count as a piece. Allowed only before anything has been sent.
+  // Inserts bytes at the front of the buffer. The bytes do not count as an appended piece. Allowed only before anything
+  // has been sent.
   void prepend(std::string bytes);
   Flush flush(int fd);
 
-  // Discards whole pieces, oldest first, until at most `max_bytes` remain. Keeps a partly sent piece and the newest
-  // one. Returns the number of discarded pieces.
+  // Discards whole pieces, oldest first, until at most `max_bytes` remain. Never discards a partly sent piece or the
+  // newest piece. Returns the number of discarded pieces.
   size_t drop_oldest(size_t max_bytes);
   // Discards everything, and returns the number of discarded pieces.
   size_t clear();
@@ -41,7 +42,7 @@ class OutBuffer {
   };
   std::deque<Chunk> chunks_;
   size_t sent_ = 0;   // bytes of the first chunk that have been sent
-  size_t bytes_ = 0;  // not yet sent
+  size_t bytes_ = 0;  // the number of bytes that have not been sent yet
 };
 
 }  // namespace node

@@ -121,7 +121,7 @@ void PeerLink::connected() {
   flush();
 }
 
-// A peer sends nothing on this connection, except its reason for closing it.
+// A peer sends nothing on this connection, except the reason why the peer closes the connection.
 void PeerLink::read_and_discard() {
   char bytes[512];
   const ssize_t count = recv(fd_.get(), bytes, sizeof bytes, MSG_DONTWAIT);

@@ -22,11 +22,13 @@ namespace node {
 
 struct PeerLinkOptions {
   std::chrono::milliseconds connect_timeout{300};
-  // The time between the starts of two connection attempts is drawn from this range.
+  // The time between the starts of two connection attempts is drawn at random between retry_min and retry_max.
   std::chrono::milliseconds retry_min{100};
   std::chrono::milliseconds retry_max{200};
-  std::chrono::milliseconds user_timeout{600};  // 0: the kernel's default, which is minutes
-  // Limit on the bytes queued while connecting or for a slow peer. Beyond it, the oldest messages are dropped.
+  // How long sent data may stay unacknowledged before the connection is abandoned. 0 means the kernel's default, which
+  // is several minutes.
+  std::chrono::milliseconds user_timeout{600};
+  // Limit on the bytes queued while connecting or for a slow peer. Beyond the limit, the oldest messages are dropped.
   size_t queue_bytes = 16u << 20;
 };
 
@@ -37,7 +39,7 @@ class PeerLink {
     std::string peer;  // name of the peer
     Address to;
     std::optional<Address> from;  // the local IP address to bind to; the port is ignored
-    std::string greeting;         // encoded; the first bytes of every connection
+    std::string greeting;         // the encoded greeting, which is sent first on every connection
   };
   // Called when the connection comes up or breaks. `refusal` is the peer's reason if it rejected the greeting
   // (wire/greeting.h).
@@ -77,7 +79,7 @@ class PeerLink {
   EventPtr retry_;
   OutBuffer out_;
   std::string head_;    // scratch buffer for a message's RESP header
-  std::string remark_;  // the peer's last reply, which it sends only before closing
+  std::string remark_;  // the peer's last reply; a peer replies only just before it closes the connection
   uint64_t dropped_ = 0;
   uint64_t dropped_before_ = 0;  // the value of dropped_ when the link last broke
   std::chrono::steady_clock::time_point attempt_at_;

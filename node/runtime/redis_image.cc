@@ -11,7 +11,8 @@ namespace node {
 
 namespace {
 
-// write_image() fills hashes with these names, and then renames them atomically over the old ones.
+// write_image() fills Redis hashes under these temporary names, and then atomically renames them to replace the old
+// hashes.
 constexpr std::array<std::string_view, 3> kNewNames = {"dynamo:records:new", "dynamo:hints:new", "dynamo:state:new"};
 
 constexpr std::string_view kVersionKey = "dynamo:version";
@@ -61,7 +62,7 @@ size_t RedisImage::write(const std::vector<Persist>& batch) {
   return commands;
 }
 
-// Commits the batch, and returns the size of each hash afterwards, which reveals an eviction or a FLUSHALL.
+// Commits the batch, and returns the size of each Redis hash afterwards. The sizes reveal an eviction or a FLUSHALL.
 RedisResult<RedisImage::Sizes> RedisImage::transact(const std::vector<Persist>& batch) {
   link_.send({"MULTI"});
   const size_t writes = write(batch);
@@ -114,7 +115,8 @@ RedisResult<void> RedisImage::scan(Table table, const std::function<void(std::st
 
 // ---- Writing back
 
-// Writes only the differences, unless most items differ, because Redis may lack the memory for a second copy.
+// Writes only the items that differ, because Redis may lack the memory for a second copy of everything. If most items
+// differ, writes the whole image instead.
 RedisResult<void> RedisImage::write_back() {
   if (bug_ == Bug::kNoWriteBack) return {};
   if (bug_ == Bug::kSecondImage) return write_image();
@@ -183,7 +185,7 @@ RedisResult<size_t> RedisImage::compare(Table table, std::vector<Difference>& di
 
 // Appends the keys that Redis holds but the image does not.
 RedisResult<void> RedisImage::find_extra_keys(Table table, std::vector<Difference>& differences) {
-  std::set<std::string> extra;  // HSCAN may return a key twice
+  std::set<std::string> extra;  // a set, because HSCAN may return a key twice
   auto done = scan(table, [&](std::string key, const std::string&) {
     if (!items(table).contains(key)) extra.insert(std::move(key));
   });
