@@ -24,8 +24,8 @@ Options with_rare_paths(Options options) {
   const auto one_of_three = [seed](std::string_view what) { return hash64(what, seed) % 3 == 0; };
   const auto one_of_six = [seed](std::string_view what) { return hash64(what, seed) % 6 == 0; };
   Limits& limits = options.limits;
-  // These limits let only a few records through at a time. Few runs have more than some hundred records, so all records
-  // get through in the end.
+  // The tiny limits below let repair move only a few records at a time. That is enough to move all records in the end,
+  // because few runs have more than some hundred records.
   if (one_of_three("leaf-items")) limits.leaf_items = 2;
   if (one_of_three("sync-branches")) limits.sync_branches = 2;
   if (one_of_three("sync-items")) limits.sync_items = 16;
@@ -36,7 +36,7 @@ Options with_rare_paths(Options options) {
   if (one_of_three("hint-batch")) options.hint_batch = 1;
   if (one_of_six("max-hint-bytes")) options.max_hint_bytes = 2'000;
   if (one_of_six("max-open-requests")) options.max_open_requests = 8;
-  // With so long a hint timeout, a home almost never times out.
+  // With a hint timeout of nine tenths of the request timeout, a home almost never times out.
   if (one_of_six("patient")) options.hint_timeout = options.request_timeout * 9 / 10;
   if (one_of_six("suspicious")) options.suspect_after = options.heartbeat_interval * 5 / 2;
   // This choice does not depend on the node's name, because all nodes must have the same fanout to know how long a peer
@@ -49,7 +49,7 @@ Options with_rare_paths(Options options) {
   const bool all = hash64("all-behind", options.rare_paths) % 4 == 0;
   if (all || one_of_six("seldom-offered")) options.handoff_interval = kSeldomOffered;
   if (all || one_of_six("seldom-compared")) options.anti_entropy_interval = kSeldomCompared;
-  // Tombstones must still outlive the retries of the harness's clients.
+  // Erase tombstones early, but not so early that the harness's clients could still be retrying a request.
   if (one_of_three("reap-soon")) {
     options.max_hint_age = std::chrono::seconds(2);
     options.reap_after = std::chrono::seconds(5);

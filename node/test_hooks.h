@@ -56,7 +56,8 @@ class TestHooks {
   // Whether a student's part replaces the node's own code for this role.
   bool mended(mend::Role role) const { return mended_ != nullptr && mended_->role == role; }
 
-  // Whether data that was sent to the wrong node stays there. If the node passed it on, the mistake would go unnoticed.
+  // Whether a node keeps data that was sent to it by mistake. Tests of hints need this: if the node passed such data on
+  // to the right node, the wrong delivery would go unnoticed.
   bool keeps_what_is_not_its_own() const { return planted(Bug::kMisdeliverHints) || mended(mend::Role::kHints); }
 
  private:

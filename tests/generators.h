@@ -1,6 +1,7 @@
-// Number generators for all property tests. RapidCheck's own generators scale with the size of a test case: its range
-// of 0 to 3 yields no 2 before the last quarter of a search, and its integers have their top bit set only in the last
-// cases. The generators here cover their whole range at every size, and shrink like RapidCheck's.
+// Number generators for all property tests. RapidCheck's own generators scale with the size of a test case. So
+// RapidCheck's range of 0 to 3 yields no 2 before the last quarter of a search, and RapidCheck's integers have their
+// top bit set only in the last cases. The generators in this file cover their whole range at every size, and shrink
+// like RapidCheck's.
 #pragma once
 
 #include <rapidcheck.h>

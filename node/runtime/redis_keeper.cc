@@ -19,7 +19,7 @@ constexpr milliseconds kFirstPause{5};
 constexpr milliseconds kLongestPause{250};
 constexpr milliseconds kStart{3000};              // how long to wait for Redis at start-up
 constexpr milliseconds kLongestRefusal{600'000};  // how long to wait out LOADING, READONLY and the like
-constexpr milliseconds kWatched{3000};            // a live node sends a command within this time
+constexpr milliseconds kWatched{3000};            // a live node sends Redis a command within this time
 constexpr int kSilentSeconds = 5;                 // a node that is idle for this long counts as dead
 
 // The text after `label`, up to the first of the characters in `end`.
@@ -93,7 +93,7 @@ RedisResult<void> RedisKeeper::connect() {
   link_.send({"INFO", "server"});
   const auto info = link_.receive(3);
   if (!info) return tl::unexpected(info.error());
-  if (image_.is_read()) {  // while this node was disconnected, another may have taken over
+  if (image_.is_read()) {  // another node may have taken over Redis while this node was disconnected
     if (auto alone = find_no_other_node(link_.now()); !alone) return alone;
   }
   const std::string run_id(after(info->text, "run_id:", "\r\n"));
@@ -109,9 +109,10 @@ RedisResult<void> RedisKeeper::connect() {
   return {};
 }
 
-// Checks that no other node uses this Redis. A named connection serves as the lock. The connection ends when its
-// process dies, but not when its host loses power. So a live node sends commands constantly, and another node's idle
-// connection is closed. `since` is the time of the first attempt.
+// Checks that no other node uses this Redis. A named connection serves as the lock. A connection ends when its node's
+// process dies, but stays open when the node's host loses power. So every live node sends commands constantly, and this
+// function closes another node's connection once that connection has been idle for long. `since` is the time of the
+// first attempt.
 RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   const auto self = link_.ask({"CLIENT", "ID"});
   if (!self) return tl::unexpected(self.error());
@@ -138,7 +139,8 @@ RedisResult<void> RedisKeeper::find_no_other_node(Instant since) {
   return {};
 }
 
-// Rejects settings with which Redis could lose acknowledged writes unnoticed. Returns a description of its durability.
+// Rejects settings with which Redis could lose acknowledged writes unnoticed. Returns a description of what Redis keeps
+// after a crash.
 RedisResult<std::string> RedisKeeper::read_settings() {
   if (options_.bug == Bug::kTrustAnyRedis) return "whatever its settings are";
   const auto info = link_.ask({"INFO"});

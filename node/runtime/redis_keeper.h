@@ -21,8 +21,8 @@ class RedisKeeper {
   // The result of an attempt: nullopt if it succeeded, a delay after which to repeat the call, or an error if storage
   // has failed for good.
   using Try = tl::expected<std::optional<Duration>, std::string>;
-  // After this time without a batch, the caller commits an empty one. That detects changes in Redis, and shows that
-  // this node is alive.
+  // After this time without a batch, the caller commits an empty batch. The empty commit detects changes in Redis, and
+  // shows that this node is alive.
   static constexpr std::chrono::milliseconds kSilence{250};
 
   RedisKeeper(RedisLink& link, RedisOptions options)
@@ -35,8 +35,8 @@ class RedisKeeper {
 
   const RedisImage& image() const { return image_; }
   const std::string& durability() const { return durability_; }  // describes what this Redis keeps after a crash
-  // Makes the keeper give up on a Redis that answers with errors as early as on a silent one. It is called at shutdown,
-  // from any thread.
+  // Shortens the retries: the keeper then waits for a Redis that answers with errors no longer than for a silent Redis.
+  // Called at shutdown, from any thread.
   void hurry() { hurried_ = true; }
 
  private:
@@ -58,7 +58,7 @@ class RedisKeeper {
   RedisImage image_;
   std::optional<Waiting> waiting_;  // set if the previous attempt failed
   std::optional<Instant> reached_;  // when Redis was first reached with safe settings
-  std::string run_id_;              // run_id of the Redis process that holds the image
+  std::string run_id_;              // run_id of the Redis process that holds this node's data
   std::string greeted_;             // run_id of the last Redis process mentioned in the log
   std::string durability_;
   bool connected_ = false;

@@ -77,7 +77,7 @@ class HiredisLink : public RedisLink {
 
   const RedisOptions options_;
   std::unique_ptr<redisContext, void (*)(redisContext*)> connection_{nullptr, redisFree};
-  std::vector<const char*> word_starts_;  // scratch buffers, kept to avoid allocations
+  std::vector<const char*> word_starts_;  // this vector and word_sizes_ are reused to avoid allocations
   std::vector<size_t> word_sizes_;
 };
 

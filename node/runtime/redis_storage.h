@@ -32,9 +32,10 @@ struct RedisOptions {
   Bug bug = Bug::kNone;
 };
 
-std::unique_ptr<RedisLink> make_redis_link(const RedisOptions& options);  // not connected yet
+std::unique_ptr<RedisLink> make_redis_link(const RedisOptions& options);  // the returned link is not connected yet
 
-// The error gives the address and the reason, for example that Redis is unreachable or used by another node.
+// Opens the storage in Redis. An error gives the address and the reason, for example that Redis is unreachable or used
+// by another node.
 tl::expected<std::unique_ptr<Storage>, std::string> open_redis_storage(const RedisOptions& options);
 
 }  // namespace node

@@ -85,8 +85,8 @@ tl::expected<void, std::string> Runtime::start() {
   return {};
 }
 
-// Passes the stored items to the core. The last page is left in the inbox, because it makes the core start, which needs
-// the storage thread.
+// Passes the stored items to the core, page by page. The last page is left in the inbox: that page makes the core
+// start, and the core cannot start before the storage thread exists.
 tl::expected<void, std::string> Runtime::load(std::array<size_t, kTables.size()>& counts) {
   ImageReader reader(*options_.storage);
   bool first = true;
@@ -139,7 +139,8 @@ void Runtime::set_links(const Links& links) {
     ends.to = to;
     if (!address().is_wildcard() && address().family() == to.family()) ends.from = address();
     ends.greeting = greeting;
-    // This input overtakes the client requests of the same turn, so that they are not forwarded over a broken link.
+    // A LinkChanged input overtakes the client requests of the same turn, so that no request is forwarded over a broken
+    // link.
     const auto tell = [this, peer = name](bool up, const std::string& refusal) {
       inbox_.first.emplace_back(LinkChanged{peer, up, refusal});
     };

@@ -33,11 +33,12 @@
 namespace node {
 
 struct RuntimeOptions {
-  std::string name;       // this node's name
-  Address listen;         // peer links also use this IP address as their source, unless it is a wildcard
+  std::string name;  // this node's name
+  // The address to listen on; unless it is a wildcard, links to peers also use its IP address as their source.
+  Address listen;
   int inherited_fd = -1;  // an inherited listening socket to serve as well; -1: none
   size_t max_clients = 10'000;
-  Duration max_queue_delay{0};            // limit for clients' requests (AdmissionControl); 0: none
+  Duration max_queue_delay{0};            // how long a client's request may wait (AdmissionControl); 0: no limit
   std::array<uint64_t, 2> incarnation{};  // 128 random bits, passed to the core in Start
   std::unique_ptr<Storage> storage;
   std::string remark;  // text for the end of the "ready" log line

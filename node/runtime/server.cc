@@ -157,8 +157,8 @@ std::string Server::refusal_of(const std::string& name, const std::optional<Orig
 
 std::string Server::admit_peer(Connection& newcomer, const Greeting& greeting) {
   std::string why = refusal_of(greeting.name, greeting.origin);
-  // Close the peer's older connections, which a partition can leave half open for hours. But if one is alive and has
-  // another incarnation, the newcomer is a second node with the same name.
+  // Close the peer's older connections, which a partition can leave half open for hours. But if an older connection is
+  // alive and has another incarnation, refuse the newcomer: it is a second node with the same name.
   for (const auto& entry : connections_) {
     Connection& older = *entry.second;
     if (!why.empty() || &older == &newcomer || older.peer() != greeting.name) continue;
@@ -203,7 +203,8 @@ void Server::reply(Reply&& reply) {
 }
 
 void Server::flush() {
-  // Iterate by index: a connection that resumes reading may reply by itself, and append itself to the list.
+  // Iterate by index, because to_flush_ may grow: a connection that resumes reading may produce a reply, and append
+  // itself to to_flush_.
   for (size_t i = 0; i < to_flush_.size(); ++i) to_flush_[i]->flush();
   to_flush_.clear();
   for (const ClientId id : gone_) {

@@ -34,7 +34,7 @@ class Server {
   // Opens the listening sockets. The error gives the address and the reason.
   tl::expected<void, std::string> listen();
   const Address& listen_address() const { return options_.listen; }  // has the actual port after listen()
-  std::string inherited_address() const;                             // empty if there is none
+  std::string inherited_address() const;                             // empty if no socket was inherited
 
   // Updates the rules for accepting peers, and disconnects the peers that no longer pass them.
   void know(const KnownPeers& known);

@@ -21,7 +21,7 @@ class Storage {
  public:
   virtual ~Storage() = default;
 
-  // read() calls `take` once for each stored item. After an error, the items so far may be incomplete.
+  // read() calls `take` once for each stored item. If read() fails, `take` may have received only some of the items.
   using Take = std::function<void(StoredItem)>;
   virtual tl::expected<void, std::string> read(const Take& take) = 0;
 
@@ -29,18 +29,19 @@ class Storage {
   // power loss if disk and storage guarantee that. After an error, commit() is not called again.
   virtual tl::expected<void, std::string> commit(const std::vector<Persist>& batch) = 0;
 
-  // If set, commit() is called with an empty batch after this much idle time, so that the storage can check its
-  // connection.
+  // If this returns a duration, commit() is called with an empty batch after that much idle time, so that the storage
+  // can check its connection.
   virtual std::optional<std::chrono::milliseconds> longest_silence() const { return std::nullopt; }
   // Called from any thread when the node shuts down. commit() should then give up waiting as early as it can.
   virtual void hurry() {}
   // False for a storage that keeps nothing. It then gets no batches, and every write counts as persisted at once.
   virtual bool remembers() const { return true; }
-  // For the log: "lmdb in /var/lib/n1, 65536 MiB at most".
+  // Describes the storage for the log, for example "lmdb in /var/lib/n1, 65536 MiB at most".
   virtual std::string describe() const = 0;
 };
 
-// The version of the storage format (docs/files.md). It is stored beside the items; data without it has version 1.
+// The version of the storage format (docs/files.md). The version is stored beside the items. Data without a stored
+// version counts as version 1.
 inline constexpr int kStorageVersion = 1;
 // Fails if `found` is not a version number, or is newer than this program supports.
 tl::expected<void, std::string> check_storage_version(std::string_view found);

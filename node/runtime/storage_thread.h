@@ -19,7 +19,7 @@ class StorageThread {
   // `wake` is called on the storage thread when collect() may have news. A storage that keeps nothing gets no thread,
   // and its results can be collected right after submit().
   StorageThread(std::unique_ptr<Storage> storage, std::function<void()> wake);
-  ~StorageThread();  // commits what was submitted, then ends
+  ~StorageThread();  // commits the submitted batches, then ends the thread
 
   // Called by the loop's thread. After a storage failure, batches are discarded.
   void submit(std::vector<Persist> batch);

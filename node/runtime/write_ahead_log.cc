@@ -19,7 +19,8 @@ namespace {
 constexpr size_t kHeadBytes = 24;  // a frame's header: log number, length, checksum
 constexpr size_t kStep = size_t{1} << 20;
 constexpr size_t kMaxKeyBytes = 511;
-// The key, in Table::kState, of the number of the last log that the storage beneath contains.
+// The key of an item in Table::kState. The item holds the number of the last log that was committed to the storage
+// beneath.
 constexpr const char* kLogsKept = "logs kept";
 
 // Repeats pread or pwrite until all bytes are transferred. On failure returns false, with errno set.
@@ -143,11 +144,11 @@ WriteAheadLog::~WriteAheadLog() {
 }
 
 tl::expected<void, std::string> WriteAheadLog::read(const Take& take) {
-  std::vector<StoredItem> state;  // held back until the logs have been read
+  std::vector<StoredItem> state;  // the items of the state table, held back until the logs have been read
   tl::expected<Unkept, std::string> unkept;
   bool laying = false;
   auto newer = items_.begin();
-  // Emits the logs' items that sort before `where`, or all remaining ones if it is null.
+  // Emits the logs' items that sort before `where`. If `where` is null, emits all remaining items.
   const auto up_to = [&](const Where* where) {
     for (; newer != items_.end() && (where == nullptr || InReadingOrder()(newer->first, *where)); ++newer) {
       if (newer->second) take({newer->first.first, newer->first.second, *newer->second});
@@ -217,7 +218,7 @@ tl::expected<WriteAheadLog::Unkept, std::string> WriteAheadLog::gather_unkept(ui
 
 tl::expected<void, std::string> WriteAheadLog::commit(const std::vector<Persist>& batch) {
   if (batch.empty()) return {};
-  if (log().number() == 0) {  // read() has not run, and must apply the logs first
+  if (log().number() == 0) {  // read() has not run yet; run it now, so that existing logs are applied first
     if (Done done = read([](const StoredItem&) {}); !done) return done;
   }
   std::string frame = log().frame(batch);
@@ -265,7 +266,8 @@ void WriteAheadLog::commit_in_background(uint64_t through) {
 
 WriteAheadLog::Done WriteAheadLog::await_commit() { return commit_.valid() ? commit_.get() : Done(); }
 
-// Commits `items`, then `batch`, and the mark that the logs up to `through` are included, all in one transaction.
+// Commits to the storage beneath, in one transaction: `items`, then `batch`, and a mark saying that the logs up to
+// number `through` are included.
 WriteAheadLog::Done WriteAheadLog::commit_beneath(const Items& items, const std::vector<Persist>& batch,
                                                   uint64_t through) const {
   std::vector<Persist> all;

@@ -7,7 +7,8 @@
 
 namespace node {
 
-// Does not check the addresses; the runtime does that (runtime/command_line.h).
+// The form of the setting `peers`. The form does not check the addresses; the runtime checks them
+// (runtime/command_line.h).
 Form peers_form();
 std::string to_text(const Peer& peer);
 

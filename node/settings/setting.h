@@ -17,8 +17,8 @@ struct Form {
     kText,
     kWord,        // one of `words`
     kList,        // a list of texts, separated by commas on the command line
-    kNumber,      // from `least` to `most`, in the unit that the setting's argument names
-    kLongNumber,  // from 0 to 2^64 - 1
+    kNumber,      // a number from `least` to `most`, in the unit that the setting's argument names
+    kLongNumber,  // a number from 0 to 2^64 - 1
     kSwitch,      // true or false; the flag by itself means true
   };
   Kind kind = Kind::kText;
@@ -43,8 +43,8 @@ struct Setting {
   Form form;
   std::string otherwise = {};  // describes the default in words, if it depends on other settings
   std::string example = {};    // the value for the example file, if there is no fixed default
-  std::string below = {};      // name of a setting that this one must be less than
-  bool in_files = true;        // may also be given in a config file or the environment
+  std::string below = {};      // name of another setting, whose value must be greater than this setting's
+  bool in_files = true;        // the setting may also be given in a config file or the environment
 };
 
 }  // namespace node

@@ -12,11 +12,12 @@
 
 namespace node {
 
-// In the order of --help.
+// Returns all settings, in the order in which --help lists them.
 const std::vector<Setting>& all_settings();
 const Setting& setting_named(std::string_view name);  // the setting must exist
 
-// The default as text: a value, or a description of what it depends on. Empty if there is no default.
+// The setting's default as text: either a value, or a description of how the default depends on other settings. Empty
+// if there is no default.
 std::string default_of(const Setting& setting);
 
 // The name and value of every setting, as CONFIG GET shows them.

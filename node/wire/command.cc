@@ -96,8 +96,8 @@ Result<void> check_snapshot(const Words& words, size_t options) {
   return {};
 }
 
-// Whether a node can count on from the record's dots, tallies and tag without overflow. Real records stay far below the
-// limit, even after a client has named Dot::kMaxNamed.
+// Whether the numbers in the record's dots, tallies and tag are small enough for a node to keep incrementing them
+// without overflow. Real records stay far below the limit of this check, even after a client has named Dot::kMaxNamed.
 bool leaves_room_to_count(const Record& record) {
   constexpr uint64_t kLimit = 2 * Dot::kMaxNamed;
   const std::vector<Context::Run>& runs = record.context.runs();

@@ -47,7 +47,7 @@ struct Command {
   std::optional<std::vector<Dot>> tags;  // the CTX option of CART.REMOVE or SREM
   Actor session;                         // from the option ID; null if the command has no identity
   uint64_t seq = 0;
-  uint64_t plus = 0;  // the session's running totals, from the ID of COUNTER.INCR
+  uint64_t plus = 0;  // `plus` and `minus` are the session's running totals, from the ID of COUNTER.INCR
   uint64_t minus = 0;
   uint64_t snapshot_ms = 0;  // RESTORE: wall clock time of the snapshot; 0: unknown
 
@@ -66,7 +66,7 @@ struct Command {
   // Whether this write must first read from R replicas.
   bool reads_first() const { return mode == Mode::kLin || (removes_item() && !tags); }
   // Whether executing the command twice, at any nodes and in any order, has the same effect and reply as executing it
-  // once. SADD is not repeatable, because its reply says whether the member existed before.
+  // once. SADD is not repeatable, because the reply to SADD says whether the member existed before.
   bool repeatable() const;
   // Fails if the command is not allowed in this mode, or has an ID that only MODE lin supports.
   Result<void> fits(Mode mode) const;

@@ -32,9 +32,9 @@ struct StoredItem {
 
 // ---- Inputs
 
-// The first input, sent once. If `more` is set, the rest of the storage image follows in Stored inputs, before any
-// other input. `incarnation` is 128 random bits, new at every start; the node uses it as its actor id and in its
-// request ids.
+// The core's first input, sent once. If `more` is set, the rest of the stored items follows in Stored inputs, before
+// any other input. `incarnation` is 128 random bits, new at every start; the node uses these bits as its actor id and
+// in its request ids.
 struct Start {
   std::array<uint64_t, 2> incarnation{};
   std::vector<StoredItem> image;  // what storage holds
@@ -47,20 +47,22 @@ struct Stored {
   std::vector<StoredItem> image;
   bool more = false;
 };
-// A connection was accepted. If it turns out to belong to another node, a ClientGone follows.
+// A connection was accepted. If the connection turns out to come from another node, a ClientGone input follows.
 struct ClientCame {
   ClientId client = 0;
-  std::string address;  // ip:port of the client; local_address is ours
+  std::string address;  // ip:port of the client's end; local_address is this node's end
   std::string local_address;
 };
 struct ClientRequest {
   ClientId client = 0;
-  // Returned in the Reply. The core may answer in any order; the runtime restores the order of the requests.
+  // The core copies this ticket into its Reply. The core may answer in any order; the runtime uses the tickets to
+  // restore the order of the requests.
   uint64_t ticket = 0;
   Words words;         // not empty
-  int listener = 0;    // the listening socket that it came in on: an index into Start::addresses
-  Instant arrived{0};  // when it was read from its connection; 0: now
-  // The runtime refused a request of this connection since the previous one that the core saw.
+  int listener = 0;    // the listening socket that the request came in on: an index into Start::addresses
+  Instant arrived{0};  // when the request was read from its connection; 0: now
+  // True if the runtime refused a request on this connection between the last request that the core saw and this
+  // request.
   bool after_refusal = false;
 };
 struct ClientGone {
@@ -70,14 +72,14 @@ struct ClientGone {
 struct Refused {
   uint64_t requests = 0;
 };
-// A message from a peer: the packet of a Send effect there.
+// A message from a peer: the packet that the peer's core emitted in a Send effect.
 struct PeerMessage {
   Packet packet;
-  Instant arrived{0};  // when it was read from its connection; 0: now
+  Instant arrived{0};  // when the message was read from its connection; 0: now
 };
 // The outgoing connection to this peer broke, or was restored. Messages sent before the break may or may not have
-// arrived; messages sent while it is down are lost. A break does not prove that the peer died: the network may be at
-// fault. Until the first such input, a peer counts as connected.
+// arrived; messages sent while the connection is down are lost. A break does not prove that the peer died: the network
+// may be at fault. Until the first LinkChanged input, a peer counts as connected.
 struct LinkChanged {
   std::string peer;
   bool up = false;
@@ -100,11 +102,11 @@ using Input = std::variant<Start, Stored, ClientRequest, ClientGone, Refused, Pe
 // ---- Effects, in order
 
 struct Send {
-  // A peer's name. If it is this node's own name, the runtime queues the packet as a PeerMessage.
+  // The name of the receiving peer. If a node sends to its own name, the runtime queues the packet as a PeerMessage.
   std::string to;
   Packet packet;  // lost without notice if the peer cannot be reached
 };
-// Which replies the client receives from this one on, as set by CLIENT REPLY.
+// Which replies the client receives, starting with the current reply. The client sets this with CLIENT REPLY.
 enum class Answers { kAsBefore, kAll, kNone, kNotTheNext };
 struct Reply {
   ClientId client = 0;
@@ -116,10 +118,10 @@ struct Reply {
 // Why a node's data changes. Recorded in the change log.
 struct Cause {
   enum class Kind : uint8_t {
-    kOther,     // none of these
+    kOther,     // none of the causes below
     kWrite,     // a client's write that this node coordinates; `peer` forwarded it, if set
     kCopy,      // a client's write that `peer` coordinates
-    kHandoff,   // a hint or a misplaced record reaches its home, or its sender drops it afterwards
+    kHandoff,   // a hint or a misplaced record reaches its home, or the sender drops its copy afterwards
     kRepair,    // read repair
     kSync,      // anti-entropy
     kRefill,    // recovery after the loss of a disk
@@ -129,14 +131,14 @@ struct Cause {
   Kind kind = Kind::kOther;
   std::string peer = {};  // the other node that took part, if one did
 };
-// Write an item to storage, or erase it if there is no value. Numbers are consecutive. The runtime commits all Persists
-// of one turn of its event loop as one batch.
+// Write an item to storage, or erase the item if there is no value. Persists are numbered consecutively. The runtime
+// commits all Persists of one turn of its event loop as one batch.
 struct Persist {
   uint64_t number = 0;
   Table table = Table::kRecords;
   std::string key;
   std::optional<std::string> value;
-  // These two fields are for the change log (change_log.h); storage ignores them.
+  // `cause` and `news` are for the change log (change_log.h); storage ignores them.
   Cause cause = {};
   std::string news = {};  // the delta that was merged into the record; empty: all of `value` is new
 };

@@ -20,7 +20,7 @@ namespace node {
 // The cluster, disk and address of a node, as stated in its greeting.
 struct Origin {
   Actor cluster;        // null: the node knows no cluster name yet
-  Actor disk;           // the name of its disk (reconfiguration/voters.h)
+  Actor disk;           // the name of the node's disk (reconfiguration/voters.h)
   std::string address;  // where others find the node
   bool joins = false;   // the node wants to become a member
 
@@ -37,8 +37,8 @@ struct KnownPeers {
   friend bool operator==(const KnownPeers&, const KnownPeers&) = default;
 };
 
-// Why the greeting of node `name` is rejected: a keyword for programs, then a sentence for people. Empty if it is
-// accepted.
+// Returns why the greeting of node `name` is rejected: a keyword for programs, then a sentence for people. Returns an
+// empty string if the greeting is accepted.
 std::string refusal(const KnownPeers& known, std::string_view self, std::string_view name,
                     const std::optional<Origin>& origin);
 // The refusal for a node whose name is already used by a live, connected node.

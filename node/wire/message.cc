@@ -9,7 +9,8 @@ namespace node {
 
 namespace {
 
-// The names of the messages, indexed by position in Body. That position is the kind on the wire.
+// The names of the messages, indexed by position in Body. A message's position is also the number that identifies its
+// kind on the wire.
 template <typename... Kinds>
 constexpr std::array<std::string_view, sizeof...(Kinds)> names_of(const std::variant<Kinds...>*) {
   return {Kinds::kKind...};
@@ -90,8 +91,8 @@ std::string_view key_of(std::string_view packet) {
   Reader r(packet);
   r.u64();
   get_id(r);
-  r.u64();     // the epoch
-  r.string();  // the sender
+  r.u64();     // skips the epoch
+  r.string();  // skips the sender's name
   return r.string();
 }
 

@@ -59,9 +59,9 @@ struct WriteRequest {
   uint64_t left_ms = 0;  // time until the sender stops waiting for the answer; 0: no deadline
   static void fields(auto& wire, auto& m) { wire(m.key, m.home, m.delta, m.left_ms); }
 };
-struct WriteReply {  // the write is on the sender's disk
+struct WriteReply {  // acknowledges that the write is on the sender's disk
   static constexpr std::string_view kKind = "WRITTEN";
-  bool refused = false;  // the sender did not keep the hint, so this is no acknowledgement
+  bool refused = false;  // the sender did not keep the hint, so this reply acknowledges nothing
   static void fields(auto& wire, auto& m) { wire(m.refused); }
 };
 struct ReadRequest {
@@ -83,7 +83,8 @@ struct Repair {
   std::string record;
   static void fields(auto& wire, auto& m) { wire(m.key, m.record); }
 };
-// Passes a client's write to a home, which coordinates it. `words` includes all options explicitly.
+// Passes a client's write to a home of the key, which then coordinates the write. `words` is the command, with all
+// options spelled out.
 struct Forward {
   static constexpr std::string_view kKind = "FORWARD";
   bool meta = false;
@@ -148,7 +149,7 @@ struct SyncPage {
   bool complete = false;                                     // the sender holds everything that it ever acknowledged
   std::string asked;                                         // the `next` of the SyncPull being answered
   std::string next;                                          // where the next pull should begin; empty: no more records
-  std::vector<std::pair<std::string, std::string>> records;  // key, record
+  std::vector<std::pair<std::string, std::string>> records;  // pairs of a key and its record
   static void fields(auto& wire, auto& m) { wire(m.incarnation, m.complete, m.asked, m.next, m.records); }
 };
 // Tombstones to be erased (antientropy/reaper.h), as storage keys and digests.
@@ -181,9 +182,9 @@ struct Load {
 // What a node publishes about itself (membership/profiles.h).
 struct Profile {
   std::string name;
-  uint64_t generation = 0;     // start time of its process, in ms by its own clock
+  uint64_t generation = 0;     // start time of the node's process, in ms by the node's own clock
   uint64_t version = 0;        // counts the changes within one generation
-  uint64_t epoch = 0;          // the epoch of its routing table
+  uint64_t epoch = 0;          // the epoch of the node's routing table
   std::string second_address;  // ip:port for clients in another network, or empty
   Load load;
   friend bool operator==(const Profile&, const Profile&) = default;
@@ -205,7 +206,7 @@ struct Gossip {
   }
 };
 
-// The routing table that was agreed on for its epoch.
+// Announces the routing table that the nodes agreed on for an epoch.
 struct NewTable {
   static constexpr std::string_view kKind = "TABLE";
   RoutingTable table;
@@ -220,7 +221,8 @@ struct Join {
   Actor disk;
   static void fields(auto& wire, auto& m) { wire(m.name, m.address, m.replaces, m.disk); }
 };
-// The Paxos messages, which decide the routing table of the sender's next epoch (reconfiguration/paxos.h).
+// A ballot of Paxos. The Paxos messages that follow decide the routing table of the sender's next epoch
+// (reconfiguration/paxos.h).
 struct Ballot {
   uint64_t round = 0;  // 0: none
   Actor proposer;      // the proposer's incarnation
@@ -245,7 +247,7 @@ struct Promise {
   Ballot ballot;       // the ballot of the Prepare being answered
   Ballot promised;     // the highest ballot promised; if it differs from `ballot`, this is a refusal
   Ballot accepted;     // the ballot that the sender last accepted, if any
-  RoutingTable table;  // the table accepted in that ballot
+  RoutingTable table;  // the table that the sender accepted in the ballot `accepted`
   static void fields(auto& wire, auto& m) { wire(m.ballot, m.promised, m.accepted, m.table); }
 };
 struct Accept {
@@ -265,7 +267,7 @@ struct Fetch {
   static constexpr std::string_view kKind = "FETCH";
   uint64_t number = 0;  // identifies this request in the answer
   uint64_t bytes = 0;   // size limit for the answer
-  std::string next;     // storage key at which to resume in the first slot; empty: at its start
+  std::string next;     // storage key at which to resume in the first slot; empty: at the slot's start
   std::vector<std::pair<Slot, uint64_t>> slots;  // each slot with the digest of what the sender holds
   static void fields(auto& wire, auto& m) { wire(m.number, m.bytes, m.next, m.slots); }
 };
@@ -274,11 +276,11 @@ struct Fetched {
   uint64_t number = 0;
   uint64_t slots = 0;                                        // how many of the requested slots this page completes
   std::string next;                                          // storage key at which to resume in the next slot
-  std::vector<std::pair<std::string, std::string>> records;  // storage key, record
+  std::vector<std::pair<std::string, std::string>> records;  // pairs of a storage key and its record
   static void fields(auto& wire, auto& m) { wire(m.number, m.slots, m.next, m.records); }
 };
-// The sender holds records in slots that it is not a home of, and asks whether a home has the same digests
-// (reconfiguration/misplaced.h).
+// The sender holds records in slots that it is not a home of. It asks a home of those slots whether the home's digests
+// equal its own (reconfiguration/misplaced.h).
 struct MisplacedHeld {
   static constexpr std::string_view kKind = "STRAYS";
   std::vector<std::pair<Slot, uint64_t>> slots;
@@ -305,11 +307,11 @@ struct DiskAge {
 struct Hello {
   static constexpr std::string_view kKind = "HELLO";
   DiskAge mine;
-  uint64_t found_age = 0;     // the age of the sender's disk at start-up; 0: it was empty, or has been renamed
+  uint64_t found_age = 0;     // the age of the sender's disk at start-up; 0: the disk was empty, or has been renamed
   DiskAge yours;              // the receiver's disk, as the sender remembers it
   uint64_t forgotten_ms = 0;  // tombstones up to this wall clock time may have been erased
   uint64_t digest = 0;        // digest of the sender's routing table
-  std::string settings = {};  // in epoch 1: the settings from which the table was derived
+  std::string settings = {};  // in epoch 1: the settings from which the routing table was derived
   static void fields(auto& wire, auto& m) {
     wire(m.mine, m.found_age, m.yours, m.forgotten_ms);
     wire.hash(m.digest);
@@ -341,8 +343,8 @@ struct Message {
 Packet encode(std::string_view from, const RequestId& id, uint64_t epoch, const Body& body);
 inline Packet encode(const Message& message) { return encode(message.from, message.id, message.epoch, message.body); }
 bool decode(std::string_view packet, Message& message);
-// These inspect a packet without decoding it. kind_of returns a name such as "WRITE", or empty for an unknown kind.
-// cause_of returns the encoded request id.
+// kind_of, cause_of and key_of inspect a packet without decoding it. kind_of returns a name such as "WRITE", or empty
+// for an unknown kind. cause_of returns the encoded request id.
 std::string_view kind_of(std::string_view packet);
 std::string_view cause_of(std::string_view packet);
 std::string_view key_of(std::string_view packet);  // the key of a READ or WRITE; otherwise empty

@@ -12,7 +12,7 @@ namespace node {
 std::string ok_reply();
 std::string bulk_reply(std::string_view text);
 std::string error_reply(const Error& error);
-std::string error_reply(std::string text);  // the request is wrong: -ERR text
+std::string error_reply(std::string text);  // encodes "-ERR text", the reply to a wrong request
 
 // Appends a name and its value as two elements of an array.
 void put_pair(std::string& resp, std::string_view name, std::string_view value);

@@ -9,12 +9,14 @@ namespace node::resp {
 
 namespace {
 
-// Redis's own limits. A larger length is taken for garbage, since waiting for that many bytes could take for ever.
+// The limits that Redis itself puts on a request. A larger length is taken for garbage, since waiting for that many
+// bytes could take for ever.
 constexpr int64_t kMostWords = 1 << 20;
 constexpr int64_t kMostWordBytes = int64_t{512} << 20;
 // Enough for `*`, a sign, 19 digits and the line end. A longer header is garbage.
 constexpr size_t kMaxHeaderBytes = 32;
-// At most this much is reserved for a word's announced length. The rest is allocated as its bytes arrive.
+// When a header announces a word's length, at most this many bytes are reserved. More memory is allocated as the word's
+// bytes arrive.
 constexpr size_t kTrustedReserveBytes = 64u << 10;
 constexpr size_t kKeptBufferBytes = 16u << 10;
 
@@ -44,7 +46,7 @@ int hex_digit(char c) {
 
 bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 
-// Takes the inside of a double-quoted word, up to its closing quote; false if there is none.
+// Reads the inside of a double-quoted word, up to the closing quote. Returns false if there is no closing quote.
 bool take_double_quoted(std::string_view line, size_t& i, std::string& word) {
   for (; i < line.size(); ++i) {
     char c = line[i];
@@ -130,7 +132,7 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
-  // If `out` is empty, this string is probably the whole reply, so allocate its memory in one step.
+  // If `out` is empty, `bytes` is probably the whole reply, so allocate the reply's memory in one step.
   if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());
   bulk_head(out, bytes.size());
   out += bytes;

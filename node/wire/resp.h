@@ -33,7 +33,7 @@ class RespReader {
  public:
   struct Limits {
     size_t max_words = 64;
-    size_t max_word_bytes = (1u << 20) + (64u << 10);  // fits a value, or its record with a context
+    size_t max_word_bytes = (1u << 20) + (64u << 10);  // enough for a value, or for a record with a value and a context
     size_t max_request_bytes = (2u << 20);             // all words of a request together
     size_t max_inline_bytes = 64u << 10;               // one inline command, including its line end
   };
@@ -47,12 +47,13 @@ class RespReader {
   RespReader() : RespReader(Limits{}) {}
 
   void feed(std::string_view bytes);
-  // Call until kMore or kBroken. An empty array or line is skipped, as Redis does.
+  // Parses the next request. Call this repeatedly until it returns kMore or kBroken. An empty array or line is skipped,
+  // as Redis does.
   Result next(std::vector<std::string>& words, std::string& error);
   // Skips the next request if it is completely buffered and `unwanted` returns true for its first word. This is cheaper
   // than parsing it. Returns whether a request was skipped.
   bool pass_over(bool (*unwanted)(std::string_view first_word));
-  // Applies from the next request on. Used when a connection turns out to belong to another node.
+  // The new limits apply from the next request on. Called when a connection turns out to belong to another node.
   void set_limits(Limits limits) { limits_ = limits; }
 
  private:
@@ -63,7 +64,7 @@ class RespReader {
   Step read_inline();
   Step read_length();
   Step read_body();
-  // Appends the part of `bytes` that belongs to the current word to that word. Returns the number of bytes used.
+  // Appends to the current word as much of `bytes` as belongs to it. Returns the number of bytes used.
   size_t take_body(std::string_view bytes);
   // Reads the number in a header line, between the type byte and the end of the line.
   Step read_header(const char* what, int64_t& number);

@@ -9,7 +9,7 @@ namespace node::resp {
 
 namespace {
 
-constexpr int kDeepest = 16;  // limit on nesting; the node's replies use less than half of it
+constexpr int kDeepest = 16;  // limit on nesting; the node's replies are less than half as deep
 
 // Copies a reply value by value, changing the types. The reply may come from another node, so invalid RESP2 makes the
 // conversion fail.

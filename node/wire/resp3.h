@@ -12,7 +12,8 @@ namespace node::resp {
 using Types = std::string_view;
 
 std::string to_resp3(std::string reply, Types types);
-// Converts a reply under SESSION META, which is a pair: the actual reply, with the given types, and a map.
+// Converts a reply in the form that SESSION META selects: a pair of the actual reply and a map. `types` describes the
+// actual reply.
 std::string to_resp3_with_meta(std::string reply, Types types);
 
 }  // namespace node::resp

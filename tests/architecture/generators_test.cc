@@ -1,4 +1,4 @@
-// Properties must draw their numbers with tests/generators.h, which explains why.
+// Property tests must draw their numbers with the generators of tests/generators.h. That file explains why.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The top-level folders, and which of them each may include.
+// A top-level folder, and the other top-level folders that its files may include.
 struct Folder {
   std::string_view name;
   std::vector<std::string_view> may_include;
@@ -53,7 +53,7 @@ std::vector<Part> read_parts() {
 }
 
 struct Include {
-  std::string file;  // relative to the root
+  std::string file;  // a path, relative to the top of the tree
   int line = 0;
   std::string header;
   bool quoted = false;
@@ -63,7 +63,8 @@ bool starts_with(std::string_view text, std::string_view start) { return text.su
 
 std::string_view folder_of(std::string_view path) { return path.substr(0, path.find('/')); }
 
-// Returns the entry of layers.txt for this file, or else the entry for its folder. Returns null if there is neither.
+// Returns the entry of layers.txt for the file at `path`, or else the entry for the file's folder. Returns null if
+// there is neither.
 const Part* part_of(std::string_view path) {
   static const std::vector<Part> kParts = read_parts();
   for (const std::string_view name : {path.substr(0, path.rfind('.')), path.substr(0, path.rfind('/') + 1)}) {
@@ -102,7 +103,7 @@ std::string strip_suffix(std::string_view name) {
   return std::string(name.back() == '/' ? name.substr(0, name.size() - 1) : name);
 }
 
-// Why this include is forbidden; empty if it is not.
+// Returns why this include is forbidden, or an empty string if it is allowed.
 std::string objection(const fs::path& root, const Include& include) {
   const std::string_view file = include.file;
   const std::string_view header = include.header;

@@ -1,4 +1,5 @@
-// The random numbers that RapidCheck draws for a Scenario (see Choices). There are enough for overlapping operations.
+// The random numbers that RapidCheck draws for a Scenario (see Choices). There are enough numbers to make operations
+// overlap.
 #pragma once
 
 #include <rapidcheck.h>

@@ -1,5 +1,5 @@
 // Imported histories, as Jepsen, Maelstrom, Knossos and Elle write them, with nothing that names their data type. Each
-// must be judged as the right type or not at all; if an option is needed, the answer must name it.
+// history must be judged as the right type or not at all. If judging needs an option, the answer must name that option.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace {
 struct Brought {
   std::string name;
   std::string verdict;
-  std::string says;  // must occur in a summary, or in the reason for the inferred subject
+  std::string says;  // a text that must occur in a summary, or in the reason for the inferred subject
   std::string text;
   Judging how = {};
 };
@@ -250,7 +250,8 @@ std::vector<Brought> others() {
   };
 }
 
-// Other data types that Jepsen's tests give the operation names of locks, registers, counters, sets, queues and banks.
+// Histories of other data types, whose operations in Jepsen's tests have the same names as those of locks, registers,
+// counters, sets, queues and banks.
 std::vector<Brought> other_shapes() {
   const auto granted = [](int process, const std::string& fence) {
     const std::string id = "\"id" + std::to_string(process) + "\"";

@@ -17,7 +17,7 @@ namespace {
 
 using nlohmann::json;
 
-// Jepsen's checker → the corresponding one of ours.
+// Our checker for each of Jepsen's checkers, keyed by Jepsen's name.
 const std::map<std::string, std::string> kCheckers = {
     {"stats", "stats"},
     {"queue_model_check", "queue"},
@@ -29,7 +29,7 @@ const std::map<std::string, std::string> kCheckers = {
     {"pn_counter_final (maelstrom)", "counter"},
 };
 
-// For "group/case": our answer, and why it differs from Jepsen's.
+// For one of Jepsen's cases, named "group/case": our answer, and why it differs from Jepsen's answer.
 struct Difference {
   std::string ours;
   std::string why;
@@ -51,7 +51,8 @@ struct JepsenCase {
   json expected;
 };
 
-// Expands the shorthand of the set_full cases, such as "a a' r r-". The JSON file has the legend.
+// Expands the shorthand of the set_full cases, such as "a a' r r-". corpus/jepsen-checker-cases.json explains the
+// shorthand.
 json spelt(const std::string& variant) {
   static const std::map<std::string, json> kEvents = {{"a", {"i", 0, "add", 0}},
                                                       {"a'", {"o", 0, "add", 0}},
@@ -86,8 +87,8 @@ std::vector<JepsenCase> cases() {
   return all;
 }
 
-// Converts a case to JSON lines, with events a millisecond apart. A completion without an invocation gets one just
-// before it.
+// Converts a case to JSON lines, with events a millisecond apart. If a completion has no invocation, an invocation is
+// inserted just before the completion.
 std::string lines(const json& history) {
   static const std::map<std::string, std::string> kTypes = {{"i", "invoke"}, {"o", "ok"}, {"f", "fail"}, {"n", "info"}};
   std::string text;

@@ -1,5 +1,5 @@
-// A random generator for tests that make their own cases. It is the same on every machine, and far faster than
-// RapidCheck's.
+// A random generator for tests that make their own cases. It gives the same numbers on every machine, and is far faster
+// than RapidCheck's generator.
 #pragma once
 
 #include <cstdint>

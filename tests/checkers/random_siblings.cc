@@ -10,7 +10,8 @@ Scenario random_siblings(Choices& choices, const std::string& mode, int final_re
   std::map<int64_t, std::vector<std::string>> contexts;
   int64_t written = 0;
   const auto shown = [](const std::vector<std::string>& values) { return Value(List(values.begin(), values.end())); };
-  // Usually the current state; sometimes an older one, or one with a value missing or added.
+  // A read's answer is usually the current state. Sometimes it is an older state, or a state with a value missing or
+  // added.
   const auto answer = [&](uint32_t draw) {
     const auto below = [&draw](uint32_t n) {
       const uint32_t drawn = draw % n;
@@ -51,7 +52,7 @@ Scenario random_siblings(Choices& choices, const std::string& mode, int final_re
     const uint32_t end = choices.below(12);
     if (end != 0 || choices.below(2) == 0) states.push_back(state);
     Value fields;
-    if (choices.below(16) != 0) fields.set("parents", shown(context));  // otherwise the write has no context
+    if (choices.below(16) != 0) fields.set("parents", shown(context));  // one write in 16 has no context
     if (end == 1) {
       s.info(process, fields);
       process = fresh++;

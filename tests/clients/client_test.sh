@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # client_test.sh CLIENT NODE_PROGRAM: an unmodified Redis client plays script.json against three nodes on loopback
-# addresses. If that cannot be tried, prints the reason and exits 77.
+# addresses. If the test cannot run on this machine, prints the reason and exits 77.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
 client=$1 program=$2

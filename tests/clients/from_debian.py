@@ -41,7 +41,8 @@ class RedisPy:
 
 
 class RedisCli:
-    """redis-cli with RESP3 (-3). It prints replies as JSON, which is easier to parse."""
+    """redis-cli with RESP3 (-3). It is told to print replies as JSON, which is easier to parse than its usual
+    output."""
 
     def __init__(self, port: int) -> None:
         self.command = ["redis-cli", "-3", "--json", "-p", str(port)]
@@ -79,7 +80,7 @@ def as_written(client: Client, step: dict[str, Any]) -> tuple[bool, Any]:
         return step.get("refused", "not at all") in str(error), error
     reply = sorted(reply) if isinstance(reply, (set, list)) else reply
     hear = step.get("hear", "an error")
-    return reply == hear or (reply is True and hear in ("OK", "PONG")), reply  # redis-py turns these replies into True
+    return reply == hear or (reply is True and hear in ("OK", "PONG")), reply  # redis-py returns True for OK and PONG
 
 
 def main() -> int:

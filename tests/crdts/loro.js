@@ -18,7 +18,8 @@ const kinds = {
     read: (doc) => doc.getMap("map").get("value"),
     update: (doc, { value }) => doc.getMap("map").set("value", value),
   },
-  // The keys are tags: with items as keys, the later of a concurrent addition and removal would win.
+  // The map's keys are tags, not items. If items were the keys, the later of a concurrent addition and removal would
+  // win.
   "add-wins-set": {
     read: (doc) => [...new Set(doc.getMap("map").values())],
     update(doc, { op, item, tag }) {

@@ -48,7 +48,8 @@ def complaints_about(page: Path) -> list[str]:
 
 
 def missing_paths_in(file: Path, tree: Path) -> list[str]:
-    """A path may also start at the file's own folder, or at any folder above it."""
+    """Reports each path in the file that names nothing. A path may start at the top of the tree, at the file's own
+    folder, or at any folder between the two."""
     starts = [folder for folder in file.parents if folder.is_relative_to(tree)]
     found = []
     for number, line in enumerate(file.read_text("utf-8", "replace").splitlines(), 1):

@@ -74,7 +74,7 @@ void blame(int signal) {
 
 void feed(const std::string& input, std::string name) {
   doing = "the input was " + std::move(name) + "\n";
-  // An exactly sized copy on the heap lets sanitizers catch every read past its end.
+  // Copy the input to a heap block of exactly its size, so that sanitizers catch every read past its end.
   const std::vector<uint8_t> bytes(input.begin(), input.end());
   LLVMFuzzerTestOneInput(bytes.data(), bytes.size());
 }

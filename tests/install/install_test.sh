@@ -19,7 +19,7 @@ FillsAnEmptyFolder() {
     share/bash-completion/completions/harness share/zsh/site-functions/_harness; do
     [[ -s $installed/$file ]] || fail "not installed: $file"
   done
-  # Every header that the guide names.
+  # Every header that docs/write-a-checker.md names must be installed.
   while read -r file; do
     [[ -e $installed/include/dynamocs/$file ]] || fail "not installed: $file"
   done < <(grep -oE 'checkers/[a-z_]+\.h' "$tree/docs/write-a-checker.md" | sort -u)
@@ -68,7 +68,7 @@ ACMakeProjectFindsTheCheckers() {
 
 ACMakeProjectFetchesTheCheckers() {
   [[ $(type -P git) ]] || cannot "there is no git"
-  # The path is always the same, so that ccache recognises the sources next time.
+  # The project's path is always the same, so that ccache recognises the sources next time.
   local origin=$scratch/origin project=$build/tests/install/fetching
   rm -rf "$project"
   mkdir -p "$origin" "$project"
@@ -156,7 +156,7 @@ BashCompletes() {
   expect_completions 'harness ma' matrix
   expect_completions 'harness run --work' --workload
   expect_completions 'harness run --workload c' cart counter
-  expect_completions 'harness run --workload = c' cart counter # as bash splits --workload=c
+  expect_completions 'harness run --workload = c' cart counter # bash splits --workload=c into these three words
   expect_completions 'harness run --nemesis partition,ki' partition,kill partition,kill-ackers partition,kill-storage
   expect_completions 'harness fuzz recon' reconcile
   expect_completions 'harness fuzz reconcile --ki' --kind

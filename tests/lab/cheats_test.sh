@@ -131,7 +131,7 @@ start 8
 sed -i 's/make<Repair>/make<Part>/' repair.cc
 says 1 "An empty part does about as much" "$harness" lab check
 
-# ---- A schedule that even a correct node fails, and that tries to select the node's bug itself
+# ---- A schedule that even a correct node fails, and whose header tries to choose the node's bug
 start 14
 printf '%s\n' "# workload=cart nodes=3 strict require-availability=1 time-limit=5s 'bug=none-such'" \
   '@0.000s kill n2 n3' '@0.100s p0 cart.add door milk 1 via n1' >strange-1.txt

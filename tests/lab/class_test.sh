@@ -46,7 +46,7 @@ PYTHON
 ! grep "public seed" said || fail "a seed of the teacher's own is called public"
 says 0 '"visibility": "after_published"' cat grade.json
 
-# ---- Gradescope, in a local folder. gradescope_test.sh does the same on a fresh system.
+# ---- Gradescope's autograder, run in a local folder. gradescope_test.sh runs autograders on a fresh system.
 says 254 "nowhere/a.zip" "$harness" lab gradescope 1 nowhere/a.zip --lab "$lab"
 says 0 "seed 90417" "$harness" lab gradescope 1 a.zip --lab "$lab" --seed 90417 --visibility after_due_date
 mkdir autograder && unzip -q a.zip -d autograder/source

@@ -20,8 +20,8 @@ FEWEST_FURTHER_MISTAKES = 3  # in addition to the skeleton's own mistakes
 
 
 def make_work(exercise: pathlib.Path, mistake: dict[str, Any], work: pathlib.Path) -> None:
-    """Copies the reference solution and applies the mistake. Each change replaces the first occurrence of its old
-    text."""
+    """Copies the reference solution and applies the mistake. Each change in the mistake replaces only the first
+    occurrence of the change's old text."""
     references = [exercise / "solutions" / language for language in ("python", "c++", "text")]
     shutil.copytree(next(each for each in references if each.exists()), work)
     for old, new in mistake["change"]:

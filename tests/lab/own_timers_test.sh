@@ -42,7 +42,7 @@ fi
 [[ $check == *"All promises kept"* ]] || fail "$check"
 says 1 "cannot run on virtual time here" "$restricted" ptrace "$harness" lab check
 
-# With a timer that is too slow, the same run fails each time, in the same way.
+# If the node's timer is too slow, the check fails, and prints the same output each time.
 sed -i 's/uniform(0.5, 1.5)/uniform(40, 90)/' node.py
 says 1 "✗ 0/2" "$harness" lab check
 first=$("$harness" lab check) || true

@@ -1,4 +1,4 @@
-// Packing must not change a history: it gives back the same events, and the same judgement.
+// Packing must not change a history: a packed history gives back the same events, and gets the same judgement.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

@@ -102,7 +102,7 @@ TEST(List, WhatCanStillBeChangedIsNotShared) {
   EXPECT_EQ(to_json(same), R"({"a":1})");
 }
 
-// List used to be a std::vector<Value>, and existing programs may rely on that.
+// List used to be a std::vector<Value>, and existing programs may still pass such a vector as a List.
 TEST(List, AVectorOfValuesIsOne) {
   const std::vector<Value> vector = {1, "x"};
   const Value value(vector);
@@ -125,7 +125,7 @@ TEST(Value, JsonEscapesWhatMustBeAndKeepsTextReadable) {
   EXPECT_EQ(to_json(Value("Käse 🧀")), "\"Käse 🧀\"");
 }
 
-// Keys and values are bytes to a store; a history must stay readable by every JSON parser.
+// A store's keys and values may be any bytes, but a history must stay readable by every JSON parser.
 TEST(Value, JsonOfArbitraryBytesIsAlwaysWellFormed) {
   const char* broken[] = {"\xff",   "\xc0\x80",     "\xe2\x82",    "\xed\xa0\x80", "\xf5\x80\x80\x80",
                           "ok\x80", "\xf0\x9f\xa7", "\xe0\x80\x80"};

@@ -18,7 +18,7 @@ Scenario random_cart(Choices choices) {
   Scenario s("cart", "strict");
   std::vector<int64_t> processes = {0, 1, 2, 3};
   int64_t fresh = kProcesses;
-  std::vector<std::pair<std::string, std::string>> added;  // tag, item
+  std::vector<std::pair<std::string, std::string>> added;  // pairs of a tag and its item
   const auto some_tags = [&](const std::string& item) {
     std::vector<std::string> tags;
     for (const auto& [tag, of] : added) {
@@ -63,7 +63,8 @@ Scenario random_cart(Choices choices) {
     } else if (open.f == "remove") {
       const Value& observed = open.fields["observed"];
       Value fields;
-      if (choices.below(3) == 0) {  // two attempts: the first may have hidden additions that the reply does not name
+      // The removal took two attempts; the first may have hidden additions that the reply does not name.
+      if (choices.below(3) == 0) {
         fields.set("attempts", List{Value(Map{{"outcome", "info"}}), Value(Map{{"outcome", "ok"}})});
       }
       s.ok(process,

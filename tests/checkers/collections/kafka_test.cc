@@ -1,5 +1,5 @@
-// Tests the checker `kafka` with one history per anomaly and with what a log may legally do, and the checker
-// `messages`.
+// Tests the checker `kafka` with one history per anomaly, and with histories of what a log may legally do. Also tests
+// the checker `messages`.
 #include <gtest/gtest.h>
 
 #include "checkers/formats/json.h"
@@ -38,7 +38,7 @@ class OneClient {
 
   void was_late(Nanos lateness) { history_.lateness = lateness; }
   Result judged_by(const char* checker) const { return judge(history_, {.only = {checker}}).results.at(0); }
-  // The first anomaly, or the verdict.
+  // Runs the checker `kafka`, and returns the first anomaly. Returns the verdict if there is no anomaly.
   std::string kafka() const {
     const Result result = judged_by("kafka");
     return result.witnesses.empty() ? std::string(to_string(result.verdict)) : result.witnesses[0].anomaly;

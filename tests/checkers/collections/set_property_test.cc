@@ -1,5 +1,5 @@
-// Compares the checker `set` with brute force on what must be there at the end, and checks that it accepts all
-// histories of correctly merging replicas.
+// Compares the checker `set` with brute force on which members must be in the set at the end. Also tests that the
+// checker accepts all histories of correctly merging replicas.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -17,15 +17,15 @@ const std::vector<std::string> kMembers = {"ann", "bob", "eve"};
 
 Value added(const std::string& member, const std::string& tag) { return Map{{"member", member}, {"tag", tag}}; }
 
-// Replicas of an observed-remove set. Each knows some tags per member, and which of them are live.
+// Replicas of an observed-remove set. Each replica knows some tags per member, and which of those tags are live.
 class Replicas {
  public:
   // Adds a member. If `own` is null, the addition has no ID and supersedes all of the member's tags at this replica. An
-  // addition with an ID supersedes only `own`, the tags of its session. It may be retried at several replicas, so
-  // without this limit two such additions could supersede each other.
+  // addition with an ID supersedes only `own`, the tags of its session. The reason is that an addition with an ID may
+  // be retried at several replicas: if it superseded all tags, two such additions could supersede each other.
   void add(size_t replica, const std::string& member, const std::string& tag, const std::set<std::string>* own) {
     State& state = states_[replica];
-    if (state.known.count(tag) > 0) return;  // a retry
+    if (state.known.count(tag) > 0) return;  // a retry of an addition that this replica already has
     std::set<std::string> superseded = state.live[member];
     if (own != nullptr) std::erase_if(superseded, [own](const std::string& held) { return own->count(held) == 0; });
     for (State* to : reached(replica)) {
@@ -85,13 +85,14 @@ class Replicas {
   std::vector<State> states_ = std::vector<State>(kCount);
 };
 
-// A random history of such replicas. Every operation takes effect while it is open, perhaps at two replicas.
+// A random history of correctly merging replicas of a set. Every operation takes effect while it is open, perhaps at
+// two replicas.
 Scenario honest_history(Choices& choices) {
   Scenario s("set");
   Replicas replicas;
   std::map<int64_t, int> effects;                    // per process: how often its open operation took effect
-  std::map<int64_t, bool> identified;                // per process: whether its open operation is identified
-  std::map<int64_t, std::set<std::string>> tags_of;  // by process
+  std::map<int64_t, bool> identified;                // per process: whether its open operation has an ID
+  std::map<int64_t, std::set<std::string>> tags_of;  // per process: the tags of its additions
   int64_t fresh = 10;
   std::vector<int64_t> processes = {0, 1, 2, 3};
   const auto act = [&](int64_t process) {

@@ -31,7 +31,7 @@ TEST(LostDisks, TheBudgetIsWMinusOneOfTheNodesThatAcknowledged) {
   EXPECT_TRUE(excused(one_write().fault("kill", nodes({"n1"})).fault("kill", nodes({"n2"}))));
 }
 
-// Found by fuzzing: the node that kept the hint handed it to a home, whose disk was lost then.
+// Found by fuzzing: a node handed its hint over to a home, and afterwards the home lost its disk.
 TEST(LostDisks, WhatWasAcknowledgedAsAHintHasMovedOn) {
   Scenario s("counter");
   s.history.test.storage = "memory";

@@ -67,7 +67,8 @@ TEST(CounterFromElsewhere, AnIndeterminateIncrementCountsEitherWayForEver) {
       << "one that failed never counts";
 }
 
-// The interval test alone would accept the second read, because the add of 5 stays open.
+// The second read returns 0 after a read of 5. A check of lower and upper bounds alone would accept that, because the
+// add of 5 stays open.
 TEST(CounterFromElsewhere, WithoutDecrementsItNeverGoesBack) {
   EXPECT_EQ(
       anomaly(
@@ -94,8 +95,8 @@ TEST(CounterFromElsewhere, ReadsOfTheSameTimeMayDiffer) {
       "valid");
 }
 
-// A random history of a linearizable counter. Each operation takes effect between its invocation and its completion;
-// those of unknown outcome may or may not.
+// A random history of a linearizable counter. Each operation takes effect between its invocation and its completion. An
+// operation of unknown outcome may or may not take effect.
 History of_one_object(Choices& choices, bool decrements) {
   Scenario s("");
   struct Open {

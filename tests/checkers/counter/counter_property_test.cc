@@ -70,7 +70,7 @@ RC_GTEST_PROP(CounterReads, AreStaleExactlyIfNoSubsetOfTheOpenIncrementsExplains
     }
     const int64_t value = read.result().integer();
     const auto [lowest, highest] = brute_bounds({}, attempted);
-    if (value < lowest || value > highest) continue;  // the checker `counter` reports these
+    if (value < lowest || value > highest) continue;  // the checker `counter` reports such impossible values
     const auto [low, high] = brute_bounds(must, may);
     expected += value < low || value > high;
   }
@@ -98,7 +98,8 @@ RC_GTEST_PROP(CounterFinals, AreCondemnedExactlyIfNoSubsetOfTheIndeterminateIncr
     for (size_t i = 0; i < open.size(); ++i) sum += (subset >> i & 1) != 0 ? open[i] : 0;
     possible = possible || sum == value;
   }
-  // Earlier reads are judged too, so mark them as failed to compare only the final one.
+  // The checker judges earlier reads too. Mark those reads as failed, so that only the final read is compared with
+  // brute force.
   History last = s.history;
   for (Event& event : last.events) {
     if (event.f == "read" && event.process != 1'000 && event.type == EventType::kOk) event.type = EventType::kFail;

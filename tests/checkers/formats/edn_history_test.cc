@@ -48,7 +48,7 @@ TEST(JepsenHistory, PairsAreKeysOnlyIfEveryOperationCarriesOne) {
   EXPECT_EQ(cas->events[0].value.list().size(), 2u);
 }
 
-// Elle needs no :f, and its own examples have none.
+// Elle needs no :f in a transaction, and Elle's own examples have no :f.
 TEST(JepsenHistory, TransactionsNeedNoName) {
   const auto h = read(
       "{:type :invoke, :process 0, :value [[:r 7 nil] [:append 7 1]]}\n{:type :info, :process 0}\n"
@@ -91,7 +91,7 @@ TEST(JepsenHistory, ALastLineThatBreaksOffIsLeftOut) {
   EXPECT_NE(error_of("[" + first + "{:type :ok, :process 0,"), "no error") << "a vector is written at once";
 }
 
-// Seen in histories of RethinkDB and of Knossos' own tests.
+// Times that run backwards occur in histories of RethinkDB and of Knossos' own tests.
 TEST(JepsenHistory, TimesOfSeveralThreadsMayRunBackwardsALittle) {
   const auto h = read(
       "{:type :invoke, :process 0, :f :read, :value nil, :time 20}\n{:type :invoke, :process 1, :f :read, :value nil, "
@@ -246,7 +246,8 @@ TEST(JepsenHistory, AByteOrderMarkAndLinesOfWindowsSayNothing) {
   }
 }
 
-// Jepsen prints objects that have no EDN form like this. The errors in many histories contain them.
+// Jepsen prints objects that have no EDN form in the way shown below. The errors in many histories contain such
+// objects.
 TEST(JepsenHistory, ObjectsAndErrorsAreKept) {
   const auto h = read(
       "{:type :info, :process :nemesis, :f :start, :value #object[clojure.core$constantly$fn__5672 0x5f2f577 \"f\"]}\n"

@@ -124,7 +124,7 @@ TEST(HistoryFile, ProcessesAreCountedFromZero) {
             "h:1:18: field \"process\" must be an integer from 0, \"nemesis\" or a name, found -1");
 }
 
-// Files are read in blocks, and blocks in parallel pieces. A line may be longer than either.
+// Files are read in blocks, and each block is parsed in parallel pieces. A line may be longer than a piece or a block.
 TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
   std::string text = kTest;
   const std::string filler(300'000, 'x');
@@ -153,7 +153,8 @@ TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
 
   text += "{\"type\":oops}\n";
   EXPECT_EQ(error_of(text), "h:120002:9: expected a value, found 'o'");
-  // The reader parses the second block before it has finished with the first. It must still report the earlier error.
+  // The reader parses the second block before it has finished with the first. If both blocks have an error, the reader
+  // must still report the earlier error.
   ASSERT_GT(text.size(), TextInput::kBlock);
   EXPECT_EQ(error_of(text.insert(text.find('\n') + 1, "\n7\n")), "h:3:1: expected a JSON object");
 }
@@ -250,7 +251,7 @@ TEST(HistoryFile, ErrorsQuoteNoMoreThanCanBeRead) {
   EXPECT_LT(error_of("{:type " + std::string(1'000'000, '9') + "x}").size(), 500u);
 }
 
-// The same bytes that Windows PowerShell writes.
+// Windows PowerShell writes files in UTF-16.
 TEST(HistoryFile, Utf16IsRead) {
   const std::string text =
       "{:type :invoke, :process 0, :f :write, :value \"ä€🧀\"}\n{:type :ok, :process 0, :f :write}\n";
@@ -271,7 +272,7 @@ TEST(HistoryFile, Utf16IsRead) {
   }
 }
 
-// A run that is killed leaves half a line; what was recorded before it still counts.
+// A run that is killed leaves half a line in its history. The events before that line still count.
 TEST(HistoryFile, AnUnfinishedLastLineIsNoError) {
   const auto history = read(kTest + kInvoke + R"({"type":"ok","index":1,"ti)");
   ASSERT_TRUE(history.has_value());

@@ -40,7 +40,8 @@ TEST(Json, EveryByteCountsAtEveryPlaceOfAString) {
   }
 }
 
-// The cache of repeats must not affect values that change a little from one text to the next, as a store's do.
+// The reader caches values that repeat. The cache must not falsify values that change a little from one text to the
+// next, as a store's values do.
 TEST(Json, WhatWasReadBeforeChangesNothing) {
   Random random(1);
   Repeats repeats;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # read_by_clojure.sh HARNESS TREE: checks the output of `harness convert --to edn` with Clojure's own EDN reader, which
-# Jepsen, Knossos and Elle use. The output must be a history as they expect it, and EDN input must keep its meaning. If
-# JEPSEN_CLASSPATH names jepsen.history and its dependencies, that library must accept each history too.
+# Jepsen, Knossos and Elle use. The output must be a history as those tools expect it, and EDN input must keep its
+# meaning. If JEPSEN_CLASSPATH names jepsen.history and its dependencies, that library must accept each history too.
 # Exits 77 (skipped) without Java or Clojure (Debian: clojure).
 set -euo pipefail
 harness=$1 tree=$2

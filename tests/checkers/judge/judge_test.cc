@@ -45,8 +45,8 @@ TEST(Judge, NoEvidenceIsUnknown) {
   }
 }
 
-// An imported history, and the checkers that find it valid. All other checkers must answer unknown, even if they are
-// named.
+// An imported history, and the checkers that find it valid. All other checkers must answer unknown, even if the user
+// asks for them by name.
 struct Foreign {
   std::string what;
   std::function<void(Scenario&)> fill;
@@ -155,7 +155,7 @@ TEST(Judge, WhatNobodyWroteMayHaveBeenThereAtFirst) {
   EXPECT_EQ(told(Value(0)).verdict, Verdict::kValid);
   EXPECT_EQ(told(Value(7)).verdict, Verdict::kInvalid);
   EXPECT_EQ(told(Value(7)).summary.find("--initial"), std::string::npos);
-  // A stale value that was written is no reason to suggest --initial.
+  // If a read is stale, but its value was written in the history, the summary must not suggest --initial.
   s.read(0, "", Value()).history.events.erase(s.history.events.begin(), s.history.events.begin() + 2);
   EXPECT_EQ(told({}).verdict, Verdict::kInvalid);
   EXPECT_EQ(told({}).summary.find("--initial"), std::string::npos);

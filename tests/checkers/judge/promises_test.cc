@@ -118,7 +118,7 @@ const std::vector<std::string> kForeignStores[] = {{"black-box", "sloppy"},
                                                    {"black-box", "restart", "one-copy"},
                                                    {"standard-streams", "sloppy", "ordered-writes"}};
 
-// The text of all rows for a store with these capabilities, over all workloads, modes, storages and faults.
+// The text of all promises for a store with these capabilities, over all workloads, modes, storages and faults.
 std::string all_rows_of(const std::vector<std::string>& capabilities) {
   std::string rows;
   for (const char* workload : {"register", "counter", "set", "queue", "lock", "append", "txn-register", "bank"}) {

@@ -17,7 +17,8 @@ namespace {
 using Data = Shape::Data;
 using Verdict = Answer::Verdict;
 
-// True if the witness's operations are not linearizable: together with all writes, or alone if the witness claims so.
+// True if the witness's operations are not linearizable. They are checked together with all writes of the history,
+// unless the witness claims that its operations suffice alone.
 bool convicts(const History& history, const Violation& violation) {
   const bool alone = violation.because.find("among themselves") != std::string::npos;
   History part = history;
@@ -87,7 +88,8 @@ TEST(Linearizability, OfSeveralKeysIsDecidedRightly) {
   agrees_with_brute_force({.data = Data::kCas, .keys = 2, .clients = 5, .operations = 11, .crashed_in = 6}, 10'000'000);
 }
 
-// Where zones apply, the search must agree with them. This tests the search on histories too long for brute force.
+// For histories that the method of zones can decide, the search must give the same verdict as the zones. This tests the
+// search on histories too long for brute force.
 TEST(Linearizability, SearchAgreesWithZones) {
   const uint64_t cases = number_of_cases(kCases);
   uint64_t compared = 0;
@@ -112,7 +114,7 @@ TEST(Linearizability, SearchAgreesWithZones) {
   EXPECT_GT(compared, cases / 2);
 }
 
-// If only the initial value is wrong, first_value() must find one that explains the history.
+// If only a history's initial value is wrong, first_value() must find an initial value that explains the history.
 TEST(FirstValue, IsFoundWheneverOneExplainsTheRegister) {
   const uint64_t cases = number_of_cases(kCases);
   uint64_t explained = 0;

@@ -137,7 +137,7 @@ class Store {
     }
   }
 
-  // Gives a read or a compare-and-set another value that occurs in the history.
+  // Corrupts a read or a compare-and-set: replaces its value with another value that occurs in the history.
   void spoil() {
     Operation& operation = history_.operations[random_.below(static_cast<uint32_t>(history_.operations.size()))];
     const Operation& other = history_.operations[random_.below(static_cast<uint32_t>(history_.operations.size()))];

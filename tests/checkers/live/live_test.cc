@@ -1,6 +1,6 @@
 // Compares the live checkers with the checkers of the finished history. Whatever a live checker reports must be found
-// at the end too, and it must find as much where all outcomes are known in time. Its memory must not grow with the
-// history.
+// at the end too. If all outcomes are known in time, a live checker must also find whatever is found at the end. A live
+// checker's memory must not grow with the history.
 #include "checkers/live/live.h"
 
 #include <functional>
@@ -98,7 +98,7 @@ Scenario random_register(Choices& choices, const std::string& mode) {
 Scenario random_collection(Choices& choices, const std::string& workload, const std::string& mode, bool looks) {
   const bool set = workload == "set";
   const char* const field = set ? "member" : "item";
-  std::vector<std::pair<std::string, std::string>> live;  // item, tag
+  std::vector<std::pair<std::string, std::string>> live;  // pairs of an item and its tag
   std::map<int64_t, int64_t> numbers;
   const auto tags_of = [&](const std::string& item) {
     List tags;
@@ -169,7 +169,7 @@ TEST(Live, ACounterIsJudgedLiveAsAtTheEnd) {
       const History history = random_counter(choices, mode).history;
       const Fed fed = feed(history);
       const bool at_the_end = condemned(history, {"counter", "quorum-reads"});
-      // The live checker cannot know that an increment will fail after a read was answered.
+      // When a live checker judges a read, it cannot know that an open increment will fail later.
       bool failed = false;
       for (const Event& event : history.events) failed = failed || event.type == EventType::kFail;
       if (fed.violation) {

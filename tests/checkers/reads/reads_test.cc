@@ -57,7 +57,7 @@ Expected by_definition(const Operation& read, const Operations& operations) {
     writes.push_back(&operation);
     expected.alone = expected.alone && (operation.invoked > read.returned || operation.returned < read.invoked);
   }
-  // If several writes wrote the value that was read, use the one that makes the read the fewest versions behind.
+  // If several writes wrote the value that was read, choose the write by which the read is the fewest versions behind.
   std::vector<int64_t> behind;
   const auto between = [&](int64_t since) {
     int64_t count = 0;
@@ -170,8 +170,8 @@ TEST(Staleness, TellsInversionsFromStaleReads) {
   EXPECT_EQ(result.evidence.at(2).count, 1);
 }
 
-// The least delta by its definition: the smallest of all relevant delays that makes the history linearizable, or
-// nullopt.
+// Computes by brute force the least delta: the smallest of all relevant delays that makes the history linearizable.
+// Returns nullopt if no delay does.
 std::optional<Nanos> least_delta_by_definition(const linear::Translation& translation, const OperationSweep& sweep) {
   std::vector<Nanos> times, delays = {Nanos(0)};
   for (const uint32_t source : translation.sources) {

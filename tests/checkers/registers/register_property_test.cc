@@ -73,8 +73,8 @@ class BruteRegister {
   }
 
  private:
-  // True if a read of `value` accounts for `write`. That is so if `write` wrote the value or one of its ancestors, or
-  // if the value or an ancestor was written without a context and may have superseded `write`.
+  // True if a read of `value` accounts for `write`. There are two such cases. Either `write` wrote `value` or an
+  // ancestor of `value`. Or `value` or an ancestor was written without a context, and so may have superseded `write`.
   bool covers(const std::string& value, const Operation& write) const {
     const Operation& own = *writes_.at(value);
     if (&own == &write) return true;
@@ -174,7 +174,8 @@ RC_GTEST_PROP(RegisterReads, WithoutContextsWhatIsMissedIsDescribedRightly, ()) 
   RC_ASSERT(result.details["nanoseconds_behind"] == quantiles(nanos));
 }
 
-// Every read is stale, each more than the one before. The checker must not examine reads and writes pair by pair.
+// Every read is stale, and staler than the read before it. To stay fast, the checker must not examine reads and writes
+// pair by pair.
 TEST(RegisterReads, WithoutContextsManyStaleReadsCostNoMoreThanOthers) {
   constexpr int64_t kReads = 100'000;
   Scenario s("register", "strict");

@@ -118,7 +118,7 @@ bool agree_by_definition(const History& history, const std::vector<Dump>& dumps)
       });
     });
   };
-  if (copies.empty()) return nobody_knows_more({});  // only hints exist: they may hold only superseded values
+  if (copies.empty()) return nobody_knows_more({});  // only hints exist, so every value in them must be superseded
   return std::any_of(copies.begin(), copies.end(), [&](const Values& held) {
     return static_cast<size_t>(std::count(copies.begin(), copies.end(), held)) >= needed && nobody_knows_more(held);
   });

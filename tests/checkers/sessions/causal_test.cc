@@ -153,7 +153,7 @@ TEST(Causal, SessionsThatEndedCountLikeOthers) {
   EXPECT_GT(most_sessions, 16U);
 }
 
-// Unshared clocks of 2,500 sessions for 10,000 writes would take 100 MB.
+// If the 2,500 sessions did not share their clocks, the clocks of 10,000 writes would take 100 MB.
 TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
   Scenario s("");
   s.history.test = TestInfo{};
@@ -172,7 +172,8 @@ TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
   EXPECT_NE(short_of_memory.results[0].summary.find("memory"), std::string::npos);
 }
 
-// The steps of each flaw must really form its pattern: the same key, in causal order, and linked by a causal chain.
+// The steps that a flaw names must really form the flaw's pattern: they have the same key, are in causal order, and are
+// linked by a causal chain.
 TEST(Causal, FlawsAreWhatTheyClaimToBe) {
   std::set<CausalFlaw::Pattern> met;
   for_each_case(10'000, 45, [&](Choices& choices) {

@@ -84,7 +84,7 @@ struct BruteGuarantees {
           violated[0] = violated[0] || too_old(read, steps[i].write);
         if (steps[i].is_write || steps[i].key != read.key) continue;
         for (const uint32_t w : shown(steps[i])) violated[1] = violated[1] || too_old(read, w);
-        // Check for a value that comes back after another one.
+        // Check for a value that the session reads again after it has read a different value in between.
         const bool alone = read.more_count == 0 && steps[i].more_count == 0 && read.write != kInitialWrite;
         for (size_t j = i + 1; j < r && alone; ++j) {
           const bool between = !steps[j].is_write && steps[j].session == read.session && steps[j].key == read.key &&
@@ -114,7 +114,8 @@ struct BruteGuarantees {
     return counts;
   }
 
-  // Marks a violation of monotonic reads if the last single value that the session read before `r` is another value.
+  // Finds the session's last read before read `r` that showed a single value. Marks a violation of monotonic reads if
+  // that value differs from the value of `r`.
   void last_alone(std::array<bool, 4>& violated, size_t r, size_t /*between*/) const {
     const auto& steps = history.steps;
     for (size_t j = r; j-- > 0;) {

@@ -35,7 +35,8 @@ bool must_precede(const Tried& a, const Tried& b, Order order) {
          (order == Order::kTime || a.process == b.process);
 }
 
-// The state after the transaction, and the keys that it wrote. nullopt if its reads do not match `state`.
+// Returns the state after the transaction, and the keys that the transaction wrote. Returns nullopt if the
+// transaction's reads do not match `state`.
 std::optional<std::pair<State, unsigned>> after(const Tried& transaction, State state, bool on_lists) {
   unsigned wrote = 0;
   for (const TriedStep& step : transaction.steps) {

@@ -18,19 +18,20 @@ struct TriedStep {
 
 struct Tried {
   int64_t process = 0;
-  bool answered = false;  // if false, it may or may not have happened, and its reads are unknown
+  bool answered = false;  // if false, the transaction may or may not have happened, and its reads are unknown
   std::vector<TriedStep> steps;
   int64_t called = 0, returned = 0;
 };
 
-// The transactions of a history that did not fail.
+// Returns all transactions of the history except the failed ones.
 std::vector<Tried> tried(const History& history);
 
 // True if the transactions can run one after another, in some order, so that every read returns its recorded value.
 bool has_serial_order(const std::vector<Tried>& all, bool on_lists, Order order);
 
 // True if some order of starts and commits explains the transactions under snapshot isolation. Each transaction reads
-// what was committed at its start, and may commit only if no other has written one of its keys since then.
+// what was committed at its start. It may commit only if no other transaction has written one of its keys since that
+// start.
 bool has_snapshot_order(const std::vector<Tried>& all, bool on_lists, Order order);
 
 }  // namespace checkers::transactions

@@ -1,5 +1,5 @@
-// Tests histories of thousands of transactions. Those of a correct store must be valid, and one planted error must give
-// one violation.
+// Tests histories of thousands of transactions. The histories of a correct store must be valid, and one planted error
+// must give one violation.
 #include <gtest/gtest.h>
 
 #include <map>
@@ -32,7 +32,8 @@ TEST(LongHistories, OfCorrectStoresAreValid) {
   }
 }
 
-// Two transactions write x and y. After `distance` more transactions, a read sees x from one and y from the other.
+// Two transactions each write x and y. After `distance` more transactions, a read sees x from one writer and y from the
+// other.
 History with_fractured_read(uint32_t distance) {
   Scenario s("");
   Random random(1);
@@ -58,7 +59,8 @@ TEST(LongHistories, WithOneFaultHaveOneViolationAtAnyDistance) {
   }
 }
 
-// Changes one read of a long history to the previous value. The result must be decided, though it may still be valid.
+// Changes one read of a long history to the previous value. The checker must still reach a verdict, which may be valid
+// or invalid.
 TEST(LongHistories, WithOneWrongReadAreDecided) {
   Scenario s("");
   Random random(1);
@@ -84,8 +86,8 @@ TEST(LongHistories, WithOneWrongReadAreDecided) {
   EXPECT_GT(broken, 5);
 }
 
-// Each read shows nil, which is both the initial value and a value that a transaction writes. The checker's first guess
-// between the two is wrong for every read, so it has to search.
+// Each read shows nil, which is both the initial value and a value that a transaction writes. The checker first guesses
+// which of the two nils a read shows. That guess is wrong for every read, so the checker has to search.
 TEST(LongHistories, AreUnknownIfTheTimeBudgetIsSpent) {
   Scenario s("");
   for (int key = 0; key < 1'000; key += 2) {
@@ -106,7 +108,8 @@ TEST(LongHistories, AreUnknownIfTheMemoryBudgetIsTooSmall) {
   EXPECT_TRUE(result.details["strongest_that_holds"].list().empty()) << "nothing was established";
 }
 
-// One write stays open during thousands of transactions. It is read after 500 other writes, and again at the end.
+// One write stays open during thousands of transactions. Its value is read after 500 other writes, and again at the
+// end.
 Result judged_with_a_lasting_write(bool replaced_between) {
   Scenario s("");
   const auto whole = [&](int64_t process, const List& asked, const List& answered) {

@@ -100,9 +100,9 @@ Value state_after(const List& values, size_t count, bool on_lists) {
   return count == 0 ? Value() : values[count - 1];
 }
 
-// Transaction i writes i + 1.
+// Returns the steps of each transaction. Transaction number i writes the value i + 1.
 std::vector<List> shuffled_transactions(Random& random, bool on_lists, uint32_t transactions) {
-  constexpr size_t kMostVersions = 4;  // per key, because all their orders will be tried
+  constexpr size_t kMostVersions = 4;  // versions per key; few, because brute force tries all their orders
   std::vector<List> all(transactions);
   for (const char* key : {"x", "y", "z"}) {
     List values;
@@ -183,7 +183,7 @@ class SnapshotRun {
     return open;
   }
 
-  // Commits or aborts the transaction. Returns false if its outcome is unknown.
+  // Commits or aborts the transaction. Returns false if the transaction's outcome is unknown.
   bool end(int64_t process, const Open& open) {
     const auto writes = [](const Value& step) { return step.list()[0].string() != "r"; };
     const auto key_of = [&](const Value& step) -> Key& { return keys_[static_cast<int>(step.list()[1].integer())]; };

@@ -26,7 +26,7 @@ struct SnapshotStore {
   bool on_lists = false;
   uint32_t clients = 8;
   uint32_t staleness = 0;     // a snapshot is up to this many commits old
-  bool serializable = false;  // also abort a writing transaction if what it read has changed
+  bool serializable = false;  // also abort a writing transaction if a value that it read has changed
 
   // Appends transactions to the scenario, on keys from `first_key` on.
   void run(Scenario& s, Random& random, uint32_t transactions, int first_key = 0) const;

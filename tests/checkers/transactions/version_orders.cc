@@ -50,8 +50,8 @@ using VersionOrder = std::map<int, std::vector<Written>>;  // by key
 
 struct Dependencies {
   Relation ww, wr, rw;
-  bool possible = true;       // each list that was read is a prefix of the order
-  bool overtaken = false;     // a write came between a transaction's read of a key and its write
+  bool possible = true;       // each list that was read is a prefix of the order of its key's versions
+  bool overtaken = false;     // another write came between a transaction's read of a key and its write of that key
   bool misses_later = false;  // a read misses a write of a transaction that an earlier read showed
 };
 

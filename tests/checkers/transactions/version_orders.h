@@ -1,6 +1,6 @@
 // Judges models by their definitions as cycles (Adya 1999; Cerone et al. 2015), trying every order of each key's
-// versions. It supports at most 32 transactions. Each may read and write a key at most once, and not read it after
-// writing it.
+// versions. At most 32 transactions are supported. Each transaction may read and write a key at most once, and must not
+// read a key after writing it.
 #pragma once
 
 #include <vector>

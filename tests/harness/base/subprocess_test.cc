@@ -14,7 +14,8 @@
 namespace harness {
 namespace {
 
-// A program with three descendants that a signal to its process group would miss. Each prints its id.
+// A program with three descendants that a signal to the program's process group would miss. Each descendant prints its
+// process id.
 constexpr const char* kRunaways = R"sh(
   setsid sh -c 'echo $$; exec sleep 100' &
   (setsid sh -c 'echo $$; exec sleep 100' &)
@@ -23,7 +24,8 @@ constexpr const char* kRunaways = R"sh(
 )sh";
 constexpr size_t kRunawayCount = 4;
 
-// Every descendant inherits one pipe as its standard output: the pipe closes when the last of them has ended.
+// Every descendant inherits the same pipe as its standard output, so the pipe closes when the last descendant has
+// ended.
 class SubprocessTest : public testing::Test {
  protected:
   Subprocess start(const std::vector<std::string>& argv, Subprocess::Options options = {}) {
@@ -193,7 +195,8 @@ time.sleep(60)
   EXPECT_TRUE(all_have_ended());
 }
 
-// Real stores need this: Go, Java and the sanitizers reserve much memory, and PostgreSQL's processes share theirs.
+// Real stores need memory to be counted in this way: Go, Java and the sanitizers reserve much memory, and PostgreSQL's
+// processes share memory.
 TEST_F(SubprocessTest, ReservedMemoryDoesNotCountAndSharedMemoryCountsOnce) {
   const std::string program = R"(
 import mmap, os, time

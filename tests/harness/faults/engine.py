@@ -1,4 +1,4 @@
-"""What the tests of harness-faults share. Each test runs in a network namespace of its own."""
+"""Code that the tests of harness-faults share. Each test runs in a network namespace of its own."""
 import ctypes
 import os
 import subprocess
@@ -43,7 +43,7 @@ class ServerTest(unittest.TestCase):
 
 
 def main(*needs: str) -> None:
-    """Runs the tests of the calling file, unless this machine lacks what they need."""
+    """Runs the tests of the calling file, unless this machine lacks something listed in `needs`."""
     for need in needs:
         if subprocess.run([PROGRAM, "probe", need]).returncode != 0:
             sys.exit(SKIPPED)

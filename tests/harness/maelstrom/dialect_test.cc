@@ -1,4 +1,4 @@
-// Nodes get what Maelstrom would send them, and their answers mean what they would mean there.
+// Our harness must send nodes what Maelstrom would send them, and must interpret their answers as Maelstrom would.
 #include "harness/maelstrom/dialect.h"
 
 #include <gtest/gtest.h>

@@ -36,7 +36,8 @@ for line in sys.stdin:
   expect_answers(*process, 50);
 }
 
-// The program has more threads than the harness keeps files open for. Each line passes through all threads.
+// The harness keeps a file open per thread only up to a limit, and this program has more threads than that. Each line
+// passes through all threads.
 TEST(LineProcess, IsWaitedForWhicheverOfManyThreadsWorks) {
   const auto process = python(R"(
 import queue, sys, threading

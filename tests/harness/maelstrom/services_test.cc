@@ -11,14 +11,14 @@ namespace {
 using checkers::Map;
 using Seen = std::set<int64_t>;
 
-// n1 has written 1, and then 2.
+// Returns a service to which n1 has written 1, and then 2.
 Service written_twice(Service::Kind kind) {
   Service service(kind);
   for (const int value : {1, 2}) service.answer("n1", Map{{"type", "write"}, {"key", "k"}, {"value", value}}, 0);
   return service;
 }
 
-// Returns 0 if the key is not found.
+// Reads the key as `client`, and returns its value. Returns 0 if the key is not found.
 int64_t read_by(const char* client, Service& service, uint64_t draw) {
   return service.answer(client, Map{{"type", "read"}, {"key", "k"}}, draw)["value"].integer();
 }

@@ -41,7 +41,7 @@ TEST(Proofs, EveryCheckerThatCondemnsShowsTheLinesThatContradictEachOther) {
     std::string first;
     std::getline(file, first);
     const std::string checker = nlohmann::json::parse(first)["checker"];
-    if (checker == "logs") continue;  // logs are not in the history; tested below
+    if (checker == "logs") continue;  // node logs are not in the history; a later test covers this checker
     file.seekg(0);
     const auto history = checkers::read_history(file);
     ASSERT_TRUE(history.has_value());

@@ -58,7 +58,7 @@ TEST_F(TextTest, NoLineIsWiderThanTheColumns) {
   judgement.results[0].witnesses[0].replicas = std::vector<std::string>(60, "n1");
   std::istringstream lines(printed(judgement, {std::string(300, 'x') + " note"}));
   for (std::string line; std::getline(lines, line);) {
-    if (line.find("xxx") != std::string::npos) continue;  // one word, which nothing can break
+    if (line.find("xxx") != std::string::npos) continue;  // this line is one long word, which cannot be wrapped
     EXPECT_LE(width_of(line), Terminal::kTextColumns) << line;
   }
 }

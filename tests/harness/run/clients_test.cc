@@ -200,7 +200,8 @@ TEST_F(ClientsTest, TheRateOfAllClientsTogetherIsKept) {
   workload_.sample.key = "k";
   make_clients(5, 400);
   run_main_phase(500ms);
-  // A Poisson stream sends 200 on average, and five standard deviations are 71. An overloaded machine sends fewer.
+  // A Poisson stream sends 200 operations on average here, and five standard deviations are 71. An overloaded machine
+  // sends fewer.
   EXPECT_LE(clients_->counts().sent, 271 + 5);
   EXPECT_GE(clients_->counts().sent, 50);
 }

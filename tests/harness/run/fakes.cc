@@ -44,7 +44,7 @@ void Node::accept(int fd) {
   connections_.push_back(connection);
 }
 
-// Requests of these tests arrive whole: they are small, and one at a time.
+// The requests in these tests always arrive whole, because they are small and are sent one at a time.
 void Node::read(bufferevent* connection) {
   evbuffer* input = bufferevent_get_input(connection);
   std::string bytes(evbuffer_get_length(input), '\0');

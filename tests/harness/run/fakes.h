@@ -48,8 +48,8 @@ class Node {
 };
 
 // Sends each operation as the request {f, key}. A status reply means `ok`, and an error reply means `fail`. An
-// unanswered operation is retried at another node if it has a session. Otherwise it ends as `info`, or as `fail` if it
-// is a read.
+// unanswered operation that has a session is retried at another node. An unanswered operation without a session ends as
+// `info`, or as `fail` if it is a read.
 class FakeSystem : public System {
  public:
   FakeSystem();

@@ -36,7 +36,7 @@ FaultEvent partition(std::chrono::milliseconds at) {
 // These tests run on virtual time. In real time, a slow machine could delay a fault until the next one is due.
 class FaultsTest : public testing::Test {
  protected:
-  // Plays the schedule. If `acknowledged` names nodes, they acknowledge a write every 5 ms meanwhile.
+  // Plays the schedule. Meanwhile the nodes named in `acknowledged`, if any, acknowledge a write every 5 ms.
   void run(std::vector<FaultEvent> schedule, bool heal, const checkers::List& acknowledged = {}) {
     sim::PromptWorker worker(hosts_, loop_);
     Faults faults(loop_, worker, *recorder_, nemesis::Schedule{"", std::move(schedule), {}},
@@ -60,7 +60,7 @@ class FaultsTest : public testing::Test {
     failures_ = faults.failures();
   }
   const std::vector<checkers::Event>& events() { return recorder_->settled().events; }
-  // The details of the checker `faults`.
+  // Returns the details that the checker `faults` reports for the recorded history.
   checkers::Value reported() {
     return checkers::judge(recorder_->settled(), {.only = {"faults"}}).results.at(0).details;
   }

@@ -1,5 +1,5 @@
 // Tests every way in which a write can end, with real connections, clients and scripts. The history must say `fail`
-// only if no replica can have the write, and `info` whenever one may have it.
+// only if no replica can have the write, and `info` whenever some replica may have the write.
 #include <gtest/gtest.h>
 
 #include "harness/run/clients.h"
@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 using MakeScript = std::unique_ptr<Script> (*)(const Operation&);
 
-// A fake store that uses the scripts of a real one.
+// A fake store that uses the client scripts of a real store.
 class SpokenTo : public fake::FakeSystem {
  public:
   explicit SpokenTo(MakeScript make) : make_(make) {}

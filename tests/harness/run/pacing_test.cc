@@ -31,7 +31,7 @@ TEST(Pacing, AnOutageIsNotFollowedByAFlood) {
   auto due = SteadyClock::time_point{1s};  // the client is 99 s behind its schedule
   int at_once = 0;
   while ((due = pacer.next(due, now, random)) <= now) ++at_once;
-  EXPECT_LT(at_once, 200);  // it catches up on the last 100 ms only, not on all 99 s
+  EXPECT_LT(at_once, 200);  // the client catches up on the last 100 ms only, not on all 99 s
 }
 
 }  // namespace

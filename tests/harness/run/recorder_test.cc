@@ -71,7 +71,7 @@ TEST(Recorder, ARunThatIsKilledLeavesWhatHappenedUntilThen) {
   EventLoop loop;
   auto recorder = fake::make_recorder(scratch, loop);
   recorder->add(invocation(0));
-  // The writer must flush without being asked. Allow twenty times its interval, for a busy machine.
+  // The writer must flush without being asked. Wait twenty times the flush interval, because the machine may be busy.
   std::string text;
   for (int i = 0; i < 200 && text.find("\"invoke\"") == std::string::npos; ++i) {
     std::this_thread::sleep_for(Recorder::kFlush / 10);
@@ -102,7 +102,7 @@ TEST(Recorder, JudgesWhileItRecords) {
   EXPECT_EQ(recorder->live().checkers, std::vector<std::string>{"counter"});
   checkers::Event add = invocation(0);
   recorder->add(add);
-  add.type = checkers::EventType::kOk;  // complete the increment: an open one might count several times
+  add.type = checkers::EventType::kOk;  // complete the increment, because an open increment might count several times
   recorder->add(add);
   checkers::Event read = invocation(1);
   read.f = "read";

@@ -1,4 +1,4 @@
-// Tests the cache of routes alone. The test drives its clock and its connections.
+// Tests the cache of routes alone. The test controls the cache's clock and connections.
 #include "harness/run/routes.h"
 
 #include <gtest/gtest.h>
@@ -78,7 +78,7 @@ Connection::Outcome route(int64_t epoch, const std::vector<std::string>& nodes) 
 
 class RoutesTest : public testing::Test {
  protected:
-  // Returns the name of the node that the cache chooses for the key, or "" if it chooses none.
+  // Returns the name of the node that the cache chooses for the key, or "" if the cache chooses no node.
   std::string chosen(const std::string& key, const std::vector<size_t>& asked = {}) {
     const auto choice = routes_.choose(key, asked);
     return choice ? hosts_[choice->node].name : "";

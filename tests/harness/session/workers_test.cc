@@ -18,7 +18,7 @@ TEST(Workers, EveryPieceOfWorkIsDoneOnce) {
   workers.for_each(0, [](size_t) { FAIL(); });
 }
 
-// Each piece of work waits for all others, so the test ends only if they run at the same time.
+// Each piece of work waits for all other pieces, so the test ends only if all pieces run at the same time.
 TEST(Workers, WorkAtTheSameTimeAsManyAsThereAre) {
   Workers workers(3);
   std::atomic<int> arrived = 0;

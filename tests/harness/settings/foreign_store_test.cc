@@ -1,5 +1,5 @@
-// Users of a foreign store never choose N, R or W. So these values must adapt to the other settings, and must not
-// appear in any description of the run.
+// Users of a foreign store never choose N, R or W. So N, R and W must adapt to the other settings, and must not appear
+// in any description of the run.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-// Client-driven coordination (section 6.4 of the Dynamo paper) in the simulator: what clients gain by knowing the homes
-// of their keys, what an outdated route costs them, and that such runs are deterministic like all others.
+// Tests client-driven coordination (section 6.4 of the Dynamo paper) in the simulator: what clients gain by knowing the
+// homes of their keys, and what an outdated route costs a client. Such runs must be deterministic like all others.
 #include <gtest/gtest.h>
 
 #include <algorithm>

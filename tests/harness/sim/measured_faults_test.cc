@@ -21,7 +21,8 @@ checkers::Value measured_in(RunSettings settings) {
   return played ? played->judgement.results.at(0).details : checkers::Value();
 }
 
-// Like measured_in(), for a schedule of the faults in `lines` and one write at 1.5 s.
+// Plays a simulated run with the faults in `lines` and one write at 1.5 s. Returns the details that the checker
+// `faults` reports.
 checkers::Value measured_of(const std::string& lines, const std::string& storage = "lmdb") {
   RunSettings settings;
   settings.workload = "counter";
@@ -35,10 +36,10 @@ checkers::Value measured_of(const std::string& lines, const std::string& storage
   return measured_in(settings);
 }
 
-// This test covers a new nemesis automatically.
+// This test loops over all nemeses, so it covers a new nemesis automatically.
 TEST(MeasuredFaults, NoNemesisLeavesAFaultWithoutAMeasurement) {
   for (const nemesis::Nemesis& each : nemesis::all_nemeses()) {
-    // Tests/system/nemeses_test.cc covers the nemesis `upgrade`.
+    // The nemesis `upgrade` is covered by tests/system/nemeses_test.cc.
     if (each.name == "none" || each.needs_old_program) continue;
     if (!nemesis::why_impossible(each, kSimulatedHosts.why_not).empty()) continue;
     RunSettings settings;

@@ -1,5 +1,5 @@
-// Each fault of the simulated Redis has an effect: it exposes a planted bug in the node's storage code, and the correct
-// node survives it.
+// Each fault of the simulated Redis has an effect: the fault exposes a planted bug in the node's storage code. The
+// correct node survives the same fault.
 #include <gmock/gmock.h>
 
 #include "harness/search/fuzz/campaign.h"

@@ -9,7 +9,7 @@
 namespace harness::sim {
 namespace {
 
-// A reply as comparable text. An error is cut to its first word, because the node reads no more of it.
+// A reply as comparable text. An error is cut to its first word, because the node reads only that word.
 std::string gist_of(const node::RedisReply& reply) {
   if (reply.kind == node::RedisReply::Kind::kError) return "-" + reply.text.substr(0, reply.text.find(' '));
   std::string gist =

@@ -131,7 +131,7 @@ TEST_F(SimulatedRun, IsPlayedAgainWhateverItsClientsDoToHowManyKeys) {
   }
 }
 
-// A spare node that never joined does not appear in the schedule, so the replay starts without it.
+// A spare node that never joined does not appear in the schedule, so the replay starts without that node.
 TEST_F(SimulatedRun, IsPlayedAgainWithFewerSpareNodesThanItHad) {
   int fewer = 0;
   for (uint64_t seed = 1; fewer == 0 && seed <= 40; ++seed) {
@@ -212,8 +212,8 @@ TEST_F(SimulatedRun, OfSegregatedCartsIsPlayedAgainByItsSchedule) {
   EXPECT_EQ(first_difference(first.trace, play(drawn).trace), "");
 }
 
-// A restart breaks the node's connections. A client must reconnect, because the new process knows nothing of its
-// session.
+// A restart breaks the node's connections. A client must reconnect, because the new process knows nothing of the
+// client's session.
 TEST_F(SimulatedRun, ClientsConnectAnewToANodeThatWasRestarted) {
   const Seen seen = play(settings("cart", {"kill"}, 3));
   EXPECT_NE(seen.history.find("\"kill\""), std::string::npos);
@@ -304,7 +304,8 @@ class Greeter : public sim::Program {
   std::vector<std::string> kept_;
 };
 
-// The limit that the two nodes exceed within a minute of virtual time, or empty if they exceed none.
+// Returns which limit of the budget the two chattering nodes exceed within a minute of virtual time. Empty if they
+// exceed no limit.
 std::string limit_passed_by(const Chatter& chatter, const sim::BudgetSetup& budget = sim::BudgetSetup::of_programs()) {
   sim::World world({.network = {.shortest = chatter.latency, .longest = chatter.latency}, .budget = budget},
                    std::vector<node::Options>(2));

@@ -138,7 +138,7 @@ TEST_F(ClientTest, ASilentServerMeansNoAnswerAfterTheDeadline) {
   EXPECT_NE(outcome.why.find("no answer within 60 ms"), std::string::npos) << outcome.why;
 }
 
-// A paused node's kernel still accepts the connection; only the greeting shows that nobody is there.
+// A paused node's kernel still accepts the connection. Only the unanswered greeting shows that the node is not running.
 TEST_F(ClientTest, ASilentServerThatIsToBeGreetedMeansNotSent) {
   ScriptedServer silent(loop_.get(), {}, true);
   Client c = client(silent.port(), {{"SESSION", "META", "ON"}});
@@ -171,7 +171,7 @@ TEST_F(ClientTest, ARefusedGreetingMeansNotSent) {
   EXPECT_EQ(server.received().find("INCR"), std::string::npos);
 }
 
-// RESP has no request ids: an answer that comes late must not be taken for the next request's.
+// RESP has no request ids, so the client must not take a late answer for the answer to the next request.
 TEST_F(ClientTest, AfterATimeoutALateReplyDoesNotAnswerTheNextRequest) {
   RedisServer server;
   await(server);
@@ -181,7 +181,8 @@ TEST_F(ClientTest, AfterATimeoutALateReplyDoesNotAnswerTheNextRequest) {
   const Client::Outcome lost = ask(c, {"INCR", "n"}, kSoon);
   EXPECT_EQ(lost.loss, Loss::kNoAnswer);
   server.resume();
-  // The increment was in the server's socket, so it happened after all. That is why its outcome must not be `fail`.
+  // The increment waited in the server's socket, and was executed when the server resumed. That is why an unanswered
+  // increment must not end as `fail`.
   EXPECT_EQ(ask(c, {"GET", "n"}).reply.text, "11");
 }
 

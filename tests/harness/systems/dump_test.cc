@@ -13,7 +13,7 @@ using checkers::List;
 using checkers::Map;
 using checkers::Value;
 
-// The path only has to exist: nothing is started.
+// Nothing is started, so any existing program can stand in for the node's program.
 std::unique_ptr<System> dynamo() { return std::move(make_system("dynamo", "/bin/sh").value()); }
 
 // Parses a dump that has one record or hint.

@@ -66,7 +66,7 @@ TEST(Resp, BytesThatAreNoReplyAreAnError) {
   }
 }
 
-// The harness never asks for RESP3. hiredis 0.14 refuses these types, and 1.x reads them.
+// The harness never asks for RESP3. hiredis 0.14 refuses RESP3's doubles and booleans, and hiredis 1.x reads them.
 TEST(Resp, DoublesAndBooleansOfResp3AreReadOrRefused) {
   ReplyReader reader;
   reader.feed("*2\r\n,1.5\r\n#t\r\n");

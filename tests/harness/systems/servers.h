@@ -19,7 +19,8 @@ struct FreeBase {
 };
 using Loop = std::unique_ptr<event_base, FreeBase>;
 
-// A port on which nobody listens; it stays reserved as long as this object lives, so that connections are refused.
+// A port on which nobody listens, so connections to it are refused. The port stays reserved as long as this object
+// lives.
 class RefusingPort {
  public:
   RefusingPort();

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-// The path only has to exist: nothing is started.
+// Nothing is started, so any existing program can stand in for the node's program.
 std::unique_ptr<System> dynamo_system() { return std::move(make_system("dynamo", "/bin/sh").value()); }
 std::unique_ptr<System> redis() { return std::move(make_system("redis", "").value()); }
 
@@ -160,7 +160,7 @@ TEST(Bugs, EachIsKnownToTheNodesSystem) {
   }
 }
 
-// A recent fault may still make a node declare another one down, unless it has heard from that node since.
+// After a fault has ended, node A may still declare node B down, unless A has heard from B since the fault.
 TEST(DynamoReady, OnceAllHaveHeardEachOtherSinceItIsCalm) {
   const auto dynamo = dynamo_system();
   const auto ring = [](const char* state, const char* milliseconds) {

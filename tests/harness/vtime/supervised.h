@@ -1,4 +1,4 @@
-// A program under a supervisor, whose clock jumps from one of its deadlines to the next.
+// A program under a supervisor. The program's virtual clock jumps from one of the program's deadlines to the next.
 #pragma once
 
 #include <gtest/gtest.h>

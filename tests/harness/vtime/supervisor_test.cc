@@ -13,8 +13,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-// The command that runs this Python program. The program can call at(…), which prints the whole seconds since the start
-// and then its arguments.
+// Returns the command that runs this Python program. The program can call at(…), which prints the whole seconds since
+// the start and then the arguments of the call.
 std::vector<std::string> python(const std::string& program) {
   return {"/usr/bin/python3", "-uSc", R"(
 import ctypes, os, select, signal, sys, threading, time

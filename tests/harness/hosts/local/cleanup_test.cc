@@ -39,7 +39,7 @@ pid_t parent_of(pid_t pid) {
   return 0;
 }
 
-// True if any process is in one of these network namespaces, and so keeps it alive.
+// True if any process is in one of the network namespaces in `traces`, and so keeps that namespace alive.
 bool anybody_in(const Traces& traces) {
   for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
     const std::string name = entry.path().filename();
@@ -50,7 +50,8 @@ bool anybody_in(const Traces& traces) {
 
 class Cleanup : public testing::TestWithParam<Way> {
  protected:
-  // Forks a harness that makes hosts, pauses one node, and then does `end`. Checks that nothing is left of it.
+  // Forks a harness that makes hosts, pauses one node, and then calls `end`. Checks that no process or namespace of
+  // that harness is left.
   void nothing_is_left_after(const std::function<void(Parrots&)>& end) {
     int report[2];
     ASSERT_EQ(pipe(report), 0);
@@ -114,7 +115,7 @@ TEST_P(Cleanup, CtrlCDoesNotReachTheNodesBehindTheHarness) {
     const ScratchDirectory directory;
     Parrots t(GetParam(), 2, directory.path());
     signal(SIGINT, SIG_IGN);
-    ASSERT_EQ(::kill(0, SIGINT), 0);  // the whole process group, as a terminal does
+    ASSERT_EQ(::kill(0, SIGINT), 0);  // signals the whole process group, as a terminal does
     EXPECT_TRUE(t.answers("n1"));
     EXPECT_TRUE(t.answers("n2"));
     EXPECT_TRUE(t.hosts().reap().empty());

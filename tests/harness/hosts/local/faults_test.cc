@@ -359,7 +359,7 @@ TEST_P(Faults, FilesOfNodesBelongToWhoeverStartedTheHarness) {
     }
     struct stat log {};
     ASSERT_EQ(stat((directory.path() / "n1.log").c_str(), &log), 0);
-    EXPECT_EQ(log.st_uid, geteuid());  // as seen from inside, where root is the user outside
+    EXPECT_EQ(log.st_uid, geteuid());  // inside the namespace, the outside user appears as root
     if (GetParam() != Way::kRootless) {
       EXPECT_EQ(log.st_uid, user);
     }

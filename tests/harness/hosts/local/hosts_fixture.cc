@@ -121,7 +121,7 @@ std::vector<std::string> Parrots::command_of(const Host& host) const {
   return {PARROT_PROGRAM, host.name, host.ip, std::to_string(host.port), std::to_string(host.listen_fd)};
 }
 
-// Uses a new connection, so that a late answer to an earlier request cannot be mistaken for this one's.
+// Uses a new connection, so that a late answer to an earlier request cannot be mistaken for the answer to this request.
 std::string Parrots::ask(const std::string& name, const std::string& request, milliseconds patience) {
   const Host& to = host(name);
   sockaddr_in address{};

@@ -52,7 +52,7 @@ class Parrots {
   Parrots(LocalHosts::Way way, int count, const std::filesystem::path& directory);
 
   LocalHosts& hosts() { return *hosts_; }
-  // Applies an action, and keeps what it has measured for measured().
+  // Applies an action, and keeps the action's measurements for measured().
   Status apply(Action action, std::vector<std::string> nodes);
   const nemesis::Measurements& measured() const { return measured_; }
   Status cut(std::vector<nemesis::Cut> cuts);  // an empty list heals the network
@@ -60,7 +60,8 @@ class Parrots {
   const Host& host(const std::string& name) const;
   std::vector<std::string> command_of(const Host& host) const;
 
-  // Sends a request from this process; empty if no answer comes within `patience`.
+  // Sends a request from this process to the parrot `name`. Returns the answer, or an empty string if no answer comes
+  // within `patience`.
   std::string ask(const std::string& name, const std::string& request, std::chrono::milliseconds patience = kPatience);
   bool answers(const std::string& name) { return ask(name, "hello") == "hello from " + name; }
 

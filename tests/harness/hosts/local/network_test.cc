@@ -178,7 +178,7 @@ TEST(Loopback, RefusesCutsAndSaysWhy) {
   });
 }
 
-// As in a container that allows no network namespaces.
+// Simulates a container that allows no network namespaces.
 TEST(Hosts, FallBackToLoopbackWhereNamespacesAreRefusedAndSayWhy) {
   const std::string user = std::to_string(geteuid());
   const std::string group = std::to_string(getegid());

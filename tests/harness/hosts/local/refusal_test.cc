@@ -14,8 +14,8 @@
 namespace harness::hosts_test {
 namespace {
 
-// From here on, this process and its children cannot write the id maps of a user namespace, and cannot make a network
-// namespace without one.
+// After this call, this process and its children cannot write the id maps of a user namespace, and cannot make a
+// network namespace without a user namespace.
 void refuse_namespaces() {
   constexpr uint32_t kNumber = offsetof(seccomp_data, nr);
   constexpr uint32_t kCloneFlags = offsetof(seccomp_data, args[0]);

@@ -113,7 +113,7 @@ class Cluster:
         sh("ip", "link", "add", name, "master", "hub", "up", "type", "veth", "peer", "name", "eth0", "netns", name)
         for command in ("link set lo up", f"address add {self.address(name)}/24 dev eth0", "link set eth0 up"):
             sh("ip", "-n", name, *command.split())
-        # A rule of the host's owner, which the harness must leave alone.
+        # This firewall rule stands for a rule of the host's owner. The harness must leave it alone.
         self.on(name, "iptables", "-A", "INPUT", "-p", "udp", "--dport", "9", "-j", "DROP")
         sh("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", own / "key")
         (own / "sshd_config").write_text(

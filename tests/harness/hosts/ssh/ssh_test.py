@@ -21,7 +21,8 @@ BAD_ARGUMENTS = 254
 
 
 class Lab(Cluster):
-    """A cluster, and a harness whose programs and examples the hosts cannot see unless they are copied."""
+    """A cluster together with a harness. The hosts cannot see the harness's programs and examples unless these are
+    copied to the hosts."""
 
     def __init__(self, harness: Path, folder: Path, count: int) -> None:
         super().__init__(folder, count, hidden=[harness.parent, TREE / "docs"])
@@ -55,7 +56,7 @@ class Lab(Cluster):
         return sum(int(count) for count in re.findall(rf'"{name}":(\d+)', (self.latest / "history.jsonl").read_text()))
 
     def start_in_fault(self, lines: str, struck: Callable[[], object], *flags: str) -> subprocess.Popen[str]:
-        """Starts a run with long-lasting faults, and returns once they are in force."""
+        """Starts a run with long-lasting faults, and returns once the faults are in force."""
         (self.folder / "schedule.txt").write_text(f"# workload=cart nodes=3 time-limit=600s\n{lines}\n")
         harness = self.start("run", *self.flags(), "--schedule", "schedule.txt", *flags)
         await_true(lambda: harness.poll() is not None or struck(), "the fault is in force")
@@ -117,7 +118,7 @@ def a_planted_bug_is_caught_and_its_story_is_told_by_one_clock(lab: Lab) -> None
                "--partition halves --time-limit 8s --nemesis-interval 2s --convergence-limit 5s --seed 1")
     story = lab.call(0, "story", lab.latest)
     times = [float(time) for time in re.findall(r"(-?[\d.]+) s ● n\d ", story)]
-    assert times and all(-60 < time < 600 for time in times), times  # the hosts' clocks are 1,000 s and more ahead
+    assert times and all(-60 < time < 600 for time in times), times  # the hosts' clocks are at least 1,000 s ahead
 
 
 @on_hosts(5)
@@ -201,7 +202,7 @@ def the_next_run_removes_what_a_killed_agent_has_left(lab: Lab) -> None:
     assert "the host db1 (n1) was lost" in lab.finish(harness, 2)
     await_true(lambda: all(name != "dynamo-node" for name, _ in lab.processes("db1").values()), "the node is dead")
     assert lab.is_cut() and lab.files("db1")
-    lab.run(0, "--time-limit 1s --rate 20")  # this run cleans up, although it needs no root itself
+    lab.run(0, "--time-limit 1s --rate 20")  # this run cleans up after the earlier run, although it needs no root
 
 
 @on_hosts(3)
@@ -270,7 +271,7 @@ def the_vagrant_cluster_runs_the_first_command(lab: Lab) -> None:
         subprocess.run(["ssh", "-F", lab.config, name, f"PUBLIC_KEY='{public_key}' bash"],
                        input=(TREE / "cmake/vagrant_node.sh").read_bytes(), check=True)
     control = {"PRIVATE_KEY": (lab.folder / "cluster_key").read_text(), "NODE_USER": "admin"}
-    for _ in range(2):  # `vagrant provision` runs it again
+    for _ in range(2):  # `vagrant provision` runs the script a second time
         subprocess.run([TREE / "cmake/vagrant_control.sh", *map(lab.address, lab.names)],
                        env={**os.environ, **control}, check=True)
     command = re.search(r"bin/harness (run .*--hosts) ~/hosts", (TREE / "Vagrantfile").read_text())

@@ -1,4 +1,4 @@
-// Tests the data that the report page gets. tests/web tests how it looks in a browser.
+// Tests the data that the report page gets. tests/web tests how the page looks in a browser.
 #include "harness/report/page/html_report.h"
 
 #include <gmock/gmock.h>
@@ -97,7 +97,7 @@ TEST(HtmlReport, TakesEventsForTimesWhereThereAreNone) {
   EXPECT_THAT(numbers(columns["length"]), ElementsAre(1, 1));
 }
 
-// Values that clients wrote must be escaped, so that they cannot close the HTML element that holds the data.
+// Values that clients wrote must be escaped, so that no value can close the HTML element that holds the data.
 TEST(HtmlReport, HoldsTextsOfHistoriesAsText) {
   const std::string key = "<script>alert(1)</script><!--\"'&\x01\x7f\\u003c\n";
   checkers::History history = read(kRegister);

@@ -70,8 +70,8 @@ TEST(Explore, FindsTheShortestWayToEachBugThatThisSpaceHas) {
   }
 }
 
-// The bugs for which why_not_shown() gives a reason never take effect in an exploration. So an exploration must visit
-// exactly as many states with such a bug as without it.
+// A bug for which why_not_shown() gives a reason never takes effect in an exploration. So an exploration must visit
+// exactly as many states with such a bug as without the bug.
 TEST(Explore, WhatTakesTimeOrOtherMembersIsNotInThisSpace) {
   size_t beyond = 0;
   const ExploreSettings cases[] = {tiny("set", 2, "w1 w1", TinyFault::kCrash),

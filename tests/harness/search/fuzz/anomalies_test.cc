@@ -1,5 +1,5 @@
 // Row G8 of docs/paper.md: the known trade-offs of the store's modes, in short runs. An anomaly must be counted in the
-// modes that allow it. In the other modes it must be looked for and not found.
+// modes that allow it. In the other modes, the checkers must look for the anomaly and not find it.
 #include "harness/search/fuzz/anomalies.h"
 
 #include <gtest/gtest.h>
@@ -78,8 +78,8 @@ TEST(Anomalies, QuorumsThatNeedNotMeetShowStaleReadsAndLeaveKeysWithoutAnOrder) 
   EXPECT_LT(one[Anomaly::kUnanswered].count, linear[Anomaly::kUnanswered].count) << "what it is paid with";
 }
 
-// Row Q4 of docs/paper.md: sloppy quorums show stale reads although R+W > N. These are no violation, and the verdict
-// names the mode.
+// Row Q4 of docs/paper.md: sloppy quorums show stale reads although R+W > N. These stale reads are no violation, and
+// the verdict names the mode.
 TEST(Anomalies, SloppyQuorumsShowStaleReadsAndTheVerdictNamesTheMode) {
   RunSettings settings = of("register");
   const Played played = played_under_partitions(settings, 1);

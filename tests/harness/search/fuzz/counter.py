@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""A node for the workload pn-counter: tells the others of each addition until they have confirmed it."""
+"""A node for the workload pn-counter. It resends each addition to the other nodes until they have confirmed the
+addition."""
 
 import json
 import sys
@@ -9,7 +10,7 @@ RETRY_MS = 200
 
 
 class Counter:
-    """Keeps the total, its own additions that others have not confirmed, and their additions that it has counted."""
+    """Keeps the total, this node's unconfirmed additions, and the other nodes' additions that were already counted."""
 
     def __init__(self) -> None:
         self.name = ""

@@ -29,7 +29,7 @@ expect 1 "12 seeds in 2 searches" harness fuzz merge parts
 [[ $(classes) == "$whole" ]] || fail "one search found:" "$whole" "merge found:" "$output"
 expect_shrunk "$output"
 
-# A search that is killed keeps what it has saved, and the rest of its range is missing.
+# A search that is killed keeps the results that it has saved. Merge reports the rest of the search's range as missing.
 harness fuzz "${clean[@]}" --runs 1000000 --jobs 1 --store killed >/dev/null &
 search=$!
 await has_progress killed
@@ -37,12 +37,13 @@ kill -KILL "$search"
 wait "$search" 2>/dev/null || search=
 expect 2 "searched  1" harness fuzz merge killed
 
-# A job runner may signal a worker before its parent. That interrupts the search, and is no crash of a seed.
+# A job runner may signal a worker before it signals the worker's parent. Such a signal interrupts the search, and must
+# not count as a crash of a seed.
 harness fuzz "${clean[@]}" --runs 1000000 --jobs 1 --store signalled >signalled.log &
 search=$!
 await has_progress signalled
 child_of() { grep -ls "^PPid:[[:space:]]$1\$" /proc/[0-9]*/status | cut -d/ -f3; }
-kill -TERM "$(child_of "$(child_of "$search")")" # a keeper process stands between the two
+kill -TERM "$(child_of "$(child_of "$search")")" # the worker is the search's grandchild, behind a keeper process
 await grep -q "interrupted; no failure" signalled.log
 wait "$search" || search=
 expect 2 missing harness fuzz merge signalled

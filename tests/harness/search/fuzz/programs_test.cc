@@ -45,7 +45,7 @@ class Programs : public testing::Test {
 
   void expect_found_and_small(CampaignSettings settings) const {
     settings.first_only = true;
-    settings.shrink_time = 5min;  // more than it takes on a busy machine
+    settings.shrink_time = 5min;  // longer than shrinking takes on a busy machine
     const CampaignState state = run_campaign(settings, *maelstrom_, nullptr);
     EXPECT_EQ(state.error + state.difference, "");
     ASSERT_FALSE(state.found.empty());

@@ -1,9 +1,9 @@
 #!/bin/bash
-# Runs a recipe of docs/fuzzing.md as it stands there, and expects a planted bug to come out of `merge` shrunk.
+# Runs a recipe of docs/fuzzing.md unchanged, and expects `merge` to report a planted bug with a shrunk schedule.
 # Usage: recipes_test.sh HARNESS PAGE parallel|ssh|slurm
 #
-# The test runs in network, mount and PID namespaces of its own: its servers cannot be reached from outside, and they
-# end with it.
+# The test runs in network, mount and PID namespaces of its own. So the test's servers cannot be reached from outside,
+# and they end when the test ends.
 set -euo pipefail
 # shellcheck source=tests/harness/search/fuzz/checks.sh
 source "$(dirname "$0")/checks.sh"
@@ -92,7 +92,8 @@ EOF
   await node_is_idle
 }
 
-# Slurm signals every process of a task that is cancelled. No worker may be taken for one that crashed.
+# Slurm signals every process of a task that is cancelled. The search must not mistake a signalled worker for a crashed
+# worker.
 expect_cancelled_task_to_be_missing() {
   local job
   job=$(sbatch --parsable --wrap "harness fuzz --workload cart --nemesis kill --runs 1000000 --jobs 2 --store cancelled")

@@ -14,7 +14,7 @@ using Action = nemesis::FaultEvent::Action;
 using nemesis::Schedule;
 using namespace std::chrono_literals;
 
-// A run of many lines, drawn like those of real runs.
+// A run whose schedule has many lines, drawn at random like the schedules of real runs.
 RunSettings long_run() {
   RunSettings settings;
   settings.sim = true;
@@ -102,7 +102,8 @@ TEST(Shrink, APartitionKeepsOnlyTheDirectionThatMatters) {
   EXPECT_EQ(shrunk.settings.nodes, 3) << "nodes that no line names are gone";
 }
 
-// The run fails under its own seed only with all its lines. Under every eighth seed, one line is enough.
+// Under its own seed, the run fails only with all lines of its schedule. Under every eighth seed, one line is enough to
+// make the run fail.
 TEST(Shrink, TriesOtherSeedsIfAFailureDependsOnTheSeed) {
   RunSettings drawn = long_run();
   drawn.cluster.seed = 7;
@@ -143,7 +144,7 @@ TEST(Shrink, BeginsWithTheKeyThatTheCheckerNamed) {
         return has_item(*run.schedule, "item30");  // item30 belongs to the key cart:2
       },
       {.suspect = "cart:2"}, nullptr);
-  // The first candidate has all lines, and a shorter convergence limit.
+  // The first candidate has all lines of the schedule, and a shorter convergence limit.
   ASSERT_GE(tried.size(), 2u);
   for (const auto& operation : tried[1].schedule->operations) EXPECT_EQ(operation.operation.key, "cart:2");
 }

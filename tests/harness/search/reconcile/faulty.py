@@ -1,4 +1,5 @@
-"""Small reconcilers with one fault each: faulty.py FAULT. Most are counters, and none describes itself unless it must."""
+"""Small reconcilers with one fault each: faulty.py FAULT. Most are counters. A reconciler describes itself only if
+it must."""
 
 import itertools
 import os

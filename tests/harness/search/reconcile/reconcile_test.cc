@@ -58,7 +58,7 @@ TEST(ReconcileCoverage, LeavesOutWhatIsNotAskedFor) {
   EXPECT_EQ(coverage.most_actors, 3);
 }
 
-// Updates are concurrent unless one of them was known where the other was made.
+// Two updates are concurrent unless the replica that made one update already knew the other update.
 TEST(ReconcileCoverage, CountsConcurrentPairs) {
   Coverage coverage;
   replay(*make_node_reconciler(), {.kind = "counter", .local = true},
@@ -66,7 +66,7 @@ TEST(ReconcileCoverage, CountsConcurrentPairs) {
   EXPECT_EQ(coverage.concurrent_pairs, 3);
 }
 
-// The node's reconciler with a bug: a merge returns the other side's state.
+// The node's reconciler with a bug: a merge of the states a and b just returns b.
 class Overwriter : public Reconciler {
  public:
   Json describe() override { return nullptr; }
@@ -161,7 +161,7 @@ TEST(ReconcileProgram, OneThatCannotBeStartedIsNamed) {
             "cannot start /nowhere/merge: No such file or directory");
 }
 
-// The request does not fit into the pipe.
+// The request is too large for the pipe, so writing it blocks until the program reads.
 TEST(ReconcileProgram, OneThatDoesNotReadTimesOut) {
   const auto program = make_program_reconciler({"sleep", "100"}, {.timeout = std::chrono::milliseconds(100)});
   ASSERT_TRUE(program);

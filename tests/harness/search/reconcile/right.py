@@ -55,7 +55,7 @@ def value_of(kind: str, entries: list[Json], depth: int = 0) -> Any:
     return bool(items) if kind.endswith("flag") else list(items)
 
 
-# For each kind, another kind that is easily confused with it.
+# For each kind of CRDT, another kind that is easily confused with it.
 NEIGHBOURS = {
     "add-wins-set": "remove-wins-set", "remove-wins-set": "add-wins-set", "two-phase-set": "remove-wins-set",
     "enable-wins-flag": "disable-wins-flag", "disable-wins-flag": "enable-wins-flag",

@@ -1,4 +1,5 @@
-"""Runs one row of table.py: run.py HARNESS CPP_STARTER ROW. `run.py --list` and `run.py --list-long` print their names."""
+"""Runs one row of table.py: run.py HARNESS CPP_STARTER ROW. `run.py --list` and `run.py --list-long` print the names
+of the rows."""
 
 import json
 import shlex

@@ -1,4 +1,5 @@
-"""What `harness fuzz reconcile` must say of each program. run.py runs a row, and CMake makes a test of each."""
+"""What `harness fuzz reconcile` must say of each program. run.py runs one row of this table, and CMake makes a test
+of each row."""
 
 from dataclasses import dataclass, field
 
@@ -10,7 +11,7 @@ class Row:
     flags: str = ""
     exit_code: int = 0
     says: list[str] = field(default_factory=list)  # texts that must be printed; lines are joined by a space
-    most_steps: int = 0  # the most steps that the shrunk history may have; replaying its file must fail again
+    most_steps: int = 0  # the most steps that the shrunk history may have; replaying that history must fail again
     mended: str = ""  # a corrected program, which must pass both the search and the shrunk history
 
 
@@ -52,7 +53,7 @@ ROWS = {
     "Starter.Go": Row("counter.go", FEW),
     "Starter.Cpp": Row("counter.cc", FEW),
     "Starter.Laws": Row("user.py", FEW, says=["all laws hold"]),
-    # For each model, a wrong program that it must catch.
+    # For each model, a wrong program that the model must catch.
     "Liar.AddWins": wrong("right.py other-bias", SET, 4),
     "Liar.RemoveWins": wrong("right.py other-bias", "--kind remove-wins-set", 4),
     "Liar.TwoPhase": wrong("right.py other-bias", "--kind two-phase-set", 3),
