@@ -1,4 +1,4 @@
-// The table of all workloads, in the order in which they are listed.
+// The table of all workloads, in the order in which `harness list workloads` shows them.
 #include "workloads/workload.h"
 
 namespace workloads {
@@ -42,17 +42,17 @@ const std::vector<WorkloadInfo>& all_workloads() {
       quorum_kv(),
       echo(),
       unique_ids(),
-      // For coordination services.
+      // Workloads for coordination services.
       lock(),
       queue(),
-      // For stores with transactions. txn_list_append and txn_rw_register are Maelstrom's names for append and
-      // txn_register.
+      // Workloads for stores with transactions. txn_list_append and txn_rw_register are Maelstrom's names for append
+      // and txn_register.
       append(),
       txn_register(),
       txn_list_append(),
       txn_rw_register(),
       bank(),
-      // Only for Maelstrom's nodes.
+      // Workloads that only Maelstrom's nodes can run.
       kafka(),
   };
   return all;

@@ -1,5 +1,5 @@
-// The workloads `broadcast` and `g-set`: one set that only grows, whose elements every node must see in the end. They
-// need neither removals nor keys, so a store with a single set can run them.
+// The workloads `broadcast` and `g-set`: one set that only grows, whose elements every node must see in the end. These
+// workloads need neither removals nor keys, so a store with a single set can run them.
 #include "checkers/value.h"
 #include "workloads/common.h"
 
@@ -38,7 +38,7 @@ class Broadcast : public Workload {
   std::unique_ptr<Workload> sets_;
   const std::string key_;
   const int read_percent_;
-  const int64_t first_;  // the first element
+  const int64_t first_;  // the first element that is added to the set
   int64_t drawn_ = 0;
 };
 

@@ -26,7 +26,8 @@ constexpr int kFewItems = 3;
 constexpr int kRemovePercentOfFew = 45;
 constexpr int kObservedPercent = 65;  // share of the removals that name tags, if the process knows any
 constexpr int kNegativePercent = 10;  // share of the additions with a quantity of -1
-// For sets without tags: the share of additions with a unique member. Only the loss of those can be detected.
+// For sets without tags: the share of additions that add a unique member. Only the loss of a unique member can be
+// detected.
 constexpr int kUniquePercent = 50;
 constexpr uint64_t kLargestQuantity = 3;
 
@@ -67,7 +68,8 @@ class Cart : public Workload {
     keys_.note(operation.key);
     if (segregated_ && operation.f != "read") items_.insert(operation.value[style_.item].string());
     operation = laid_out(std::move(operation));
-    View& view = views_.of(process, operation.key);  // creates the view for reads too, to remember their result
+    // A read also creates the process's view of the cart, so that the read's result can be remembered.
+    View& view = views_.of(process, operation.key);
     if (operation.f == "add") {
       operation.session = session_of(process);
       operation.seq = ++view.seq;
@@ -86,7 +88,8 @@ class Cart : public Workload {
     if (outcome == EventType::kInfo) return views_.forget_process(process);
     View* view = views_.find(process, operation.key);
     if (view == nullptr) return;
-    if (outcome == EventType::kFail) return;  // the seq is not reused, so that a tag names only one addition
+    // A failed addition's sequence number is not reused, so that a tag names only one addition.
+    if (outcome == EventType::kFail) return;
     if (operation.f == "add") {
       view->tags[operation.value[style_.item].string()].push_back(operation.value["tag"].string());
     } else if (operation.f == "remove") {
@@ -109,10 +112,11 @@ class Cart : public Workload {
   }
 
  private:
-  // What a process knows of a cart: its last read, with what it added and removed since.
+  // What a process knows of a cart: the result of the process's last read, plus what the process has added and removed
+  // since.
   struct View {
     int64_t seq = 0;
-    std::map<std::string, std::vector<std::string>> tags;  // by item; no list is empty
+    std::map<std::string, std::vector<std::string>> tags;  // the known tags of each item; no list is empty
   };
 
   static std::ptrdiff_t items_of(const Style& style, const Shape& shape) {

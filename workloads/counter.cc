@@ -1,5 +1,5 @@
-// The workload `counter`. Every increment carries its session's running totals for the key. So a store can count it
-// once however often it arrives, by keeping the totals with the higher sequence number.
+// The workload `counter`. Every increment carries its session's running totals for the key. A store that keeps the
+// totals with the higher sequence number counts each increment once, however often the increment arrives.
 #include "workloads/common.h"
 #include "workloads/key_log.h"
 #include "workloads/key_pool.h"

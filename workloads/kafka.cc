@@ -14,13 +14,13 @@ using Offsets = std::map<std::string, int64_t>;  // by key
 
 constexpr int kAssignPercent = 12;
 constexpr int kSendPercent = 50;  // share of sends among the operations other than assign and commit
-constexpr int kUsualSends = 16;   // sends per key before it is retired
+constexpr int kUsualSends = 16;   // the usual number of sends to a key before the key is retired
 constexpr uint64_t kMostAssigned = 4;
 // A key gets at most this many final polls per message that was sent to it, over all nodes together. Otherwise a node
 // that ignores offsets would be polled for ever.
 constexpr int64_t kMostFinalPolls = 50;
 
-// The highest offset among the [offset, message] of a log; -1 if there are none.
+// The highest offset in a list of [offset, message] pairs, or -1 if the list is empty.
 int64_t last_offset_in(const checkers::Value& messages) {
   int64_t last = -1;
   for (const checkers::Value& pair : messages.list()) last = std::max(last, pair.list().front().integer());
@@ -95,7 +95,7 @@ class Kafka : public Workload {
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
 
-  // Each node is polled from offset 0, until it has no more messages or has shown the last acknowledged one.
+  // Each node is polled from offset 0, until the node has no more messages or has shown the last acknowledged message.
   Operation final_read(const std::string& key) const override {
     Operation poll = operation_on("poll", {{key, std::exchange(final_offset_, 0)}});
     poll.final = true;
@@ -135,8 +135,9 @@ class Kafka : public Workload {
   std::vector<std::string> in_use_;
   KeyLog keys_;
   std::map<std::string, Log> logs_;
-  std::map<int64_t, Consumer> consumers_;  // by process
-  mutable int64_t final_offset_ = 0;       // passed from has_more() to the final_read() that directly follows it
+  std::map<int64_t, Consumer> consumers_;  // the consumer state of each process
+  // The offset for the next final poll; has_more() sets it, and final_read() uses it.
+  mutable int64_t final_offset_ = 0;
 };
 
 }  // namespace

@@ -28,14 +28,14 @@ class KeyPool {
     Range operations{100, 500};       // operations in the life of a key that may be read
     Range cold_operations{100, 500};  // operations in the life of a cold key
     int keys_a_slot = 0;              // this many consecutive keys share a hash tag; 0 means no hash tags
-    bool from_zero = false;           // the names begin with prefix:0
+    bool from_zero = false;           // if true, the key names begin with prefix:0
   };
   // Applies the run's `shape` to `options`. The ranges stay as they are unless the shape sets `key_life`.
   static Options shaped(Options options, const Shape& shape);
   struct Pick {
     std::string key;
     bool cold = false;
-    bool first = false;  // the key's first pick; the workload must write, so that every key gets written
+    bool first = false;  // true at the key's first pick; the workload must then write, so that every key gets written
     bool last = false;   // no later pick returns this key
   };
 
@@ -46,7 +46,8 @@ class KeyPool {
   Pick pick_once(Random& random);
   // Must be called for every operation that ends.
   void completed(const Operation& operation, checkers::EventType outcome);
-  // Retires the keys whose writes were acknowledged last (Workload::leave_recent_keys_alone), and returns them.
+  // Retires the keys with the most recently acknowledged writes, and returns those keys. See
+  // Workload::leave_recent_keys_alone.
   std::vector<std::string> retire_recent();
   // Every key that was ever picked, in order of first use.
   const std::vector<std::string>& keys() const { return keys_; }

@@ -10,9 +10,9 @@ namespace {
 constexpr int kCasPercent = 60;    // share of the writes that are compare-and-sets
 constexpr int kBlindPercent = 40;  // share of the compare-and-sets that are blind
 
-// The values of a key count up from 0. A cas usually expects the last acknowledged value, so that it succeeds unless
-// another write competes. A blind cas expects the value before that, and a cas on a new key expects 0: these two expose
-// a store that does not compare.
+// The values of a key count up from 0. A cas usually expects the last acknowledged value, so the cas succeeds unless
+// another write competes. A blind cas expects the value before the last, and a cas on a new key expects 0. These two
+// cases expose a store that does not compare.
 class CasRegisters : public Workload {
  public:
   explicit CasRegisters(std::unique_ptr<Workload> registers) : registers_(std::move(registers)) {}
@@ -55,9 +55,8 @@ class CasRegisters : public Workload {
   }
 
   std::unique_ptr<Workload> registers_;
-  // The next two maps have an entry for each key.
-  std::map<std::string, int64_t> latest_;  // the last acknowledged value
-  std::map<std::string, int64_t> values_;  // the number of values sent
+  std::map<std::string, int64_t> latest_;  // for each key: the last acknowledged value
+  std::map<std::string, int64_t> values_;  // for each key: the number of values sent
 };
 
 }  // namespace

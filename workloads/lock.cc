@@ -1,6 +1,6 @@
-// The workload `lock`. A process acquires and releases locks under its own name. After an unanswered acquire it may
-// hold the lock for ever, like a client that died. So each lock is retired after a few seconds, and another takes its
-// place.
+// The workload `lock`. A process acquires and releases locks under its own name. After an unanswered acquire, the
+// process may hold the lock for ever, like a client that died. So each lock is retired after a few seconds, and a new
+// lock takes its place.
 //
 // At the end, locks are acquired once more: a held lock must be refused, and a free one granted. Retired locks that may
 // be held are skipped, because their holders have abandoned them and a lease may have expired.
@@ -15,10 +15,12 @@
 namespace workloads {
 namespace {
 
-constexpr int kGivesBackPercent = 25;  // chance per operation; low, so that most locks are held when a fault comes
+// The chance that a process which holds a lock releases one in its next operation. The chance is low, so that most
+// locks are held when a fault comes.
+constexpr int kGivesBackPercent = 25;
 constexpr KeyPool::Range kLockOperations{100, 300};
 constexpr int64_t kRecentOperations = 100;     // a lock that was not used in this many operations counts as retired
-constexpr const char* kUnusedLock = "lock:0";  // free at the end, even if all others are held
+constexpr const char* kUnusedLock = "lock:0";  // a lock that is free at the end, even if all other locks are held
 
 class Lock : public Workload {
  public:
@@ -39,8 +41,8 @@ class Lock : public Workload {
     return bind(process, std::move(operation));
   }
 
-  // A process never acquires a lock that it holds, nor releases one that it does not, because stores differ in those
-  // cases.
+  // A process never acquires a lock that it already holds, and never releases a lock that it does not hold, because
+  // stores handle those two cases differently.
   Operation bind(int64_t process, Operation drawn) override {
     const std::vector<std::string>& held = held_[process];
     keys_.note(drawn.key);
@@ -94,7 +96,7 @@ class Lock : public Workload {
   KeyLog keys_;
   std::map<std::string, int> holders_;       // per lock: acknowledged acquires minus releases
   std::set<std::string> in_doubt_;           // locks with an operation of unknown outcome
-  std::map<std::string, int64_t> last_use_;  // by lock: the number of its last operation
+  std::map<std::string, int64_t> last_use_;  // for each lock: the number of the last operation on that lock
   int64_t bound_ = 0;                        // the number of operations so far
   mutable int64_t final_holders_ = 0;
   std::map<int64_t, std::vector<std::string>> held_;  // the locks that each process holds, oldest first
@@ -109,7 +111,8 @@ WorkloadInfo lock() {
           .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Lock>(load); },
           .mode = "lin",
           .keys_per_client = 0.5,
-          // A store can only forget a lock that is held when the fault comes. With five locks, some nearly always are.
+          // A store can only forget a lock that is held when the fault comes. With five locks, some are nearly always
+          // held.
           .least_keys = 5};
 }
 

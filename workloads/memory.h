@@ -13,7 +13,7 @@ class Memory {
  public:
   State& of(int64_t process, const std::string& key) { return states_[process][key]; }
 
-  // Null if there is nothing, or it has been forgotten since.
+  // Returns what the process remembers about the key, or null if nothing was stored or the entry has been dropped.
   State* find(int64_t process, const std::string& key) {
     auto keys = states_.find(process);
     if (keys == states_.end()) return nullptr;

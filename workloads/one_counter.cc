@@ -47,7 +47,7 @@ class OneCounter : public Workload {
   std::unique_ptr<Workload> counters_;
   const Kind kind_;
   const int read_percent_;
-  const uint64_t least_;  // the smallest amount
+  const uint64_t least_;  // the smallest amount that an increment may have
 };
 
 template <OneCounter::Kind kind>

@@ -14,16 +14,16 @@ using checkers::Value;
 using Kind = Operation::Kind;
 using Words = std::vector<std::string>;
 
-constexpr size_t kLongestKey = 500;          // bytes; the node's limit, too
+constexpr size_t kLongestKey = 500;          // in bytes; the node has the same limit
 constexpr int64_t kLargest = 1'000'000'000;  // the largest quantity or amount, so that sums cannot overflow
-constexpr size_t kMostSteps = 100;           // per transaction
+constexpr size_t kMostSteps = 100;           // the most steps that a transaction may have
 
 struct Form {
   Kind kind;
   std::string_view f;
   std::string_view word;
   std::string_view operands;      // the operands that follow the key
-  std::string_view key = "KEY ";  // empty for operations on several keys, which the operands name
+  std::string_view key = "KEY ";  // the key's placeholder in the syntax; empty if the operands name several keys
 };
 constexpr Form kForms[] = {
     {Kind::kCart, "add", "cart.add", "ITEM QUANTITY"},
@@ -67,7 +67,7 @@ std::optional<int64_t> number_of(const std::string& word) {
   return number;
 }
 
-// Removes the last word if it equals `last`, and returns whether it did.
+// Removes the last word if that word equals `last`. Returns true if a word was removed.
 bool take(Words& words, std::string_view last) {
   const bool there = !words.empty() && words.back() == last;
   if (there) words.pop_back();

@@ -1,5 +1,5 @@
 // The workload `queue`. Every element must come out once, in any order; at the end the queues are emptied. Cold queues
-// get no dequeues before that.
+// get no dequeues before the end.
 #include <map>
 
 #include "workloads/common.h"
@@ -35,7 +35,8 @@ class Queue : public Workload {
     operation.final = true;
     return operation;
   }
-  // Stops at an empty queue, or once more came out than was ever put in, which already shows a violation.
+  // Stops emptying a queue when it is empty, or when more elements came out than were ever put in, which already shows
+  // a violation.
   bool has_more(const std::string& key, const checkers::Value& value) override {
     Use& use = uses_[key];
     return !value.is_null() && use.emptied++ < use.put;

@@ -1,4 +1,5 @@
-// The keys whose writes were acknowledged last. If a store loses writes at a fault, it loses these.
+// The keys with the most recently acknowledged writes. If a store loses writes at a fault, those recent writes are the
+// ones lost.
 #pragma once
 
 #include <algorithm>
@@ -29,11 +30,11 @@ class RecentWrites {
   }
 
  private:
-  static constexpr size_t kMost = 32;  // bounds the work for each write
+  static constexpr size_t kMost = 32;  // the most keys that are kept, which bounds the work for each write
 
   const size_t keys_in_use_;
   bool round_up_ = true;
-  std::vector<Key> keys_;  // oldest first
+  std::vector<Key> keys_;  // the recently written keys, oldest first
 };
 
 }  // namespace workloads

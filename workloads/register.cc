@@ -15,9 +15,11 @@ namespace workloads {
 namespace {
 
 constexpr int kRegisterReadPercent = 50;
-// Cold registers get so few writes that half of all keys can be cold, at the cost of one operation in a hundred.
+// The share of keys that are cold. Cold registers get very few writes, so even this share takes only one operation in a
+// hundred.
 constexpr int kColdPercent = 50;
-// The share of writes in MODE lin that have an id. The others can go through any home node, and are not retried.
+// The share of writes in MODE lin that have an id. Writes without an id can go through any home node, and are not
+// retried.
 constexpr int kIdentifiedPercent = 50;
 constexpr KeyPool::Range kColdWrites{1, 3};
 constexpr KeyPool::Range kOperations{60, 300};
@@ -50,7 +52,7 @@ class Register : public Workload {
     operation.plain = kind_ != Registers::kSiblings;
     if (operation.f == "read") return operation;
     // Values are unique per key, even after a failed write. Different keys get equal values on purpose, to catch a
-    // store that mixes them up.
+    // store that mixes up keys.
     operation.value = "v" + std::to_string(process) + "." + std::to_string(++values_.of(process, operation.key));
     if (operation.identified && kind_ == Registers::kLinear) {
       operation.session = session_of(process);
@@ -117,7 +119,8 @@ WorkloadInfo registers() {
           }};
 }
 
-// For a store that promises less than lin-kv: only the regular reads that overlapping quorums give.
+// The workload `quorum-kv`, for a store that promises less than lin-kv: only that a read shows every write acknowledged
+// before the read.
 WorkloadInfo quorum_kv() {
   WorkloadInfo info = registers();
   info.name = "quorum-kv";

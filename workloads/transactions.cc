@@ -18,8 +18,8 @@ using checkers::Value;
 
 constexpr uint64_t kDrawnSteps = 4;
 constexpr int kTxnReadPercent = 50;
-// The share of register writes that read the key first. That reveals the order of the two versions; a blind write does
-// not.
+// The share of register writes that read the key first. The read reveals which version the write replaced; a blind
+// write reveals no such order.
 constexpr int kReadsFirstPercent = 75;
 // The number of steps on a key before it is retired. Lists are read as a whole, so long ones are expensive.
 constexpr int kLeastLife = 30, kMostLife = 90;
@@ -118,7 +118,7 @@ class Transactions : public Workload {
   const Operation::Kind kind_;
   const int least_life_, most_life_;
   const size_t longest_;      // the most steps per transaction; 0 means no extra limit
-  const int writes_per_key_;  // 0 means no limit
+  const int writes_per_key_;  // a key is retired after this many writes; 0 means no limit
   std::vector<InUse> in_use_;
   RecentWrites<int64_t> recent_;
   // Decides when a transaction gets an extra step that writes a key which is never written again.

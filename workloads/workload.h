@@ -38,13 +38,13 @@ struct Operation {
   int64_t seq = 0;
   int64_t plus = 0;  // counter `add`: the session's running totals for this key, this operation included
   int64_t minus = 0;
-  std::vector<std::string> observed;  // cart and set `remove`: the tags of its context
-  bool has_observed = false;          // whether it has a context at all
+  std::vector<std::string> observed;  // for `remove` on a cart or set: the tags that the removal names
+  bool has_observed = false;          // true if the removal names tags; otherwise the node reads the tags itself
   // A blind register `write` supersedes nothing. A blind `cas` expects a value other than the last one.
   bool blind = false;
-  bool identified = false;         // register `write`: bind() gives it a session, if the registers are linearizable
-  bool unidentified = false;       // counter `add`: bind() gives it no session, so it must not be retried
-  bool retried = false;            // counter `add`: if the store accepts operation ids, it is sent with one and retried
+  bool identified = false;         // register `write`: bind() gives the write a session, if registers are linearizable
+  bool unidentified = false;       // counter `add`: bind() gives the add no session, so it must not be retried
+  bool retried = false;            // counter `add`: sent with an id and retried, if the store accepts operation ids
   bool plain = false;              // register: one value per key, by GET and SET
   bool segregated = false;         // cart: each item is stored under its own key
   std::vector<std::string> items;  // a read of a segregated cart: the items to read, one after another
@@ -52,26 +52,26 @@ struct Operation {
   bool final = false;
 };
 
-// Splitmix64; every draw of a run comes from one seed.
+// A random number generator (splitmix64). Every draw of a run comes from one seed.
 class Random {
  public:
   // Mixes the seed first. Otherwise some seeds would give shifted copies of the same stream, and clients would act in
   // lockstep.
   explicit Random(uint64_t seed) : state_(seed) { state_ = next(); }
   uint64_t next();
-  uint64_t below(uint64_t n);  // n > 0; unbiased enough for n << 2^64
+  uint64_t below(uint64_t n);  // draws a number from 0 to n-1, for n > 0; nearly unbiased if n is far below 2^64
   bool chance(int percent) { return below(100) < static_cast<uint64_t>(percent); }
 
  private:
   uint64_t state_;
 };
 
-// A run has one Workload. It keeps each process's session, sequence numbers, running totals and last read, and is told
-// how each operation ended. Processes are the logical processes of the history.
+// A run has one Workload. The Workload keeps each process's session, sequence numbers, running totals and last read,
+// and is told how each operation ended. "Process" means a logical process of the history.
 class Workload {
  public:
   virtual ~Workload() = default;
-  // Draws the next operation for a process that has none open, and binds it (see bind()).
+  // Draws the next operation for a process that has no open operation, and completes the operation with bind().
   virtual Operation next(int64_t process, Random& random) = 0;
   // Completes a drawn operation, such as a line of a schedule, with what depends on the run so far: session and
   // sequence number, running totals, the tags that the process has seen, and a value that is new for its key. The
@@ -81,9 +81,9 @@ class Workload {
   // operation is taken out of the running totals.
   virtual void completed(int64_t /*process*/, const Operation& /*operation*/, checkers::EventType /*outcome*/,
                          const checkers::Value& /*value*/) {}
-  // All keys that were used, in order of first use. At the end, each is read through every node. At least 20 % of the
-  // drawn keys are never read before that. If nothing is stored, as with `echo`, the final "read" is one more
-  // operation, which shows that the store has recovered.
+  // All keys that were used, in order of first use. At the end of the run, each key is read through every node. At
+  // least 20 % of the drawn keys are never read before the end. If nothing is stored, as with `echo`, the final "read"
+  // is one more operation, which shows that the store has recovered.
   virtual std::vector<std::string> written_keys() const { return {}; }
   virtual Operation final_read(const std::string& /*key*/) const { return {}; }
   // Called with the `value` of a final read. Returns true if the key must be read again through the same node, as when
@@ -127,7 +127,7 @@ tl::expected<Operation, std::string> parse_operation(const std::vector<std::stri
 struct Shape {
   int keys_a_slot = 0;           // this many consecutive keys share a slot, through a hash tag; 0: no hash tags
   int key_life = 0;              // a key is retired after at most this many operations; 0: after a few hundred
-  int items = 0;                 // the number of different items in a cart or set; 0: all
+  int items = 0;                 // the number of different items in a cart or set; 0: all items that the workload has
   int unidentified_percent = 0;  // the share of a counter's increments that have no id
   int txn_length = 0;            // the most steps per transaction; 0: the workload's default
   int writes_per_key = 0;        // transactions and logs: a key is retired after this many writes; 0: the default
@@ -144,7 +144,7 @@ struct Load {
   Shape shape = {};
   bool cas = false;         // the store has compare-and-set
   bool tags = true;         // reads of a set show the tags of the additions, not only the members
-  bool zeros = false;       // use 0 as a key, a value and an amount, because programs often mistake it for "none"
+  bool zeros = false;       // use 0 as a key, a value and an amount, because programs often mistake 0 for "none"
   bool half_reads = false;  // half of the operations on a single set or counter are reads, as in Maelstrom
 };
 
@@ -152,22 +152,22 @@ struct Load {
 struct WorkloadInfo {
   std::string_view name;
   std::string_view what;  // one line for `harness list workloads`
-  // The data type of its keys. It determines the operations, the promises and the checkers.
+  // The data type of the workload's keys. The type determines the operations, the promises and the checkers.
   Operation::Kind data = Operation::Kind::kRegister;
   std::unique_ptr<Workload> (*make)(const Load&) = nullptr;
   // The mode that the workload needs, whatever the flags say: "lin" as with --lin, or "strict" with majority quorums.
-  // Empty: any.
+  // Empty if any mode will do.
   std::string_view mode = "";
-  // Clients resend increments, so the store must recognize those that it has already counted.
+  // True if clients resend increments, so that the store must recognize the increments that it has already counted.
   bool retried = false;
-  // The default number of keys in use per client. With more, each key sees fewer operations; with fewer, clients always
-  // conflict. Two per client makes both concurrent and separate writes frequent.
+  // The default number of keys in use per client. With more keys, each key sees fewer operations; with fewer keys,
+  // clients always conflict. Two keys per client make both concurrent and separate writes frequent.
   double keys_per_client = 2;
   int least_keys = 1;  // the minimum number of keys in use, however few clients there are
 };
 const std::vector<WorkloadInfo>& all_workloads();
 const WorkloadInfo* find_workload(std::string_view name);  // null if there is no such workload
-std::string_view name_of(Operation::Kind data);            // cart, counter, register, set, echo …
+std::string_view name_of(Operation::Kind data);            // the name of a data type: cart, counter, register …
 // The data type of a workload's keys; nullopt if there is no such workload.
 std::optional<Operation::Kind> kind_of(std::string_view workload);
 

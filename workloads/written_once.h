@@ -10,7 +10,8 @@
 namespace workloads {
 
 // Decides which writes go to a fresh key that is written only once. Each such key costs a final read at every node, so
-// their share shrinks as the run goes on: a short run has enough of them, and a million writes have fewer than 2,000.
+// the share of these writes shrinks as the run goes on. A short run has enough such keys, and a million writes have
+// fewer than 2,000.
 class WrittenOnce {
  public:
   // At first, one write in `one_in` is chosen.

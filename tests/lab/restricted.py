@@ -17,7 +17,7 @@ FAILURES = {
     "namespaces": (UNSHARE, errno.EPERM),
     "landlock": (444, errno.ENOSYS),
     "ptrace": (PTRACE, errno.EPERM),
-    "pidfd_getfd": (438, errno.EPERM),  # as under Docker's default profile
+    "pidfd_getfd": (438, errno.EPERM),  # Docker's default profile also fails this call with EPERM
 }
 LOAD_NUMBER, JUMP_IF_EQUAL, RETURN = 0x20, 0x15, 0x06
 FAIL, ALLOW = 0x0005_0000, 0x7FFF_0000

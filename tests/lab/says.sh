@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Helpers for the lab's tests. Source it with the arguments HARNESS LAB. It changes to a new folder, $scratch.
+# Helpers for the lab's tests. Source this file with the arguments HARNESS LAB. Sourcing changes to a new folder,
+# $scratch.
 set -euo pipefail
 # shellcheck disable=SC2034
 harness=$(readlink -f "$1") lab=$(readlink -f "$2")

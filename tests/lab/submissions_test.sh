@@ -13,7 +13,7 @@ reference=$scratch/lab/02-unique-names/solutions/python
 grade=("$harness" lab grade 2 --lab "$scratch/lab")
 cd handed-in
 
-# submit NAME PYTHON [BUILD]
+# submit NAME PYTHON [BUILD]: creates the submission NAME from a Python program and an optional build command.
 submit() {
   mkdir -p "$1"
   printf 'exercise = 2\nprogram = "./node.py"\nbuild = """%s"""\n' "${3:-}" >"$1/lab.toml"
@@ -100,7 +100,7 @@ TOKEN=secret says 0 "token: unknown" "${grade[@]}" curious
 submit stops '' 'kill -STOP $PPID $$'
 says 0 "it was not done after 1s" "${grade[@]}" stops --time 1s
 
-# Each of these processes stays within its own memory limit. Only a control group sees their sum.
+# Each process of the submission `greedy` stays within its own memory limit. Only a control group sees the total memory.
 group=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)
 if [[ -w $group ]]; then
   submit greedy 'import os, signal

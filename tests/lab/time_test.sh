@@ -16,7 +16,7 @@ in_time() {
   ((status == 1)) || fail "$1: exit code $status"
 }
 
-# These programs sleep instead of computing, so that all can be checked in parallel.
+# The slow programs sleep instead of computing, so that all of them can be checked in parallel.
 work build 02 && echo 'build = "sleep 600"' >>build/lab.toml
 work slow-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.5)\n&/' slow-merge/cart.py
 work slow-wrong-merge 04 && sed -i 's/^        print(/        __import__("time").sleep(0.2)\n&/; s/^    return items$/    return {}/' slow-wrong-merge/cart.py
@@ -27,7 +27,7 @@ in_time slow-merge "✗ 0/3" "ran out of time" & checks+=($!)
 in_time slow-wrong-merge "✗ 0/3" "and it shows {}" & checks+=($!)
 in_time slow-placement "✗ 0/3" "ran out of time" & checks+=($!)
 
-# This program is slow when it is asked for many keys, which only the second step does.
+# The next program is slow when it is asked for many keys. Only the exercise's second step asks for that many.
 mkdir lab && cp -r "$lab"/06-* lab
 sed -i '/^\[\[step\]\]/,$d' lab/*/exercise.toml
 for flags in "--members 4 --keys 1" "--members 4 --keys 100000" "--members 4 --keys 1"; do

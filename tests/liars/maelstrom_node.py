@@ -28,7 +28,7 @@ def operation_of(body: Json) -> Json:
 
 
 def answer(body: Json) -> Json:
-    # Maelstrom nodes are never killed, so this lie starts after 100 requests.
+    # Maelstrom nodes are never killed, so the lie "never-recovers" starts after 100 requests instead of after a kill.
     if lie == "never-recovers" and store.requests >= 100:
         return refusal("no quorum")
     if body["type"] == "commit_offsets":

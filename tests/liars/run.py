@@ -27,7 +27,7 @@ class Run:
     exit_code: int
     output: str
     results: dict[str, Any]  # keyed by checker name
-    promised: set[str]  # the checkers whose promise the store made
+    promised: set[str]  # the names of the checkers that test something the store has promised
 
 
 def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
@@ -92,7 +92,7 @@ def try_case(harness: str, name: str, lie: str, layout: str) -> bool:
     ran, row = run(harness, name, lie, layout), ROWS[name]
     if lie in row:
         faults = faults_of_liar(ran, row[lie])
-    elif lie == "refuses-writes":  # nothing is lost, but nothing is proven either
+    elif lie == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         faults = [] if ran.exit_code in (INVALID, UNKNOWN) else [f"exit code {ran.exit_code}"]
     else:
         faults = faults_of_honest(ran, row)

@@ -96,8 +96,8 @@ class Data:
 
 
 class Store:
-    """One node. It calls `record` with each entry that it stores, and learns the entries of other nodes through
-    `hear`."""
+    """One node of the store. The node calls `record` with each entry that it stores, and learns the entries of other
+    nodes through `hear`."""
 
     def __init__(self, lie: str, name: str, record: Callable[[Json], None] = lambda entry: None) -> None:
         self.lie, self.name, self.record = lie, name, record

@@ -84,7 +84,7 @@ OLD_READS = {"quorum-reads": "stale|below|above|miss"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
 
-# Keyed by the workload and by what the target file promises.
+# The rows for stores that run from a target file, keyed by the workload and by what the target file promises.
 TARGET_FILES: dict[str, Row] = {
     "register,eventual": REGISTER,
     "register,linearizable": LINEARIZABLE,

@@ -35,7 +35,8 @@ TEST(Nemeses, HaveNamesOfTheirOwnAndAllButNoneDrawSomething) {
   }
 }
 
-// Before a schedule is drawn, the hosts are asked whether they support Nemesis::actions. So that list must be exact.
+// Nemesis::actions must list exactly the actions that the nemesis draws, because the hosts are asked in advance whether
+// they support the listed actions.
 TEST(Nemeses, DrawExactlyTheActionsThatTheyName) {
   for (const Nemesis& nemesis : all_nemeses()) {
     std::set<Id> named(nemesis.actions.begin(), nemesis.actions.end());

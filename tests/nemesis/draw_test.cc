@@ -53,7 +53,7 @@ std::vector<FaultEvent> only(const std::vector<FaultEvent>& events, std::set<Act
   return chosen;
 }
 
-// The state of a cluster while a schedule is played. play() shows it to `look` after every event.
+// The state of a cluster while a schedule is played. play() passes this state to `look` after every event.
 struct Cluster {
   std::set<std::string> dead;
   std::set<std::string> paused;
@@ -301,7 +301,7 @@ TEST(Draw, WipedDisksAreFewAndRepairedInTimeWithoutFaults) {
   }
 }
 
-// A node cannot tell a very recent backup from its current disk.
+// A disk is copied long before it is restored, because a node cannot tell a very recent backup from its current disk.
 TEST(Draw, OldDisksAreCopiedLongBeforeTheyComeBack) {
   size_t put_back = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -321,7 +321,7 @@ TEST(Draw, OldDisksAreCopiedLongBeforeTheyComeBack) {
   EXPECT_GE(put_back, kSeeds);
 }
 
-// Killing the node would lose its in-memory image before it is written back to the storage.
+// While a node's storage is down, killing the node would lose the data that the node has yet to write back from memory.
 TEST(Draw, ANodeWhoseStorageIsAwayIsNotKilled) {
   bool keeps = false, loses = false;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {
@@ -361,8 +361,8 @@ TEST(Draw, SoManyAckersAreKilledAsAWriteCanSpare) {
   }
 }
 
-// The schedule cannot name the node that leaves, because it is chosen only when the fault strikes. It does name the
-// nodes that join.
+// The schedule cannot name the node that leaves, because that node is chosen only when the fault strikes. The schedule
+// does name the nodes that join.
 TEST(Draw, ChangesAtAnAcknowledgementNameNobodyWhoGoes) {
   int joins = 0, others = 0;
   for (uint64_t seed = 0; seed < kSeeds; ++seed) {

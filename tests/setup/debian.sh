@@ -4,7 +4,7 @@
 # CTest reports exit code 77 as skipped.
 cannot() { printf 'not tried: %s\n' "$*" && exit 77; }
 
-# make_debian SUITE FOLDER: fills FOLDER, which must not exist, with the smallest Debian of that name.
+# make_debian SUITE FOLDER: creates FOLDER, which must not exist yet, with a minimal Debian of the release SUITE.
 make_debian() {
   local suite=$1 folder=$2 mirror
   [[ $EUID == 0 ]] || cannot "only root may fill a folder with another Debian"
@@ -18,11 +18,12 @@ make_debian() {
     tail -n 20 "$folder.log"
     exit 1
   fi
-  # For packages that a test installs directly: none may start a server.
+  # Keeps the packages that a test installs directly from starting their servers.
   printf '#!/bin/sh\nexit 101\n' >"$folder/usr/sbin/policy-rc.d" && chmod +x "$folder/usr/sbin/policy-rc.d"
 }
 
-# in_debian FOLDER COMMAND: runs the command with that Debian's bash. All mounts and processes end with the command.
+# in_debian FOLDER COMMAND: runs the command with the bash of the Debian in FOLDER. All mounts and processes end with
+# the command.
 in_debian() {
   export debian=$1 command=$2
   # shellcheck disable=SC2016

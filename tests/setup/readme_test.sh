@@ -27,7 +27,7 @@ promised=('bin/harness run --workload cart --nemesis partition' 'bin/test')
 for command in "${promised[@]}"; do
   printf '%s\n' "${commands[@]}" | grep -qxF -- "$command" ||
     { echo "FAILED: no \`\`\`sh block of the README says: $command" && exit 1; }
-  # The Vagrantfile must run the same commands.
+  # The Vagrantfile must run the same commands as the README.
   grep -qF -- "$command" "$tree/Vagrantfile" || { echo "FAILED: the Vagrantfile does not run: $command" && exit 1; }
 done
 

@@ -68,7 +68,7 @@ fake() {
   chmod +x "$fakes/$1"
 }
 
-# run COMMAND…: sets status, out, err.
+# run COMMAND…: runs the command, and stores its exit code in $status, its output in $out and its errors in $err.
 run() {
   status=0
   "$@" >"$machine/out" 2>"$machine/err" </dev/null || status=$?
@@ -290,7 +290,8 @@ AnOrdinaryUserNeedsNoSudoWhereNothingIsMissing() {
   expect_no_call "apt-get"
 }
 
-# Runs a command as a user who cannot write the tree. Root can write everything, so root becomes nobody.
+# Runs a command as a user who cannot write the tree. Root can write everything, so under root the command runs as the
+# user "nobody".
 as_reader() {
   chmod -R a-w,a+rX "$tree"
   if [[ $EUID == 0 ]]; then setpriv --reuid=65534 --regid=65534 --clear-groups "$@"; else "$@"; fi

@@ -59,7 +59,7 @@ TEST_F(Check, ReadsTheHistoryInAFolder) {
   EXPECT_EQ(workshop_.run({"check", "run"}).exit_code, 2) << "it goes before history.txt";
 }
 
-// The last line is cut off: its value 12 is the beginning of 123.
+// The history's last line is cut off: the value 12 in that line is only the beginning of 123.
 TEST_F(Check, AHistoryThatIsStillBeingWrittenIsJudgedUpToItsLastLine) {
   write("h.txt", "0\t:invoke\t:write\t123\n0\t:ok\t:write\t123\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t12");
   const Ended ended = workshop_.run({"check", "h.txt"});
@@ -100,8 +100,8 @@ TEST_F(Check, AFormatMayBeForced) {
   EXPECT_NE(unknown.errors.find("there are jsonl, jepsen-log, edn, kv"), std::string::npos) << unknown.errors;
 }
 
-// Whether the harness has installed its ctrl-C handler yet. The shell that starts it has a handler too, so this first
-// checks that the process has become the harness.
+// Whether the harness has installed its ctrl-C handler yet. The shell that starts the harness has a handler too, so the
+// function first checks that the process has become the harness.
 bool catches_sigint(pid_t pid) {
   std::error_code gone;
   if (std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", gone).filename() != "harness")
@@ -164,7 +164,8 @@ std::string endless() {
   return text;
 }
 
-// A stale read of another key: it returns 1 after the write of 2 has completed.
+// A history with a stale read, on a key that endless() does not use: the read returns 1 after the write of 2 has
+// completed.
 const std::string kStale =
     R"({"type":"invoke","process":1000,"f":"write","key":"stale","value":1}
 {"type":"ok","process":1000,"f":"write","key":"stale","value":1}

@@ -10,7 +10,7 @@ namespace {
 // The end of an example's client command, where more flags can be added.
 constexpr const char* kEndOfClient = "\"{timeout}\"]";
 
-// How many of five runs find a violation. The other runs must be valid.
+// Returns how many of five runs find a violation. The other runs must be valid.
 int violations(const std::string& example, const std::string& nemesis, const std::string& from = "",
                const std::string& to = "", const std::vector<std::string>& more = {}) {
   int found = 0;
@@ -43,7 +43,7 @@ TEST_F(LongEtcd, SerializableReadsAreStale) {
   EXPECT_GE(violations("etcd/etcd", "partition", kEndOfClient, "\"{timeout}\", \"--serializable\"]"), 3) << "of 5 runs";
 }
 
-// A holder that fails to renew its lease in time, for example because it is paused, still believes that it has the
+// A lock's holder that fails to renew its lease in time, for example during a pause, still believes that it has the
 // lock.
 TEST_F(LongEtcd, LocksAreSafeOnlyWhileTheirLeaseLasts) {
   const std::vector<std::string> locks{"--workload", "lock", "--rate", "10"};
@@ -113,14 +113,14 @@ TEST_F(LongZooKeeper, LocalReadsAreStale) {
   EXPECT_GE(violations("zookeeper/zookeeper", "partition", ", \"--write-first\"]", "]"), 1) << "of 5 runs";
 }
 
-// Redis with Sentinel is known to lose writes: an isolated primary keeps acknowledging them, and drops them when it
-// rejoins.
+// Redis with Sentinel is known to lose writes: an isolated primary keeps acknowledging writes, and drops those writes
+// when it rejoins.
 TEST(LongRedisSentinel, AcknowledgedWritesAreLostInAPartition) {
   EXPECT_GE(violations("redis-sentinel/redis-sentinel", "partition", "", "", {"--workload", "counter"}), 2)
       << "of 5 runs";
 }
 
-// Shows that the losses above come from replication.
+// A single Redis server loses no writes. This shows that the losses with Sentinel come from replication.
 TEST(LongRedisSentinel, OneServerAloneLosesNone) {
   for (const char* seed : {"1", "2", "3", "4", "5"}) {
     const Ended ended = Workshop().run({"run", "--target", "redis", "--workload", "counter", "--nemesis", "kill,pause",

@@ -24,7 +24,8 @@ using Words = std::vector<std::string>;
 struct Recipe {
   std::string target;  // a target file in docs/examples; empty for the built-in store in the simulator
   std::string form;    // a text that some line of history.edn must contain
-  // An operation with an answer that no correct store may give, or at least not twice.
+  // `f`, `asked` and `answered` describe an operation whose answer no correct store may give, or at least may not give
+  // twice.
   std::string f;
   json asked, answered;
 };
@@ -102,7 +103,7 @@ class Exports : public testing::Test {
     return all;
   }
 
-  // Writes history.edn and test.edn as older versions did, which kept values in the harness's own form.
+  // Writes history.edn and test.edn as older versions of the harness did, with values in the harness's own form.
   void export_as_before() const {
     std::ifstream in(path("run/history.jsonl"));
     const auto history = checkers::read_history(in);
@@ -157,7 +158,8 @@ class ExportOfWorkload : public Exports, public testing::WithParamInterface<std:
     }
   }
 
-  // Knossos and Jepsen compare values directly, so they must be plain: no list of one sibling, no set member with tags.
+  // Knossos and Jepsen compare values directly, so exported values must be plain: no list of one sibling, no set member
+  // with tags.
   void expect_plain_values(Kind kind) const {
     std::ifstream in(path("run/history.edn"));
     const auto history = checkers::read_history(in);

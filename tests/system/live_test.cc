@@ -1,4 +1,4 @@
-// Runs that are judged while they go on.
+// Tests of runs that the checkers judge while the runs are still going on.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -10,7 +10,7 @@
 namespace system_test {
 namespace {
 
-// The output without line breaks, because their places depend on the terminal's width.
+// The output without line breaks, because where lines break depends on the terminal's width.
 std::string in_one_line(const std::string& output) {
   std::istringstream in(output);
   std::string line;

@@ -23,7 +23,7 @@ class Maelstrom : public testing::TestWithParam<bool> {
     return workshop.run(flags);
   }
   static std::string example(const std::string& name) { return std::string(EXAMPLES) + "/maelstrom/" + name; }
-  // Writes a copy of the example with the first `from` replaced by `to`, and returns its path.
+  // Writes a copy of the example with the first `from` replaced by `to`, and returns the copy's path.
   std::string changed(const std::string& name, const std::string& from, const std::string& to) const {
     std::ifstream in(example(name));
     std::string text(std::istreambuf_iterator<char>(in), {});
@@ -199,8 +199,8 @@ TEST_P(Maelstrom, AProgramWithATimerOfItsOwnIsJudgedFairly) {
 INSTANTIATE_TEST_SUITE_P(Targets, Maelstrom, testing::Bool(),
                          [](const auto& test) { return test.param ? "Simulated" : "RealTime"; });
 
-// A broadcast node that floods along its topology. It exits if its input differs from what Maelstrom would send. Its
-// argument selects a flaw.
+// A broadcast node that floods messages along its topology. The node exits if its input differs from what Maelstrom
+// would send. A command-line argument selects a flaw.
 constexpr const char* kFlooder = R"(#!/usr/bin/env python3
 import json, select, sys
 flaw, seen, asked = "".join(sys.argv[1:]), set(), {}
@@ -293,7 +293,7 @@ TEST_F(HarnessTest, KafkaRunsByThePublishedLineAndAgainByItsSchedule) {
   EXPECT_EQ(trace(again), trace(ended)) << again.errors;
 }
 
-// Nodes that never talk to each other are still read committed, and Maelstrom demands no more than that.
+// Even nodes that never talk to each other satisfy "read committed", and Maelstrom demands no stronger isolation.
 TEST_F(HarnessTest, TransactionsHaveNoFinalReads) {
   std::ifstream in(example("transactions.py"));
   std::string text(std::istreambuf_iterator<char>(in), {});

@@ -65,7 +65,7 @@ TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
   EXPECT_GT(retried, 0);
 }
 
-// Row D5 of docs/paper.md.
+// Row D5 of docs/paper.md: an acknowledged write survives the death of nodes that acknowledged it.
 TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   run({"--workload", "cart", "--nemesis", "kill-ackers,partition"});
   ASSERT_FALSE(faults("kill").empty());
@@ -82,7 +82,7 @@ TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   }
 }
 
-// Row T1 of docs/paper.md.
+// Row T1 of docs/paper.md: nodes lose their disks.
 TEST_F(Nemeses, LoseDiskBringsNodesBackEmpty) {
   run({"--workload", "cart", "--nemesis", "lose-disk"});
   EXPECT_FALSE(faults("lose-disk").empty());
@@ -146,7 +146,7 @@ class Changes : public Nemeses {
   }
 };
 
-// Rows K4 and O4 of docs/paper.md.
+// Rows K4 and O4 of docs/paper.md: membership changes lose no data.
 TEST_F(Changes, OfMembersLoseNothingInCarts) { members_come_and_go("cart"); }
 class LongChanges : public Changes {};
 TEST_F(LongChanges, OfMembersLoseNothingInCounters) { members_come_and_go("counter"); }

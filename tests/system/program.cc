@@ -114,7 +114,8 @@ Ended Workshop::run(const std::vector<std::string>& arguments, User user) const 
 }
 
 std::string command_line_of(pid_t pid) {
-  std::ostringstream line;  // unlike an iterator, it does not throw when the process ends during the read
+  // Unlike a stream iterator, copying to a stream does not throw if the process ends meanwhile.
+  std::ostringstream line;
   line << std::ifstream("/proc/" + std::to_string(pid) + "/cmdline", std::ios::binary).rdbuf();
   return line.str();
 }
@@ -169,7 +170,7 @@ int Background::await_end(std::chrono::seconds limit) {
   bool open = true;
   bool ended = await(
       [&] {
-        if (open) read_available(pipe_, output_, open);  // otherwise the child could block on a full pipe
+        if (open) read_available(pipe_, output_, open);  // read the output, or the child could block on a full pipe
         return waitpid(pid_, &status, WNOHANG) == pid_;
       },
       limit);

@@ -12,14 +12,14 @@
 namespace system_test {
 
 struct Ended {
-  int exit_code = -1;  // -1 if a signal ended it, or if it was killed at the time limit
+  int exit_code = -1;  // -1 if a signal ended the program, or if the program was killed at the time limit
   std::string output;  // standard output
   std::string errors;  // standard error
 };
 
 enum class User { kSame, kOrdinary };  // kOrdinary runs as "nobody" if the test runs as root
 
-// A temporary folder with copies of the programs that any user can run. The destructor deletes it.
+// A temporary folder with copies of the built programs, which any user can run. The destructor deletes the folder.
 class Workshop {
  public:
   Workshop();
@@ -41,7 +41,7 @@ class Workshop {
   std::filesystem::path path_;
 };
 
-// A program in the background. The destructor kills it with SIGKILL and waits for it.
+// A program that runs in the background. The destructor kills the program with SIGKILL and waits for it to end.
 class Background {
  public:
   Background(const std::vector<std::string>& command, const std::filesystem::path& folder);
@@ -53,7 +53,7 @@ class Background {
   void signal(int number) const;
   // Reads standard output and error until they contain `text`. Returns the output so far, or empty on a timeout.
   std::string await_output(const std::string& text, std::chrono::seconds limit);
-  // Waits for the program to exit. Returns its exit code, or -1 on a timeout or if a signal ended it.
+  // Waits for the program to exit. Returns the exit code, or -1 on a timeout or if a signal ended the program.
   int await_end(std::chrono::seconds limit);
 
  private:

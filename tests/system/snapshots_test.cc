@@ -35,7 +35,7 @@ class Node {
   std::unique_ptr<redisContext, decltype(&redisFree)> context_;
 };
 
-// The node's data in these slots, as the requests that restore it.
+// The node's data in the slots `first` to `last`, as the requests that restore that data.
 std::string snapshot(const std::string& port, int first, int last) {
   Node node(port);
   std::string requests, cursor = "0";

@@ -17,7 +17,8 @@ class StandingCluster {
   StandingCluster& operator=(const StandingCluster&) = delete;
 
   const Workshop& workshop() const { return workshop_; }
-  const std::vector<std::string>& ports() const { return ports_; }  // for n1, n2, …; empty if the cluster did not start
+  // The local ports of n1, n2, … Empty if the cluster did not start.
+  const std::vector<std::string>& ports() const { return ports_; }
   // Sends a command to the node with redis-cli, and returns the output.
   std::string cli(size_t node, std::vector<std::string> words) const;
   int64_t stat(size_t node, const std::string& name) const;  // a counter from the node's INFO

@@ -25,7 +25,7 @@ std::vector<fs::path> stored_runs() {
   return runs;
 }
 
-// The verdict of each checker, keyed by its name.
+// The verdict of each checker, keyed by the checker's name.
 std::map<std::string, std::string> verdicts(const json& results) {
   std::map<std::string, std::string> all;
   for (const json& result : results.at("results")) all[result.at("checker")] = result.at("verdict");
@@ -53,7 +53,7 @@ TEST_P(StoredRun, GetsTheVerdictOfThen) {
 
 TEST_P(StoredRun, IsRepeatedByItsSchedule) {
   const Ended ended = workshop_.run({"run", "--sim", "--schedule", GetParam().string()});
-  // A planted bug may or may not show again, because the node's timing has changed since.
+  // A planted bug may or may not show again, because the node's timing has changed since the run was stored.
   const bool shows_again = ended.exit_code == 1 && exit_code() == 1;
   EXPECT_TRUE(ended.exit_code == 0 || shows_again) << ended.output << ended.errors;
 }

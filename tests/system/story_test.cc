@@ -10,7 +10,7 @@ namespace system_test {
 namespace {
 
 struct Story : testing::Test {
-  // Plays the run, and returns what `harness story` with these flags prints about it.
+  // Performs the run, and returns what `harness story` with `flags` prints about that run.
   std::string told(std::vector<std::string> run, int exit_code, std::vector<std::string> flags = {}) {
     run.insert(run.begin(), "run");
     const Ended ended = workshop.run(run);
@@ -21,7 +21,7 @@ struct Story : testing::Test {
     EXPECT_EQ(story.exit_code, 0) << story.errors;
     return one_line(story.output);
   }
-  // Removes line breaks, because their places depend on the terminal's width.
+  // Removes line breaks, because where lines break depends on the terminal's width.
   static std::string one_line(std::string text) {
     std::replace(text.begin(), text.end(), '\n', ' ');
     text.erase(std::unique(text.begin(), text.end(), [](char a, char b) { return a == ' ' && b == ' '; }), text.end());

@@ -22,7 +22,8 @@ from xml.etree import ElementTree
 HARNESS, README = os.path.abspath(sys.argv[1]), Path(sys.argv[2]).resolve()
 SHORT = "run --sim --time-limit 1s --rate 100 --nemesis-interval 400ms"
 BUG = "--time-limit 2s --rate 200 --workload counter --nemesis drop-acks --bug double-increment"
-TO_COPY = re.compile(r"  (again|story|store|report) ")  # commands and paths are never wrapped
+# Matches lines with commands and paths, which are never wrapped.
+TO_COPY = re.compile(r"  (again|story|store|report) ")
 
 
 class Shown(NamedTuple):
@@ -31,7 +32,8 @@ class Shown(NamedTuple):
 
     @property
     def lines(self) -> list[str]:
-        """What stays on the screen: no colours, and of a line that was redrawn only its last state."""
+        """The lines that stay on the screen, without colours. A line that was redrawn appears only in its last
+        state."""
         return [re.sub(r"\x1b\[\d*(;\d+)?[mK]", "", line.rpartition("\r")[2]) for line in self.raw.split("\r\n")[:-1]]
 
     @property
@@ -58,7 +60,7 @@ class Terminal(unittest.TestCase):
         try:
             while chunk := os.read(master, 65536):
                 raw += chunk
-        except OSError:  # how Linux reports the end of a terminal
+        except OSError:  # Linux reports the end of a terminal's output as an error
             pass
         os.close(master)
         return Shown(child.wait(), raw.decode())
@@ -161,7 +163,7 @@ class Terminal(unittest.TestCase):
         with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, text=True, start_new_session=True) as child:
             assert child.stdout is not None
             next(line for line in child.stdout if line.startswith("  main "))
-            os.killpg(child.pid, signal.SIGINT)  # as a terminal does
+            os.killpg(child.pid, signal.SIGINT)  # signals the whole process group, as a terminal does on ctrl-C
             rest = child.stdout.read()
         self.assertEqual(child.returncode, 2, rest)
         self.assertRegex(rest, r"(?s)Verdict.*1 of 5 runs")

@@ -99,8 +99,8 @@ TEST_F(OwnTimers, PausesAndWrongClocksReachTheProgram) {
   EXPECT_THAT(logs_under("clock"), HasSubstr("jumped"));
 }
 
-// This node behaves differently in every run. It also gossips only in real time, which it recognises by the date:
-// virtual time is in the year 2023.
+// The node in this test behaves differently in every run. The node also gossips only when it runs in real time. It
+// recognises virtual time by the date, which is in the year 2023.
 TEST_F(OwnTimers, AVerdictThatDoesNotCountIsNotPrinted) {
   const std::string program = gossip("    while peers:", R"(    with lock:
         send(name, name, {"type": "gossip", "messages": [], "id": open("/proc/sys/kernel/random/uuid").read()})

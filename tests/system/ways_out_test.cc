@@ -1,5 +1,5 @@
-// However a run ends, it leaves no process, namespace or iptables rule behind. Namespaces and their rules exist only as
-// long as a process is in them, so it is enough to look for processes.
+// However a run ends, no process, namespace or iptables rule is left behind. A namespace and its rules exist only as
+// long as the namespace has a process, so it is enough to look for processes.
 #include <gtest/gtest.h>
 #include <signal.h>
 
@@ -24,7 +24,8 @@ std::vector<std::string> long_run(const Workshop& workshop) {
           "-v"};
 }
 
-// The run prints this once a fault is active, so a test that waits for it interrupts a faulty cluster.
+// A run prints this text once a fault is active. A test that waits for the text therefore interrupts the run during a
+// fault.
 constexpr char kFaultOn[] = " s  partition ";
 
 void expect_nothing_left(const Workshop& workshop) {

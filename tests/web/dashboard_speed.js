@@ -3,9 +3,9 @@ import { close, open } from "./browser.js";
 import { start } from "./program.js";
 
 const rounds = 11;
-const goal = 500; // ms
+const goal = 500; // the longest acceptable latency, in milliseconds
 
-/** Each button, and what the row of its node says afterwards. */
+/** Each button to press, and the state that the node's row shows afterwards. */
 const steps = [
   ["Cut off n2", "≠ cut off"],
   ["Reconnect n2", "✓ up"],

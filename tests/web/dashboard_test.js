@@ -142,7 +142,8 @@ test("another site can neither see nor change it", async () => {
 
 test("a run is shown while it happens, and keeps its buttons to itself", async () => {
   const store = mkdtempSync(join(tmpdir(), "web-test-"));
-  const schedule = join(store, "schedule.txt"); // a long fault, still active however late the page opens
+  // The schedule has one long fault, so that the fault is still active however late the page opens.
+  const schedule = join(store, "schedule.txt");
   writeFileSync(schedule, "# workload=counter time-limit=10s\n@0.000s kill n2\n@0.100s p0 counter.read counter:1 via n1\n");
   const run = await start(["run", "--schedule", schedule, "--store", store, "--dashboard", "127.0.0.1:0"]);
   try {

@@ -15,7 +15,8 @@ for (const words of [run, "story --witness 1 --html story.html"]) {
   try {
     execFileSync(harness, words.split(" "), { cwd: folder, stdio: "pipe" });
   } catch (error) {
-    if (/** @type {any} */ (error).status !== 1) throw error; // 1 is the expected verdict, invalid
+    // Exit code 1 means "invalid", which is the expected verdict.
+    if (/** @type {any} */ (error).status !== 1) throw error;
   }
 }
 const viewport = { width: 1000, height: 700 };

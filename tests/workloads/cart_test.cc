@@ -30,7 +30,8 @@ TEST(Cart, QuantitiesAreOneToThreeOrMinusOne) {
   for (const int64_t quantity : {-1, 1, 2, 3}) EXPECT_GT(drawn[quantity], 100) << quantity;
 }
 
-// A removal may only name what its process can have seen: an addition of that item in that cart which was not refused.
+// A removal may name only tags that its process can have seen: tags of additions of the same item to the same cart,
+// excluding refused additions.
 TEST(Cart, RemovalsNameTagsOfTheirItemThatWereAddedBefore) {
   const Driven run = drive({.workload = "cart", .seed = 6});
   std::set<std::tuple<std::string, std::string, std::string>> added;  // cart, item, tag
@@ -57,7 +58,7 @@ TEST(Cart, RemovalsNameTagsOfTheirItemThatWereAddedBefore) {
   EXPECT_GT(without, 500);
 }
 
-// Row S2 of docs/paper.md: both layouts get the same operations, and a segregated cart is read item by item.
+// Row S2 of docs/paper.md: both cart layouts get the same operations, and a segregated cart is read item by item.
 TEST(Cart, IsDrawnAlikeInBothLayoutsAndASegregatedOneIsReadByTheItemsThatItMayHold) {
   const Driven object = drive({.workload = "cart", .seed = 6});
   const Driven segregated = drive({.workload = "cart", .seed = 6, .layout = CartLayout::kSegregated});

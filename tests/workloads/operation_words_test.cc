@@ -14,7 +14,8 @@ std::vector<std::string> split(const std::string& text) {
   return words;
 }
 
-// An operation's line in a schedule must hold all of its randomly drawn fields. It omits the fields that bind() adds.
+// An operation's line in a schedule must hold all of the operation's randomly drawn fields. The line omits the fields
+// that bind() adds.
 TEST(OperationWords, SayAllThatWasDrawnOfEveryWorkloadsOperations) {
   for (const WorkloadInfo& info : all_workloads()) {
     const Driven run = drive(

@@ -43,7 +43,7 @@ TEST(Register, OfOneValueIsWrittenPlainlyAndInModeLinHalfTheWritesAreIdentified)
     const Driven run = drive({.workload = "register", .seed = 2, .registers = registers});
     int identified = 0;
     int writes = 0;
-    std::map<std::string, int64_t> seqs;  // by session and key
+    std::map<std::string, int64_t> seqs;  // sequence numbers, keyed by session and key
     for (const Step& step : run.steps) {
       EXPECT_TRUE(step.operation.plain);
       if (step.operation.f != "write") continue;

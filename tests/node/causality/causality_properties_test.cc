@@ -173,7 +173,7 @@ RC_GTEST_PROP(RecordProperty, EverySiblingIsInTheContext, ()) {
 
 // ---- Records of legal histories: the siblings are exactly the maximal writes
 
-struct Event {  // a write; if it has no dot, a deletion or a counter increment
+struct Event {  // a write if it has a dot; otherwise a deletion or a counter increment
   Dot dot;
   DotSet covers;
   int64_t amount = 0;
@@ -209,7 +209,7 @@ struct World {
     records[step.replica].merge(delta);
   }
 
-  // The writes that the replica knows of, and that no event known to it supersedes.
+  // The writes that the replica knows of, except those superseded by another event that the replica knows of.
   DotSet maximal(size_t replica) const {
     DotSet dots;
     for (size_t i : known[replica]) {
@@ -222,8 +222,8 @@ struct World {
   }
 
   std::vector<Record> records;
-  std::vector<std::set<size_t>> known;  // per replica: indexes of the events that it knows
-  std::vector<Context> read;            // per replica: the context that a client last read there
+  std::vector<std::set<size_t>> known;  // for each replica: the indexes of the events that the replica knows
+  std::vector<Context> read;            // for each replica: the context that a client last read from that replica
   std::vector<Event> events;
 };
 
@@ -402,9 +402,10 @@ Record siblings_alone() {
 RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   const Record older = siblings_alone();
   Record newer = siblings_alone();
-  // Without this, `newer` would seldom have seen all of `older`.
+  // Sometimes make `newer` cover all of `older`, which two random records would seldom do.
   if (*rc::gen::arbitrary<bool>()) newer.context.add(older.context);
-  if (*rc::gen::arbitrary<bool>()) newer.merge(older);  // otherwise one dot would often have two different contents
+  // Sometimes merge the records first, because two random records often give one dot two different contents.
+  if (*rc::gen::arbitrary<bool>()) newer.merge(older);
   const std::string older_bytes = older.encode(), newer_bytes = newer.encode();
   EncodedRecord a, b;
   RC_ASSERT(a.read(older_bytes) && b.read(newer_bytes));

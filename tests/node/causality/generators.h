@@ -12,7 +12,7 @@
 
 namespace node {
 
-// Mostly one of a few actors, so that generated states overlap. Large states get dozens of actors.
+// Usually picks one of a few actors, so that generated states overlap. Large states get dozens of actors.
 inline rc::Gen<Actor> an_actor() {
   const auto few =
       rc::gen::element(Actor::incarnation(1, 1), Actor::incarnation(1, 2), Actor::incarnation(~uint64_t{0}, 7),
@@ -81,7 +81,7 @@ inline rc::Gen<Tag> a_tag() {
       generators::in_range<uint64_t>(1, 5), an_actor());
 }
 
-// A state with a tag, and perhaps a value and claims.
+// Generates the state of a linearizable register: a tag, and perhaps a value and sessions' claims on tags.
 inline rc::Gen<Linear> a_linear() {
   return rc::gen::apply(
       [](Tag tag, bool deleted, std::string bytes, const std::vector<std::pair<Actor, Tag>>& claims) {
@@ -95,8 +95,8 @@ inline rc::Gen<Linear> a_linear() {
       rc::gen::container<std::vector<std::pair<Actor, Tag>>>(rc::gen::pair(an_actor(), a_tag())));
 }
 
-// Any record that keeps the invariant: each sibling's dot is in the context. One dot may have other contents in another
-// record, as after a damaged disk.
+// Generates any record in which each sibling's dot is in the context. Two generated records may give the same dot
+// different contents, as happens after a disk is damaged.
 inline rc::Gen<Record> a_record() {
   rc::Gen<Sibling> sibling = rc::gen::apply(
       [](Dot dot, Content content) {
@@ -129,9 +129,9 @@ struct Step {
   enum class Kind { kWrite, kDelete, kAdd, kHear };
   Kind kind;
   size_t replica;
-  size_t other;    // the replica whose state is merged, or was read by the writer
-  bool fresh;      // the writer read that state just now, not earlier
-  char value;      // the value written; there are few, so equal ones are common
+  size_t other;    // the replica whose state is merged, or from which the writer read its context
+  bool fresh;      // true if the writer reads its context just now; false if it uses an earlier one
+  char value;      // the value written; there are few possible values, so equal values are common
   int64_t amount;  // the increment; small enough that no total overflows
 };
 

@@ -95,7 +95,7 @@ TEST(Profiles, SmallChangesOfLoadAreNotWorthTelling) {
   EXPECT_EQ(profiles.mine().load.ops, 0u) << "idle is told";
 }
 
-// Lets every node gossip once per round, and returns the number of rounds until all know of one change.
+// Lets every node gossip once per round, and returns the number of rounds until all nodes know of one changed profile.
 int rounds_until_known(int nodes, uint64_t seed) {
   std::vector<std::string> names;
   std::vector<Profiles> all;

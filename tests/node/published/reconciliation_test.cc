@@ -28,8 +28,8 @@ std::string join(const Elements& elements) {
   return list;
 }
 
-// A client that adds elements to one set by read-modify-write. It writes either blindly with SET, so that the last
-// write wins, or with VPUT and the context that it read, after merging the siblings.
+// A client that adds elements to one set by read-modify-write. The client either writes blindly with SET, so that the
+// last write wins, or merges the siblings and writes with VPUT and the context of its read.
 class SetClient {
  public:
   SetClient(Cluster& t, int node, bool siblings) : t_(t), node_(node), siblings_(siblings) {}
@@ -118,7 +118,7 @@ TEST(PublishedLosses, LastWriteWinsLosesTensOfPerCentOfConcurrentAdditionsAndMer
   EXPECT_EQ(merged, 0);
 }
 
-// The result of six edits of one cart on each side of a partition, after it heals.
+// What a cart holds after a partition heals, when the cart was edited six times on each side.
 struct Edits {
   int kept = 0;     // items that nobody removed
   int lost = 0;     // kept items that are missing at the end

@@ -29,7 +29,7 @@ class PublishedStaleness : public testing::TestWithParam<Quorums> {};
 // Rows Q2 and S6: reads are stale as often as the formula predicts, and never if R+W > N.
 TEST_P(PublishedStaleness, MatchesTheClosedFormWithinSamplingError) {
   const Quorums q = GetParam();
-  constexpr int kWarmUp = 100;  // enough writes for every replica to have been drawn
+  constexpr int kWarmUp = 100;  // enough writes that every replica has been chosen for at least one
   constexpr int kReads = 20'000;
   constexpr int kMostVersions = 10;
   Cluster t({.nodes = q.n + 1,

@@ -1,4 +1,4 @@
-// Which reads may see a node's own copy, for each of the three reasons in replica/read_guard.h.
+// Tests which reads may see a node's own copy of a key, in each of the three cases that replica/read_guard.h describes.
 #include "node/replica/read_guard.h"
 
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 namespace node {
 namespace {
 
-// Node 0 is this node. Nodes 0 to 2 are homes, and node 3 is a fallback.
+// A placement with nodes 0 to 2 as homes and node 3 as a fallback. Node 0 is the node under test.
 Placement three_homes() { return {.preference_list = {0, 1, 2, 3}, .homes = 3, .owners = {{0, 1, 2}}}; }
 
 TEST(ReadGuard, AnIncompleteNodeAnswersOnlySloppyReads) {

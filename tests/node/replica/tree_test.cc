@@ -15,7 +15,7 @@ namespace {
 
 uint64_t digest_of(const std::string& key, const std::string& bytes) { return hash64(bytes, hash64(key)); }
 
-// Few slots, so that leaves split.
+// A random key from very few slots, so that the tree's leaves fill up and split.
 std::string some_key() {
   const auto slot = static_cast<Slot>(*generators::in_range(0, 2));
   return storage_key(slot, std::to_string(*generators::in_range(0, 400)));

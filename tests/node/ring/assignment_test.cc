@@ -56,7 +56,7 @@ std::vector<NodeIndex> places(const RoutingTable& table, bool after) {
   return list;
 }
 
-// For each member, the number of slots that it newly keeps after the change.
+// For each member, the number of slots that the member gains through the membership change in `table`.
 std::map<NodeIndex, int> copies_moved(const RoutingTable& table) {
   const Ring before(table.points, places(table, false)), after(table.next, places(table, true));
   std::map<NodeIndex, int> moved;
@@ -96,8 +96,8 @@ TEST(Assignment, SharesAreInProportionToWeights) {
     for (size_t i = 0; i < weights.size(); ++i) {
       EXPECT_NEAR(balance.first[i] / (1.0 * kSlots) * 1300 / weights[i], 1, 0.15)
           << kind.to_string() << " member " << i;
-      // With tokens, the heaviest members keep less than their share of the copies, since each keeps only one copy of a
-      // slot.
+      // On a ring of tokens, the heaviest members get less than their share of the copies, because no member keeps more
+      // than one copy of a slot.
       if (kind.cut == RingKind::Cut::kEqual) {
         EXPECT_NEAR(balance.kept[i] / (3.0 * kSlots) * 1300 / weights[i], 1, 0.15) << " member " << i;
       }
@@ -117,12 +117,13 @@ TEST(Assignment, SharesOf64TokensAreInProportionToWeightsAsAMeanOfRings) {
   for (size_t i = 0; i < weights.size(); ++i) EXPECT_NEAR(shares[i] * 600 / weights[i], 1, 0.15) << "member " << i;
 }
 
-// Rows F1 and CH2: equal partitions reach an efficiency of 0.98.
+// Rows F1 and CH2: with equal partitions, the mean share of a member is at least 0.98 of the largest share.
 TEST(Assignment, EqualPartitionsAreBalancedToTwoPercent) {
   for (int members : {5, 7, 10, 12}) EXPECT_GE(balance_of(cluster(kEqual, members)).efficiency, 0.98) << members;
 }
 
-// Rows F1 and CH2: 64 tokens reach an efficiency of 0.9. More members or fewer tokens give less (`bin/bench ring`).
+// Rows F1 and CH2: with 64 tokens per member, the mean share of a member is at least 0.9 of the largest share. More
+// members or fewer tokens give a worse balance (see `bin/bench ring`).
 TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   constexpr int kRings = 20;
   const auto efficiency = [](const RingKind& kind, int members) {
@@ -139,7 +140,8 @@ TEST(Assignment, TokensAreBalancedToATenthWhereThereAreManyForEachMember) {
   EXPECT_GE(balance_of(cluster(kEqual, 30)).efficiency, 0.94);
 }
 
-// Rows F6 and CH1: data moves only to the new member. Its share varies more than on an equal ring.
+// Rows F6 and CH1: data moves only to the new member. That member's share varies more than on a ring of equal
+// partitions.
 TEST(Assignment, ANewTokenMemberTakesItsShareAndNothingElseMoves) {
   for (int members = 4; members <= 10; ++members) {
     RoutingTable table = cluster(kTokens, members);

@@ -66,7 +66,8 @@ RC_GTEST_PROP(RingProperty, EveryPreferenceListIsTheOneFoundByBruteForce, ()) {
   }
 }
 
-// Row D1: a preference list names each member once, however its points cluster, so N homes are N machines.
+// Row D1: a preference list names each member once, even if a member has several points in a row. So N homes are N
+// different machines.
 RC_GTEST_PROP(RingProperty, EveryPreferenceListNamesEveryMemberOnce, ()) {
   const int members = *generators::in_range(1, 9);
   const Ring ring(any_points(*generators::in_range(1, 40), members), all_of(members));

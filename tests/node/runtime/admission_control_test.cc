@@ -32,7 +32,7 @@ struct Queue {
       due += rate / 1000 * ms;
       if (paused) continue;
       budget = std::min(budget, 0.0) + capacity_per_ms * ms;
-      // The core refuses requests that have waited too long, at almost no cost.
+      // The core refuses requests that have waited too long. Such a refusal costs almost nothing.
       for (; !waiting.empty() && now - waiting.front() > kLimit && !admission.admits(waiting.size());
            waiting.pop_front()) {
         ++refused;
@@ -240,7 +240,7 @@ TEST_F(AdmissionInAConnection, OtherNodesPassIt) {
   let_nobody_in();
   std::string bytes;
   resp::words(bytes, {"PEER", "n2", "life"});
-  resp::words(bytes, {"SET"});  // from a peer, "SET" is a message and not a client command
+  resp::words(bytes, {"SET"});  // on a peer's connection, "SET" is a peer message, not a client command
   client->send(bytes);
   turn();
   ASSERT_EQ(inbox.first.size(), 2u);

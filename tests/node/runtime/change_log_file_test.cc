@@ -20,7 +20,7 @@ struct ChangeLogFileTest : testing::Test {
     Writer(bytes).string(std::string(size, letter));
     return bytes;
   }
-  // The first letter of each entry.
+  // The first letter of each entry in the change log.
   std::string letters() const {
     std::ifstream file(path, std::ios::binary);
     const std::string bytes(std::istreambuf_iterator<char>(file), {});

@@ -15,7 +15,7 @@ class Client {
   explicit Client(Fd socket);  // takes a socket that is already connected
 
   void send(std::string_view bytes);
-  // Sends what the socket takes without waiting; returns how much that was.
+  // Sends as many bytes as the socket accepts without waiting, and returns their number.
   size_t send_some(std::string_view bytes);
   void send_words(const std::vector<std::string>& words);
   void end_sending();

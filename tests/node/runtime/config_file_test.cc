@@ -32,7 +32,7 @@ class ConfigFile : public testing::Test {
     if (!result) throw std::runtime_error(result.error());
     return std::get<CommandLine>(*result);
   }
-  // The error for this file's text, without the file name that every error begins with.
+  // The error that a config file with this text causes, without the file name that every error begins with.
   std::string refusal(const std::string& text) {
     const auto result = parse(text);
     if (result) return "accepted";
@@ -102,7 +102,7 @@ TEST_F(ConfigFile, ItMayComeFromWindows) {
   EXPECT_EQ(refusal(std::string("\xFF\xFEn\0a\0", 6)), "it is no text in UTF-8; is it UTF-16? Save it as UTF-8");
 }
 
-// Earlier versions read the file as INI, and such files must keep working.
+// Earlier versions read the config file as INI, so INI files must keep working.
 TEST_F(ConfigFile, WordsMayStandWithoutQuotesIfAllIsIni) {
   const CommandLine line = parsed(R"([default]
 ; of a test
@@ -199,7 +199,7 @@ TEST_F(ConfigFile, TheExampleIsWhatANodePrints) {
 TEST_F(ConfigFile, TheExampleShowsEveryOptionWithItsDefault) {
   std::ifstream example(EXAMPLE_CONFIG);
   ASSERT_TRUE(example) << EXAMPLE_CONFIG;
-  // These options have no default, or one that depends on other options.
+  // The options whose default is missing or depends on other options.
   const std::set<std::string> examples = {"listen-fd", "peers", "replicas", "read-quorum", "write-quorum", "storage",
                                           "data",      "bug",   "join",     "replace",     "change-log"};
   std::set<std::string> named;

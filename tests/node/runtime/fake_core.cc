@@ -75,7 +75,7 @@ void FakeCore::on(const ClientRequest& request) {
     resp::integer(reply.resp, gone_);
   } else if (command == "REFUSED") {
     resp::integer(reply.resp, refused_);
-  } else if (command == "HEAR") {  // works like CLIENT REPLY
+  } else if (command == "HEAR") {  // the command HEAR works like Redis's CLIENT REPLY
     reply.answers = words.at(1) == "ON" ? Answers::kAll : words.at(1) == "OFF" ? Answers::kNone : Answers::kNotTheNext;
     resp::status(reply.resp, "OK");
   } else if (command == "QUIT") {

@@ -1,4 +1,4 @@
-// Loads everything that a storage holds in one call.
+// Loads, in one call, everything that a storage holds.
 #pragma once
 
 #include <string>

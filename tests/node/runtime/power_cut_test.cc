@@ -32,7 +32,7 @@ struct DiskStep {
   std::string file = {};
   size_t at = 0;
   std::string bytes = {};
-  bool synced = false;    // a write that returns when it is on disk (O_DSYNC)
+  bool synced = false;    // true for a write that returns only once its data is on disk (O_DSYNC)
   std::string name = {};  // for a rename: the new name
   int batch = 0;          // for a commit: the batch's number
 };
@@ -49,7 +49,8 @@ class Notes {
     directory_.clear();
     return std::exchange(steps_, {});
   }
-  // Makes the system call and records it under one lock, so that the order is exact with several threads.
+  // Makes the system call and records it while holding one lock, so that the recorded order is exact even with several
+  // threads.
   template <typename Call>
   ssize_t write(int fd, const iovec* parts, int count, off_t at, Call call) {
     const std::lock_guard lock(mutex_);
@@ -89,13 +90,14 @@ class Notes {
   }
 
   std::mutex mutex_;
-  std::string directory_;  // empty: nothing is recorded
+  std::string directory_;  // the directory whose files are recorded; if empty, nothing is recorded
   std::vector<DiskStep> steps_;
 };
 Notes notes;
 std::atomic<ssize_t> room = -1;  // free bytes on the simulated disk; negative: unlimited
 
-// Returns a short count or an error, as a full disk does. It writes nothing, since no test reads that data.
+// Returns a short count or an error, as a write to a full disk does. Nothing is really written, since no test reads the
+// data.
 ssize_t write_to_full_disk(size_t size) {
   const ssize_t written = std::min(static_cast<ssize_t>(size), room.load());
   room -= written;
@@ -121,7 +123,7 @@ ssize_t writev(int fd, const iovec* parts, int count) {
   const off_t at = lseek(fd, 0, SEEK_CUR);
   return node::notes.write(fd, parts, count, at, [&] { return syscall(SYS_writev, fd, parts, count); });
 }
-// Only records the sync. The test needs no real one.
+// Records the sync without performing it, because the test needs no real sync.
 int fdatasync(int fd) {
   node::notes.sync(fd);
   return 0;
@@ -168,8 +170,8 @@ void carry_out(const std::vector<Persist>& batch, Items& items) {
 // Replays recorded steps, and produces the files that a power cut would leave.
 class Platter {
  public:
-  // If `lies` is set, syncs of the log files have no effect. LMDB's file still syncs, because LMDB would not survive
-  // that.
+  // If `lies` is set, syncs of the log files have no effect. Syncs of LMDB's file still work, because LMDB would not
+  // survive without them.
   explicit Platter(bool lies) : lies_(lies) {}
   void take(const DiskStep& step) {
     if (step.kind == DiskStep::Kind::kRename) {
@@ -181,7 +183,7 @@ class Platter {
     if (step.kind == DiskStep::Kind::kWrite) file.waiting.push_back(&step);
     const bool sync = step.kind == DiskStep::Kind::kSync || step.synced;
     if (!sync || (lies_ && step.file.starts_with("log."))) return;
-    if (step.synced) {  // an O_DSYNC write syncs only itself
+    if (step.synced) {  // an O_DSYNC write makes only its own data durable
       file.waiting.pop_back();
       lay(step, step.bytes.size(), file.synced);
       return;
@@ -250,7 +252,7 @@ class PowerCutTest : public testing::Test {
     return notes.end();
   }
 
-  // Cuts the power after about every `every` steps. Returns how many restarts found wrong data.
+  // Simulates a power cut about once per `every` steps. Returns how many of the following restarts found wrong data.
   int cut(const std::vector<DiskStep>& steps, bool lies, size_t every) {
     std::mt19937 random(7);
     Platter platter(lies);

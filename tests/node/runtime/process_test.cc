@@ -45,7 +45,7 @@ class Process {
   }
   ~Process() { end(SIGKILL); }
 
-  // The process's next log line; empty if it has ended.
+  // The process's next log line, or an empty string if the process has ended.
   std::string line() {
     std::string text;
     for (char byte; read(stderr_.get(), &byte, 1) == 1 && byte != '\n';) text += byte;
@@ -58,8 +58,8 @@ class Process {
     if (start == std::string::npos) throw std::runtime_error("not ready: " + ready);
     return std::stoi(ready.substr(start + 10));
   }
-  // Sends the signal, unless it is 0, and waits for the process. Returns its exit code, or 128 + n if signal n ended
-  // it.
+  // Sends `signal` (0 sends none), and waits for the process to end. Returns the exit code, or 128 + n if signal n
+  // ended the process.
   int end(int signal) {
     if (pid_ <= 0) return -1;
     if (signal != 0) kill(pid_, signal);
@@ -193,7 +193,7 @@ TEST_F(ProcessTest, WithoutItsRedisItDoesNotStart) {
   EXPECT_EQ(node.end(0), 255);
 }
 
-// Row A3.
+// Row A3: a value may have at most 1 MiB.
 TEST_F(ProcessTest, AValueOfOneMebibyteIsTakenAndOneByteMoreRefused) {
   Process node({"--listen", "127.0.0.1:0"});
   Client client(node.port());
@@ -206,7 +206,7 @@ TEST_F(ProcessTest, AValueOfOneMebibyteIsTakenAndOneByteMoreRefused) {
 
 // ---- The ring's page for browsers
 
-// Row L1.
+// Row L1: a node shows its ring to a browser.
 TEST_F(ProcessTest, ABrowserIsShownTheRing) {
   Process node({"--listen", "127.0.0.1:0"});
   const int port = node.port();

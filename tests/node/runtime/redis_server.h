@@ -1,4 +1,5 @@
-// A private redis-server for one test, on a Unix socket in a temporary directory. The destructor removes both.
+// A private redis-server for one test, on a Unix socket in a temporary directory. The destructor stops the server and
+// removes the directory.
 #pragma once
 
 #include <sys/types.h>
@@ -11,7 +12,7 @@ namespace node {
 
 class RedisServer {
  public:
-  // `sync` is the server's setting `appendfsync`. If it is "", the server keeps no append-only file.
+  // `sync` is the server's setting `appendfsync`. If `sync` is "", the server keeps no append-only file.
   explicit RedisServer(const std::string& sync = "always");
   ~RedisServer();
   RedisServer(const RedisServer&) = delete;
@@ -19,7 +20,7 @@ class RedisServer {
 
   void start();
   void signal(int number) const;
-  void kill();  // also waits for the process to end
+  void kill();  // kills the server, and waits for its process to end
   void wipe();  // deletes the server's files
 
   RedisAddress address() const;

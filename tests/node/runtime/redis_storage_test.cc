@@ -55,7 +55,7 @@ TEST(RedisStorage, SaysWhatItsRedisKeeps) {
   EXPECT_NE(open(RedisServer(""))->describe().find("only this node's memory has"), std::string::npos);
 }
 
-// Row T1: the Redis under a node is wiped.
+// Row T1: the Redis in which a node stores its data is wiped.
 TEST(RedisStorage, WritesItsImageBackWhenRedisLostIt) {
   RedisServer server("");
   const auto storage = open(server);
@@ -175,7 +175,7 @@ TEST(RedisStorage, ARedisThatComesBackWithSuchASettingIsWrittenNothing) {
 
 // Expects the storage to keep retrying while Redis answers with `error`, until the command `end` clears that state.
 void expect_patience(const RedisServer& server, StorageThread& thread, const std::string& error, const char* end) {
-  constexpr int kTries = 8;  // so many retries take longer than the patience for a silent Redis
+  constexpr int kTries = 8;  // this many retries take longer than the storage would wait for a silent Redis
   const auto refused = [&, label = "errorstat_" + error + ":count="] {
     const std::string errors = server.ask("INFO errorstats");
     const size_t at = errors.find(label);
@@ -203,7 +203,8 @@ TEST(RedisStorage, WaitsForADiskThatRedisCannotSaveTo) {
   const RedisServer server;
   StorageThread thread(open(server, milliseconds(100)), [] {});
   const std::filesystem::path socket = server.address().path;
-  std::filesystem::create_directory(socket.parent_path() / "dump.rdb");  // a directory in its place makes saving fail
+  // A directory with the name of Redis's dump file makes saving fail.
+  std::filesystem::create_directory(socket.parent_path() / "dump.rdb");
   const std::unique_ptr<redisContext, void (*)(redisContext*)> context(redisConnectUnix(socket.c_str()), redisFree);
   freeReplyObject(redisCommand(context.get(), "CONFIG SET save %s", "3600 1"));
   server.ask("BGSAVE");
@@ -256,7 +257,8 @@ TEST(RedisStorage, ARestartedRedisThatHasAllIsWrittenNothing) {
   EXPECT_EQ(server.ask("HLEN dynamo:records"), "2001");
 }
 
-// The connection of a node whose host lost its power stays open for minutes.
+// If a node's host loses power, the node's connection to Redis stays open for minutes. A new node must still be able to
+// start.
 TEST(RedisStorage, APredecessorThatIsSilentIsTakenForDead) {
   const RedisServer server;
   server.ask("PING");
@@ -271,7 +273,7 @@ TEST(RedisStorage, APredecessorThatIsSilentIsTakenForDead) {
   EXPECT_EQ(reply, nullptr) << "its connection is closed: should it live after all, it hears of it";
 }
 
-// If Redis loses data while the node is idle, the node must notice and write it back.
+// If Redis loses data while the node is idle, the node must notice the loss and write the data back.
 TEST(RedisStorage, LooksAfterRedisWhileThereIsNothingToCommit) {
   RedisServer server("");
   StorageThread thread(open(server), [] {});

@@ -27,7 +27,7 @@ struct Disk {
   std::mutex mutex;
   std::condition_variable changed;
   bool stuck = false;
-  std::string broken;  // if not empty: commits fail for this reason
+  std::string broken;  // if not empty, every commit fails with this error text
   std::vector<size_t> commits;
 
   void set_stuck(bool value) {
@@ -203,13 +203,13 @@ TEST(MemoryStorage, PersistedComesInAStepOfItsOwn) {
 
 // ---- Tests for every durable storage
 
-// The place where a storage keeps its data. open() opens it as a starting node would.
+// The place where a storage keeps its data. open() opens the storage as a starting node would.
 class Home {
  public:
   virtual ~Home() = default;
   virtual void set_version(char digit) = 0;  // overwrites the stored format version
   virtual tl::expected<std::unique_ptr<Storage>, std::string> open() = 0;
-  virtual std::string in_use() const = 0;  // the error that a second node gets
+  virtual std::string in_use() const = 0;  // the error that a second node gets when it opens the same storage
 };
 
 class LmdbHome : public Home {
@@ -226,7 +226,7 @@ class LmdbHome : public Home {
   void set_version(char digit) override {
     std::fstream file(directory_ + "/data.mdb", std::ios::in | std::ios::out | std::ios::binary);
     const std::string bytes((std::istreambuf_iterator<char>(file)), {});
-    const std::string label = "version";  // the version's digit follows this key
+    const std::string label = "version";  // in LMDB's file, the digit of the format version follows this text
     for (size_t at = bytes.find(label); at != std::string::npos; at = bytes.find(label, at + 1)) {
       file.clear();
       file.seekp(static_cast<std::streamoff>(at + label.size()));
@@ -450,7 +450,8 @@ TEST_F(LmdbTest, LogsFillAndGoBeneathInOrder) {
 
 // Covers four kinds of key: only in LMDB, only in the log, in both, and deleted by the log.
 TEST_F(LmdbTest, WhatTheLogHoldsIsLaidOverWhatIsBeneathInOneOrder) {
-  const std::string large(4 << 20, 'x');  // goes straight to LMDB, together with the log so far
+  // A value so large that it goes straight to LMDB, along with all that the log holds.
+  const std::string large(4 << 20, 'x');
   {
     auto storage = open();
     ASSERT_TRUE(storage);

@@ -21,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using Lines = std::vector<std::string>;  // sorted bytewise
 
-// A single core without a world: its writes are on disk at once, and its messages are lost.
+// A single node core outside the simulator. The core's writes are on disk at once, and its messages are lost.
 class Core {
  public:
   explicit Core(const Options& options, std::vector<StoredItem> image = {}) : node_(options) {

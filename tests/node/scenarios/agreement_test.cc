@@ -1,4 +1,4 @@
-// Agreement on membership: a change needs a majority of the members, and each votes with one disk.
+// Agreement on membership: a change needs a majority of the members, and each member's vote is tied to one disk.
 #include "tests/node/sim/changing.h"
 
 namespace node::sim {
@@ -25,7 +25,7 @@ TEST(Agreement, TwoWishesOnTwoSidesOfATwoOneOneSplitNeverMakeTwoTables) {
     setup.network.doubled_percent = 20;
     setup.network.in_order = false;
     Changing t(setup);
-    std::map<std::string, std::string> tables;  // by epoch
+    std::map<std::string, std::string> tables;  // the routing tables, keyed by epoch
     t.submit(0, {"ADMIN", "LEAVE", "n4"});
     t.submit(1, {"ADMIN", "LEAVE", "n5"});
     t.join_through(5, 2);
@@ -47,7 +47,7 @@ TEST(Agreement, TwoWishesOnTwoSidesOfATwoOneOneSplitNeverMakeTwoTables) {
   }
 }
 
-// A vote is synced twice, which takes longer than a first round lasts.
+// A vote needs two disk syncs. On slow disks, these take longer than the first round of voting lasts.
 TEST(Agreement, IsReachedOnSlowDisks) {
   auto setup = with_spares(4, 0);
   setup.shortest_sync = setup.longest_sync = 1ms;
@@ -85,7 +85,7 @@ TEST(Electorate, ALostDiskDoesNotVoteASecondTime) {
   Changing t(with_spares(5, 0));
   t.partition({0, 1, 2}, {3, 4});
   t.let_suspect();
-  ASSERT_EQ(t.admin(0, {"LEAVE", "n5"}), "OK");  // three of the five members agree, and n1 knows it
+  ASSERT_EQ(t.admin(0, {"LEAVE", "n5"}), "OK");  // three of the five members agree, and n1 learns the result
   ASSERT_EQ(t.status(3)["epoch"], "2");
   t.isolate(0);
   lose_disks(t, {1, 2});

@@ -1,5 +1,5 @@
-// Anti-entropy (Dynamo §4.7) makes replicas equal without reads or hints. Read repair (§5) does so for keys that are
-// read.
+// Anti-entropy (Dynamo §4.7) makes replicas equal without reads or hints. Read repair (§5) makes the replicas of a key
+// equal when the key is read.
 #include <set>
 
 #include "node/wire/message.h"
@@ -117,8 +117,8 @@ TEST(IdleTraffic, IsBelowAKibibyteASecondAndPeer) {
   }
 }
 
-// Two nodes share `keys` equal keys of 16 bytes, and one lacks `differing` more. Returns the bytes that anti-entropy
-// sends to find those, not counting the records themselves.
+// Two nodes share `keys` equal keys of 16 bytes, and `differing` further keys are on only one of the nodes. Returns the
+// bytes that anti-entropy sends to find the differing keys, not counting the records themselves.
 uint64_t bytes_to_find(int keys, int differing) {
   Cluster two({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   const auto name = [](int i) { return std::to_string(1'000'000'000 + i) + "......"; };
@@ -137,7 +137,7 @@ uint64_t bytes_to_find(int keys, int differing) {
     return bytes;
   };
   const uint64_t before = spent();
-  // Start one exchange by hand. The periodic timer is off, because its later rounds would be counted too.
+  // Start one exchange by hand. The periodic timer is off, because the rounds that it would start would be counted too.
   two.deliver(1, encode(Message{"n1", {}, SyncGroups{true, std::vector<uint64_t>(128, 1), {}}, 2}));
   two.run_for(500ms);
   EXPECT_EQ(two.stat(0, "records"), two.stat(1, "records")) << keys << " keys, " << differing << " differ";
@@ -233,7 +233,7 @@ TEST_F(AntiEntropyTest, WorksOverANetworkThatLosesDoublesAndReorders) {
 
 // ---- Read repair
 
-// Row C3: read repair alone, without hints and anti-entropy.
+// Row C3: read repair alone brings a home up to date, without hints or anti-entropy.
 TEST(ReadRepair, BringsAHomeUpToDateThatAReadFoundBehind) {
   Cluster t({.hints = false, .anti_entropy = false});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -291,7 +291,7 @@ TEST(ReadRepair, OfAHomeThatFallsSilentKeepsTheReaderWaitingNoLongerThanAHintWou
   EXPECT_EQ(*t.answered(read), "new");
 }
 
-// A new dot for old data would make siblings multiply.
+// Read repair must not give old data a new dot, because that would make siblings multiply.
 TEST(ReadRepair, SendsTheMergedStateWithItsContextAndNoNewVersion) {
   Cluster t({.hints = false, .anti_entropy = false});
   std::string key = t.key_with_homes({0, 1, 2});

@@ -38,8 +38,8 @@ TEST(Decentralised, WithoutAnyOneNodeServiceGoesOnAndNodesJoin) {
 
 // ---- Row G4: once a fault is detected, sloppy writes succeed
 
-// Sends 700 writes through these nodes, and returns how many fail. If none fails in 15 such calls, more than 99.99 % of
-// writes succeed.
+// Sends 700 writes through the nodes `through`, and returns how many writes fail. If no write fails in 15 calls, more
+// than 99.99 % of writes succeed.
 int refused_of_700(Cluster& t, const Nodes& through, const Words& options = {}) {
   int refused = 0;
   for (int i = 0; i < 700; ++i) {
@@ -67,7 +67,7 @@ TEST(Availability, OfSloppyWritesIsWholeUnderEveryFaultOfOneNode) {
 
 // A side with at least W nodes accepts all writes. A single isolated node accepts writes with W=1.
 TEST(Availability, OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
-  for (unsigned side = 1; side < 1u << 4; ++side) {  // n5 is always in `b`
+  for (unsigned side = 1; side < 1u << 4; ++side) {  // n5 is always on side `b` of the partition
     Nodes a, b;
     for (int node = 0; node < 5; ++node) (side >> node & 1 ? a : b).push_back(node);
     Cluster t;
@@ -80,7 +80,7 @@ TEST(Availability, OfSloppyWritesIsWholeOnBothSidesOfEveryPartition) {
   }
 }
 
-// Row K1: a 2-2-1 split. What was written on each side is there after the heal.
+// Row K1: five nodes are split 2-2-1. The writes of all three sides are still present after the heal.
 TEST(Availability, OfATwoTwoOneSplitEverySideTakesWritesAndNoneIsLost) {
   Cluster t;
   t.partition({0, 1}, {2, 3, 4});
@@ -114,7 +114,8 @@ TEST(Availability, OfAKeyWhoseFirstHomeHasJustDiedIsWholeThroughItsOtherHomesAnd
   }
 }
 
-// A node that is not a home forwards the write. Its only sign of the home's death is the broken connection.
+// A write is forwarded by a node that is not a home. That node learns of the first home's death only from the broken
+// connection.
 struct LostPrimary {
   explicit LostPrimary(uint64_t seed, Mode mode = Mode::kStrict) : t({.seed = seed, .mode = mode}) {
     key = t.key_with_homes({0, 1, 2});

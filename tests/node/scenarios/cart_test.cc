@@ -88,7 +88,8 @@ TEST_F(CartTest, ARemovalWithTagsRemovesExactlyThese) {
   EXPECT_EQ(cart(), (Items{{"milk", 1}}));
 }
 
-// The coordinator has not seen the addition, but since R + W > N, one of the replicas that it reads has.
+// The coordinator has not seen the addition. But R + W > N, so at least one replica that the coordinator reads has the
+// addition.
 TEST_F(CartTest, AStrictRemovalWithoutTagsNamesEveryAcknowledgedAddition) {
   Cluster cold({.mode = Mode::kStrict, .hints = false, .anti_entropy = false});
   cold.isolate(0);
@@ -156,7 +157,7 @@ TEST_F(CartTest, AnAdditionThatArrivesAfterItsRemovalStaysRemoved) {
   EXPECT_EQ(cart(), (Items{{"milk", 3}}));
 }
 
-// Row S5: what was taken out stays out.
+// Row S5: an item that was removed from a cart stays removed.
 TEST_F(CartTest, ARemovedItemDoesNotComeBackFromAReplicaThatMissedTheRemoval) {
   add(0, "milk", 2, {"ann", 1});
   t.settle();
@@ -242,7 +243,7 @@ TEST(UnionCart, CountsARetryOnce) {
   EXPECT_EQ(shop.cart(), (Items{{"milk", 2}}));
 }
 
-// Row K1: what last-write-wins loses.
+// Row K1: a last-write-wins cart loses additions in a partition.
 TEST(LastWriteWinsCart, LosesTheAdditionsOfTheSideThatWroteFirst) {
   Shop shop(Merge::kLastWriteWins);
   shop.split();

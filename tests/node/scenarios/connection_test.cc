@@ -237,7 +237,7 @@ TEST_F(ConnectionTest, MultiWatchAndDiscardAnswerAsInRedis) {
   EXPECT_EQ(ask("EXEC"), "*1\r\n+OK\r\n");
 }
 
-// ---- The rest
+// ---- Other behaviour of a connection
 
 // Like Redis, the node puts no brackets around an IPv6 address. Clients split the address at the last colon.
 TEST(Moved, HasNoBracketsAroundAnIPv6Address) {

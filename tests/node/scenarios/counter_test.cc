@@ -52,7 +52,8 @@ TEST_F(CounterTest, ASessionThatMovesToASideThatMissedItsFirstIncrementLosesNoth
 
 // Rows P3 and S3: increments without an ID are not deduplicated.
 TEST_F(CounterTest, APlainIncrementCountsOnceForEachAttempt) {
-  const Words all = {"W", "3"};  // the reply is what the coordinating replica holds, so it must hold everything
+  // Write to all three homes, because a reply shows only the increments that the coordinating replica holds.
+  const Words all = {"W", "3"};
   EXPECT_EQ(t.call(0, {"INCR", key}, all), 1);
   EXPECT_EQ(t.call(1, {"INCRBY", key, "10"}, all), 11);
   EXPECT_EQ(t.call(2, {"DECR", key}, all), 10);
@@ -147,7 +148,7 @@ TEST_F(CounterTest, ConcurrentIncrementsThroughOneNodeAllCount) {
   EXPECT_EQ(t.count(1, key), 50);
 }
 
-// The fallback drops its hints after delivery, so it must remember its totals separately.
+// A fallback drops its hints after delivering them, so the fallback must remember its own counter totals separately.
 TEST_F(CounterTest, AFallbackThatCoordinatesNeverReusesATotal) {
   for (int round = 1; round <= 3; ++round) {
     t.partition({0, 1, 2}, {3, 4});

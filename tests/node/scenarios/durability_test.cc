@@ -293,7 +293,7 @@ TEST_F(DurabilityTest, MessagesThatMakeNoSenseAreIgnored) {
   t.deliver(0, "rubbish");
   const Packet write = encode(Message{"n2", {}, WriteRequest{key, "", {}}, 2});
   t.deliver(0, write.substr(0, write.size() - 1));
-  t.deliver(0, "\x7f" + write.substr(1));  // an unknown kind
+  t.deliver(0, "\x7f" + write.substr(1));  // a message of an unknown kind
   t.deliver(0, encode(Message{"stranger", {}, Heartbeat{true}, 2}));
   t.deliver(0, encode(Message{"n2", {}, WriteRequest{std::string(501, 'k'), "", {}}, 2}));
   t.deliver(0, encode(Message{"n2", {}, SyncGroups{true, {1, 2, 3}, {}}, 2}));

@@ -5,14 +5,14 @@ namespace node::sim {
 namespace {
 
 struct HandoffTest : testing::Test {
-  Cluster t{{.anti_entropy = false}};  // so that nothing else brings the home up to date
+  Cluster t{{.anti_entropy = false}};  // anti-entropy is off, so that only hints bring the home up to date
   std::string key = t.key_with_homes({0, 1, 2});
 
   void lose_touch_with(int node) {
     t.isolate(node);
     t.let_suspect();
   }
-  // The one node that keeps a hint; -1 if there is none, or more than one.
+  // Returns the one node that keeps a hint, or -1 if no node or several nodes keep hints.
   int keeper() {
     int found = -1;
     for (int node = 0; node < t.size(); ++node) {
@@ -24,7 +24,7 @@ struct HandoffTest : testing::Test {
   }
 };
 
-// Row C3: hints alone, with neither reads nor anti-entropy.
+// Row C3: hints alone bring a home up to date, without reads or anti-entropy.
 TEST_F(HandoffTest, AFallbackKeepsTheWriteDeliversItAndForgetsIt) {
   lose_touch_with(0);
   EXPECT_EQ(t.set(1, key, "v"), "OK");
@@ -68,7 +68,7 @@ TEST_F(HandoffTest, HintsSurviveARestartOfTheirKeeper) {
 
 // Row H1: any home that does not answer gets a hint, even if the write already has W acknowledgements.
 TEST_F(HandoffTest, AHomeThatIsUpButDoesNotAnswerGetsAHintToo) {
-  t.isolate(0);  // no node suspects it yet
+  t.isolate(0);  // no node suspects n1 yet
   EXPECT_EQ(t.set(1, key, "v"), "OK");
   t.run_for(200ms);
   EXPECT_EQ(t.hint_count(), 1u);
@@ -79,7 +79,7 @@ TEST_F(HandoffTest, AHomeThatIsUpButDoesNotAnswerGetsAHintToo) {
 TEST_F(HandoffTest, AFallbackThatDiesBeforeItStoredTheHintIsReplaced) {
   lose_touch_with(0);
   Nodes preference_list = t.preference_list(key);
-  t.isolate(preference_list[3]);  // the first fallback; no node suspects it yet
+  t.isolate(preference_list[3]);  // cuts off the first fallback, which no node suspects yet
   EXPECT_EQ(t.set(1, key, "v", {"W", "3"}), "OK");
   EXPECT_EQ(t.hints(preference_list[4]).size(), 1u);
 }
@@ -97,7 +97,7 @@ TEST_F(HandoffTest, WithNoFallbackLeftTheCoordinatorKeepsTheHintItself) {
 
 TEST_F(HandoffTest, ACopyAndAHintOnOneNodeCountOnce) {
   Cluster three({.nodes = 3, .anti_entropy = false});
-  three.isolate(0);  // not suspected yet, so W=3 is not refused at once
+  three.isolate(0);  // n1 is not suspected yet, so a write with W=3 is not refused at once
   EXPECT_TRUE(three.set(1, "k", "v", {"W", "3"}).is("TIMEOUT"));
   EXPECT_EQ(three.hint_count(), 1u);
 }
@@ -111,13 +111,14 @@ TEST_F(HandoffTest, SeveralWritesToOneKeyAreOneHint) {
   EXPECT_EQ(t.get(0, key, {"R", "1"}), "9");
 }
 
-// A second write is merged into the hint during its delivery. The first acknowledgement must not drop that write.
+// A second write is merged into a hint while the hint is being delivered. The acknowledgement of that delivery must not
+// drop the second write.
 TEST_F(HandoffTest, AHintThatGrewDuringItsDeliveryIsDeliveredAgain) {
   lose_touch_with(0);
   t.vput(1, key, "first", "", {"W", "3"});
   int fallback = keeper();
   t.heal();
-  // The home has received the hint, but its disk is slow. The next write does not reach the home directly.
+  // The home has received the hint, but the home's disk is slow. The next write does not reach the home directly.
   t.hold_disk(0);
   ASSERT_TRUE(t.await([&] { return t.stat(fallback, "hints_under_way") == 1; }, 2s));
   t.run_for(10ms);

@@ -63,7 +63,8 @@ TEST(Settings, OfTheFirstTableMustBeTheSame) {
   EXPECT_EQ(t.set(0, "key", "v"), "OK") << "two of three agree";
 }
 
-// Restarts the cluster with changed settings on the nodes from `from` on, which therefore refuse clients.
+// Restarts the cluster, with changed settings on node `from` and all later nodes. The changed nodes then refuse
+// clients.
 void misconfigure(Changing& t, int from, const std::function<void(Options&)>& change) {
   t.crash_all();
   Options options;

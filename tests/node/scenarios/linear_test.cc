@@ -147,8 +147,8 @@ TEST_F(LinearTest, AnIdentifiedWriteNeedsTheHomeThatRemembersItsSession) {
   EXPECT_EQ(t.set(3, key, "b", kLin), "OK");
 }
 
-// A membership change can give a session another home. An acknowledged write's tag is on a majority, so the new home
-// finds it.
+// A membership change can make another home coordinate a session's writes. The tag of an acknowledged write is stored
+// on a majority of the homes, so the new coordinator finds the tag.
 TEST(LinearWrite, KeepsTheTagThatAnotherHomeGaveIt) {
   Command retry;
   retry.kind = Command::Kind::kSet;

@@ -1,4 +1,4 @@
-// The failure detector: a node counts a peer as up if the peer recently said that it hears this node (Dynamo §4.8.3).
+// The failure detector: node A counts node B as up if B has recently said that it hears A (Dynamo §4.8.3).
 #include "tests/node/sim/cluster.h"
 #include "tests/node/sim/link_news.h"
 
@@ -140,7 +140,7 @@ uint64_t suspicions(Cluster& t) {
   return count;
 }
 
-// Row F3: a fault is detected within 3 s, and so is its end.
+// Row F3: both the start and the end of a fault are detected within 3 s.
 TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgottenWithinThreeInFiftyTrials) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     Cluster t({.seed = seed});
@@ -165,14 +165,14 @@ TEST(Suspicion, ACrashAPauseAndACutAreNoticedByAllWithinThreeSecondsAndForgotten
   }
 }
 
-// Row F3: no false suspicion.
+// Row F3: in an idle cluster, no node is wrongly suspected.
 TEST(Suspicion, InTenIdleMinutesNobodyIsSuspectedWrongly) {
   Cluster t({.anti_entropy = false});
   t.run_for(std::chrono::minutes(10));
   EXPECT_EQ(suspicions(t), 0u);
 }
 
-// Row F3: no false suspicion with 200 ms of added delay.
+// Row F3: with 200 ms of added delay, no node is wrongly suspected.
 TEST(Suspicion, TwoHundredMillisecondsOfAddedDelayMakeNobodySuspect) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     Cluster t({.seed = seed});
@@ -223,7 +223,7 @@ TEST(LargeCluster, MakesAnIdleNodeSayNoMore) {
   RecordProperty("bytes_of_20", std::to_string(of_twenty));
   RecordProperty("bytes_of_40", std::to_string(of_forty));
   RecordProperty("bytes_of_80", std::to_string(of_eighty));
-  // A heartbeat has one bit for each member.
+  // Traffic may grow slightly with the cluster's size, because a heartbeat has one bit for each member.
   EXPECT_LT(of_forty, of_twenty * 105 / 100);
   EXPECT_LT(of_eighty, of_twenty * 115 / 100);
   EXPECT_LT(of_eighty, 6'500u);
@@ -255,7 +255,8 @@ TEST(LargeCluster, SuspectsNobodyForOneLostHeartbeatInFifty) {
   EXPECT_EQ(suspicions(t), before);
 }
 
-// Making up for a pause must not revive a peer that was down before it.
+// A node that resumes after a pause gives its peers extra time. That must not revive a peer that was down before the
+// pause.
 TEST_F(LivenessTest, APauseDoesNotMakeTheDeadLookAlive) {
   t.crash(3);
   t.let_suspect();

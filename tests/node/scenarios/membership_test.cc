@@ -36,7 +36,7 @@ TEST(Membership, TwoNodesThatJoinAtOnceBothBecomeMembersOneAfterTheOther) {
   t.expect_placed(keys);
 }
 
-// Row O4: ADMIN LEAVE.
+// Row O4: after ADMIN LEAVE, a node hands its data over before it leaves.
 TEST(Membership, ANodeThatLeavesHandsItsDataOverFirst) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(200, 5);
@@ -81,7 +81,7 @@ TEST(Membership, ADeadNodeIsRemovedByCommandAndItsShareIsFetchedFromTheOthers) {
   EXPECT_TRUE(t.admin(0, {"REMOVE", "n3"}).is("ERR"));  // n3 is still up
   t.crash(2);
   t.run_for(20s);
-  EXPECT_EQ(t.status(0)["epoch"], "2");  // no time-out removes anybody
+  EXPECT_EQ(t.status(0)["epoch"], "2");  // the table is unchanged, because a time-out never removes a member
   EXPECT_EQ(t.admin(0, {"REMOVE", "n3"}), "OK");
   ASSERT_TRUE(t.until([&] { return t.status(4)["epoch"] == "4"; }, 20s));
   ASSERT_TRUE(t.calm());
@@ -162,7 +162,8 @@ TEST(Membership, HintsForANodeThatHasGoneReachTheNewHomes) {
   for (const std::string& key : keys) EXPECT_TRUE(t.homes_equal(key)) << key;
 }
 
-// A leaving home must not be the only receiver of a hint: the new owner may already have fetched its data.
+// A hint must not be delivered only to a home that is leaving, because the new owner may already have fetched that
+// home's data.
 TEST(Membership, AHintForANodeThatGoesIsNotForgottenWithIt) {
   auto setup = with_spares(5, 0);
   setup.mode = Mode::kSloppy;
@@ -235,7 +236,7 @@ TEST(Membership, RebalancingEvensTheSlotsOutWhenNobodyIsBusy) {
 TEST(Membership, RebalancingMovesRangesOffABusyMemberWithTheirData) {
   Changing t(with_spares(6, 0));
   const std::vector<std::string> keys = t.write_keys(200, 6);
-  // All clients' requests go to n1; the other nodes only serve as its replicas.
+  // All client requests go to n1; the other nodes serve only as replicas.
   for (int i = 0; i < 2000; ++i) {
     t.submit(0, {"GET", keys[static_cast<size_t>(i) % keys.size()]});
     t.run_for(3ms);

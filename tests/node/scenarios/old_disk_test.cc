@@ -99,9 +99,9 @@ void expect_that_a_forgotten_deletion_holds(bool disk_hangs) {
 TEST(OldDisks, BringNoKeyBackWhoseDeletionIsForgotten) { expect_that_a_forgotten_deletion_holds(false); }
 TEST(OldDisks, ShowNothingThatTheyAreStillErasing) { expect_that_a_forgotten_deletion_holds(true); }
 
-// Restores a node's disk from an old image that holds a key, as a record or a hint, whose tombstone has since been
-// erased everywhere. The node starts while it is cut off, so its first Hellos are lost and the next ones come late.
-// `then` runs once the node hears the others.
+// Restores a node's disk from an old image. The image holds a record or hint for a key that has since been deleted, and
+// whose tombstone has been erased everywhere. The node starts while it is cut off, so its first Hellos are lost and the
+// next ones come late. `then` runs once the node hears the other nodes.
 void expect_that_nothing_spreads_before_a_greeting(int old,
                                                    const std::function<void(Cluster&, const std::string&)>& then) {
   Cluster t({.max_hint_age = 2s, .reap_after = 5s});

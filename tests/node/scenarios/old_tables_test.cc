@@ -27,7 +27,7 @@ int redirects(Changing& t, int node, const std::string& key) {
   return 10;
 }
 
-// Row RT6: with a table from before the join, a client makes at most one hop more.
+// Row RT6: a client with a table from before a join needs at most one extra hop.
 TEST(OldTables, CostAClientOneHopAfterAJoin) {
   Changing t(with_spares(5, 1));
   const std::vector<std::string> keys = t.write_keys(100, 5);
@@ -47,8 +47,8 @@ TEST(OldTables, CostAClientOneHopAfterAJoin) {
   EXPECT_GT(moved, 0);
 }
 
-// Rows RT4 and RT6: a client tries the nodes of a route in order. The first is dead, the second answers -STALE because
-// its table is older than the client's, and the third answers. The second then fetches the newer table.
+// Rows RT4 and RT6: a client tries the nodes of a route in order. The first node is dead, the second answers -STALE
+// because its table is older than the client's, and the third answers. The second node then fetches the newer table.
 TEST(OldTables, AreNoHindranceToAClientThatFollowsTheRoute) {
   auto setup = with_spares(5, 1);
   setup.mode = Mode::kSloppy;
@@ -58,7 +58,8 @@ TEST(OldTables, AreNoHindranceToAClientThatFollowsTheRoute) {
   t.let_suspect();
   t.join_through(5, kContact);
   ASSERT_TRUE(t.until([&] { return t.stat(kContact, "epoch") == 4; }, 30s));
-  std::string key, quiet;  // `key`'s route starts with the dead and the stale node, `quiet`'s with a healthy one
+  // The route of `key` starts with the dead node and the stale node. The route of `quiet` starts with a healthy node.
+  std::string key, quiet;
   for (int i = 0; key.empty() || quiet.empty(); ++i) {
     ASSERT_LT(i, 10'000);
     const std::string candidate = "key" + std::to_string(i);

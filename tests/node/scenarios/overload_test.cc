@@ -27,7 +27,7 @@ struct OverloadTest : testing::Test {
 
   void SetUp() override { step(Start{{1, 2}, {}}); }
   Effects step(Input input) { return node->step(now, WallTime{0}, std::move(input)); }
-  // Sends a request, and returns the reply if the same step produced one; otherwise "".
+  // Sends a request. Returns the reply if the core answers at once, and "" otherwise.
   std::string ask(Words words, Instant arrived = Instant{0}) {
     for (const Effect& effect : step(ClientRequest{++client, ++ticket, std::move(words), 0, arrived})) {
       if (const auto* reply = std::get_if<Reply>(&effect)) return reply->resp;
@@ -94,7 +94,7 @@ TEST_F(OverloadTest, ATransactionThatLostACommandIsNotCarriedOut) {
   EXPECT_EQ(replies, "-BUSY-TIMEOUT+OK\r\n+QUEUED\r\n-EXECABORT");
 }
 
-// Row F4: memory is bounded.
+// Row F4: a node limits its open requests, so its memory use is bounded.
 TEST_F(OverloadTest, NoMoreRequestsAreOpenThanTheNodeHasRoomFor) {
   open_requests = 3;
   node = std::make_unique<Node>(options());
@@ -165,7 +165,7 @@ TEST(BackgroundTest, SpendsNoMoreThanItsRateAndSavesNothingUp) {
   EXPECT_NEAR(static_cast<double>(spent - before), 10.0 * Background::kFloor, 0.1 * 10 * Background::kFloor);
   const size_t then = spent;
   background.served(1s);
-  while (background.may(100s, 10'000)) spent += 10'000;  // after a long idle time
+  while (background.may(100s, 10'000)) spent += 10'000;  // spends the budget saved during a long idle time
   EXPECT_LT(spent - then, Background::kFloor / 5);
 }
 

@@ -9,7 +9,7 @@ namespace {
 struct PipeliningTest : testing::Test {
   Cluster t;
   const std::string key = t.key_with_homes({0, 1, 2});
-  // Another key in the same slot, and so with the same homes.
+  // Returns a key that is in the same slot as `key`, and so has the same homes.
   std::string like(const std::string& name) const { return name + "{" + key + "}"; }
   static constexpr ClientId kClient = 7;
 
@@ -109,7 +109,7 @@ TEST_F(PipeliningTest, WhatNoClientCanTellFromTurnsGoesOnAtOnce) {
     different.push_back({"SREM", like(std::to_string(i)), "ann"});
     alternating.push_back({i % 2 == 0 ? "INCR" : "GET", like("n")});
   }
-  const Duration one = 10ms;  // upper bound for a single request
+  const Duration one = 10ms;  // the longest that a single request may take
   EXPECT_LT(time_of(0, reads), one);
   EXPECT_LT(time_of(4, reads), one);
   EXPECT_LT(time_of(0, writes), one);

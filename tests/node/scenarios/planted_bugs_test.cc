@@ -1,4 +1,5 @@
-// Each function here checks one promise. It must return true for the clean node, and false with its planted bug.
+// Each function in this file checks one promise. The function must return true for the correct node, and false for a
+// node with the matching planted bug.
 #include <algorithm>
 
 #include "tests/node/sim/cluster.h"
@@ -31,12 +32,12 @@ bool reading_keeps_the_newest(Bug bug) {
   EXPECT_EQ(t.set(1, key, "new"), "OK");
   t.heal();
   t.let_suspect();
-  EXPECT_EQ(t.get(0, key, {"R", "3"}), "new");  // the first reply is the old one, n1's own
+  EXPECT_EQ(t.get(0, key, {"R", "3"}), "new");  // n1's own copy answers first, with the old value
   t.run_for(1s);
   return t.get(1, key, {"R", "3"}) == "new";
 }
 
-// A replica that missed a write gets it, though nobody reads and nobody keeps hints.
+// A replica that missed a write catches up, even without reads and hints.
 bool cold_replicas_catch_up(Bug bug) {
   Cluster t({.hints = false, .bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -91,7 +92,8 @@ bool a_lost_disk_loses_no_write(Bug bug) {
   return t.vget(1, key, {"R", "3"}).values == Values{"after", "before"};
 }
 
-// A paused node's late answer to an earlier incarnation of n1 must not count for a request of the current one.
+// A paused node answers a request that n1 sent before restarting. That late answer must not count for a request that n1
+// sent after the restart.
 bool late_answers_do_not_count(Bug bug) {
   Cluster t({.bug = bug});
   std::string asked = t.key_with_homes({0, 1, 2});
@@ -136,7 +138,7 @@ bool hints_reach_their_home(Bug bug) {
   return t.held(2, key).siblings == 1;
 }
 
-// A home that missed a deletion gets it from one that did not.
+// A home that missed a deletion gets the deletion from another home.
 bool deleted_stays_deleted(Bug bug) {
   Cluster t({.hints = false, .bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -161,7 +163,7 @@ bool replicas_compare_all_slots(Bug bug) {
   return t.differences().empty();
 }
 
-// A write that was built on another supersedes it, whatever the clocks say.
+// A write supersedes the write that it was built on, whatever the clocks say.
 bool clocks_decide_nothing(Bug bug) {
   Cluster t({.bug = bug});
   std::string key = t.key_with_homes({0, 1, 2});
@@ -181,7 +183,8 @@ Setup where_nothing_repairs(Bug bug, int spares) {
   return setup;
 }
 
-// An acknowledged write must stay on W homes while the homes change. Here both of its first holders stop being homes.
+// An acknowledged write must stay on W homes while the homes change. In this scenario, both nodes that first stored the
+// write stop being homes.
 bool two_joins_lose_nothing(Bug bug) {
   Cluster t(where_nothing_repairs(bug, 2));
   t.isolate(0);
@@ -235,7 +238,7 @@ bool stale_tables_are_refused(Bug bug) {
   return false;
 }
 
-// If a client pipelines an addition and its removal, they take effect in that order.
+// If a client pipelines the addition of an item and then its removal, the two requests take effect in that order.
 bool requests_take_their_turns(Bug bug) {
   Cluster t({.bug = bug});
   constexpr ClientId kClient = 7;
@@ -300,7 +303,7 @@ bool writes_build_on_each_other(Bug bug) {
 }
 
 // One of the two nodes that hold a write is restored from an older disk image. A strict read must not miss the write by
-// asking only the restored node and the home that never had it.
+// asking only the restored node and the home that never had the write.
 bool old_disks_are_noticed(Bug bug) {
   Cluster t({.hints = false, .anti_entropy = false, .bug = bug});
   const std::string key = t.key_with_homes({0, 1, 2});
@@ -318,7 +321,8 @@ bool old_disks_are_noticed(Bug bug) {
   return !t.get(3, key, kStrict).null();
 }
 
-// Nodes are killed before a sync, and find the write after their restart. From then on it must not disappear.
+// Nodes are killed before a write is synced, but still find the write after their restart. From then on the write must
+// not disappear.
 bool what_a_restart_finds_stays(Bug bug) {
   for (uint64_t seed = 1; seed <= 8; ++seed) {
     Cluster t({.nodes = 3,

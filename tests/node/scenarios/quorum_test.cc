@@ -21,7 +21,7 @@ struct QuorumTest : testing::Test {
   }
 };
 
-// Rows A1 and D2: the same key through any node is the same item.
+// Rows A1 and D2: a key refers to the same item, whichever node is asked.
 TEST_F(QuorumTest, WithoutFaultsEveryNodeReadsAndWritesEveryKey) {
   for (int node = 0; node < t.size(); ++node) {
     std::string value = "from " + World::name(node);
@@ -40,7 +40,7 @@ TEST_F(QuorumTest, AStrictWriteSucceedsWhereWHomesAreAndIsRefusedElsewhere) {
   EXPECT_TRUE(t.set(0, key, "minority", kStrict).is("UNAVAIL"));
 }
 
-// Row F9: a write reaches all three homes, so any one of them is enough to keep it.
+// Row F9: a write reaches all three homes, so the write survives as long as any one home does.
 TEST_F(QuorumTest, AWriteSurvivesTheLossOfAnyTwoHomes) {
   ASSERT_EQ(t.set(0, key, "v", {"MODE", "strict"}), "OK");
   ASSERT_TRUE(t.settle());
@@ -115,8 +115,8 @@ TEST_F(QuorumTest, AHintCountsTowardsWInSloppyModeOnly) {
   EXPECT_TRUE(told.meta["hints"] == "n4>n1" || told.meta["hints"] == "n5>n1") << told.meta["hints"];
 }
 
-// The home is not suspected yet, so the strict write waits for it. The hint that a fallback takes meanwhile must not
-// count towards W.
+// An unreachable home is not suspected yet, so the strict write waits for that home. The hint that a fallback takes
+// meanwhile must not count towards W.
 TEST_F(QuorumTest, AStrictWriteThatIsOnlyHintedTimesOut) {
   t.isolate(0);
   EXPECT_TRUE(t.set(1, key, "v", {"MODE", "strict", "W", "3"}).is("TIMEOUT"));
@@ -148,8 +148,8 @@ TEST_F(QuorumTest, MetaNamesTheCoordinatorAndWhoAnswered) {
   EXPECT_EQ(read.meta["acks"].size(), std::string("n1,n2,n3").size());
 }
 
-// Rows F2 and D3: a request contacts only the key's homes, so its messages do not depend on the size of the cluster.
-// Background messages are not counted.
+// Rows F2 and D3: a request contacts only the key's homes, so the number of messages does not depend on the size of the
+// cluster. Background messages are not counted.
 TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   uint64_t messages = 0;
   t.watch([&](int, int, const Packet& packet) {
@@ -170,7 +170,7 @@ TEST_F(QuorumTest, AnOperationCostsAtMostTwoMessagesAReplica) {
   }
 }
 
-// Row Q4: sloppy quorums need not overlap, even with R+W > N. Strict quorums in the same situation do.
+// Row Q4: sloppy quorums need not overlap, even with R+W > N. Strict quorums do overlap in the same situation.
 TEST_F(QuorumTest, ASloppyReadCanMissAnAcknowledgedSloppyWrite) {
   t.set(0, key, "old", {"W", "3"});
   t.partition({0, 1, 2}, {3, 4});
@@ -194,7 +194,7 @@ TEST_F(QuorumTest, UnavailableMeansThatNobodyWasHandedTheWrite) {
 
 // Row RT5: -TIMEOUT means that some replica may hold the write.
 TEST_F(QuorumTest, AWriteThatReachedTooFewIsATimeoutBecauseItMayStillHappen) {
-  t.isolate(0);  // nobody has noticed yet
+  t.isolate(0);  // no node has noticed yet that n1 is cut off
   EXPECT_TRUE(t.set(0, key, "late", kStrict).is("TIMEOUT"));
   EXPECT_NE(t.held(0, key).versions, "");
   t.heal();
@@ -208,7 +208,8 @@ TEST_F(QuorumTest, AForwardThatGetsNoAnswerIsATimeout) {
 }
 
 TEST_F(QuorumTest, AnIncrementThatWasRefusedNeverCountsLater) {
-  // The fallback refuses an increment because its hint store is full. Its later totals must not include that increment.
+  // The fallback refuses an increment because its hint store is full. The totals that the fallback sends later must not
+  // include the refused increment.
   Cluster full({.max_hint_bytes = 0});
   full.partition({0, 1, 2}, {3, 4});
   full.let_suspect();
@@ -313,7 +314,7 @@ Nodes members_of(unsigned set, int nodes, bool in_it) {
 }
 
 // Row Q3: tries every set of W homes for the write against every set of R homes for the read. The read sees the write
-// exactly if the sets overlap, and they always do if and only if R+W > N. Hints and anti-entropy are off.
+// only when the two sets overlap. All pairs of sets overlap if and only if R+W > N. Hints and anti-entropy are off.
 TEST(Quorums, EveryReadMeetsEveryWriteIfAndOnlyIfRAndWExceedN) {
   for (int n = 1; n <= 4; ++n) {
     std::map<std::pair<size_t, size_t>, int> missed;  // missed reads per (R, W)

@@ -1,5 +1,5 @@
-// Tests that a seed for rare paths makes the node take its rarely used code paths, and that it still keeps its
-// promises.
+// With a seed for rare paths, a node takes its rarely used code paths. These tests check that the paths are taken, and
+// that the node still keeps its promises.
 #include "node/test_hooks.h"
 
 #include <set>
@@ -60,7 +60,7 @@ TEST(RarePaths, EachPointIsAliveUnderSomeNumbersAndThenHappensNowAndThen) {
   }
 }
 
-// With some seeds a write takes longer than without rare paths, where it only waits for the disk.
+// With some seeds, a write is acknowledged late. Without rare paths, a write waits only for the disk.
 TEST(RarePaths, SomeWritesAreAcknowledgedLate) {
   const auto slowest = [](uint64_t number) {
     Cluster t({.rare_paths = number});

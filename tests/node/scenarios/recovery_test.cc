@@ -1,11 +1,12 @@
-// A node that has lost its disk answers no strict read until it has pulled its slots from N-W+1 complete homes. So the
-// loss of W-1 disks neither loses nor hides a write (row D5).
+// A node that has lost its disk answers no strict read until it has fetched its slots from N-W+1 homes with complete
+// data. At least one of those homes has each acknowledged write, so losing W-1 disks neither loses nor hides a write
+// (row D5).
 #include "tests/node/sim/cluster.h"
 
 namespace node::sim {
 namespace {
 
-// Nothing but the recovery brings data back.
+// A cluster in which only recovery can bring lost data back.
 struct RecoveryTest : testing::Test {
   Cluster t{{.hints = false, .anti_entropy = false}};
   std::string key = t.key_with_homes({0, 1, 2});
@@ -32,7 +33,7 @@ TEST_F(RecoveryTest, TheReadOfANodeThatLostItsDiskWouldHaveMissedAnAcknowledgedW
   write_to_two_of_three("v");
   lose_disk(1);
   t.let_meet();
-  t.isolate(2);  // the only node that still has the write
+  t.isolate(2);  // cuts off n3, the only node that still has the write
   EXPECT_TRUE(t.get(1, key, kStrict).error()) << "n1 never had it, n2 has lost it";
   EXPECT_TRUE(t.get(0, key, kStrict).error());
   EXPECT_TRUE(t.get(0, key, {"MODE", "sloppy"}).ok()) << "sloppy reads promise nothing";

@@ -19,7 +19,7 @@ struct RoutingTest : testing::Test {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
 
-  // One field of node `of` in the reply to RING LOAD at node `at`.
+  // Asks node `at` for RING LOAD, and returns one field of the entry about node `of`.
   std::string load_of(int at, const std::string& of, const std::string& field) {
     for (const Answer& line : t.call(at, {"RING", "LOAD"}).elements) {
       const std::vector<std::string> flat = line.texts();
@@ -133,7 +133,7 @@ TEST_F(RoutingTest, ANodeThatIsDownStandsInTheOtherTableAndKeepsItsRanges) {
   EXPECT_TRUE(t.await([&] { return t.call(0, {"RING", "DOWN"}).elements.empty(); }, 2s)) << "up again within 2 s";
 }
 
-// Row C1: a pause of a minute moves nothing either.
+// Row C1: a node that is paused for a minute keeps its ranges.
 TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUpWithinTwoSeconds) {
   const auto owned = [&] { return t.call(0, {"RING"}).elements.at(2).elements.at(4).text; };
   const std::string before = owned();
@@ -157,7 +157,7 @@ TEST_F(RoutingTest, ANodeThatIsPausedForAMinuteIsDownForAllKeepsItsRangesAndIsUp
   EXPECT_TRUE(seen_by_all("UP", 5));
 }
 
-// Rows RT3 and D2: distinct nodes, the first home first.
+// Rows RT3 and D2: a route lists distinct nodes, and begins with the key's first home.
 TEST_F(RoutingTest, ARouteNamesDistinctNodesTheFirstHomeFirstWithTheTablesEpoch) {
   const Answer route = t.call(4, {"ROUTE", key});
   ASSERT_EQ(route.elements.size(), 1u + 5) << "of 3·max(R, W) = 6 nodes there are five";
@@ -203,7 +203,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
   };
   expect_alike("keys", [&](int node) { return t.stat(node, "records"); });
   expect_alike("bytes kept", [&](int node) { return t.stat(node, "record_bytes"); });
-  // A node coordinates the writes that are forwarded to it, and those of its own clients that it does not forward.
+  // A node coordinates the writes that other nodes forward to it, plus the client writes that it does not forward.
   expect_alike("writes coordinated", [&](int node) { return t.stat(node, "writes") - t.stat(node, "forwards"); });
   expect_alike("reads coordinated", [&](int node) { return t.stat(node, "reads"); });
   expect_alike("messages",
@@ -212,7 +212,7 @@ TEST(EqualRing, NodesKeepAndCoordinateAlike) {
                [&](int node) { return t.stat(node, "message_bytes_sent") - bytes[static_cast<size_t>(node)]; });
 }
 
-// Row CH2: a ring of equal partitions loses no write, like a ring of tokens.
+// Row CH2: a ring of equal partitions loses no acknowledged write.
 TEST(EqualRing, KeepsWhatItAcknowledgedThroughAPartition) {
   Cluster t({.ring = {RingKind::Cut::kEqual, 256}});
   t.partition({0, 1}, {2, 3, 4});
@@ -254,8 +254,8 @@ TEST_F(RoutingTest, NodesSendClientsOnOnlyWhenAsked) {
   EXPECT_EQ(t.get(3, key), "v");
 }
 
-// Row K0: two nodes with different tables may each take the other for the key's home. They must not forward a request
-// back and forth.
+// Row K0: two nodes with different tables may each take the other for the key's home. The two must not forward a
+// request back and forth.
 TEST_F(RoutingTest, ARequestIsPassedOnOnceAtMost) {
   int forwards = 0;
   t.watch([&](int, int, const Packet& packet) { forwards += kind_of(packet) == "FORWARD" ? 1 : 0; });
@@ -421,7 +421,7 @@ TEST(RingPage, SharesSumToOneAndAreThoseOfTheTable) {
 
 // ---- Snapshots
 
-// Fetches all pages of a node's SNAPSHOT of the slots, and returns the RESTORE requests in them.
+// Fetches all pages of a node's SNAPSHOT of slots `first` to `last`, and returns the RESTORE requests in those pages.
 std::vector<Words> snapshot(Cluster& t, int node, int first, int last) {
   std::vector<Words> requests;
   std::string cursor = "0";

@@ -36,7 +36,7 @@ struct Club {
 struct SetTest : testing::Test, Club {};
 
 TEST_F(SetTest, AnswersAsRedisDoes) {
-  const Words all = {"W", "3"};  // a reply reflects only the coordinator's replica, so write to all
+  const Words all = {"W", "3"};  // write to all homes, because a reply shows only the coordinator's replica
   EXPECT_EQ(add(0, "bob", all), 1);
   EXPECT_EQ(add(1, "ann", all), 1);
   EXPECT_EQ(add(2, "bob", all), 0);
@@ -170,7 +170,7 @@ TEST(LastWriteWinsSet, LosesTheMembersOfTheSideThatWroteFirst) {
 }
 
 // Found by fuzzing (tests/schedules/set-retried-additions-supersede-each-other.txt): each of two additions is retried
-// at the node that holds the other one.
+// at the node that holds the other addition.
 TEST(Set, TwoAdditionsThatAreRetriedWhereTheOtherIsHeldLeaveTheMemberThere) {
   Cluster t({.nodes = 2, .replicas = 2, .read_quorum = 1, .write_quorum = 1, .hints = false, .anti_entropy = false});
   t.cut(0, 1);

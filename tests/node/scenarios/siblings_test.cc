@@ -12,7 +12,7 @@ struct SiblingsTest : testing::Test {
   Cluster t;
   std::string key = t.key_with_homes({0, 1, 2});
 
-  // Both halves hold a home, so that both go on writing in sloppy mode.
+  // Splits the cluster into two sides that each have a home of the key, so that both sides accept sloppy writes.
   void split() {
     t.partition({0, 3}, {1, 2, 4});
     t.let_suspect();
@@ -76,7 +76,8 @@ TEST_F(SiblingsTest, OrderedWritesOnBothSidesOfAHealLeaveOneVersion) {
   EXPECT_EQ(t.vget(2, key).values, Values{"after"});
 }
 
-// Row F8: two clients each know only their own last write. With dots, each write supersedes only its own predecessor.
+// Row F8: two clients take turns, and each knows only its own last write. With dots, a write supersedes only the same
+// client's previous write.
 TEST_F(SiblingsTest, TwoHundredAlternatingStaleWritesLeaveTwoSiblingsNotTwoHundred) {
   std::string contexts[2];
   for (int i = 0; i < 200; ++i) {
@@ -185,7 +186,7 @@ TEST_F(SiblingsTest, ATokenThatNamesUpdatesBeyondAllReasonIsRefused) {
   EXPECT_TRUE(t.vput(0, key, "v", "00ff").is("ERR"));
 }
 
-// Even after the largest dot that a client may name, the node can count on, and the record stays readable.
+// Even after a client names the largest allowed dot, the node can still make new dots, and the record stays readable.
 TEST_F(SiblingsTest, AForgedTokenCannotMakeARecordUnreadable) {
   Answer own = t.vput(0, key, "v");
   Context forged;

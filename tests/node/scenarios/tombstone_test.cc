@@ -1,4 +1,4 @@
-// A tombstone is erased only when all homes hold the same one and no node keeps a hint for its key. The scenarios
+// A tombstone is erased only when all homes hold the same tombstone and no node keeps a hint for the key. The scenarios
 // follow Riak's known bugs with deletion: kv679 and "doomstones".
 #include "tests/node/sim/cluster.h"
 
@@ -16,7 +16,8 @@ struct TombstoneTest : testing::Test {
     }
     return count;
   }
-  static constexpr Duration kAfterwards = 20s;  // enough for reap_after, a scan of all slots and one round
+  // Long enough for a tombstone to reach the age reap_after, be found by a scan of all slots, and be erased.
+  static constexpr Duration kAfterwards = 20s;
 };
 
 TEST_F(TombstoneTest, OfADeletedValueIsForgottenByAllHomesAndStaysForgotten) {

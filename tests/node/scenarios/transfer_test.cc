@@ -7,7 +7,7 @@
 namespace node::sim {
 namespace {
 
-// ---- Faults during a transfer, which is slowed down to make time for them
+// ---- Faults during a transfer. The transfer is slowed down to leave time for the faults.
 
 Setup slowly(int nodes, int spares, uint64_t seed = 1) {
   auto setup = with_spares(nodes, spares, seed);
@@ -125,7 +125,8 @@ TEST(Transfer, DuringAJoinNoRequestFailsAndOnlyTheNewcomerFetches) {
   for (int node = 0; node < 5; ++node) EXPECT_EQ(t.stat(node, "fetched"), 0u) << node;
 }
 
-// Row K4: a former owner drops a range only once all current owners have it. Here one of them cannot confirm that.
+// Row K4: a former owner drops a range only once all current owners have the range. In this test, one current owner is
+// cut off from the former owner, and cannot confirm.
 TEST(Transfer, AFormerOwnerKeepsWhatItHoldsUntilAllTheNewOnesHaveIt) {
   constexpr int kFormer = 0, kMute = 1;
   Changing t(with_spares(5, 1));

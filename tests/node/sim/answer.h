@@ -10,7 +10,7 @@
 namespace node::sim {
 
 struct Answer {
-  // kNone: the connection broke or the time was up before a reply came.
+  // The type of the reply. kNone means that the connection broke, or the time ran out, before a reply came.
   enum class Kind { kNone, kStatus, kError, kInteger, kBulk, kNull, kArray };
   Kind kind = Kind::kNone;
   std::string text;  // the text of a status, error or bulk reply
@@ -21,7 +21,7 @@ struct Answer {
   bool error() const { return kind == Kind::kError; }
   bool ok() const { return !none() && !error(); }
   bool null() const { return kind == Kind::kNull; }
-  // Whether this is an error with the given prefix, such as "UNAVAIL".
+  // Whether the answer is an error with the given prefix, such as "UNAVAIL".
   bool is(std::string_view prefix) const;
   // Whether the outcome of the request is unknown.
   bool unknown() const { return none() || is("TIMEOUT"); }
@@ -37,7 +37,7 @@ struct Answer {
   }
 };
 
-// The text must be exactly one RESP reply; anything else is an Answer of kind kNone.
+// Parses exactly one RESP reply. Any other text gives an Answer of kind kNone.
 Answer parse_answer(std::string_view resp);
 // Prints the answer as redis-cli does.
 std::ostream& operator<<(std::ostream& out, const Answer& answer);

@@ -97,7 +97,7 @@ Cluster::~Cluster() {
 // ---- Clients
 
 World::Ticket Cluster::submit(int node, Words words, ClientId client) {
-  // The reply may arrive before World returns the ticket, so the callback must handle both orders.
+  // The reply may arrive before or after World returns the ticket, so the callback must handle both cases.
   const auto answer = std::make_shared<std::optional<Answer>>();
   const auto ticket = std::make_shared<std::optional<Ticket>>();
   const auto keep = [this, node, answer, ticket](const std::string* reply) {

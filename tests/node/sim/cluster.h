@@ -67,14 +67,14 @@ struct Id {
 // What a node holds under a key, as DEBUG DUMP shows it.
 struct Held {
   std::string key;
-  std::string versions;  // JSON
+  std::string versions;  // the key's versions, as JSON
   std::string context;
-  std::string home;  // for a hint: the node that it is meant for
+  std::string home;  // for a hint: the node to which the hint is to be delivered
   size_t siblings = 0;
   friend bool operator==(const Held& a, const Held& b) { return a.versions == b.versions && a.context == b.context; }
 };
 
-inline const Words kStrict = {"MODE", "strict"};  // options of a request
+inline const Words kStrict = {"MODE", "strict"};  // the options that make a request use strict quorums
 
 class Cluster : public World {
  public:
@@ -84,14 +84,14 @@ class Cluster : public World {
   const Setup& setup() const { return setup_; }
 
   // ---- Clients
-  // Sends a request without waiting. answered() returns its answer once the node has replied or the connection has
+  // Sends a request without waiting. answered() returns the answer once the node has replied or the connection has
   // broken. Requests with the same `client` are pipelined on one connection; client 0 gets a new connection.
   Ticket submit(int node, Words words, ClientId client = 0);
   const Answer* answered(Ticket ticket) const;
   // Carries out a command that answers at once, such as DEBUG DUMP.
   Answer ask_now(int node, Words words);
-  // These methods wait for the answer, for at most kPatience of virtual time. `options` are appended to the request,
-  // for example {"W", "3", "MODE", "strict"}.
+  // call() and the methods after it wait for the answer, for at most kPatience of virtual time. `options` are appended
+  // to the request, for example {"W", "3", "MODE", "strict"}.
   Answer call(int node, Words words, const Words& options = {});
   // The result of call_with_meta(), which uses SESSION META ON: the answer, and the coordinator's metadata.
   struct Told {
@@ -107,15 +107,15 @@ class Cluster : public World {
     std::vector<std::string> values;  // sorted bytewise
   };
   Versions vget(int node, const std::string& key, const Words& options = {});
-  // Sends no CTX if `context` is empty. The answer is the new context.
+  // Sends VPUT, with CTX unless `context` is empty. The answer is the new context.
   Answer vput(int node, const std::string& key, const std::string& value, const std::string& context = "",
               const Words& options = {});
   Answer add(int node, const std::string& key, int64_t delta, const Words& options = {});
-  // An identified increment; plus and minus are the session's running totals.
+  // Sends an increment with an ID. `plus` and `minus` are the session's running totals.
   Answer add_as(int node, const std::string& key, int64_t delta, const Id& id, uint64_t plus, uint64_t minus);
   Answer count(int node, const std::string& key, const Words& options = {});
   Answer cart_add(int node, const std::string& key, const std::string& item, int64_t quantity, const Id& id);
-  // Without `tags`, the node first reads the item's tags from R replicas.
+  // Removes an item from a cart. Without `tags`, the node first reads the item's tags from R replicas.
   Answer cart_remove(int node, const std::string& key, const std::string& item,
                      const std::vector<std::string>& tags = {});
   std::map<std::string, int64_t> cart(int node, const std::string& key, const Words& options = {});
@@ -139,8 +139,9 @@ class Cluster : public World {
   void restart_all();
 
   // ---- Time
-  // Runs until the cluster is quiet: no open request, no hint, no membership change, and all homes of every key equal.
-  // After `limit` it fails, and says what is left. Stopped nodes are ignored.
+  // Runs until the cluster is quiet: no request is open, no hint is kept, no membership change is in progress, and all
+  // homes of every key are equal. If that takes longer than `limit`, the result is a failure that says what is left.
+  // Stopped nodes are ignored.
   testing::AssertionResult settle(Duration limit = 30s);
   // Runs for a few heartbeat intervals.
   void let_meet() { run_for(250ms); }
@@ -150,7 +151,7 @@ class Cluster : public World {
   void let_suspect() { run_for(1500ms); }
 
   // ---- Inspection, without side effects
-  // The key's homes and then its fallbacks. In a cluster with spare nodes, this uses the newest routing table.
+  // Returns the key's homes and then its fallbacks. In a cluster with spare nodes, the newest routing table is used.
   Nodes preference_list(const std::string& key);
   Nodes homes(const std::string& key);
   // A key with exactly these homes, whose first home is homes[0].
@@ -158,11 +159,11 @@ class Cluster : public World {
   std::vector<Held> records(int node);
   std::vector<Held> hints(int node);
   size_t hint_count();  // the number of hints on all running nodes together
-  // What the node holds under the key. If it holds nothing, `versions` is empty.
+  // What the node holds under the key. If the node holds nothing, `versions` is empty.
   Held held(int node, const std::string& key);
-  // Whether all running homes of the key hold the same versions, and at least one.
+  // Whether all running homes of the key hold the same versions, and hold at least one version.
   bool homes_equal(const std::string& key);
-  // Keys whose homes differ, with what each holds.
+  // Lists the keys whose homes hold different versions, with what each home holds.
   std::vector<std::string> differences();
   // The fields of ADMIN STATUS.
   std::map<std::string, std::string> status(int node);

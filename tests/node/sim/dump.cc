@@ -6,7 +6,7 @@ namespace node::sim {
 
 namespace {
 
-// A dump writes each byte as a code point from U+0000 to U+00FF. This converts their UTF-8 back to bytes.
+// A dump writes each byte as a code point from U+0000 to U+00FF. Converts such UTF-8 text back to the original bytes.
 std::string bytes_of(const std::string& utf8) {
   std::string bytes;
   for (size_t i = 0; i < utf8.size(); ++i) {

@@ -19,7 +19,7 @@ class Search {
     for (size_t i = 0; i < history_.size(); ++i) {
       if (!done_[i]) bound = std::min(bound, history_[i].ended);
     }
-    if (bound == UINT64_MAX) return true;  // only unanswered writes remain, which need not have happened
+    if (bound == UINT64_MAX) return true;  // only unanswered writes remain, and they need not have happened
     if (!visited_.emplace(done_, value).second) return false;
     for (size_t i = 0; i < history_.size(); ++i) {
       const RegisterOperation& next = history_[i];

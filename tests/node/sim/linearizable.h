@@ -12,7 +12,9 @@ struct RegisterOperation {
   bool write = false;
   std::string value;  // the value written or read; "" means deleted or never written
   uint64_t began = 0;
-  uint64_t ended = UINT64_MAX;  // a write without an answer may take effect at any later time, or never
+  // When the operation was answered. UINT64_MAX marks an unanswered write, which may take effect at any later time, or
+  // never.
+  uint64_t ended = UINT64_MAX;
 };
 
 // All `began` and `ended` times in the history must be distinct.

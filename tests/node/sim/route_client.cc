@@ -16,14 +16,15 @@ const RouteClient::Route* RouteClient::route_of(const std::string& key) {
     epoch_ = static_cast<uint64_t>(answer.elements[0].number);
     Route& route = routes_[key] = {{}, cluster_.now() + kKept};
     for (size_t i = 1; i < answer.elements.size(); ++i) {
-      route.nodes.push_back(std::stoi(answer.elements[i].texts().at(0).substr(1)) - 1);  // n1 is 0
+      // Converts a name to an index: n1 is node 0.
+      route.nodes.push_back(std::stoi(answer.elements[i].texts().at(0).substr(1)) - 1);
     }
     return &route;
   }
   return nullptr;
 }
 
-// Tries the route's nodes in order. Returns true if one accepted the request.
+// Tries the route's nodes in order. Returns true if a node accepted the request.
 bool RouteClient::try_route(const Route& route, const Words& words, Answer& answer) {
   for (int node : route.nodes) {
     answer = cluster_.call(node, words, {"TABLE", std::to_string(epoch_)});

@@ -1,6 +1,6 @@
-// A client that routes its own requests, using only what node/commands.md documents. It asks any node for a key's ROUTE
-// and tries the listed nodes in order, skipping those that are unreachable or have an older table. It caches routes for
-// some seconds.
+// A client that routes its own requests, using only what node/commands.md documents. The client asks any node for a
+// key's ROUTE and tries the listed nodes in order, skipping nodes that are unreachable or have an older table. Routes
+// are cached for some seconds.
 #pragma once
 
 #include <map>
@@ -22,7 +22,8 @@ class RouteClient {
     std::string outcome;  // "unreachable", "answered", or the first word of an error
     friend bool operator==(const Attempt&, const Attempt&) = default;
   };
-  // Sends a command on one key along the key's route. If no node accepts it, retries up to kRetries times.
+  // Sends a single-key command to the nodes of the key's route. If no node accepts the command, retries up to kRetries
+  // times.
   Answer ask(const Words& words);
   const std::vector<Attempt>& attempts() const { return attempts_; }  // the attempts of the last ask(), in order
   uint64_t epoch() const { return epoch_; }                           // the newest epoch seen in a route
@@ -41,7 +42,7 @@ class RouteClient {
 
   Cluster& cluster_;
   Nodes contacts_;
-  std::map<std::string, Route> routes_;  // by key
+  std::map<std::string, Route> routes_;  // the cached route of each key
   uint64_t epoch_ = 0;
   int routes_asked_ = 0;
   std::vector<Attempt> attempts_;

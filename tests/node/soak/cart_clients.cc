@@ -32,7 +32,7 @@ void CartLedger::judge(Cluster& t, Complaints& complaints) const {
 }
 
 Words Shopper::request(Random& random) {
-  if (doing_ != Doing::kNothing) return words_;  // a retry
+  if (doing_ != Doing::kNothing) return words_;  // an operation is still open, so send its request again
   retried_ = false;
   uint64_t dice = random.below(10);
   if (dice < 5) return begin_adding(random);

@@ -18,7 +18,7 @@ struct CartLedger {
     Fate fate = Fate::kUnknown;
   };
   struct Cart {
-    std::map<std::string, Addition> additions;  // by tag
+    std::map<std::string, Addition> additions;  // the additions, keyed by their tags
     std::set<std::string> removed;              // tags that a removal named
     std::set<std::string> perhaps_removed;      // tags named by a removal with unknown outcome
     std::set<std::string> perhaps_emptied;      // items named by a removal that had no tags and an unknown outcome
@@ -48,7 +48,7 @@ class Shopper : public Client {
   CartLedger& ledger_;
   std::string session_;
   std::vector<std::string> keys_;
-  std::map<std::string, uint64_t> seqs_;                                         // by key
+  std::map<std::string, uint64_t> seqs_;  // the last sequence number used for each cart
   std::map<std::string, std::map<std::string, std::vector<std::string>>> seen_;  // key → item → tags, when last read
 
   Doing doing_ = Doing::kNothing;

@@ -1,5 +1,6 @@
-// The clients of a soak test. Each has one open operation at a time, and retries or abandons it if the outcome is
-// unknown. It records all replies, so that the final state can be checked against them.
+// The clients of a soak test. Each client has one open operation at a time, and retries or abandons that operation if
+// the outcome is unknown. Each client records all its replies, so that the final state can be checked against the
+// replies.
 #pragma once
 
 #include <string>
@@ -26,7 +27,7 @@ class Client {
  public:
   explicit Client(Complaints& complaints) : complaints_(complaints) {}
   virtual ~Client() = default;
-  // The next request; any node may get it.
+  // Returns the client's next request, which may be sent to any node.
   virtual Words request(Random& random) = 0;
   virtual void told(const Answer& answer, Random& random) = 0;
   // Called after the cluster has settled: checks the final state against the replies that this client received.

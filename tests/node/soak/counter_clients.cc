@@ -38,7 +38,8 @@ void Counter::told(const Answer& answer, Random& random) {
     now.unresolved = true;
     if (random.chance(80)) return;  // retry the same request
   }
-  // The operation is over. If it was refused at the first attempt, the totals exclude it, and its seq is used again.
+  // The operation is over. If the operation was refused at the first attempt, the session's totals exclude it, and its
+  // sequence number is used again.
   delta_ = 0;
 }
 

@@ -7,7 +7,8 @@
 
 namespace node::sim {
 
-// Identified increments of one counter: they count exactly once, however often they are tried.
+// A client that sends increments with an ID to one counter. Each increment counts exactly once, however often it is
+// tried.
 class Counter : public Client {
  public:
   Counter(Complaints& complaints, std::string name, std::string key)
@@ -38,7 +39,7 @@ class Counter : public Client {
   int64_t delta_ = 0;
 };
 
-// Increments by one without an ID, so every attempt may count.
+// A client that increments a counter by one without an ID, so every attempt may count.
 class PlainCounter : public Client {
  public:
   PlainCounter(Complaints& complaints, std::string key) : Client(complaints), key_(std::move(key)) {}

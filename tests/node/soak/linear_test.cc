@@ -1,5 +1,5 @@
-// Under random faults, the history of clients in MODE lin is linearizable. With plain quorums and R+W > N it is not,
-// which is why the mode exists.
+// Under random faults, the history of clients in MODE lin is linearizable. With plain quorums, even with R+W > N, the
+// history is not linearizable, which is why MODE lin exists.
 //
 // DYNAMOCS_SEEDS=n tries n seeds; DYNAMOCS_SEED=s tries only seed s.
 #include <algorithm>
@@ -33,7 +33,7 @@ Setup draw_setup(uint64_t seed, Mode mode) {
   return setup;
 }
 
-// Runs clients on two registers, and records their histories.
+// Runs clients on two registers, and records the history of each register.
 class Recording {
  public:
   Recording(uint64_t seed, Mode mode)
@@ -43,7 +43,7 @@ class Recording {
         clients_(4),
         identified_(mode == Mode::kLin) {}
 
-  // Runs the clients under faults, and returns whether both histories are linearizable.
+  // Runs the clients under faults, and returns whether the histories of both registers are linearizable.
   bool is_linearizable() {
     for (int round = 0; round < 200; ++round) {
       serve(true);

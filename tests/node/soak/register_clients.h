@@ -10,15 +10,15 @@
 
 namespace node::sim {
 
-// Every write to the registers, and which writes its author had seen.
+// Every write to the registers, and which earlier writes the writing client had seen.
 struct RegisterLedger {
   struct Write {
-    std::set<std::string> ancestors;  // the values that its context covered, transitively
+    std::set<std::string> ancestors;  // the values that this write superseded, directly or indirectly
     bool refused = false;
   };
   struct Register {
     std::map<std::string, Write> writes;    // keyed by the value written
-    std::vector<std::string> acknowledged;  // values, in the order of their replies
+    std::vector<std::string> acknowledged;  // the values of the acknowledged writes, in the order of acknowledgement
   };
   bool strict = false;  // all requests use strict quorums, so every read is checked
   std::map<std::string, Register> registers;

@@ -72,7 +72,7 @@ struct Soak {
     }
   }
 
-  // Returns the broken promises.
+  // Runs the soak, and returns the promises that were broken.
   std::vector<std::string> run() {
     for (int round = 0; round < 250; ++round) {
       serve(true);

@@ -17,7 +17,7 @@ using Result = resp::RespReader::Result;
 constexpr resp::RespReader::Limits kSmall{
     .max_words = 4, .max_word_bytes = 20, .max_request_bytes = 40, .max_inline_bytes = 60};
 
-// One result of the reader.
+// One result that the RESP reader returns.
 struct Event {
   Result result;
   Words words;

@@ -272,7 +272,8 @@ RC_GTEST_PROP(MessageProperty, RandomBytesNeverEndTheReader, ()) {
   packet.resize(*generators::in_range<size_t>(0, packet.size()));
   packet += *some_bytes();
   decode(packet, read);
-  if (!packet.empty()) packet[0] = *generators::any_bits<char>();  // another kind, or none
+  // The first byte is the message kind. Replace it with any byte, valid or not.
+  if (!packet.empty()) packet[0] = *generators::any_bits<char>();
   decode(packet, read);
 }
 
