@@ -94,7 +94,7 @@ struct FaultEvent {
   // For join, leave and remove: the change starts at the next acknowledged write. If no node is named, the node that
   // leaves or is removed is one of those that acknowledged that write.
   bool at_ack = false;
-  std::string custom;  // begin, end: the name of a fault of the target file
+  std::string custom;  // for kBeginCustom and kEndCustom: the NAME of a [fault.NAME] in the target file
   std::string shape;   // partition: the name of its shape, for people
   // For partition: the cuts, which replace all earlier cuts. For slow-links and narrow-links: the affected links.
   std::vector<Cut> cuts;

@@ -26,8 +26,8 @@ inline constexpr std::string_view kDelayedMessages = "delayed_messages";
 inline constexpr std::string_view kThrottledPackets = "throttled_packets";
 inline constexpr std::string_view kDisturbedWrites = "disturbed_writes";
 inline constexpr std::string_view kFailedTries = "failed_tries";
-// The name of the measurement that counts evictions. No record ends an eviction, so this measurement gets a record of
-// its own when the cluster is healed (common/looks.h).
+// The name of the measurement that counts evictions. Other faults are measured in the record that ends them. An
+// eviction has no such record, so an extra one is added when the cluster is healed (common/looks.h).
 inline constexpr std::string_view kEvictions = "evictions";
 
 // A fault had an effect if its main measurement is above 0. For example, wiping an empty disk had no effect, although

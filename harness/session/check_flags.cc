@@ -162,7 +162,8 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
 
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
                                                                      bool keyed, Workers& workers,
-                                                                     checkers::Headway::Progress progress, Export as) {
+                                                                     checkers::ProgressMeter::Progress progress,
+                                                                     Export as) {
   const auto bad = [](std::string reason) {
     return tl::unexpected(std::pair(Unreadable::kBadInput, std::move(reason)));
   };

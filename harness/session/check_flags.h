@@ -58,7 +58,7 @@ enum class Export { kAsRun, kAsJepsens };
 enum class Unreadable { kBadInput, kInterrupted };
 tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::string& from, const std::string& format,
                                                                      bool keyed, Workers& workers,
-                                                                     checkers::Headway::Progress progress,
+                                                                     checkers::ProgressMeter::Progress progress,
                                                                      Export as = Export::kAsRun);
 
 }  // namespace harness

@@ -18,7 +18,7 @@ class Heartbeats {
   void send(Turn& turn, NodeIndex to);  // sends an extra heartbeat now
   void ask_for_table(Turn& turn);
   void on_heartbeat(Turn& turn, NodeIndex from, const Heartbeat& heartbeat);
-  // Marks the nodes that the sender hears as alive.
+  // A heartbeat lists the nodes that its sender hears. This function marks those nodes as alive.
   void vouch(const Heartbeat& heartbeat, NodeIndex from, Instant now);
 
   void gossip(Turn& turn);

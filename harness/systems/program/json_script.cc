@@ -60,7 +60,7 @@ Parsed read_steps(const Operation& operation, const Value& answer) {
   return Value(std::move(steps));
 }
 
-// Converts the value in the answer to an operation into its form in the history.
+// Takes the value that a client program answered, and returns it in the form that histories use.
 Parsed read_value(const Operation& operation, const Value& value) {
   switch (operation.kind) {
     case Kind::kAppend:
