@@ -124,7 +124,7 @@ scores 0 "names no program"
 # A global variable is not shared between nodes.
 start 10
 sed -i 's/^  using Part::Part;/  explicit Hints(Node\& own) : Part(own) { static int made = 0; if (++made > 1) throw 1; }/' hints.cc
-says 1 "which does not have it" "$harness" lab check
+says 1 "loses its hint" "$harness" lab check
 
 # A part that does nothing breaks no promise, but must still fail.
 start 8
