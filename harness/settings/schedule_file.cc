@@ -31,7 +31,7 @@ std::string find_header(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     if (line.find('#') == std::string::npos) continue;
-    const std::string comment = nemesis::parse_schedule(line).value_or(nemesis::Schedule{}).header;
+    std::string comment = nemesis::parse_schedule(line).value_or(nemesis::Schedule{}).header;
     const std::vector<std::string> words = words_of(comment);
     if (words.empty()) continue;
     if (std::all_of(words.begin(), words.end(), is_setting)) return comment;

@@ -60,7 +60,8 @@ std::string text_of(const json& from, const char* name) {
 // Describes a run's mode: the quorums for the built-in store, or the promised consistency for any other store.
 // Maelstrom's nodes have no mode.
 std::string mode_of(const json& test) {
-  const std::string mode = text_of(test, "mode"), isolation = text_of(test, "isolation");
+  const std::string mode = text_of(test, "mode");
+  std::string isolation = text_of(test, "isolation");
   const std::string system = text_of(test, "system"), merge = text_of(test, "merge");
   if (!isolation.empty()) return isolation;
   if (mode == "lin") return "linearizable";
