@@ -76,7 +76,7 @@ TEST_F(Story, SaysThatATombstoneWasForgotten) {
            1);
   EXPECT_TRUE(has(story, "it drops the tombstone"));
   EXPECT_TRUE(has(story, "was forgotten by n"));
-  EXPECT_FALSE(has(story, "others own"));
+  EXPECT_FALSE(has(story, "other nodes now own"));
 }
 
 TEST_F(Story, OfTransactionsTellsWhatTheyReadAndTheirCycle) {
