@@ -8,6 +8,7 @@
 #include "node/antientropy/merkle_sync.h"
 #include "node/antientropy/reaper.h"
 #include "node/antientropy/recovery.h"
+#include "node/base/holds.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
 #include "node/mend/mended_part.h"
@@ -114,12 +115,11 @@ Cause::Kind cause_of(const Message& message) {
   if (const auto* write = std::get_if<WriteRequest>(&message.body)) {
     return write->left_ms > 0 ? Kind::kCopy : Kind::kHandoff;  // a client's write has a deadline; a hint has none
   }
-  if (std::holds_alternative<Repair>(message.body)) return message.id.n > 0 ? Kind::kRepair : Kind::kSync;
-  if (std::holds_alternative<WriteReply>(message.body)) return Kind::kHandoff;
-  if (std::holds_alternative<MisplacedKnown>(message.body)) return Kind::kHandoff;
-  if (std::holds_alternative<SyncPage>(message.body)) return Kind::kRefill;
-  if (std::holds_alternative<Fetched>(message.body)) return Kind::kTransfer;
-  if (std::holds_alternative<Reap>(message.body) || std::holds_alternative<ReapAgree>(message.body)) return Kind::kReap;
+  if (holds<Repair>(message.body)) return message.id.n > 0 ? Kind::kRepair : Kind::kSync;
+  if (holds<WriteReply, MisplacedKnown>(message.body)) return Kind::kHandoff;
+  if (holds<SyncPage>(message.body)) return Kind::kRefill;
+  if (holds<Fetched>(message.body)) return Kind::kTransfer;
+  if (holds<Reap, ReapAgree>(message.body)) return Kind::kReap;
   return Kind::kOther;
 }
 
@@ -133,11 +133,8 @@ Cause::Kind cause_of(const Timer& timer) {
 // records could resurrect deleted keys.
 bool relies_on_disk(const Body& body) {
   if (const auto* read = std::get_if<ReadRequest>(&body)) return !read->hints;
-  return std::holds_alternative<Prepare>(body) || std::holds_alternative<Accept>(body) ||
-         std::holds_alternative<SyncGroups>(body) || std::holds_alternative<SyncSlots>(body) ||
-         std::holds_alternative<SyncBranches>(body) || std::holds_alternative<SyncLeaves>(body) ||
-         std::holds_alternative<SyncWant>(body) || std::holds_alternative<SyncPull>(body) ||
-         std::holds_alternative<Fetch>(body) || std::holds_alternative<MisplacedKnown>(body);
+  return holds<Prepare, Accept>(body) || holds<SyncGroups, SyncSlots>(body) || holds<SyncBranches, SyncLeaves>(body) ||
+         holds<SyncWant, SyncPull>(body) || holds<Fetch, MisplacedKnown>(body);
 }
 
 std::string_view likely_key(const Input& input) {
@@ -147,10 +144,7 @@ std::string_view likely_key(const Input& input) {
 }
 
 // Whether the message is part of a client's request, and so counts towards this node's load.
-bool is_request(const Body& body) {
-  return std::holds_alternative<WriteRequest>(body) || std::holds_alternative<ReadRequest>(body) ||
-         std::holds_alternative<Forward>(body);
-}
+bool is_request(const Body& body) { return holds<WriteRequest, ReadRequest, Forward>(body); }
 
 }  // namespace
 
@@ -258,7 +252,7 @@ void Node::Core::on_message(Turn& turn, const PeerMessage& input) {
   const auto* read = std::get_if<ReadRequest>(&message.body);
   if (read != nullptr && !may_answer(*read, message.epoch, greets)) return;
   on_body(turn, from, message.id, message.body);
-  if (!greets && std::holds_alternative<ReadReply>(message.body)) coordinator.on_witness(turn, from);
+  if (!greets && holds<ReadReply>(message.body)) coordinator.on_witness(turn, from);
 }
 
 // Whether this node may answer a peer's read. `epoch` is the epoch of the peer's routing table. Before a strict read,
@@ -297,11 +291,10 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   if (message.epoch == ours) return true;
   const bool older = message.epoch < ours;
   const Body& body = message.body;
-  const bool request = std::holds_alternative<WriteRequest>(body) || std::holds_alternative<ReadRequest>(body);
-  const bool answer = std::holds_alternative<WriteReply>(body) || std::holds_alternative<ReadReply>(body);
-  const bool harmless = std::holds_alternative<Repair>(body) || std::holds_alternative<Forward>(body) ||
-                        std::holds_alternative<ForwardReply>(body) || std::holds_alternative<Heartbeat>(body) ||
-                        std::holds_alternative<Gossip>(body) || std::holds_alternative<Hello>(body);
+  const bool request = holds<WriteRequest, ReadRequest>(body);
+  const bool answer = holds<WriteReply, ReadReply>(body);
+  const bool harmless =
+      holds<Repair, Forward>(body) || holds<ForwardReply, Heartbeat>(body) || holds<Gossip, Hello>(body);
   if (replica.hooks.mended(mend::Role::kTables)) {
     part->on_other_table(turn, from, message.epoch);
     return harmless || ((request || answer) && part->hears(turn, message.epoch, request));
@@ -313,7 +306,7 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
     // so those could miss a write (reconfiguration/transfer.h).
     return harmless || answer || (request && planted);
   }
-  if (!std::holds_alternative<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
+  if (!holds<Heartbeat>(body) && membership.may_speak_to(from, turn.now)) heartbeats.send(turn, from);
   // Ignore answers from a peer with a newer routing table. The peer may have stored our write only after handing its
   // data to the key's new replicas, which would then lack the write. Our coordinator repeats the request once it has
   // the newer table.
@@ -583,7 +576,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
     core_->load(turn, stored->image, stored->more);
   }
   if (core_ == nullptr || core_->halted || core_->loading) return std::move(turn.effects);
-  if (std::holds_alternative<Alarm>(input)) core_->alarm = Instant{-1};
+  if (holds<Alarm>(input)) core_->alarm = Instant{-1};
   // Run the timers before handling the input. After a pause of this process, the failure detector must notice the pause
   // first, or it would consider the peers down.
   Timers& timers = core_->replica.timers;
@@ -616,7 +609,7 @@ Effects Node::step(Instant now, WallTime wall, Input&& input) {
   core_->settle(turn);
   // Iterate by index: a reply can start pipelined requests, which may append further replies.
   for (size_t i = 0; i < turn.effects.size() && !core_->halted; ++i) {
-    if (!std::holds_alternative<Reply>(turn.effects[i])) continue;
+    if (!holds<Reply>(turn.effects[i])) continue;
     const size_t before = turn.effects.size();
     core_->client_api.on_answered(turn, std::get<Reply>(turn.effects[i]));
     if (turn.effects.size() > before || core_->part) core_->settle(turn);

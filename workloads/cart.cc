@@ -70,7 +70,7 @@ class Cart : public Workload {
   Operation bind(int64_t process, Operation operation) override {
     keys_.note(operation.key);
     if (segregated_ && operation.f != "read") items_.insert(operation.value[style_.item].string());
-    operation = laid_out(std::move(operation));
+    lay_out(operation);
     // Creates the process's view of the cart if there is none. Reads need one too, to store their result.
     View& view = views_.of(process, operation.key);
     if (operation.f == "add") {
@@ -102,15 +102,23 @@ class Cart : public Workload {
     } else if (operation.f == "read") {
       view->tags.clear();
       for (const Value& line : value.list()) {
-        const std::string& item = line[style_.item].string();
-        for (const auto& [tag, quantity] : line["tags"].map()) view->tags[item].push_back(tag);
-        for (const Value& tag : line["tags"].list()) view->tags[item].push_back(tag.string());
+        const Value& tags = line["tags"];
+        const size_t count = tags.map().size() + tags.list().size();
+        if (count == 0) continue;
+        std::vector<std::string>& known = view->tags[line[style_.item].string()];
+        known.reserve(count);
+        for (const auto& [tag, quantity] : tags.map()) known.push_back(tag);
+        for (const Value& tag : tags.list()) known.push_back(tag.string());
       }
     }
   }
 
   std::vector<std::string> written_keys() const override { return keys_.keys(); }
-  Operation final_read(const std::string& key) const override { return laid_out(read_of(style_.kind, key, true)); }
+  Operation final_read(const std::string& key) const override {
+    Operation read = read_of(style_.kind, key, true);
+    lay_out(read);
+    return read;
+  }
   void leave_recent_keys_alone() override {
     for (const std::string& key : pool_.retire_recent()) views_.forget_key(key);
   }
@@ -142,10 +150,9 @@ class Cart : public Workload {
     return add(pick.key, random);
   }
 
-  Operation laid_out(Operation operation) const {
+  void lay_out(Operation& operation) const {
     operation.segregated = segregated_;
     if (segregated_ && operation.f == "read") operation.items.assign(items_.begin(), items_.end());
-    return operation;
   }
 
   std::string some_item(Random& random) const { return std::string(shop_[random.below(shop_.size())]); }
@@ -155,7 +162,10 @@ class Cart : public Workload {
     operation.kind = style_.kind;
     operation.f = f;
     operation.key = key;
-    operation.value = Map{{style_.item, item}};
+    Map value;
+    value.reserve(3);  // an addition also gets a quantity and a tag
+    value.emplace_back(style_.item, item);
+    operation.value = std::move(value);
     return operation;
   }
 

@@ -1,8 +1,8 @@
 // The keys that a run has used.
 #pragma once
 
-#include <set>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 namespace workloads {
@@ -15,7 +15,7 @@ class KeyLog {
   const std::vector<std::string>& keys() const { return keys_; }  // in order of first use
 
  private:
-  std::set<std::string> seen_;
+  std::unordered_set<std::string> seen_;
   std::vector<std::string> keys_;
 };
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <unordered_map>
 
 namespace workloads {
 
@@ -27,7 +28,7 @@ class Memory {
   }
 
  private:
-  std::map<int64_t, std::map<std::string, State>> states_;
+  std::map<int64_t, std::unordered_map<std::string, State>> states_;
 };
 
 }  // namespace workloads

@@ -185,6 +185,15 @@ double Value::number() const {
 
 namespace {
 
+// Names of fields are so short that a loop is quicker than a call of memcmp.
+bool same_name(const std::string& name, std::string_view other) {
+  if (name.size() != other.size()) return false;
+  for (size_t i = 0; i < other.size(); ++i) {
+    if (name[i] != other[i]) return false;
+  }
+  return true;
+}
+
 bool same_entries(const Map& a, const Map& b) {
   if (a.size() != b.size()) return false;
   const auto same = [](const auto& x, const auto& y) { return x.first == y.first && x.second == y.second; };
@@ -235,10 +244,10 @@ bool operator==(const Value& a, const Value& b) {
 }
 
 const Value& Value::operator[](std::string_view field) const {
-  static const Value null;
   for (const auto& entry : map()) {
-    if (entry.first == field) return entry.second;
+    if (same_name(entry.first, field)) return entry.second;
   }
+  static const Value null;
   return null;
 }
 
@@ -247,7 +256,7 @@ Value& Value::set(std::string_view field, Value value) {
   plain_.held.map->open = true;
   Map& entries = plain_.held.map->what;
   for (auto& entry : entries) {
-    if (entry.first == field) return entry.second = std::move(value);
+    if (same_name(entry.first, field)) return entry.second = std::move(value);
   }
   return entries.emplace_back(std::string(field), std::move(value)).second;
 }

@@ -96,13 +96,13 @@ std::optional<Nanos> LostDisks::beyond(int nodes) const {
 // - Any N nodes lost their disks. Those may have been all the replicas of the key.
 bool LostDisks::excuse(const Operation& write, Nanos until) const {
   if (losses_.empty()) return false;
+  auto loss = std::lower_bound(losses_.begin(), losses_.end(), std::pair(write.start(), std::string()));
+  if (loss == losses_.end() || loss->first > until) return write.w <= 0;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };
   const std::vector<std::string> acks = write.acks();
   std::set<std::string_view> lost;
   std::set<std::string_view> lost_acks;
-  for (auto loss = std::lower_bound(losses_.begin(), losses_.end(), std::pair(write.start(), std::string()));
-       loss != losses_.end(); ++loss) {
-    if (loss->first > until) break;
+  for (; loss != losses_.end() && loss->first <= until; ++loss) {
     lost.insert(loss->second);
     if (count(lost) >= replicas_) return true;
     if (std::find(acks.begin(), acks.end(), loss->second) != acks.end()) lost_acks.insert(loss->second);

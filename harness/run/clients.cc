@@ -78,9 +78,11 @@ Clients::Clients(Loop& loop, Connector& connector, const System& system, const s
       operations_(operations),
       recorder_(recorder),
       options_(std::move(options)),
+      mode_(options_.mode),
       greeting_(system.traits().greeting),
       takes_contexts_(system.can(Capability::kContexts)),
       routing_(options_.client_driven ? system.traits().routing : nullptr) {
+  for (const Host& host : hosts) names_.emplace_back(host.name);
   if (routing_ != nullptr) {
     routes_ = std::make_unique<Routes>(loop, connector, *routing_, hosts, options_.request_timeout + kReplyGrace);
   }
@@ -170,20 +172,21 @@ void Clients::next(Worker& worker) {
   }
 }
 
-Map Clients::operation_fields(const workloads::Operation& operation, size_t node) const {
+Map Clients::operation_fields(const workloads::Operation& operation, size_t node, size_t more) const {
+  constexpr size_t kUsualFields = 6;
   Map fields;
-  fields.reserve(8);
+  fields.reserve(kUsualFields + more);
   if (!operation.session.empty()) {
     fields.emplace_back("session", operation.session);
     fields.emplace_back("seq", operation.seq);
   }
   fields.emplace_back("r", options_.read_quorum);
   fields.emplace_back("w", options_.write_quorum);
-  fields.emplace_back("mode", options_.mode);
+  fields.emplace_back("mode", mode_);
   if (operation.final) fields.emplace_back("final", true);
   if (operation.blind) fields.emplace_back("blind", true);
   if (operation.ahead) fields.emplace_back("ahead", true);
-  fields.emplace_back("node", hosts_[node].name);
+  fields.emplace_back("node", names_[node]);
   return fields;
 }
 
@@ -195,8 +198,10 @@ void Clients::begin(Worker& worker, workloads::Operation operation, size_t node,
   event.process = worker.process;
   event.f = operation.f;
   event.key = operation.key;
+  // The first copy of a value that was built by set() is a deep one. All copies of that copy share its memory.
   event.value = operation.value;
-  Map fields = operation_fields(operation, node);
+  operation.value = event.value;
+  Map fields = operation_fields(operation, node, 0);
   if (operation.has_observed) {
     fields.emplace_back("observed", List(operation.observed.begin(), operation.observed.end()));
   }
@@ -253,7 +258,9 @@ void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
     if (!completion) redirect = open.script->redirect();
     same_node = !completion && !open.script->new_attempt();
     if (completion) {
-      note_attempt(worker, to_string(completion->outcome), completion->fields["error"].string());
+      // The history lists the attempts only if there were several.
+      if (!open.attempts.empty())
+        note_attempt(worker, to_string(completion->outcome), completion->fields["error"].string());
     } else if (!redirect.empty()) {
       note_attempt(worker, "fail", "redirected to " + redirect);
     } else if (!same_node) {
@@ -318,7 +325,8 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   event.value = completion.value;
   // For a final read, record the node that was asked first, even if it redirected the read. A final read tests what the
   // clients of that node see.
-  Map fields = operation_fields(open.operation, open.operation.final ? open.asked.front() : open.node());
+  Map fields = operation_fields(open.operation, open.operation.final ? open.asked.front() : open.node(),
+                                completion.fields.map().size());
   for (const auto& [name, value] : completion.fields.map()) fields.emplace_back(name, value);
   if (open.attempts.size() > 1) fields.emplace_back("attempts", std::move(open.attempts));
   event.fields = std::move(fields);

@@ -102,7 +102,8 @@ class Clients {
   void wait(Worker& worker, SteadyClock::time_point until);
   void next_final_read(Worker& worker);
   void after_final_read(Worker& worker, const Completion& completion, bool timed_out);
-  checkers::Map operation_fields(const workloads::Operation& operation, size_t node) const;
+  // The result has room for `more` further fields.
+  checkers::Map operation_fields(const workloads::Operation& operation, size_t node, size_t more) const;
 
   Loop& loop_;
   Connector& connector_;
@@ -112,6 +113,8 @@ class Clients {
   Operations& operations_;
   Recorder& recorder_;
   const Options options_;
+  const checkers::Value mode_;          // all events share this string
+  std::vector<checkers::Value> names_;  // likewise, the name of each host
   const std::vector<Request> greeting_;
   const bool takes_contexts_;
   const Routing* const routing_;    // null unless clients send operations directly to a key's replicas

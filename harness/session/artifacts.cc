@@ -113,20 +113,14 @@ Value to_value(const RunFacts& facts) {
   return value;
 }
 
-tl::expected<void, std::string> write_artifacts(const std::filesystem::path& directory, const RunSettings& settings,
-                                                const checkers::History& history,
-                                                const std::vector<nemesis::FaultEvent>& executed,
-                                                const std::string& results) {
-  const std::pair<const char*, std::string> files[] = {
-      {"history.edn", edn_text(history)},
-      {"test.edn", checkers::test_edn(history)},
-      {"schedule.txt", nemesis::to_text(executed_schedule(settings, history, executed))},
-      {"results.json", results},
-  };
-  for (const auto& [name, text] : files) {
-    if (auto written = write_file(directory / name, text); !written) return written;
-  }
-  return {};
+tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
+                                              const checkers::History& history,
+                                              const std::vector<nemesis::FaultEvent>& executed) {
+  auto written = write_file(directory / "history.edn", edn_text(history));
+  if (written) written = write_file(directory / "test.edn", checkers::test_edn(history));
+  if (written)
+    written = write_file(directory / "schedule.txt", to_text(executed_schedule(settings, history, executed)));
+  return written;
 }
 
 std::string pretty_json(const Value& value) {

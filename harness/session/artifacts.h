@@ -39,11 +39,10 @@ checkers::Value to_value(const RunFacts& facts);
 nemesis::Schedule executed_schedule(const RunSettings& settings, const checkers::History& history,
                                     const std::vector<nemesis::FaultEvent>& executed);
 
-// Writes history.edn, test.edn, schedule.txt and results.json. An error names the file and the reason.
-tl::expected<void, std::string> write_artifacts(const std::filesystem::path& directory, const RunSettings& settings,
-                                                const checkers::History& history,
-                                                const std::vector<nemesis::FaultEvent>& executed,
-                                                const std::string& results);
+// Writes history.edn, test.edn and schedule.txt. An error names the file and the reason.
+tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
+                                              const checkers::History& history,
+                                              const std::vector<nemesis::FaultEvent>& executed);
 
 // Indented JSON, for people who open the file.
 std::string pretty_json(const checkers::Value& value);

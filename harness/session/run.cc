@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <future>
 #include <memory>
 #include <optional>
 
@@ -163,6 +164,9 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   if (!history) return tl::unexpected(history.error());
   // Flush messages.jsonl before the report reads it.
   const std::string messages = program_output_ ? program_output_->finish() : "";
+  // The exports do not depend on the verdict, so another thread writes them meanwhile.
+  auto exported =
+      std::async([&] { return write_exports(directory_, settings(), *history, phases().faults().executed()); });
   checkers::Judgement judgement = judge(*history);
   if (fallback.objection && programs() && !session_->testbed().over_budget()) {
     const std::string why = fallback.objection(programs()->said(), judgement.verdict);
@@ -178,10 +182,9 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   Value json = checkers::to_value(judgement);
   json.set("run", to_value(facts(*history)));
   result.json = pretty_json(json);
-  if (auto written = write_artifacts(directory_, settings(), *history, phases().faults().executed(), result.json);
-      !written) {
-    return tl::unexpected(RunError{kHarnessFailed, written.error()});
-  }
+  auto written = exported.get();
+  if (written) written = write_file(directory_ / "results.json", result.json);
+  if (!written) return tl::unexpected(RunError{kHarnessFailed, written.error()});
 
   if (Dashboard* dashboard = session_->dashboard()) {
     Progress::State over;

@@ -16,13 +16,11 @@ using node::Replica;
 
 namespace {
 
-// Limits on the memory of the invariant checks. At least the latest kCopiesKnown writes sent to replicas are
+// Limits on the memory of the invariant checks. The latest kCopiesKnown writes sent to each node are
 // remembered, which covers minutes at the usual rates. A long run sends millions, but only recent ones still await an
 // acknowledgement.
-constexpr size_t kCopiesKnown = 1 << 16;
+constexpr size_t kCopiesKnown = 1 << 14;
 constexpr size_t kNamesKnown = 1 << 20;
-
-uint64_t hash_of(std::string_view request, int receiver) { return hash64(request, static_cast<uint64_t>(receiver)); }
 
 uint64_t hash_of(const node::Actor& actor, uint64_t n, uint64_t seed) {
   static_assert(std::has_unique_object_representations_v<node::Dot>);
@@ -58,31 +56,32 @@ Vote read_vote(std::string_view bytes) {
 
 }  // namespace
 
-std::optional<node::WriteRequest> Audit::on_send(int from, int to, const node::Packet& packet) {
+const Audit::Copy* Audit::on_send(int from, int to, const node::Packet& packet) {
   const std::string_view kind = node::kind_of(packet);
   const bool vote = kind == "VOTE.PROMISE" || kind == "VOTE.ACCEPTED";
-  if (kind != "WRITE" && kind != "WRITTEN" && !vote) return std::nullopt;
+  if (kind != "WRITE" && kind != "WRITTEN" && !vote) return nullptr;
   node::Message message;
-  if (!node::decode(packet, message)) return std::nullopt;
+  if (!node::decode(packet, message)) return nullptr;
   if (auto* write = std::get_if<node::WriteRequest>(&message.body)) {
-    if (copies_.size() == kCopiesKnown) older_copies_ = std::exchange(copies_, {});
-    copies_.emplace(hash_of(node::cause_of(packet), to), Copy{node::StoredKey::of(write->key).bytes, write->delta});
-    if (write->home.empty()) return std::move(*write);
+    std::deque<Copy>& copies = copies_[static_cast<size_t>(to)];
+    if (copies.size() == kCopiesKnown) copies.pop_front();
+    copies.push_back({hash64(node::cause_of(packet)), node::StoredKey::of(write->key).bytes, std::move(write->delta)});
+    if (write->home.empty()) return &copies.back();
   } else if (const auto* written = std::get_if<node::WriteReply>(&message.body)) {
     if (!written->refused) on_copy_kept(from, node::cause_of(packet));
   } else {
     on_vote(from, message);
   }
-  return std::nullopt;
+  return nullptr;
 }
 
-void Audit::on_persist(int node, const node::Persist& persist) {
+void Audit::on_persist(int node, const node::Persist& persist, uint64_t value_hash) {
   if (!persist.value) return;
   switch (persist.table) {
     case node::Table::kRecords:
-      return on_record(node, persist.key, *persist.value);
+      return on_record(node, persist.key, *persist.value, value_hash);
     case node::Table::kHints:
-      return on_record(node, Replica::storage_key_of_hint(persist.key), *persist.value);
+      return on_record(node, Replica::storage_key_of_hint(persist.key), *persist.value, value_hash);
     case node::Table::kState:
       if (persist.key == Replica::kTableKey) on_table(node, *persist.value);
       if (persist.key == node::Paxos::kStateKey) {
@@ -98,13 +97,13 @@ void Audit::on_persist(int node, const node::Persist& persist) {
 void Audit::on_copy_kept(int node, std::string_view request) {
   // A node that has left the cluster erases its data, and nobody relies on its acknowledgements.
   if (outside_.count(node) > 0) return;
-  const uint64_t hash = hash_of(request, node);
+  const uint64_t hash = hash64(request);
+  const std::deque<Copy>& copies = copies_[static_cast<size_t>(node)];
   bool known = false;
-  for (const auto* copies : {&copies_, &older_copies_}) {
-    for (auto [copy, end] = copies->equal_range(hash); copy != end; ++copy) {
-      if (has_on_disk(node, copy->second)) return;
-      known = true;
-    }
+  for (auto copy = copies.rbegin(); copy != copies.rend(); ++copy) {  // it is nearly always one of the latest
+    if (copy->request != hash) continue;
+    if (has_on_disk(node, *copy)) return;
+    known = true;
   }
   if (known) broke_(node, "acknowledged a copy of a write that is not on its disk");
 }
@@ -114,10 +113,9 @@ void Audit::on_copy_kept(int node, std::string_view request) {
 bool Audit::has_on_disk(int node, const Copy& copy) {
   const Disk& disk = disk_of_(node);
   const std::string* record = disk.find(node::Table::kRecords, copy.key);
-  if (record != nullptr && asked_.read(copy.delta)) {
+  if (record != nullptr && encoded_.read(copy.delta)) {
     std::string joined;
-    held_.trust(*record);
-    if (held_.join(asked_, joined) == node::EncodedRecord::Joined::kSame) return true;
+    if (encoded_.merge_into(*record, joined) == node::EncodedRecord::Joined::kSame) return true;
   }
   Record all, delta;
   if (record != nullptr) Record::decode(*record, all);
@@ -150,9 +148,13 @@ void Audit::on_vote(int node, const node::Message& message) {
 
 // ---- Invariant: no two updates get the same identifier
 
-void Audit::on_record(int node, std::string_view storage_key, const std::string& bytes) {
+void Audit::on_record(int node, std::string_view storage_key, const std::string& bytes, uint64_t hash) {
   const uint64_t key = hash64(storage_key);
-  if (std::exchange(checked_.at(hash64(bytes, key), 0), 1) == 1) return;
+  hash ^= key;
+  if (std::exchange(checked_[hash % checked_.size()], hash) == hash) return;
+  // If clients chose the ids of all its updates, the record only has to be well-formed, and need not be decoded.
+  const auto by_node = [](const node::Context::Run& run) { return run.actor.is_incarnation(); };
+  if (encoded_.read(bytes) && std::ranges::none_of(encoded_.context().runs(), by_node)) return;
   Record record;
   if (!Record::decode(bytes, record)) return broke_(node, "writes down what is no record");
   for (const node::Sibling& sibling : record.siblings) {

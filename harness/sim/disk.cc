@@ -20,9 +20,9 @@ uint64_t Disk::finish_sync() {
 void Disk::crash(size_t survivors) {
   for (auto& [where, before] : unsynced_) {
     if (before) {
-      durable_[where] = std::move(*before);
+      items(where.first)[where.second] = std::move(*before);
     } else {
-      durable_.erase(where);
+      items(where.first).erase(where.second);
     }
   }
   unsynced_.clear();
@@ -35,27 +35,26 @@ void Disk::commit(size_t count, bool synced) {
   count = std::min(count, syncing_.size());
   for (size_t i = 0; i < count; ++i) {
     Persist& persist = syncing_[i];
-    Where where{persist.table, std::move(persist.key)};
-    if (synced) {
-      unsynced_.erase(where);
-    } else {
-      const auto before = durable_.find(where);
-      unsynced_.try_emplace(where, before == durable_.end() ? std::nullopt : std::optional(before->second));
+    if (!synced) {
+      const std::string* before = find(persist.table, persist.key);
+      unsynced_.try_emplace({persist.table, persist.key}, before == nullptr ? std::nullopt : std::optional(*before));
+    } else if (!unsynced_.empty()) {
+      unsynced_.erase({persist.table, persist.key});
     }
     if (persist.value) {
-      durable_[std::move(where)] = std::move(*persist.value);
+      items(persist.table)[std::move(persist.key)] = std::move(*persist.value);
     } else {
-      durable_.erase(where);
+      items(persist.table).erase(persist.key);
     }
   }
   syncing_.clear();
 }
 
 void Disk::replace(const std::vector<StoredItem>& image) {
-  durable_.clear();
+  durable_ = {};
   unsynced_.clear();
   syncing_.clear();
-  for (const StoredItem& item : image) durable_[{item.table, item.key}] = item.value;
+  for (const StoredItem& item : image) items(item.table)[item.key] = item.value;
 }
 
 uint64_t Disk::first_pending() const {
@@ -64,8 +63,9 @@ uint64_t Disk::first_pending() const {
 }
 
 const std::string* Disk::find(node::Table table, const std::string& key) const {
-  const auto found = durable_.find({table, key});
-  return found == durable_.end() ? nullptr : &found->second;
+  const Items& items = durable_[static_cast<size_t>(table)];
+  const auto found = items.find(key);
+  return found == items.end() ? nullptr : &found->second;
 }
 
 const std::string* Disk::latest(node::Table table, const std::string& key) const {
@@ -78,10 +78,14 @@ const std::string* Disk::latest(node::Table table, const std::string& key) const
 }
 
 std::vector<StoredItem> Disk::image() const {
-  std::vector<StoredItem> items;
-  items.reserve(durable_.size());
-  for (const auto& [where, value] : durable_) items.push_back({where.first, where.second, value});
-  return items;
+  std::vector<StoredItem> image;
+  for (size_t table = 0; table < durable_.size(); ++table) {
+    std::vector<const Items::value_type*> sorted;
+    for (const auto& item : durable_[table]) sorted.push_back(&item);
+    std::sort(sorted.begin(), sorted.end(), [](const auto* a, const auto* b) { return a->first < b->first; });
+    for (const auto* item : sorted) image.push_back({static_cast<node::Table>(table), item->first, item->second});
+  }
+  return image;
 }
 
 }  // namespace harness::sim

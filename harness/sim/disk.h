@@ -13,11 +13,13 @@
 // when it starts.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -74,7 +76,7 @@ class Disk {
   }
   // The sequence number of the first write that is not yet durable, or 0 if all are.
   uint64_t first_pending() const;
-  std::vector<StoredItem> image() const;
+  std::vector<StoredItem> image() const;  // the durable contents, sorted by table and key
   // The durable value of this key, or null.
   const std::string* find(node::Table table, const std::string& key) const;
   // Like find(), but also sees pending writes.
@@ -84,9 +86,10 @@ class Disk {
   using Where = std::pair<node::Table, std::string>;
   void commit(size_t count, bool synced);
 
-  using Items = std::map<Where, std::string>;
-  Items durable_;
-  Items kept_;
+  using Items = std::unordered_map<std::string, std::string>;
+  Items& items(node::Table table) { return durable_[static_cast<size_t>(table)]; }
+
+  std::array<Items, 3> durable_, kept_;  // indexed by node::Table
   // The old values of keys whose latest write survived a crash only in the page cache. If the node crashes again before
   // syncing, these keys revert to the old values.
   std::map<Where, std::optional<std::string>> unsynced_;

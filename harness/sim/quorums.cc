@@ -6,6 +6,7 @@
 
 #include "node/antientropy/recovery.h"
 #include "node/base/contains.h"
+#include "node/base/hash.h"
 #include "node/replica/replica.h"
 
 namespace harness::sim {
@@ -19,17 +20,20 @@ constexpr size_t kCopiesRemembered = 4096;  // how many replicated writes are re
 
 // Returns an iterator to the start of the 64 most recent entries of `copies`, the writes of one key that were sent to
 // replicas. That is usually far enough back: nearly every write is answered before 64 more entries are added.
-auto recent(const std::deque<std::string>& copies) {
-  return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies));
-}
+auto recent(const auto& copies) { return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies)); }
 
-// Returns one field of the metadata in the reply to a command with the option META. The metadata is a RESP array of
-// names and values.
-std::string_view field(std::string_view reply, std::string_view name) {
-  const std::string before = "\r\n" + std::string(name) + "\r\n$";
-  const size_t at = reply.rfind(before);
-  if (at == std::string_view::npos) return {};
-  const size_t begin = reply.find("\r\n", at + before.size()) + 2;
+// Returns one field of the metadata in the reply to a command with the option META. Such a reply is an array of two:
+// the reply proper, and an array of names and values. `before` is the field's name with the RESP framing around it.
+constexpr std::string_view kModeField = "\r\nmode\r\n$", kWField = "\r\nw\r\n$";
+std::string_view field(std::string_view reply, std::string_view before) {
+  if (!reply.starts_with("*2\r\n")) return {};
+  // Look for the name's first letter, which is much rarer than a line end.
+  size_t at = reply.rfind(before[2]);
+  while (at != std::string_view::npos && at > 2 && !reply.substr(at - 2).starts_with(before)) {
+    at = reply.rfind(before[2], at - 1);
+  }
+  if (at == std::string_view::npos || at <= 2) return {};
+  const size_t begin = reply.find("\r\n", at - 2 + before.size()) + 2;
   return reply.substr(begin, reply.find("\r\n", begin) - begin);
 }
 
@@ -100,12 +104,13 @@ bool Quorums::is_complete(int node) const {
 
 // ---- Which nodes have a write
 
-void Quorums::on_copy(const node::WriteRequest& write) {
-  std::deque<std::string>& copies = copies_[node::StoredKey::of(write.key).bytes];
-  const auto oldest = std::make_reverse_iterator(recent(copies));
-  if (std::find(copies.crbegin(), oldest, write.delta) != oldest) return;
+void Quorums::on_copy(const std::string& storage_key, const std::string& delta) {
+  std::deque<Sent>& copies = copies_[storage_key];
+  const uint64_t hash = node::hash64(delta);
+  const auto same = [hash](const Sent& sent) { return sent.hash == hash; };
+  if (std::any_of(copies.crbegin(), std::make_reverse_iterator(recent(copies)), same)) return;
   if (copies.size() == kCopiesRemembered) copies.pop_front();
-  copies.push_back(write.delta);
+  copies.push_back({hash, delta});
 }
 
 Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& delta) {
@@ -119,8 +124,7 @@ Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& d
       continue;
     }
     std::string joined;
-    held_.trust(*record);
-    bool has = asked_.read(delta) && held_.join(asked_, joined) == node::EncodedRecord::Joined::kSame;
+    bool has = asked_.read(delta) && asked_.merge_into(*record, joined) == node::EncodedRecord::Joined::kSame;
     if (!has) {
       Record held, asked;
       has = Record::decode(*record, held) && Record::decode(delta, asked) && !held.merge(asked);
@@ -225,7 +229,8 @@ void Quorums::add_held(Write& write, const Command& command) {
 }
 
 void Quorums::on_answer(int node, const node::Words& request, const std::string& reply) {
-  const std::string_view mode = field(reply, "mode");
+  if (request.empty() || request.front() == "DEBUG") return;  // a dump is long, and has no metadata
+  const std::string_view mode = field(reply, kModeField);
   if (mode != "strict" && mode != "lin") return;
   auto command = node::parse_command(request, {});
   if (!command) return;
@@ -233,18 +238,18 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (reads && mode == "lin") command->value = value_in(reply);
   Write write{node::StoredKey::of(command->key), {}, 0};
   const size_t owners = layout_.at(write.key.slot()).owners.front().size();
-  const std::string_view w = field(reply, "w");
+  const std::string_view w = field(reply, kWField);
   std::from_chars(w.data(), w.data() + w.size(), write.needed);
   if (mode == "lin") write.needed = owners / 2 + 1;
   const auto copies = copies_.find(write.key.bytes);
   if (copies == copies_.end()) return;
-  const auto add_copy = [&](const std::string& delta) {
+  const auto add_copy = [&](const Sent& copy) {
     Record record;
-    if (!Record::decode(delta, record) || !contains_effect(record, *command)) return;
+    if (!Record::decode(copy.delta, record) || !contains_effect(record, *command)) return;
     if (reads) record.linear.claims.clear();
-    write.deltas.push_back(reads ? record.encode() : delta);
+    write.deltas.push_back(reads ? record.encode() : copy.delta);
   };
-  const std::deque<std::string>& sent = copies->second;
+  const std::deque<Sent>& sent = copies->second;
   std::for_each(recent(sent), sent.end(), add_copy);
   if (write.deltas.empty()) return;
   if (!is_on_quorum(write)) add_held(write, *command);

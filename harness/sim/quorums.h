@@ -18,6 +18,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "harness/sim/audit.h"
@@ -33,7 +34,8 @@ class Quorums {
       : disk_of_(std::move(disk_of)), broke_(std::move(broke)), nodes_(std::move(nodes)), pending_(nodes_.size()) {}
 
   void on_start(const node::Options& options);
-  void on_copy(const node::WriteRequest& write);  // called when a write is sent to one of the key's replicas
+  // Called when a write is sent to one of the key's replicas.
+  void on_copy(const std::string& storage_key, const std::string& delta);
   void on_persist(int node, const node::Persist& persist);
   void on_synced(int node, uint64_t through);
   void on_lost_disk();
@@ -47,6 +49,10 @@ class Quorums {
     // operation only by request id or by value.
     std::vector<std::string> deltas;
     size_t needed = 0;  // the write quorum, W
+  };
+  struct Sent {
+    uint64_t hash = 0;  // of `delta`
+    std::string delta;
   };
   void use(const node::RoutingTable& table);
   void add_held(Write& write, const node::Command& command);
@@ -79,7 +85,7 @@ class Quorums {
   node::Directory directory_;
   node::Layout layout_;
   std::vector<int> node_of_member_;  // index in `directory_` -> index of the simulated node, or -1
-  std::map<std::string, std::deque<std::string>> copies_;  // recently sent deltas, keyed by storage key
+  std::unordered_map<std::string, std::deque<Sent>> copies_;  // recently sent deltas, keyed by storage key
   std::map<std::string, std::vector<Write>> acknowledged_;
   struct Pending {
     uint64_t number = 0;  // the write's sequence number in the node's journal, or 0 if no write is pending
@@ -88,7 +94,7 @@ class Quorums {
   // For each node, a disk write that triggers check_all() once it is synced. The write stores either a new routing
   // table or the marker that the disk has been refilled.
   std::vector<Pending> pending_;
-  node::EncodedRecord held_, asked_;
+  node::EncodedRecord asked_;  // scratch space, reused to save allocations
 };
 
 }  // namespace harness::sim

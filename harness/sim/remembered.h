@@ -2,6 +2,7 @@
 // uses open addressing for speed, because the simulator makes a million look-ups per second.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -11,11 +12,15 @@ class Remembered {
  public:
   // Returns the value for `hash`. If the map has no such value yet, inserts `first` as the value.
   uint64_t& at(uint64_t hash, uint64_t first) {
-    if (count_ >= kMost) *this = {};
+    if (count_ >= kMost) {
+      std::fill(slots_.begin(), slots_.end(), Slot{});
+      count_ = 0;
+    }
     if (2 * count_ >= slots_.size()) grow();
+    hash |= kTaken;
     Slot& slot = slot_of(slots_, hash);
-    if (!slot.taken) {
-      slot = {hash, first, true};
+    if (slot.hash == 0) {
+      slot = {hash, first};
       ++count_;
     }
     return slot.value;
@@ -23,21 +28,21 @@ class Remembered {
 
  private:
   static constexpr size_t kMost = 1u << 16;
+  static constexpr uint64_t kTaken = uint64_t{1} << 63;  // set in every stored hash, so that 0 marks a free slot
   struct Slot {
     uint64_t hash = 0;
     uint64_t value = 0;
-    bool taken = false;
   };
 
   static Slot& slot_of(std::vector<Slot>& slots, uint64_t hash) {
     size_t at = hash & (slots.size() - 1);
-    while (slots[at].taken && slots[at].hash != hash) at = (at + 1) & (slots.size() - 1);
+    while (slots[at].hash != 0 && slots[at].hash != hash) at = (at + 1) & (slots.size() - 1);
     return slots[at];
   }
   void grow() {
     std::vector<Slot> larger(slots_.empty() ? 256 : 2 * slots_.size());
     for (const Slot& slot : slots_) {
-      if (slot.taken) slot_of(larger, slot.hash) = slot;
+      if (slot.hash != 0) slot_of(larger, slot.hash) = slot;
     }
     slots_ = std::move(larger);
   }

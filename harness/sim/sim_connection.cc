@@ -141,9 +141,10 @@ class SimConnection : public Connection {
       disconnect();
       return lose("connection reset");
     }
-    ReplyReader reader;
-    reader.feed(reply);
-    auto parsed = reader.next();
+    if (!reader_) reader_.emplace();
+    reader_->feed(reply);
+    auto parsed = reader_->next();
+    if (!parsed || !*parsed || reader_->has_rest()) reader_.reset();  // the next reply must not see what is left
     if (!parsed || !*parsed) return lose("broken reply");
     outcome_ = {true, std::move(**parsed), {}, ""};
     // If another request is pipelined behind this one, deliver the reply without latency. The node starts the next
@@ -207,6 +208,7 @@ class SimConnection : public Connection {
   };
   std::optional<Behind> behind_;
   uint64_t behinds_ = 0;
+  std::optional<ReplyReader> reader_;
   Outcome outcome_;
 };
 

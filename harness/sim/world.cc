@@ -35,6 +35,12 @@ constexpr std::array kKinds = {"start", "stored",    "request",        "client-g
                                "link",  "persisted", "persist-failed", "alarm",       "client-came"};
 static_assert(kKinds.size() == std::variant_size_v<node::Input>);
 
+const auto kHashOfKind = [] {
+  std::array<uint64_t, node::kUnknownKind + 1> hashes{};
+  for (size_t kind = 0; kind < hashes.size(); ++kind) hashes[kind] = hash64(node::kind_name(kind));
+  return hashes;
+}();
+
 class Core : public Program {
  public:
   explicit Core(const node::Options& options) : node_(options) {}
@@ -151,7 +157,7 @@ void World::crash(int node) {
     }
   }
   for (int other = 0; other < size(); ++other) {
-    const bool linked = running(other) && node::contains(machine(other).links, name_of(node));
+    const bool linked = running(other) && machine(other).links.index(name_of(node)) != node::Directory::kNobody;
     if (linked) link_changes(other, node, false);
   }
   for (const OnReply& tell : broken) tell(nullptr);
@@ -161,7 +167,7 @@ void World::start(int node) {
   Machine& m = machine(node);
   if (m.core != nullptr || (m.options.peers.empty() && m.options.join.empty())) return;
   ++m.starts;
-  m.links.clear();
+  m.links = {};
   m.broken_links.clear();
   m.last_persist = 0;
   m.exit_code.reset();
@@ -233,16 +239,11 @@ void World::fail_disk(int node, std::string reason) {
 // ---- Time
 
 World::Event& World::schedule(Instant at, uint16_t rank, Event::Kind kind, int node) {
-  size_t place = events_.size();
-  if (free_events_.empty()) {
-    events_.emplace_back();
-  } else {
-    place = free_events_.back();
-    free_events_.pop_back();
-  }
-  queue_.push_back({std::max(at, now_), uint64_t{rank} << 48 | scheduled_++, place});
+  if (free_events_.empty()) free_events_.push_back(&events_.emplace_back());
+  Event& event = *free_events_.back();
+  free_events_.pop_back();
+  queue_.push_back({std::max(at, now_), uint64_t{rank} << 48 | scheduled_++, &event});
   std::push_heap(queue_.begin(), queue_.end());
-  Event& event = events_[place];
   event.kind = kind;
   event.node = node;
   return event;
@@ -300,10 +301,11 @@ void World::run_next() {
   const Due due = queue_.back();
   queue_.pop_back();
   now_ = due.at;
-  Event event = std::move(events_[due.event]);
-  free_events_.push_back(due.event);
+  Event& event = *due.event;
   if (budget_ && event.kind == Event::Kind::kDeliver) budget_->on_arrival(event.packet.size(), event.depth);
   happen(event);
+  if (!event.packet.empty()) node::Packet().swap(event.packet);  // frees a message that was not delivered
+  free_events_.push_back(&event);
 }
 
 void World::happen(Event& event) {
@@ -428,10 +430,11 @@ void World::carry_out(int node, node::Effects effects) {
       answer(node, *reply);
       if (m.core == nullptr || m.starts != starts) return;  // the reply's callback has killed the node
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
-      note("persist", {persist->number, hash64(persist->key), persist->value ? hash64(*persist->value) : 0});
+      const uint64_t value_hash = persist->value ? hash64(*persist->value) : 0;
+      note("persist", {persist->number, hash64(persist->key), value_hash});
       if (persist->number != ++m.last_persist) broke(node, "numbered its writes to disk with a gap");
       if (setup_.audited) {
-        audit_.on_persist(node, *persist);
+        audit_.on_persist(node, *persist, value_hash);
         quorums_.on_persist(node, *persist);
       }
       m.disk.write(std::move(*persist));
@@ -454,10 +457,10 @@ void World::carry_out(int node, node::Effects effects) {
   }
 }
 
-uint64_t World::identity_of(int from, int to, std::string_view kind, uint64_t cause) {
+uint64_t World::identity_of(int from, int to, size_t kind, uint64_t cause) {
   const uint64_t way = static_cast<uint64_t>(from) << 32 | static_cast<uint64_t>(to);
   const uint64_t moment = cause == 0 ? static_cast<uint64_t>(now_.count()) : 0;
-  const uint64_t identity = draw(cause, {way, moment, hash64(kind)});
+  const uint64_t identity = draw(cause, {way, moment, kHashOfKind[kind]});
   if (cause == 0) return draw(identity, {occurrence_now(identity)});
   return draw(identity, {++occurrences_.at(identity, 0)});
 }
@@ -475,8 +478,8 @@ uint32_t World::occurrence_now(uint64_t identity) {
 }
 
 void World::set_links(int node, const node::Links& links) {
-  machine(node).links.clear();
-  for (const auto& link : links.to) machine(node).links.push_back(link.first);
+  machine(node).links = {};
+  for (const auto& link : links.to) machine(node).links.add(link.first);
 }
 
 void World::link_changes(int node, int peer, bool up) {
@@ -496,21 +499,19 @@ void World::send(int node, node::Send send) {
   auto found = node_of_name_.find(send.to);
   if (found == node_of_name_.end()) return broke(node, "sent a message to nobody: " + send.to);
   const int to = found->second;
-  if (to != node && !node::contains(machine(node).links, send.to)) return;
-  const std::string_view kind = node::kind_of(send.packet);
+  if (to != node && machine(node).links.index(send.to) == node::Directory::kNobody) return;
+  const size_t kind = node::kind_number(send.packet);
   // Attribute the message to a client operation, using the request id in the message. causes_ maps request ids to
   // operations. A new request id is mapped to the operation that is being handled now.
   const std::string_view id = node::cause_of(send.packet);
   const bool background = id.find_first_not_of('\0') == std::string_view::npos;
   const uint64_t cause = background ? 0 : causes_.at(hash64(id), cause_);
   note("send", {static_cast<uint64_t>(node), static_cast<uint64_t>(to), hash64(send.packet)});
-  auto traffic = traffic_.find(kind);
-  if (traffic == traffic_.end()) traffic = traffic_.try_emplace(std::string(kind)).first;
-  ++traffic->second.messages;
-  traffic->second.bytes += send.packet.size();
+  ++traffic_[kind].messages;
+  traffic_[kind].bytes += send.packet.size();
   if (watcher_) watcher_(node, to, send.packet);
   if (setup_.audited) {
-    if (const auto copy = audit_.on_send(node, to, send.packet)) quorums_.on_copy(*copy);
+    if (const auto* copy = audit_.on_send(node, to, send.packet)) quorums_.on_copy(copy->key, copy->delta);
   }
   if (network_.is_cut(node, to)) ++cut_messages_;
   const Network::Arrivals arrivals = network_.send(now_, identity_of(node, to, kind, cause), node, to);
@@ -547,6 +548,14 @@ void World::await_sync(int node) {
   event.starts = m.starts;
   event.number = m.syncs;
   event.cause = cause_;
+}
+
+std::map<std::string, World::Traffic, std::less<>> World::traffic() const {
+  std::map<std::string, Traffic, std::less<>> by_name;
+  for (size_t kind = 0; kind < traffic_.size(); ++kind) {
+    if (traffic_[kind].messages > 0) by_name.emplace(node::kind_name(kind), traffic_[kind]);
+  }
+  return by_name;
 }
 
 void World::broke(int node, const std::string& rule) {

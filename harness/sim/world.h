@@ -14,13 +14,13 @@
 #pragma once
 
 #include <array>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "harness/sim/audit.h"
@@ -33,6 +33,7 @@
 #include "harness/sim/remembered.h"
 #include "node/change_log.h"
 #include "node/node.h"
+#include "node/wire/message.h"
 
 namespace harness::sim {
 
@@ -182,7 +183,7 @@ class World {
     uint64_t bytes = 0;
   };
   // What nodes sent to each other so far, by kind of message.
-  const std::map<std::string, Traffic, std::less<>>& traffic() const { return traffic_; }
+  std::map<std::string, Traffic, std::less<>> traffic() const;
   // Sets the function that is called with every message at the moment of sending.
   void watch(std::function<void(int from, int to, const node::Packet& packet)> watcher) {
     watcher_ = std::move(watcher);
@@ -206,8 +207,8 @@ class World {
     std::unique_ptr<Program> core;  // null while the node is down
     std::optional<node::ChangeLog> changes;
     uint64_t starts = 0;
-    std::vector<std::string> links;  // the peers that the node asked to connect to; messages to others are dropped
-    std::set<int> broken_links;      // the peers whose link is currently broken
+    node::Directory links;       // the peers that the node asked to connect to; messages to others are dropped
+    std::set<int> broken_links;  // the peers whose link is currently broken
     bool paused = false;
     // Input that arrived while the node was paused, each with the id of its client operation.
     std::vector<std::pair<node::Input, uint64_t>> sockets;
@@ -239,9 +240,11 @@ class World {
   struct Due {
     Instant at;
     uint64_t order;  // breaks ties: first by rank, then by the order of scheduling
-    size_t event;
+    Event* event;
     friend bool operator<(const Due& a, const Due& b) {  // reversed, so that the earliest entry tops the heap
-      return a.at != b.at ? a.at > b.at : a.order > b.order;
+      // Without branches, which the processor could not predict.
+      const int64_t first = a.at.count(), second = b.at.count();
+      return (first > second) | ((first == second) & (a.order > b.order));
     }
   };
   struct Question {
@@ -268,7 +271,7 @@ class World {
   void set_links(int node, const node::Links& links);
   void link_changes(int node, int peer, bool up);
   void send(int node, node::Send send);
-  uint64_t identity_of(int from, int to, std::string_view kind, uint64_t cause);
+  uint64_t identity_of(int from, int to, size_t kind, uint64_t cause);
   uint32_t occurrence_now(uint64_t identity);
   void answer(int node, const node::Reply& reply);
   void sync(int node);
@@ -280,14 +283,14 @@ class World {
   WorldSetup setup_;
   Network network_;
   std::vector<Machine> machines_;
-  std::unordered_map<std::string, int> node_of_name_;  // keyed by name and by address
+  std::map<std::string, int, node::Directory::Backwards> node_of_name_;  // keyed by name and by address
   Instant now_{0};
   uint64_t events_done_ = 0;
 
   std::vector<Due> queue_;  // a heap
   uint64_t scheduled_ = 0;
-  std::vector<Event> events_;
-  std::vector<size_t> free_events_;
+  std::deque<Event> events_;
+  std::vector<Event*> free_events_;
   std::vector<Timer> timers_;
   std::vector<TimerId> free_timers_;
 
@@ -307,7 +310,7 @@ class World {
 
   uint64_t hash_ = 0;
   uint64_t cut_messages_ = 0;
-  std::map<std::string, Traffic, std::less<>> traffic_;
+  std::array<Traffic, node::kUnknownKind + 1> traffic_;  // indexed by node::kind_number()
   std::function<void(int, int, const node::Packet&)> watcher_;
   std::function<void(int, const node::Halt&)> on_halt_;
   std::function<void(const std::string&)> tracer_;

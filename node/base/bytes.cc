@@ -15,35 +15,18 @@ void Writer::string(std::string_view s) {
   out_.append(s);
 }
 
-void Reader::fail() {
-  ok_ = false;
-  next_ = end_;
-}
-
-uint64_t Reader::long_u64() {
+Reader::Varint Reader::long_varint(std::string_view bytes) {
   uint64_t value = 0;
-  for (int shift = 0; shift < 64; shift += 7) {
-    if (next_ == end_) break;
-    const auto byte = static_cast<unsigned char>(*next_++);
-    if (shift == 63 && byte > 1) break;
-    value |= static_cast<uint64_t>(byte & 0x7f) << shift;
-    if (byte < 0x80) {
-      // Reject padded varints: with two encodings of one number, equal states could have different bytes.
-      if (byte == 0 && shift > 0) break;
-      return value;
-    }
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    const auto byte = static_cast<unsigned char>(bytes[i]);
+    if (i == 9 && byte > 1) break;  // the tenth byte holds only bit 63
+    value |= static_cast<uint64_t>(byte & 0x7f) << (7 * i);
+    if (byte >= 0x80) continue;
+    // Reject padded varints: with two encodings of one number, equal states could have different bytes.
+    if (byte == 0 && i > 0) break;
+    return {value, i + 1};
   }
-  fail();
-  return 0;
-}
-
-uint64_t Reader::count() {
-  uint64_t n = u64();
-  if (n > left()) {
-    fail();
-    return 0;
-  }
-  return n;
+  return {};
 }
 
 std::string to_hex(std::string_view bytes) {

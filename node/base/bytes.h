@@ -33,6 +33,10 @@ class Writer {
     const uint64_t bytes = big_endian(value);
     out_.append(reinterpret_cast<const char*>(&bytes), sizeof bytes);
   }
+  void fixed128(uint64_t high, uint64_t low) {
+    const uint64_t bytes[] = {big_endian(high), big_endian(low)};
+    out_.append(reinterpret_cast<const char*>(bytes), sizeof bytes);
+  }
   void string(std::string_view s);  // writes the length as a varint, then the bytes
 
  private:
@@ -42,12 +46,18 @@ class Writer {
 };
 
 // Reads what a Writer wrote. After malformed input ok() is false, and every later value is zero or empty.
+//
+// All its member functions are inline, so that the compiler can keep a local Reader in registers.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : next_(bytes.data()), end_(bytes.data() + bytes.size()) {}
   uint64_t u64() {
-    if (next_ == end_ || static_cast<signed char>(*next_) < 0) return long_u64();
-    return static_cast<unsigned char>(*next_++);
+    if (next_ != end_ && static_cast<signed char>(*next_) >= 0) [[likely]]
+      return static_cast<unsigned char>(*next_++);
+    const Varint read = long_varint({next_, left()});
+    next_ += read.bytes;
+    if (read.bytes == 0) fail();
+    return read.value;
   }
   int64_t i64() {
     const uint64_t value = u64();
@@ -65,7 +75,7 @@ class Reader {
   }
   std::string_view string() {
     const uint64_t size = u64();
-    if (!ok_ || size > left()) {
+    if (size > left()) {
       fail();
       return {};
     }
@@ -75,14 +85,26 @@ class Reader {
   }
   // Reads an element count. Fails if the count exceeds the number of bytes left, so it is safe to reserve memory for
   // that many elements.
-  uint64_t count();
+  uint64_t count() {
+    const uint64_t n = u64();
+    if (n > left()) fail();
+    return ok_ ? n : 0;
+  }
   bool ok() const { return ok_; }
   bool done() const { return ok_ && next_ == end_; }
-  void fail();  // marks the input as malformed
+  void fail() {  // marks the input as malformed
+    ok_ = false;
+    next_ = end_;
+  }
+  const char* position() const { return next_; }
   size_t left() const { return static_cast<size_t>(end_ - next_); }
 
  private:
-  uint64_t long_u64();
+  struct Varint {
+    uint64_t value = 0;
+    size_t bytes = 0;  // 0 if the varint is malformed
+  };
+  static Varint long_varint(std::string_view bytes);
 
   const char* next_;
   const char* end_;

@@ -8,7 +8,10 @@ namespace node {
 
 inline std::string joined(const std::vector<std::string>& names, const char* between = ",") {
   std::string list;
-  for (const std::string& name : names) list += (list.empty() ? "" : between) + name;
+  for (const std::string& name : names) {
+    if (!list.empty()) list += between;
+    list += name;
+  }
   return list;
 }
 

@@ -22,7 +22,7 @@ void append(std::vector<Context::Run>& runs, const Context::Run& run) {
   }
 }
 
-Context::Run decode_run(Reader& r) {
+inline Context::Run decode_run(Reader& r) {
   Context::Run run;
   run.actor = Actor::decode(r);
   run.first = r.u64();
@@ -62,15 +62,32 @@ uint64_t Context::last(const Actor& actor) const {
   return it->actor == actor ? it->last : 0;
 }
 
-void Context::add(const Dot& dot) {
-  Context one;
-  one.runs_.push_back({dot.actor, dot.n, dot.n});
-  add(one);
+void Context::add(const Dot& dot) { add(Run{dot.actor, dot.n, dot.n}); }
+
+// Replaces all runs that overlap or touch `run` by their union with it.
+void Context::add(Run run) {
+  const auto first = std::partition_point(runs_.begin(), runs_.end(), [&](const Run& r) { return in_order(r, run); });
+  auto end = first;
+  for (; end != runs_.end() && !in_order(run, *end); ++end) {
+    run.first = std::min(run.first, end->first);
+    run.last = std::max(run.last, end->last);
+  }
+  if (first == end) {
+    runs_.insert(first, run);
+  } else {
+    *first = run;
+    runs_.erase(first + 1, end);
+  }
 }
 
 bool Context::add(const Context& other) {
   if (contains(other)) return false;
-  if (other.runs_.size() == runs_.size() && lengthen(other)) return true;
+  // The usual case is the context of a single write. Its few runs are added in place.
+  constexpr size_t kFewRuns = 8;
+  if (other.runs_.size() <= kFewRuns) {
+    for (const Run& run : other.runs_) add(run);
+    return true;
+  }
   std::vector<Run> merged;
   merged.reserve(runs_.size() + other.runs_.size());
   auto a = runs_.begin();
@@ -83,20 +100,12 @@ bool Context::add(const Context& other) {
   return true;
 }
 
-// The fast path of add(). It applies if each actor has one run (range of dots) in each context, and the two runs differ
-// only in where they end. Otherwise it returns false and changes nothing.
-bool Context::lengthen(const Context& other) {
-  for (size_t i = 0; i < runs_.size(); ++i) {
-    const bool same = runs_[i].actor == other.runs_[i].actor && runs_[i].first == other.runs_[i].first;
-    const bool free = i + 1 == runs_.size() || runs_[i + 1].actor != runs_[i].actor;
-    if (!same || !free) return false;
-  }
-  for (size_t i = 0; i < runs_.size(); ++i) runs_[i].last = std::max(runs_[i].last, other.runs_[i].last);
-  return true;
-}
-
 void Context::encode(Writer& w) const {
   w.u64(runs_.size());
+  encode_runs(w);
+}
+
+void Context::encode_runs(Writer& w) const {
   for (const Run& run : runs_) {
     run.actor.encode(w);
     w.u64(run.first);
@@ -106,21 +115,23 @@ void Context::encode(Writer& w) const {
 
 Context Context::decode(Reader& r) {
   Context context;
-  context.read(r);
+  context.read_runs(r, r.count());
   return context;
 }
 
-void Context::read(Reader& r) {
-  // The count comes from untrusted input, so memory is reserved for at most this many runs.
-  constexpr uint64_t kTrusted = 16;
-  const uint64_t count = r.count();
-  runs_.clear();
-  runs_.reserve(std::min(count, kTrusted));
-  for (uint64_t i = 0; i < count && r.ok(); ++i) {
-    const Run run = decode_run(r);
-    if (!runs_.empty() && !in_order(runs_.back(), run)) r.fail();
-    runs_.push_back(run);
+void Context::read_runs(Reader& from, uint64_t count) {
+  constexpr uint64_t kLeastBytes = 18;  // the smallest encoded run
+  Reader r = from;                      // a local copy stays in registers
+  if (count > r.left() / kLeastBytes) r.fail();
+  runs_.resize(r.ok() ? count : 0);
+  const Run* before = nullptr;
+  for (Run& run : runs_) {
+    run = decode_run(r);
+    if (before != nullptr && !in_order(*before, run)) r.fail();
+    before = &run;
   }
+  if (!r.ok()) runs_.clear();
+  from = r;
 }
 
 std::string Context::token() const {

@@ -34,7 +34,9 @@ class Context {
 
   void encode(Writer& w) const;
   static Context decode(Reader& r);  // refuses runs that are not in canonical form
-  void read(Reader& r);              // like decode, but into this object, reusing its memory
+  // Like encode() and decode(), but without the number of runs. read_runs() reuses this object's memory.
+  void encode_runs(Writer& w) const;
+  void read_runs(Reader& r, uint64_t count);
 
   // The opaque token that clients carry from VGET to VPUT.
   std::string token() const;
@@ -56,7 +58,7 @@ class Context {
   };
 
  private:
-  bool lengthen(const Context& other);
+  void add(Run run);
 
   std::vector<Run> runs_;
 };

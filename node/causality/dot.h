@@ -30,10 +30,7 @@ class Actor {
   // Parses a session's name or an incarnation's 32 hex digits. Returns the null actor for any other text.
   static Actor parse(std::string_view text);
 
-  void encode(Writer& w) const {
-    w.fixed64(high_);
-    w.fixed64(low_);
-  }
+  void encode(Writer& w) const { w.fixed128(high_, low_); }
   static Actor decode(Reader& r) {
     const uint64_t high = r.fixed64();
     return Actor(high, r.fixed64());

@@ -1,12 +1,45 @@
+// Merges spend their time in the loops of this file. Inlining is forced, because a single call would move a Reader from
+// registers to memory.
 #include "node/causality/encoded_record.h"
 
 #include "node/causality/join.h"
-#include "node/causality/record.h"
 
 namespace node {
 
-// Iterates over the siblings of an encoded record, starting at the first byte after the context.
-class EncodedRecord::Siblings {
+namespace {
+
+// Skips a string and a number, which is how both a PlainValue and a CartLine are encoded (record.cc).
+[[gnu::always_inline]] inline void skip_line(Reader& r) {
+  r.string();
+  r.i64();
+}
+
+Reader after_whole_cart(Reader r) {
+  r.i64();
+  for (uint64_t left = r.count(); left > 0 && r.ok(); --left) {
+    Dot::decode(r);
+    skip_line(r);
+  }
+  return r;
+}
+
+// Skips one encoded Content. Fails wherever decoding would.
+[[gnu::always_inline]] inline void skip_content(Reader& r) {
+  const uint64_t type = r.u64();
+  if (type <= 1) [[likely]] {
+    skip_line(r);
+  } else if (type == 2) {
+    r = after_whole_cart(r);
+  } else {
+    r.fail();
+  }
+}
+
+// Call after the last sibling. True if the record was well-formed, and has no counter and no linearizable register.
+bool has_only_siblings(Reader r) { return r.u64() == 0 && r.u64() == 0 && r.done(); }
+
+// Iterates over encoded siblings.
+class EncodedSiblings {
  public:
   struct Part {
     Dot dot;
@@ -14,100 +47,135 @@ class EncodedRecord::Siblings {
   };
   struct End {};
 
-  explicit Siblings(std::string_view bytes)
-      : end_(bytes.data() + bytes.size()), reader_(bytes), left_(reader_.count()) {
+  [[gnu::always_inline]] EncodedSiblings(std::string_view bytes, uint64_t count) : reader_(bytes), left_(count) {
     read();
   }
   const Part& operator*() const { return part_; }
   const Part* operator->() const { return &part_; }
-  Siblings& operator++() {
+  [[gnu::always_inline]] EncodedSiblings& operator++() {
     --left_;
     read();
     return *this;
   }
   bool operator==(End) const { return left_ == 0; }
-  // Call after the last sibling. True if the record was well-formed and holds nothing but siblings.
-  bool are_all() {
-    const bool nothing_else = reader_.u64() == 0 && reader_.u64() == 0;  // no counter, no linearizable register
-    return nothing_else && reader_.done();
-  }
+  Reader rest() const { return reader_; }
 
  private:
-  void read() {
+  [[gnu::always_inline]] void read() {
     if (left_ == 0) return;
-    const char* const begin = end_ - reader_.left();
+    const char* const begin = reader_.position();
     part_.dot = Dot::decode(reader_);
     skip_content(reader_);
-    part_.bytes = {begin, static_cast<size_t>(end_ - reader_.left() - begin)};
+    part_.bytes = {begin, reader_.position()};
     if (!reader_.ok()) left_ = 0;
   }
 
-  const char* end_;
   Reader reader_;
   uint64_t left_;
   Part part_;
 };
 
+// An encoded list that is sorted by actor, cut into three pieces. `middle` has the elements of a given range of actors.
+struct ActorSplit {
+  std::string_view before, middle, after;
+  uint64_t in_middle = 0, outside = 0;  // numbers of elements
+};
+
+// Reads a list whose elements each begin with an actor. `skip` skips the rest of one element.
+template <typename Skip>
+ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
+  Reader r = from;
+  const uint64_t count = r.count();
+  uint64_t left = count;
+  const auto take_while = [&](auto belongs) __attribute__((always_inline)) {
+    const char* const begin = r.position();
+    for (Reader next = r; left > 0 && belongs(Actor::decode(next)); --left, r = next) skip(next);
+    return std::string_view(begin, r.position());
+  };
+  ActorSplit split;
+  split.before = take_while([&](const Actor& actor) { return actor < first; });
+  split.in_middle = left;
+  split.middle = take_while([&](const Actor& actor) { return !(last < actor); });
+  split.in_middle -= left;
+  split.after = take_while([](const Actor&) { return true; });
+  split.outside = count - split.in_middle;
+  from = r;
+  return split;
+}
+
+}  // namespace
+
 // Accepts only bytes that Record::decode would accept too.
 bool EncodedRecord::read(std::string_view bytes) {
-  trust(bytes);
-  Siblings sibling(rest_);
+  Reader r(bytes);
+  context_.read_runs(r, r.count());
+  count_ = r.count();
+  siblings_ = {r.position(), r.left()};
+  EncodedSiblings sibling(siblings_, count_);
   Context::Cursor seen(context_);
-  for (Dot before; sibling != Siblings::End(); ++sibling) {
+  for (Dot before; sibling != EncodedSiblings::End(); ++sibling) {
     if (!seen.contains(sibling->dot) || !(before < sibling->dot)) return false;
     before = sibling->dot;
   }
-  return sibling.are_all();
+  return has_only_siblings(sibling.rest());
 }
 
-void EncodedRecord::trust(std::string_view bytes) {
-  Reader r(bytes);
-  context_.read(r);
-  rest_ = bytes.substr(bytes.size() - r.left());
-}
+// Only the updates of actors that this record's context names can change. A single write names few actors, so most of
+// `older` is skipped, and copied to `out` as it is.
+EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::string& out) {
+  using Part = EncodedSiblings::Part;
+  if (context_.empty()) return Joined::kSame;
+  const Actor first = context_.runs().front().actor, last = context_.runs().back().actor;
+  Reader r(older.empty() ? std::string_view("\0\0\0\0", 4) : older);
+  const ActorSplit runs = split_by_actor(
+      r, first, last, [](Reader & run) __attribute__((always_inline)) {
+        run.u64();
+        run.u64();
+      });
+  const ActorSplit siblings = split_by_actor(
+      r, first, last, [](Reader & sibling) __attribute__((always_inline)) {
+        sibling.u64();
+        skip_content(sibling);
+      });
+  if (!has_only_siblings(r)) return Joined::kUnclear;
+  Reader affected_runs(runs.middle);
+  affected_.read_runs(affected_runs, runs.in_middle);
 
-void EncodedRecord::clear() {
-  context_ = {};
-  rest_ = std::string_view("\0\0\0", 3);
-}
-
-EncodedRecord::Joined EncodedRecord::join(const EncodedRecord& newer, std::string& out) {
   kept_.clear();
-  size_t count = 0;
-  size_t size = 0;
+  uint64_t count = siblings.outside;
   bool damaged = false;
-  const auto keep = [&](const Siblings::Part& part) {
+  const auto keep = [&](const Part& part) {
     ++count;
-    size += part.bytes.size();
     if (!kept_.empty() && kept_.back().data() + kept_.back().size() == part.bytes.data()) {
       kept_.back() = {kept_.back().data(), kept_.back().size() + part.bytes.size()};
     } else {
       kept_.push_back(part.bytes);
     }
   };
-  Siblings ours(rest_);
-  Siblings theirs(newer.rest_);
-  const bool changed = join_siblings(ours, Siblings::End(), context_, theirs, Siblings::End(), newer.context_, keep,
-                                     keep, [&](const Siblings::Part& one, const Siblings::Part& other) {
-                                       damaged |= one.bytes != other.bytes;
-                                       keep(one);
-                                       return false;
-                                     });
-  if (damaged || !ours.are_all() || !theirs.are_all()) return Joined::kUnclear;
-  if (!changed && context_.contains(newer.context_)) return Joined::kSame;
+  const auto keep_one = [&](const Part& one, const Part& other) {
+    damaged |= one.bytes != other.bytes;
+    keep(one);
+    return false;
+  };
+  bool changed =
+      join_siblings(EncodedSiblings(siblings.middle, siblings.in_middle), EncodedSiblings::End(), affected_,
+                    EncodedSiblings(siblings_, count_), EncodedSiblings::End(), context_, keep, keep, keep_one);
+  if (damaged) return Joined::kUnclear;
+  changed |= affected_.add(context_);
+  if (!changed) return Joined::kSame;
 
+  constexpr size_t kMostRunBytes = 36;
   out.clear();
-  out.reserve(size + 40 * (context_.runs().size() + newer.context_.runs().size()) + 16);
+  out.reserve(older.size() + siblings_.size() + kMostRunBytes * (context_.runs().size() + 1));
   Writer w(out);
-  if (newer.context_.contains(context_)) {
-    newer.context_.encode(w);
-  } else {
-    Context both = context_;
-    both.add(newer.context_);
-    both.encode(w);
-  }
+  w.u64(runs.outside + affected_.runs().size());
+  out += runs.before;
+  affected_.encode_runs(w);
+  out += runs.after;
   w.u64(count);
-  for (const std::string_view siblings : kept_) out.append(siblings);
+  out += siblings.before;
+  for (const std::string_view piece : kept_) out += piece;
+  out += siblings.after;
   w.u64(0);  // the record has no counter tallies
   w.u64(0);  // the record has no linearizable register
   return Joined::kNews;

@@ -16,27 +16,28 @@ class EncodedRecord {
   // Validates `bytes` and makes this object a view of them, without copying. Returns false if the bytes are malformed,
   // or if the record holds a counter or a linearizable register.
   bool read(std::string_view bytes);
-  void trust(std::string_view bytes);  // like read(), but without validation
-  void clear();                        // views an empty record
+  const Context& context() const { return context_; }
 
   enum class Joined {
-    kSame,  // merging `newer` would change nothing
+    kSame,  // merging this record would not change `older`
     kNews,  // the merged record was written to `out`
-    // join() cannot merge these records, so the caller must decode them and use Record::merge. There are two causes:
-    //   - a record that was passed to trust() holds a counter or a linearizable register;
+    // The caller must decode the records and use Record::merge. There are two causes:
+    //   - `older` holds a counter or a linearizable register;
     //   - the records have different contents for the same dot, because of corruption.
     kUnclear,
   };
-  // Merges this record with `newer`. Both objects keep their buffers, so reusing them avoids allocations.
-  Joined join(const EncodedRecord& newer, std::string& out);
+  // Merges this record into `older`, which must be a valid encoded record, or empty. The object keeps its buffers, so
+  // reusing it avoids allocations.
+  Joined merge_into(std::string_view older, std::string& out);
 
  private:
-  class Siblings;
-
   Context context_;
-  std::string_view rest_;  // the bytes after the context
-  // The siblings that survive join(). Siblings that are adjacent in memory are kept as one piece.
-  std::vector<std::string_view> kept_;
+  uint64_t count_ = 0;         // the number of siblings
+  std::string_view siblings_;  // their encoding
+
+  // Scratch space for merge_into().
+  Context affected_;                    // the part of the older record's context that the merge can change
+  std::vector<std::string_view> kept_;  // the surviving siblings; those that are adjacent in memory form one piece
 };
 
 }  // namespace node

@@ -11,8 +11,9 @@ namespace node {
 //     kept sibling differs from the one in `a`.
 template <typename IteratorA, typename EndA, typename IteratorB, typename EndB, typename KeepA, typename KeepB,
           typename KeepOne>
-bool join_siblings(IteratorA&& a, const EndA& a_end, const Context& context_a, IteratorB&& b, const EndB& b_end,
-                   const Context& context_b, KeepA keep_a, KeepB keep_b, KeepOne keep_one) {
+[[gnu::always_inline]] inline bool join_siblings(IteratorA&& a, const EndA& a_end, const Context& context_a,
+                                                 IteratorB&& b, const EndB& b_end, const Context& context_b,
+                                                 KeepA keep_a, KeepB keep_b, KeepOne keep_one) {
   Context::Cursor seen_by_a(context_a);
   Context::Cursor seen_by_b(context_b);
   bool changed = false;

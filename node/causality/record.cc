@@ -15,7 +15,7 @@ void encode_line(Writer& w, const CartLine& line) {
 }
 
 void decode_line(Reader& r, CartLine& line) {
-  line.item = r.string();
+  line.item += r.string();  // quicker than an assignment, which has to allow for overlap
   line.quantity = r.i64();
 }
 
@@ -108,28 +108,6 @@ bool merge_tallies(std::vector<Tally>& a, const std::vector<Tally>& b) {
 }
 
 }  // namespace
-
-void skip_content(Reader& r) {
-  switch (r.u64()) {
-    case 0:  // a PlainValue and a CartLine are each encoded as a string and a number
-    case 1:
-      r.string();
-      r.i64();
-      return;
-    case 2: {
-      r.i64();
-      const uint64_t count = r.count();
-      for (uint64_t i = 0; i < count && r.ok(); ++i) {
-        Dot::decode(r);
-        r.string();
-        r.i64();
-      }
-      return;
-    }
-    default:
-      r.fail();
-  }
-}
 
 const Sibling* Record::find(const Dot& dot) const {
   auto it = std::lower_bound(siblings.begin(), siblings.end(), dot, by_dot);

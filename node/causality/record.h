@@ -58,7 +58,6 @@ struct WholeCart {
 };
 
 using Content = std::variant<PlainValue, CartLine, WholeCart>;
-void skip_content(Reader& r);  // skips one encoded Content; fails wherever decoding would
 
 struct Sibling {
   Dot dot;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "node/base/joined.h"
 #include "node/wire/resp.h"
 
 namespace node {
@@ -91,26 +90,34 @@ bool Coordinator::has_room(Turn& turn, size_t waiting) {
 }
 
 std::string Coordinator::meta_of(const Request& request) const {
-  std::vector<std::string> acks;
-  std::vector<std::string> hints;
+  std::string acks, hints;
+  const auto list = [this](std::string& names, NodeIndex node) {
+    if (!names.empty()) names += ',';
+    names += replica_.name(node);
+  };
   const bool answered = request.plain_read() || (request.command.is_read() && request.copies.empty());
   for (const Request::Answer& a : request.answers) {
-    if (answered) acks.push_back(replica_.name(a.node));
+    if (answered) list(acks, a.node);
   }
   for (const Request::Copy& copy : request.copies) {
     if (answered || !copy.acknowledged) continue;
-    if (copy.holder == copy.home) {
-      acks.push_back(replica_.name(copy.holder));
-    } else {
-      hints.push_back(replica_.name(copy.holder) + ">" + replica_.name(copy.home));
-    }
+    list(copy.holder == copy.home ? acks : hints, copy.holder);
+    if (copy.holder != copy.home) hints += ">" + replica_.name(copy.home);
   }
+  const std::string r = std::to_string(request.quorum.r), w = std::to_string(request.quorum.w);
+  const std::string_view meta[] = {"coordinator", replica_.name(replica_.self()),
+                                   "mode",        name_of(request.quorum.mode),
+                                   "r",           r,
+                                   "w",           w,
+                                   "acks",        acks,
+                                   "hints",       hints};
+  constexpr size_t kUsualMetaBytes = 160;
   std::string resp;
+  resp.reserve(request.reply.size() + kUsualMetaBytes);
   resp::array(resp, 2);
   resp += request.reply;
-  resp::words(resp, {"coordinator", replica_.name(replica_.self()), "mode", std::string(name_of(request.quorum.mode)),
-                     "r", std::to_string(request.quorum.r), "w", std::to_string(request.quorum.w), "acks", joined(acks),
-                     "hints", joined(hints)});
+  resp::array(resp, std::size(meta));
+  for (const std::string_view word : meta) resp::bulk(resp, word);
   return resp;
 }
 

@@ -49,14 +49,17 @@ std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
   return entries;
 }
 
-using Items = std::map<std::string, std::vector<CartEntry>>;
+using Items = std::map<std::string_view, std::vector<const CartEntry*>>;
 
-// Returns the additions that have not been removed, grouped by item. `of_set` selects the record's set (true) or its
-// cart (false).
-Items items_of(const Record& record, Merge merge, bool of_set) {
+// Groups additions by item. `of_set` selects those of the record's set (true) or of its cart (false).
+Items items_of(const std::vector<CartEntry>& entries, bool of_set) {
+  constexpr size_t kFewAdditions = 8;
   Items items;
-  for (CartEntry& entry : reconcile(record, merge)) {
-    if (entry.line.of_set() == of_set) items[entry.line.item].push_back(std::move(entry));
+  for (const CartEntry& entry : entries) {
+    if (entry.line.of_set() != of_set) continue;
+    std::vector<const CartEntry*>& additions = items[entry.line.item];
+    additions.reserve(kFewAdditions);
+    additions.push_back(&entry);
   }
   return items;
 }
@@ -160,16 +163,16 @@ void put_cart(std::string& reply, const Items& items) {
   resp::array(reply, items.size());
   for (const auto& [item, entries] : items) {
     int64_t quantity = 0;
-    for (const CartEntry& entry : entries) quantity += entry.line.quantity;
+    for (const CartEntry* entry : entries) quantity += entry->line.quantity;
     resp::array(reply, 3);
     resp::bulk(reply, item);
     // A negative quantity is shown as 0, but only in the reply. The record keeps negative quantities, because they may
     // arrive before the addition that they cancel.
     resp::integer(reply, std::max<int64_t>(quantity, 0));
     resp::array(reply, entries.size() * 2);
-    for (const CartEntry& entry : entries) {
-      resp::bulk(reply, entry.tag.to_string());
-      resp::integer(reply, entry.line.quantity);
+    for (const CartEntry* entry : entries) {
+      resp::bulk(reply, entry->tag.to_string());
+      resp::integer(reply, entry->line.quantity);
     }
   }
 }
@@ -181,7 +184,7 @@ void put_members(std::string& reply, const Items& items, bool with_tags) {
     resp::bulk(reply, member);
     if (!with_tags) continue;
     resp::array(reply, entries.size());
-    for (const CartEntry& entry : entries) resp::bulk(reply, entry.tag.to_string());
+    for (const CartEntry* entry : entries) resp::bulk(reply, entry->tag.to_string());
   }
 }
 
@@ -193,7 +196,8 @@ Applied apply_cart(const Command& command, const Record& local, const Record& se
 }
 
 std::string answer_cart(const Command& command, const Record& merged, Merge merge) {
-  const Items items = items_of(merged, merge, command.of_set());
+  const std::vector<CartEntry> entries = reconcile(merged, merge);
+  const Items items = items_of(entries, command.of_set());
   std::string reply;
   switch (command.kind) {
     case Command::Kind::kSmembers:

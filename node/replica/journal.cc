@@ -1,5 +1,7 @@
 #include "node/replica/journal.h"
 
+#include "node/base/holds.h"
+
 #include <algorithm>
 #include <cassert>
 
@@ -34,9 +36,7 @@ void Journal::when(uint64_t number, Continuation then) {
 }
 
 void Journal::acknowledge_nothing() {
-  std::erase_if(waits_, [](const Wait& wait) {
-    return std::holds_alternative<Acknowledge>(wait.then) || std::holds_alternative<LocalCopy>(wait.then);
-  });
+  std::erase_if(waits_, [](const Wait& wait) { return holds<Acknowledge, LocalCopy>(wait.then); });
 }
 
 void Journal::take_due(std::vector<Continuation>& due) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "node/base/holds.h"
 #include "node/wire/resp.h"
 
 namespace node {
@@ -47,7 +48,7 @@ Types types_in(const Record& record) {
   const auto add = [&](Type type) { types[static_cast<size_t>(type)] = true; };
   const auto add_line = [&](const CartLine& line) { add(line.of_set() ? Type::kSet : Type::kCart); };
   for (const Sibling& sibling : record.siblings) {
-    if (std::holds_alternative<PlainValue>(sibling.content)) add(Type::kPlain);
+    if (holds<PlainValue>(sibling.content)) add(Type::kPlain);
     if (const auto* line = std::get_if<CartLine>(&sibling.content)) add_line(*line);
     if (const auto* cart = std::get_if<WholeCart>(&sibling.content)) {
       for (const CartEntry& entry : cart->entries) add_line(entry.line);
@@ -95,9 +96,8 @@ size_t bytes_of(const Record& record) {
 }
 
 size_t siblings_of(const Record& record) {
-  return static_cast<size_t>(std::count_if(record.siblings.begin(), record.siblings.end(), [](const Sibling& sibling) {
-    return std::holds_alternative<PlainValue>(sibling.content);
-  }));
+  return static_cast<size_t>(std::count_if(record.siblings.begin(), record.siblings.end(),
+                                           [](const Sibling& sibling) { return holds<PlainValue>(sibling.content); }));
 }
 
 // Refuses a client's write that would grow a record beyond the limits. Merges between replicas are never refused,

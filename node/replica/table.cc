@@ -71,13 +71,8 @@ std::optional<uint64_t> RecordTable::merge(Turn& turn, Timers& timers, const Sto
   };
   const std::string_view before = latest_bytes(key);
   if (newer_.read(delta)) {
-    if (before.empty()) {
-      older_.clear();
-    } else {
-      older_.trust(before);
-    }
     std::string joined;
-    switch (older_.join(newer_, joined)) {
+    switch (newer_.merge_into(before, joined)) {
       case EncodedRecord::Joined::kSame:
         return as_it_is();
       case EncodedRecord::Joined::kNews:

@@ -70,7 +70,7 @@ class RecordTable {
   Table table_;
   Journal& journal_;
   Tree tree_;
-  EncodedRecord older_, newer_;  // scratch space for merge()
+  EncodedRecord newer_;  // scratch space for merge()
   uint64_t hashed_ = 0;
   std::deque<Staged> staged_;  // sorted by number
   // Key hash → journal number of the newest pending write; never iterated.

@@ -2,6 +2,7 @@
 // changes, so open requests can refer to nodes by index across membership changes.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -16,6 +17,14 @@ class Directory {
  public:
   static constexpr NodeIndex kNobody = UINT16_MAX;
   static constexpr size_t kMost = 1024;  // limit on names; a cluster has at most 256 members at a time
+
+  // Orders names from their last character, in which "n1" and "n2" differ. Unlike memcmp, this is inlined.
+  struct Backwards {
+    using is_transparent = void;
+    bool operator()(std::string_view a, std::string_view b) const {
+      return std::lexicographical_compare(a.rbegin(), a.rend(), b.rbegin(), b.rend());
+    }
+  };
 
   // Returns the node's index, assigning one if the name is new. Returns kNobody if the directory is full.
   NodeIndex add(const std::string& name) {
@@ -37,7 +46,7 @@ class Directory {
 
  private:
   std::vector<std::string> names_;
-  std::map<std::string, NodeIndex, std::less<>> numbers_;
+  std::map<std::string, NodeIndex, Backwards> numbers_;
 };
 
 }  // namespace node

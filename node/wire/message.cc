@@ -74,10 +74,13 @@ bool decode(std::string_view packet, Message& message) {
   return r.ok() && get_body(kind, r, message.body);
 }
 
-std::string_view kind_of(std::string_view packet) {
-  const uint64_t kind = Reader(packet).u64();
-  return packet.empty() || kind >= kNames.size() ? std::string_view() : kNames[kind];
+size_t kind_number(std::string_view packet) {
+  return packet.empty() ? kUnknownKind : std::min<size_t>(Reader(packet).u64(), kUnknownKind);
 }
+
+std::string_view kind_name(size_t number) { return number < kUnknownKind ? kNames[number] : std::string_view(); }
+
+std::string_view kind_of(std::string_view packet) { return kind_name(kind_number(packet)); }
 
 std::string_view cause_of(std::string_view packet) {
   Reader r(packet);

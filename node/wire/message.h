@@ -353,6 +353,10 @@ struct Message {
 Packet encode(std::string_view from, const RequestId& id, uint64_t epoch, const Body& body);
 inline Packet encode(const Message& message) { return encode(message.from, message.id, message.epoch, message.body); }
 bool decode(std::string_view packet, Message& message);
+// The position of the packet's kind in Body, or kUnknownKind.
+constexpr size_t kUnknownKind = std::variant_size_v<Body>;
+size_t kind_number(std::string_view packet);
+std::string_view kind_name(size_t number);
 // kind_of, cause_of and key_of inspect a packet without decoding it. kind_of returns a name such as "WRITE", or empty
 // for an unknown kind. cause_of returns the encoded request id.
 std::string_view kind_of(std::string_view packet);

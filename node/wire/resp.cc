@@ -19,12 +19,21 @@ constexpr size_t kMaxHeaderBytes = 32;
 constexpr size_t kTrustedReserveBytes = 64u << 10;
 constexpr size_t kKeptBufferBytes = 16u << 10;
 
+char* put_line_end(char* at) {
+  *at++ = '\r';
+  *at++ = '\n';
+  return at;
+}
+
+// Writes at most kMaxHeaderBytes, and returns their end.
+char* put_number_line(char* at, char type, int64_t value) {
+  *at = type;
+  return put_line_end(std::to_chars(at + 1, at + kMaxHeaderBytes - 2, value).ptr);
+}
+
 void number_line(std::string& out, char type, int64_t value) {
-  char line[32] = {type};
-  char* end = std::to_chars(line + 1, line + sizeof line, value).ptr;
-  *end++ = '\r';
-  *end++ = '\n';
-  out.append(line, static_cast<size_t>(end - line));
+  char line[kMaxHeaderBytes];
+  out.append(line, static_cast<size_t>(put_number_line(line, type, value) - line));
 }
 
 void text_line(std::string& out, char type, std::string_view text) {
@@ -131,6 +140,13 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
+  // Most words are short, and one append costs less than three.
+  if (constexpr size_t kShort = 30; bytes.size() <= kShort) {
+    char line[kMaxHeaderBytes + kShort + 2];
+    char* const word = put_number_line(line, '$', static_cast<int64_t>(bytes.size()));
+    out.append(line, static_cast<size_t>(put_line_end(std::copy(bytes.begin(), bytes.end(), word)) - line));
+    return;
+  }
   // If `out` is empty, `bytes` is probably the whole reply, so allocate the reply's memory in one step.
   if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());
   bulk_head(out, bytes.size());

@@ -308,7 +308,8 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   auto played = play(settings, system, {.directory = directory});
   if (!played) return played;
   const std::string results = pretty_json(checkers::to_value(played->judgement));
-  auto kept = write_artifacts(directory, settings, played->history, played->schedule.faults, results);
+  auto kept = write_exports(directory, settings, played->history, played->schedule.faults);
+  if (kept) kept = write_file(directory / "results.json", results);
   if (!kept) return tl::unexpected(kept.error());
   return played;
 }

@@ -39,7 +39,7 @@ Context context_of(const Json& runs) {
   Context context;
   for (const Json& run : runs) {
     const Actor actor = Actor::parse(run[0].get<std::string>());
-    for (uint64_t n = run[1]; n <= run[2].get<uint64_t>(); ++n) context.add({actor, n});
+    for (uint64_t n = run[1]; n <= run[2].get<uint64_t>(); ++n) context.add(node::Dot{actor, n});
   }
   return context;
 }

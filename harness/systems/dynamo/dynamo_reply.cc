@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 namespace harness {
@@ -25,8 +26,32 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 }
 
 void add_once(List& nodes, std::string_view node) {
-  const bool known = std::any_of(nodes.begin(), nodes.end(), [node](const Value& v) { return v.string() == node; });
-  if (!known) nodes.emplace_back(node);
+  const bool known = std::any_of(nodes.cbegin(), nodes.cend(), [node](const Value& v) { return v.string() == node; });
+  if (!known) nodes.push_back(node);
+}
+
+Value fields_of(std::string_view coordinator, std::string_view acked, std::string_view hinted) {
+  Map fields;
+  if (!coordinator.empty()) fields.emplace_back("coordinator", coordinator);
+  List acks;
+  for (const std::string_view node : split(acked, ',')) add_once(acks, node);
+  const std::vector<std::string_view> hints = split(hinted, ',');  // each has the form HOLDER>INTENDED_REPLICA
+  if (!hints.empty()) fields.emplace_back("homes", acks);
+  for (const std::string_view hint : hints) add_once(acks, hint.substr(0, hint.find('>')));
+  fields.emplace_back("acks", std::move(acks));
+  fields.emplace_back("hints", static_cast<int64_t>(hints.size()));
+  return fields;
+}
+
+// Like fields_of(). Replies repeat a few combinations of nodes, so the events of a history can share one value for
+// each.
+const Value& shared_fields_of(std::string_view coordinator, std::string_view acked, std::string_view hinted) {
+  constexpr size_t kMostKnown = 4096;
+  thread_local std::unordered_map<std::string, Value> known;
+  if (known.size() == kMostKnown) known.clear();
+  Value& fields = known[std::string(coordinator).append(1, ' ').append(acked).append(1, ' ').append(hinted)];
+  if (fields.is_null()) fields = fields_of(coordinator, acked, hinted);
+  return fields;
 }
 
 }  // namespace
@@ -36,31 +61,13 @@ Parsed<Answer> parse_answer(const Reply& reply) {
   if (!pair || reply.elements[1].kind != Kind::kArray || reply.elements[1].elements.size() % 2 != 0) {
     return expected_but("[reply, meta]", reply);
   }
-  Answer answer;
-  answer.reply = &reply.elements[0];
-  List acks;
-  List hint_keepers;
-  int64_t hints = 0;
-  const std::vector<Reply>& meta = reply.elements[1].elements;
-  for (size_t i = 0; i < meta.size(); i += 2) {
-    const std::string& name = meta[i].text;
-    const Reply& value = meta[i + 1];
-    if (name == "coordinator") {
-      answer.fields.set(name, value.text);
-    } else if (name == "acks") {
-      for (std::string_view node : split(value.text, ',')) add_once(acks, node);
-    } else if (name == "hints") {
-      for (std::string_view hint : split(value.text, ',')) {  // each hint has the form HOLDER>INTENDED_REPLICA
-        ++hints;
-        hint_keepers.emplace_back(hint.substr(0, hint.find('>')));
-      }
+  const auto meta = [&pairs = reply.elements[1].elements](std::string_view name) -> std::string_view {
+    for (size_t i = 0; i < pairs.size(); i += 2) {
+      if (pairs[i].text == name) return pairs[i + 1].text;
     }
-  }
-  if (hints > 0) answer.fields.set("homes", acks);
-  for (const Value& keeper : hint_keepers) add_once(acks, keeper.string());
-  answer.fields.set("acks", std::move(acks));
-  answer.fields.set("hints", hints);
-  return answer;
+    return {};
+  };
+  return Answer{&reply.elements[0], shared_fields_of(meta("coordinator"), meta("acks"), meta("hints"))};
 }
 
 Parsed<std::string> parse_context(const Reply& reply) {
@@ -86,6 +93,7 @@ Parsed<Versions> parse_versions(const Reply& reply) {
 Parsed<Value> parse_cart(const Reply& reply) {
   if (reply.kind != Kind::kArray) return expected_but("an array of items", reply);
   List cart;
+  cart.reserve(reply.elements.size());
   for (const Reply& line : reply.elements) {
     if (line.kind != Kind::kArray || line.elements.size() != 3 || line.elements[2].kind != Kind::kArray ||
         line.elements[2].elements.size() % 2 != 0) {
@@ -95,12 +103,18 @@ Parsed<Value> parse_cart(const Reply& reply) {
     if (!quantity) return tl::unexpected(quantity.error());
     Map tags;
     const std::vector<Reply>& pairs = line.elements[2].elements;
+    tags.reserve(pairs.size() / 2);
     for (size_t i = 0; i < pairs.size(); i += 2) {
       const Parsed<int64_t> tagged = parse_integer(pairs[i + 1]);
       if (!tagged) return tl::unexpected(tagged.error());
       tags.emplace_back(pairs[i].text, *tagged);
     }
-    cart.emplace_back(Map{{"item", line.elements[0].text}, {"quantity", *quantity}, {"tags", std::move(tags)}});
+    Map entry;
+    entry.reserve(3);
+    entry.emplace_back("item", line.elements[0].text);
+    entry.emplace_back("quantity", *quantity);
+    entry.emplace_back("tags", std::move(tags));
+    cart.push_back(std::move(entry));
   }
   return Value(std::move(cart));
 }
@@ -114,7 +128,7 @@ Parsed<Value> parse_set(const Reply& reply) {
     }
     Parsed<List> tags = parse_tags(line.elements[1]);
     if (!tags) return tl::unexpected(tags.error());
-    set.emplace_back(Map{{"member", line.elements[0].text}, {"tags", std::move(*tags)}});
+    set.push_back(Map{{"member", line.elements[0].text}, {"tags", std::move(*tags)}});
   }
   return Value(std::move(set));
 }
@@ -122,9 +136,10 @@ Parsed<Value> parse_set(const Reply& reply) {
 Parsed<List> parse_tags(const Reply& reply) {
   if (reply.kind != Kind::kArray) return expected_but("an array of tags", reply);
   List tags;
+  tags.reserve(reply.elements.size());
   for (const Reply& tag : reply.elements) {
     if (!is_text(tag)) return expected_but("a tag", tag);
-    tags.emplace_back(tag.text);
+    tags.push_back(tag.text);
   }
   return tags;
 }

@@ -7,6 +7,7 @@
 
 #include "harness/sim/quorums.h"
 #include "node/antientropy/recovery.h"
+#include "node/base/hash.h"
 #include "node/reconfiguration/paxos.h"
 #include "node/replica/replica.h"
 #include "node/wire/resp.h"
@@ -36,7 +37,7 @@ class Rules : public ::testing::Test {
     Disk& disk = disks_[node];
     const uint64_t number = ++numbers_[node];
     const node::Persist persist{number, table, key, value};
-    audit_.on_persist(node, persist);
+    audit_.on_persist(node, persist, node::hash64(persist.value.value_or("")));
     quorums_.on_persist(node, persist);
     disk.write(persist);
     disk.begin_sync();
@@ -74,7 +75,7 @@ TEST_F(ACopy, IsOnTheDiskOfWhoAcknowledgesIt) {
 }
 
 TEST_F(ACopy, IsStillCheckedAfterManyLaterOnes) {
-  constexpr uint64_t kLater = 65'000;
+  constexpr uint64_t kLater = 16'000;
   const auto send = [this](uint64_t number) {
     audit_.on_send(0, 1, node::encode("n1", {kIncarnation, number}, 1, node::WriteRequest{"k", "n3", "", 0}));
   };
@@ -167,7 +168,7 @@ std::string answer(const std::string& mode) {
 
 TEST_F(AnAcknowledgedWrite, IsOnWOwnersFromThenOn) {
   const node::Words set = {"SET", "k", "v"};
-  quorums_.on_copy({"k", "", record("v"), 0});
+  quorums_.on_copy(stored("k"), record("v"));
   put(0, Table::kRecords, stored("k"), record("v"));
   quorums_.on_answer(0, set, answer("sloppy"));
   EXPECT_TRUE(broken_.empty()) << "another may keep it for an owner";

@@ -407,13 +407,20 @@ RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   // Sometimes merge `older` into `newer`, so that the two agree. Independent random records often give the same dot
   // different contents, and the code under test treats that as corruption.
   if (*rc::gen::arbitrary<bool>()) newer.merge(older);
+  // Sometimes keep only one actor's updates, as in the delta of a single write.
+  if (!newer.context.empty() && *rc::gen::arbitrary<bool>()) {
+    const Context::Run run = *rc::gen::elementOf(newer.context.runs());
+    newer.context = {};
+    for (uint64_t n = run.first; n <= std::min(run.last, run.first + 8); ++n) newer.context.add(Dot{run.actor, n});
+    std::erase_if(newer.siblings, [&](const Sibling& sibling) { return !newer.context.contains(sibling.dot); });
+  }
   const std::string older_bytes = older.encode(), newer_bytes = newer.encode();
-  EncodedRecord a, b;
-  RC_ASSERT(a.read(older_bytes) && b.read(newer_bytes));
+  EncodedRecord encoded;
+  RC_ASSERT(encoded.read(newer_bytes));
   Record merged = older;
   const bool changed = merged.merge(newer);
   std::string joined;
-  const EncodedRecord::Joined how = a.join(b, joined);
+  const EncodedRecord::Joined how = encoded.merge_into(older_bytes, joined);
   RC_CLASSIFY(how == EncodedRecord::Joined::kNews, "news");
   RC_CLASSIFY(how == EncodedRecord::Joined::kUnclear, "unclear");
   const bool damaged = std::any_of(newer.siblings.begin(), newer.siblings.end(), [&](const Sibling& sibling) {
@@ -424,8 +431,16 @@ RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   if (damaged) return;
   RC_ASSERT((how == EncodedRecord::Joined::kNews) == changed);
   if (changed) RC_ASSERT(joined == merged.encode());
-  a.clear();
-  if (a.join(b, joined) == EncodedRecord::Joined::kNews) RC_ASSERT(joined == newer_bytes);
+  if (encoded.merge_into("", joined) == EncodedRecord::Joined::kNews) RC_ASSERT(joined == newer_bytes);
+}
+
+RC_GTEST_PROP(EncodedRecordProperty, LeavesCountersAndRegistersToTheCaller, ()) {
+  const Record older = *a_record();
+  const std::string newer_bytes = siblings_alone().encode();
+  EncodedRecord encoded;
+  RC_PRE(encoded.read(newer_bytes) && !encoded.context().empty() && !(older.tallies.empty() && older.linear.empty()));
+  std::string joined;
+  RC_ASSERT(encoded.merge_into(older.encode(), joined) == EncodedRecord::Joined::kUnclear);
 }
 
 RC_GTEST_PROP(EncodedRecordProperty, ReadsNothingThatIsNoRecordOrHoldsMoreThanSiblings, ()) {
