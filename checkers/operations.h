@@ -34,6 +34,7 @@ struct Operation {
   int w = 0;
   bool strict = false;
   Outcome outcome = Outcome::kInfo;
+  bool may_be_final = true;  // false spares final() its search of the fields
 
   bool ok() const { return outcome == Outcome::kOk; }
   bool failed() const { return outcome == Outcome::kFail; }  // true if the operation surely had no effect
@@ -48,7 +49,7 @@ struct Operation {
   const Value& field(std::string_view name) const;
   std::string session() const { return field("session").string(); }
   int64_t seq() const { return field("seq").integer(); }
-  bool final() const { return field("final").boolean() || field("final?").boolean(); }
+  bool final() const { return may_be_final && (field("final").boolean() || field("final?").boolean()); }
   std::string node() const { return field("node").string(); }
   std::vector<std::string> acks() const;
   // The number of attempts that may have reached the store, at least 1.

@@ -82,7 +82,7 @@ class Cart : public Workload {
       // Minimizing a schedule may have dropped the operations from which the process learned the item's tags (ids of
       // additions). The removal is then sent without tags, and the node looks them up.
       operation.has_observed = known != view.tags.end();
-      if (operation.has_observed) operation.observed = known->second;
+      if (operation.has_observed) operation.observed = known->second.all();
     }
     return operation;
   }
@@ -95,7 +95,7 @@ class Cart : public Workload {
     // A failed addition's sequence number is not reused, so that each id (session:seq) belongs to only one addition.
     if (outcome == EventType::kFail) return;
     if (operation.f == "add") {
-      view->tags[operation.value[style_.item].string()].push_back(operation.value["tag"].string());
+      view->tags[operation.value[style_.item].string()].add(operation.value["tag"].string());
     } else if (operation.f == "remove") {
       forget_tags(*view, value[style_.item].string(), value["removed"]);
       if (!tags_) view->tags.erase(operation.value[style_.item].string());
@@ -103,12 +103,7 @@ class Cart : public Workload {
       view->tags.clear();
       for (const Value& line : value.list()) {
         const Value& tags = line["tags"];
-        const size_t count = tags.map().size() + tags.list().size();
-        if (count == 0) continue;
-        std::vector<std::string>& known = view->tags[line[style_.item].string()];
-        known.reserve(count);
-        for (const auto& [tag, quantity] : tags.map()) known.push_back(tag);
-        for (const Value& tag : tags.list()) known.push_back(tag.string());
+        if (!tags.map().empty() || !tags.list().empty()) view->tags[line[style_.item].string()].read(tags);
       }
     }
   }
@@ -124,11 +119,33 @@ class Cart : public Workload {
   }
 
  private:
+  // The tags of one item that a process knows. Most are replaced by the next read before they are used, so those of a
+  // read stay in the form that the read returned until then.
+  class Tags {
+   public:
+    void read(Value tags) { read_ = std::move(tags); }
+    void add(std::string tag) { tags_.push_back(std::move(tag)); }
+    std::vector<std::string>& all() {
+      if (read_.is_null()) return tags_;
+      std::vector<std::string> all;
+      all.reserve(read_.map().size() + read_.list().size() + tags_.size());
+      for (const auto& [tag, quantity] : read_.map()) all.push_back(tag);
+      for (const Value& tag : read_.list()) all.push_back(tag.string());
+      std::move(tags_.begin(), tags_.end(), std::back_inserter(all));
+      read_ = {};
+      return tags_ = std::move(all);
+    }
+
+   private:
+    Value read_;
+    std::vector<std::string> tags_;  // these come after those of read_
+  };
+
   // What a process knows of a cart: the result of the process's last read, plus what the process has added and removed
   // since.
   struct View {
     int64_t seq = 0;
-    std::map<std::string, std::vector<std::string>> tags;  // the known tags of each item; no list is empty
+    std::map<std::string, Tags, std::less<>> tags;  // the known tags of each item; an item without any is left out
   };
 
   static std::ptrdiff_t items_of(const Style& style, const Shape& shape) {
@@ -191,8 +208,9 @@ class Cart : public Workload {
   static void forget_tags(View& view, const std::string& item, const Value& removed) {
     auto known = view.tags.find(item);
     if (known == view.tags.end()) return;
-    for (const Value& tag : removed.list()) std::erase(known->second, tag.string());
-    if (known->second.empty()) view.tags.erase(known);
+    std::vector<std::string>& tags = known->second.all();
+    for (const Value& tag : removed.list()) std::erase(tags, tag.string());
+    if (tags.empty()) view.tags.erase(known);
   }
 
   const Style& style_;

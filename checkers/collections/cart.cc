@@ -77,22 +77,28 @@ class CartChecker {
 // that were found correct in earlier reads are cached. A tag (the id of an addition) belongs to one item, so duplicate
 // tags are looked for only within each item.
 bool CartChecker::is_in_order(const CartHistory& cart, const Operation& read) {
-  std::unordered_set<std::string_view> items;
+  TextTable items;
+  uint32_t entries = 0;
+  std::vector<const Addition*> here;
   for (const Value& entry : read.result().list()) {
     const Value& tags = entry["tags"];
     const std::string& item = item_of(entry).string();
-    if (!tags.is_map() || !items.insert(item).second) return false;
+    if (!tags.is_map() || items.number(item, entries) != entries) return false;
+    ++entries;
     Shown& shown = in_order_[&tags.map()];
     if (shown.item != item || shown.returned > read.returned) {
       int64_t sum = 0;
-      std::unordered_set<const Addition*> here;
+      here.clear();
       for (const auto& [tag, quantity] : tags.map()) {
         const Addition* addition = cart.find(tag);
         if (addition == nullptr || addition->operation->failed() || read.returned < addition->operation->invoked ||
-            addition->item != item || addition->quantity != quantity.integer() || !here.insert(addition).second)
+            addition->item != item || addition->quantity != quantity.integer())
           return false;
         sum += addition->quantity;
+        here.push_back(addition);
       }
+      std::sort(here.begin(), here.end());
+      if (std::adjacent_find(here.begin(), here.end()) != here.end()) return false;
       shown = {item, sum, read.returned};
     }
     if (collection_ == Collection::kCart && entry["quantity"].integer() != std::max<int64_t>(0, shown.sum))

@@ -2,16 +2,21 @@
 
 #include <algorithm>
 
+#include "checkers/common/prefetch.h"
+
 namespace checkers {
 
 CartHistory::CartHistory(const KeyOperations& key, Collection collection) : collection_(collection) {
-  for (const Operation* operation : key.operations) {
-    if (operation->f() == "add") note_addition(*operation);
-    if (operation->f() == "read" && operation->ok()) reads_.push_back(operation);
+  std::vector<const Operation*> removals;
+  for (size_t i = 0; i < key.operations.size(); ++i) {
+    prefetch_ahead(key, i);
+    const Operation* operation = key.operations[i];
+    const std::string_view f = operation->f();
+    if (f == "add") note_addition(*operation);
+    if (f == "read" && operation->ok()) reads_.push_back(operation);
+    if (f == "remove" && !operation->failed()) removals.push_back(operation);
   }
-  for (const Operation* operation : key.operations) {
-    if (operation->f() == "remove" && !operation->failed()) note_removal(*operation);
-  }
+  for (const Operation* removal : removals) note_removal(*removal);
   hide_by_blind_removals();
   if (collection_ == Collection::kSet) hide_with_those_that_superseded();
 }
@@ -19,25 +24,34 @@ CartHistory::CartHistory(const KeyOperations& key, Collection collection) : coll
 void CartHistory::note_addition(const Operation& operation) {
   const Value& argument = operation.argument();
   const std::string_view item = item_of(argument).string();
-  const int64_t quantity = argument["quantity"].is_int() ? argument["quantity"].integer() : 1;
-  if (!operation.failed()) first_attempts_.emplace(item, operation.invoked);
-  const Value& tag = argument["tag"].is_string() ? argument["tag"] : operation.result()["tag"];
+  const Value &amount = argument["quantity"], &own_tag = argument["tag"];
+  const int64_t quantity = amount.is_int() ? amount.integer() : 1;
+  if (!operation.failed()) first_attempts_.try_emplace(item, operation.invoked);
+  const Value& tag = own_tag.is_string() ? own_tag : operation.result()["tag"];
   if (!tag.is_string()) {
     if (!operation.failed()) ++untagged_[{item, quantity}];
     return;
   }
   // Two additions may have the same tag (id): after a failed addition, the client reuses its sequence number, and
   // therefore its tag.
-  const auto [found, fresh] = by_tag_.emplace(tag.string(), additions_.size());
-  if (!fresh && additions_[found->second].operation->failed()) found->second = additions_.size();
+  const auto fresh = static_cast<uint32_t>(by_tag_.size());
+  const uint32_t number = tags_.number(tag.string(), fresh);
+  if (number == fresh) {
+    by_tag_.push_back(additions_.size());
+  } else if (additions_[by_tag_[number]].operation->failed()) {
+    by_tag_[number] = additions_.size();
+  }
   additions_.push_back({&operation, tag.string(), item, quantity});
 }
 
-void CartHistory::hide(std::string_view tag, int64_t from) {
-  const auto found = by_tag_.find(tag);
-  if (found == by_tag_.end()) return;
-  Addition& addition = additions_[found->second];
+// Notes that a removal which began at `from` may have deleted the addition. Returns the addition, or null if no
+// addition has this tag.
+Addition* CartHistory::hide(std::string_view tag, int64_t from) {
+  const uint32_t number = tags_.find(tag);
+  if (number == kNoNumber) return nullptr;
+  Addition& addition = additions_[by_tag_[number]];
   addition.hidden_from = std::min(addition.hidden_from, from);
+  return &addition;
 }
 
 void CartHistory::note_removal(const Operation& operation) {
@@ -45,10 +59,9 @@ void CartHistory::note_removal(const Operation& operation) {
   removals_[item].push_back(&operation);
   acknowledged_removals_ += operation.ok();
   for (const Value& tag : operation.result()["removed"].list()) {
-    hide(tag.string(), operation.invoked);
-    const auto found = by_tag_.find(tag.string());
-    if (found == by_tag_.end()) continue;
-    const Operation*& by = additions_[found->second].removed_by;
+    Addition* addition = hide(tag.string(), operation.invoked);
+    if (addition == nullptr) continue;
+    const Operation*& by = addition->removed_by;
     if (by == nullptr || operation.returned < by->returned) by = &operation;
   }
   const Value& observed = operation.field("observed");
@@ -129,8 +142,8 @@ bool CartHistory::beside_another(const Operation& removal) const {
 }
 
 const Addition* CartHistory::find(std::string_view tag) const {
-  const auto found = by_tag_.find(tag);
-  return found == by_tag_.end() ? nullptr : &additions_[found->second];
+  const uint32_t number = tags_.find(tag);
+  return number == kNoNumber ? nullptr : &additions_[by_tag_[number]];
 }
 
 int64_t CartHistory::first_attempt(std::string_view item) const {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "checkers/common/entries.h"
+#include "checkers/numbering.h"
 #include "checkers/operations.h"
 
 namespace checkers {
@@ -53,13 +54,14 @@ class CartHistory {
  private:
   void note_addition(const Operation& operation);
   void note_removal(const Operation& operation);
-  void hide(std::string_view tag, int64_t from);
+  Addition* hide(std::string_view tag, int64_t from);
   void hide_by_blind_removals();
   void hide_with_those_that_superseded();
 
   const Collection collection_;
   std::vector<Addition> additions_;
-  std::unordered_map<std::string_view, size_t> by_tag_;
+  TextTable tags_;
+  std::vector<size_t> by_tag_;  // for each number in tags_, a position in additions_
   std::vector<const Operation*> reads_;
   std::vector<const Operation*> looking_removals_;
   std::vector<const Operation*> silent_removals_;

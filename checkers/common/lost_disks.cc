@@ -99,16 +99,17 @@ bool LostDisks::excuse(const Operation& write, Nanos until) const {
   auto loss = std::lower_bound(losses_.begin(), losses_.end(), std::pair(write.start(), std::string()));
   if (loss == losses_.end() || loss->first > until) return write.w <= 0;
   const auto count = [](const auto& nodes) { return static_cast<int>(nodes.size()); };
-  const std::vector<std::string> acks = write.acks();
+  const List& acks = write.field("acks").list();
   std::set<std::string_view> lost;
-  std::set<std::string_view> lost_acks;
+  int lost_acks = 0;
   for (; loss != losses_.end() && loss->first <= until; ++loss) {
-    lost.insert(loss->second);
+    if (!lost.insert(loss->second).second) continue;
     if (count(lost) >= replicas_) return true;
-    if (std::find(acks.begin(), acks.end(), loss->second) != acks.end()) lost_acks.insert(loss->second);
+    lost_acks +=
+        std::any_of(acks.begin(), acks.end(), [&](const Value& node) { return node.string() == loss->second; });
   }
   const bool anywhere = acks.empty() || write.field("hints").integer() > 0;
-  return count(anywhere ? lost : lost_acks) >= write.w;
+  return (anywhere ? count(lost) : lost_acks) >= write.w;
 }
 
 }  // namespace checkers

@@ -81,12 +81,22 @@ void settle(Operation& operation, const Defaults& defaults) {
   operation.r = defaults.r;
   operation.w = defaults.w;
   operation.strict = defaults.strict;
+  operation.may_be_final = false;
   const auto is_bare = [](const Event* event) { return event == nullptr || event->fields.is_null(); };
   if (is_bare(operation.invocation) && is_bare(operation.completion)) return;
   if (operation.returned != kNever && is_supplied(*operation.invocation)) operation.returned = kAfterAllBegan;
-  operation.r = quorum(operation.field("r"), defaults.r);
-  operation.w = quorum(operation.field("w"), defaults.w);
-  if (const Value& mode = operation.field("mode"); mode.is_string()) operation.strict = is_strict(mode.string());
+  // One pass over the fields. Those of the completion come last, so they win, as in Operation::field().
+  for (const Event* event : {operation.invocation, operation.completion}) {
+    if (event == nullptr) continue;
+    for (const auto& [text, value] : event->fields.map()) {
+      const std::string_view name = text;
+      if (name == "r" && !value.is_null()) operation.r = quorum(value, defaults.r);
+      if (name == "w" && !value.is_null()) operation.w = quorum(value, defaults.w);
+      if (name == "mode" && !value.is_null())
+        operation.strict = value.is_string() ? is_strict(value.string()) : defaults.strict;
+      operation.may_be_final |= name == "final" || name == "final?";
+    }
+  }
 }
 
 // Makes a single pass over the events, because they can take hundreds of megabytes.

@@ -209,6 +209,15 @@ void Convergence::compare(const Stage& stage) {
   result_.details.set("unacknowledged keys, not judged", unacknowledged);
 }
 
+// Returns a text that is the same for two additions only if their items, quantities and tags are.
+std::string addition_name(const Value& addition, const Value& tag) {
+  std::string name;
+  append_json(name, item_of(addition));
+  append_json(name, addition["quantity"]);
+  name += tag.string();
+  return name;
+}
+
 // Reports stored versions that no client wrote, by looking up each register value and cart tag in the history. This
 // check finds a corrupt copy even in runs that allow replicas to differ.
 void Convergence::find_phantoms(const Stage& stage) {
@@ -217,10 +226,11 @@ void Convergence::find_phantoms(const Stage& stage) {
     if (operation.f() == "read" || operation.f() == "remove" || operation.failed()) continue;
     auto& of_key = attempted[operation.key()];
     if (operation.argument().is_string()) of_key.insert(operation.argument().string());
-    for (const Value* value : {&operation.argument(), &operation.result()}) {
-      if ((*value)["tag"].is_string())
-        of_key.insert(to_json(item_of(*value)) + to_json((*value)["quantity"]) + (*value)["tag"].string());
-    }
+    const Value &argument = operation.argument(), &result = operation.result();
+    if (argument["tag"].is_string()) of_key.insert(addition_name(argument, argument["tag"]));
+    // The result often shares its memory with the argument.
+    if (&result.map() != &argument.map() && result["tag"].is_string())
+      of_key.insert(addition_name(result, result["tag"]));
   }
   const auto check = [&](const Dump& dump, const Record& record, const Value& update) {
     const auto of_key = attempted.find(record.key);
@@ -228,7 +238,7 @@ void Convergence::find_phantoms(const Stage& stage) {
     const Value& tag = update["tag"].is_null() ? update["id"] : update["tag"];
     std::string name;
     if (item_of(update).is_string()) {
-      name = to_json(item_of(update)) + to_json(update["quantity"]) + tag.string();
+      name = addition_name(update, tag);
     } else if (update["value"].is_string()) {
       name = update["value"].string();
     } else {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/common/effects.h"
+#include "checkers/common/prefetch.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/replicas/checks.h"
@@ -22,14 +23,16 @@ bool names_holders(const Operation& operation) {
 
 // Returns the nodes that stored the write and count towards W. Empty for histories of an older format, which does not
 // distinguish home nodes from fallback nodes.
-std::set<std::string> holders_of(const Operation& write) {
+std::vector<std::string_view> holders_of(const Operation& write) {
   // The field is present only if `acks` includes fallback nodes, which store a write in place of a home node.
   const Value& homes = write.field("homes");
   if (write.strict && write.field("hints").integer() > 0 && !homes.is_list()) return {};
-  std::set<std::string> holders;
-  for (const Value& node : (write.strict && homes.is_list() ? homes : write.field("acks")).list()) {
-    holders.insert(node.string());
-  }
+  const List& nodes = (write.strict && homes.is_list() ? homes : write.field("acks")).list();
+  std::vector<std::string_view> holders;
+  holders.reserve(nodes.size());
+  for (const Value& node : nodes) holders.push_back(node.string());
+  std::sort(holders.begin(), holders.end());
+  holders.erase(std::unique(holders.begin(), holders.end()), holders.end());
   return holders;
 }
 
@@ -57,11 +60,13 @@ Result check_holders(const CheckerInput& input) {
   int64_t judged = 0, strict = 0;
   const bool homes_stay = !members_change(input);
   for (const KeyOperations& key : input.operations.by_key()) {
-    std::set<std::string> homes;
+    std::set<std::string_view> homes;
     const Operation* last = nullptr;
-    for (const Operation* write : key.operations) {
+    for (size_t i = 0; i < key.operations.size(); ++i) {
+      prefetch_ahead(key, i);
+      const Operation* write = key.operations[i];
       if (!names_holders(*write)) continue;
-      const std::set<std::string> holders = holders_of(*write);
+      const std::vector<std::string_view> holders = holders_of(*write);
       if (holders.empty() && write->strict && !write->field("homes").is_list()) continue;
       ++judged;
       if (static_cast<int>(holders.size()) < write->w) {

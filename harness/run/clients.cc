@@ -209,14 +209,13 @@ void Clients::begin(Worker& worker, workloads::Operation operation, size_t node,
   if (counts_.sent++ == 0) first_sent_ = loop_.now();
   recorder_.add(std::move(event));
 
-  OpenOperation open;
+  OpenOperation& open = worker.open.emplace();
   open.script = system_.script(operation);
   open.operation = std::move(operation);
   open.began = loop_.now();
   open.deadline = open.began + kTimeoutsPerOperation * (options_.request_timeout + kReplyGrace);
   open.asked = {node};
   open.epoch = epoch;
-  worker.open = std::move(open);
   ++open_;
   const workloads::Operation& begun = worker.open->operation;
   const bool one_request = begun.f == "add" && !begun.segregated;
@@ -327,7 +326,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   // clients of that node see.
   Map fields = operation_fields(open.operation, open.operation.final ? open.asked.front() : open.node(),
                                 completion.fields.map().size());
-  for (const auto& [name, value] : completion.fields.map()) fields.emplace_back(name, value);
+  fields.insert(fields.end(), completion.fields.map().begin(), completion.fields.map().end());
   if (open.attempts.size() > 1) fields.emplace_back("attempts", std::move(open.attempts));
   event.fields = std::move(fields);
   const int64_t index = recorder_.add(std::move(event));

@@ -107,7 +107,7 @@ Phases::Watcher Session::extend(Phases::Watcher watcher) {
 // Returns the error for a failed run. If the nodes cannot run on this testbed at all, that root cause is reported
 // instead of `message`.
 RunError Session::failure(std::string message) const {
-  std::string refusal = testbed_->refusal();
+  std::string refusal(testbed_->refusal());
   if (!refusal.empty()) return {kBadArguments, std::move(refusal), true};
   return {kHarnessFailed, std::move(message)};
 }

@@ -27,7 +27,7 @@ class SimulatedTestbed : public Testbed {
   Environment environment() override { return world_.simulation->environment(); }
   std::optional<std::string> last_words(const std::string& node) override;
   bool over_budget() const override { return world_.simulation->over_budget(); }
-  std::string refusal() const override { return world_.cluster ? world_.cluster->refusal() : ""; }
+  std::string_view refusal() const override { return world_.cluster ? world_.cluster->refusal() : std::string_view(); }
   void after_phases() override { world_.simulation->finish_long_exchanges(); }
   void stop_nodes(std::chrono::milliseconds grace, const std::function<void()>& stopping) override;
   std::vector<checkers::NodeExit> broken_rules() const override { return world_.simulation->broken_contracts(); }

@@ -30,7 +30,7 @@ class Testbed {
   // checked.
   virtual bool over_budget() const { return false; }
   // Why the nodes cannot run on this testbed at all, or empty. If there is a reason, the run ends without a verdict.
-  virtual std::string refusal() const { return ""; }
+  virtual std::string_view refusal() const { return {}; }
 
   // Called after the last phase, while the nodes still run.
   virtual void after_phases() {}

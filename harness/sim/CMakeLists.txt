@@ -8,4 +8,5 @@ target_sources(harness_lib PRIVATE
   sim_connection.cc
   sim_hosts.cc
   sim_loop.cc
-  simulation.cc)
+  simulation.cc
+  whole_reply.cc)

@@ -25,6 +25,10 @@ class Remembered {
     }
     return slot.value;
   }
+  // Begins to load the entry for `hash` into the processor's cache.
+  void prefetch(uint64_t hash) const {
+    if (!slots_.empty()) __builtin_prefetch(&slots_[hash & (slots_.size() - 1)]);
+  }
 
  private:
   static constexpr size_t kMost = 1u << 16;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/base/random.h"
-#include "harness/systems/resp.h"
+#include "harness/sim/whole_reply.h"
 
 namespace harness::sim {
 
@@ -141,12 +141,9 @@ class SimConnection : public Connection {
       disconnect();
       return lose("connection reset");
     }
-    if (!reader_) reader_.emplace();
-    reader_->feed(reply);
-    auto parsed = reader_->next();
-    if (!parsed || !*parsed || reader_->has_rest()) reader_.reset();  // the next reply must not see what is left
-    if (!parsed || !*parsed) return lose("broken reply");
-    outcome_ = {true, std::move(**parsed), {}, ""};
+    std::optional<Reply> parsed = parse_whole_reply(reply);
+    if (!parsed) return lose("broken reply");
+    outcome_ = {true, std::move(*parsed), {}, {}};
     // If another request is pipelined behind this one, deliver the reply without latency. The node starts the next
     // request now, and the client must record its invocation at the same moment.
     world_.arm(end_, world_.now() + (behind_ ? Duration{0} : latency(kBack)));
@@ -179,8 +176,7 @@ class SimConnection : public Connection {
   void finish() {
     world_.disarm(deadline_);
     const Done done = std::exchange(done_, nullptr);
-    Outcome outcome = std::exchange(outcome_, {});
-    if (done) done(std::move(outcome));
+    if (done) done(std::move(outcome_));
   }
 
   World& world_;
@@ -208,7 +204,6 @@ class SimConnection : public Connection {
   };
   std::optional<Behind> behind_;
   uint64_t behinds_ = 0;
-  std::optional<ReplyReader> reader_;
   Outcome outcome_;
 };
 

@@ -102,7 +102,7 @@ World::Ticket World::submit(int node, Words words, ClientId client, OnReply repl
     return ticket;
   }
   if (budget_) budget_->on_request();
-  questions_[ticket] = Question{node, client, std::move(reply), words};
+  questions_.emplace_hint(questions_.end(), ticket, Question{node, client, std::move(reply), words});
   input(node, node::ClientRequest{client, ticket, std::move(words)}, cause);
   return ticket;
 }
@@ -372,7 +372,7 @@ uint64_t World::draw_now(uint64_t purpose, int node) const {
 
 // ---- One step of one node
 
-void World::input(int node, Input input, uint64_t cause) {
+void World::input(int node, Input&& input, uint64_t cause) {
   Machine& m = machine(node);
   if (m.core == nullptr || over_budget_) return;
   if (m.paused) {
@@ -382,7 +382,7 @@ void World::input(int node, Input input, uint64_t cause) {
   }
 }
 
-void World::step(int node, Input input, uint64_t cause) {
+void World::step(int node, Input&& input, uint64_t cause) {
   Machine& m = machine(node);
   ++events_done_;
   const Instant shown = m.clock.monotonic(now_);
@@ -425,7 +425,7 @@ void World::carry_out(int node, node::Effects effects) {
   std::optional<node::Halt> halt;
   for (Effect& effect : effects) {
     if (auto* message = std::get_if<node::Send>(&effect)) {
-      send(node, std::move(*message));
+      send(node, *message);
     } else if (auto* reply = std::get_if<node::Reply>(&effect)) {
       answer(node, *reply);
       if (m.core == nullptr || m.starts != starts) return;  // the reply's callback has killed the node
@@ -462,7 +462,8 @@ uint64_t World::identity_of(int from, int to, size_t kind, uint64_t cause) {
   const uint64_t moment = cause == 0 ? static_cast<uint64_t>(now_.count()) : 0;
   const uint64_t identity = draw(cause, {way, moment, kHashOfKind[kind]});
   if (cause == 0) return draw(identity, {occurrence_now(identity)});
-  return draw(identity, {++occurrences_.at(identity, 0)});
+  // The low bits choose the place in the table. Taking them from `cause` keeps an operation's entries close together.
+  return draw(identity, {++occurrences_.at(identity << 17 | (cause & 0x1ffff), 0)});
 }
 
 // Counts a message, and returns how many messages with the same `identity` have been sent at the current virtual time,
@@ -495,7 +496,7 @@ void World::link_changes(int node, int peer, bool up) {
   event.from = peer;
 }
 
-void World::send(int node, node::Send send) {
+void World::send(int node, node::Send& send) {
   auto found = node_of_name_.find(send.to);
   if (found == node_of_name_.end()) return broke(node, "sent a message to nobody: " + send.to);
   const int to = found->second;
@@ -505,7 +506,8 @@ void World::send(int node, node::Send send) {
   // operations. A new request id is mapped to the operation that is being handled now.
   const std::string_view id = node::cause_of(send.packet);
   const bool background = id.find_first_not_of('\0') == std::string_view::npos;
-  const uint64_t cause = background ? 0 : causes_.at(hash64(id), cause_);
+  const uint64_t id_hash = background ? 0 : hash64(id);
+  causes_.prefetch(id_hash);
   note("send", {static_cast<uint64_t>(node), static_cast<uint64_t>(to), hash64(send.packet)});
   ++traffic_[kind].messages;
   traffic_[kind].bytes += send.packet.size();
@@ -514,6 +516,7 @@ void World::send(int node, node::Send send) {
     if (const auto* copy = audit_.on_send(node, to, send.packet)) quorums_.on_copy(copy->key, copy->delta);
   }
   if (network_.is_cut(node, to)) ++cut_messages_;
+  const uint64_t cause = background ? 0 : causes_.at(id_hash, cause_);
   const Network::Arrivals arrivals = network_.send(now_, identity_of(node, to, kind, cause), node, to);
   if (!running(to)) return;
   for (int copy = 0; copy < arrivals.count; ++copy) {
@@ -563,9 +566,7 @@ void World::broke(int node, const std::string& rule) {
   if (!node::contains(violations_, violation)) violations_.push_back(std::move(violation));
 }
 
-void World::note(const char* what, std::initializer_list<uint64_t> facts) {
-  hash_ = draw(hash_, facts);
-  if (!tracer_) return;
+void World::write_trace(const char* what, std::initializer_list<uint64_t> facts) const {
   std::string line = std::to_string(now_.count()) + " " + what;
   for (const uint64_t fact : facts) line += " " + std::to_string(fact);
   tracer_(line);

@@ -23,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/random.h"
 #include "harness/sim/audit.h"
 #include "harness/sim/budget.h"
 #include "harness/sim/clock.h"
@@ -264,13 +265,13 @@ class World {
   Event& schedule(Instant at, uint16_t rank, Event::Kind kind, int node);
   void run_next();
   void happen(Event& event);
-  void input(int node, node::Input input, uint64_t cause = 0);
-  void step(int node, node::Input input, uint64_t cause);
+  void input(int node, node::Input&& input, uint64_t cause = 0);
+  void step(int node, node::Input&& input, uint64_t cause);
   void check_budget(int node);
   void carry_out(int node, node::Effects effects);
   void set_links(int node, const node::Links& links);
   void link_changes(int node, int peer, bool up);
-  void send(int node, node::Send send);
+  void send(int node, node::Send& send);
   uint64_t identity_of(int from, int to, size_t kind, uint64_t cause);
   uint32_t occurrence_now(uint64_t identity);
   void answer(int node, const node::Reply& reply);
@@ -278,7 +279,12 @@ class World {
   void await_sync(int node);
   Audit::DiskOf disk_of() const;
   Audit::Broke on_broken();
-  void note(const char* what, std::initializer_list<uint64_t> facts);
+  // Adds an event to the run's hash, and to its trace.
+  void note(const char* what, std::initializer_list<uint64_t> facts) {
+    hash_ = draw(hash_, facts);
+    if (tracer_) write_trace(what, facts);
+  }
+  void write_trace(const char* what, std::initializer_list<uint64_t> facts) const;
 
   WorldSetup setup_;
   Network network_;

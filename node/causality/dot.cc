@@ -38,10 +38,10 @@ Actor Actor::parse(std::string_view text) {
 }
 
 std::string Dot::to_string() const {
-  char digits[24];
+  char number[24] = {':'};
   std::string text = actor.to_string();
-  text.push_back(':');
-  return text.append(digits, std::to_chars(std::begin(digits), std::end(digits), n).ptr);
+  text.append(number, static_cast<size_t>(std::to_chars(number + 1, std::end(number), n).ptr - number));
+  return text;
 }
 
 Dot Dot::parse(std::string_view text) {

@@ -1,7 +1,5 @@
 #include "node/commands/ring_view.h"
 
-#include "node/ring/table_digest.h"
-
 namespace node {
 
 std::vector<RingView::Range> RingView::ranges() const {
@@ -53,7 +51,7 @@ std::string RingView::address(NodeIndex node) const {
   return self && unknown && !listeners_.own[0].empty() ? listeners_.own[0] : address;
 }
 
-std::string RingView::digest() const { return digest_of(replica_.table()); }
+std::string RingView::digest() const { return replica_.table_digest(); }
 
 const char* RingView::state(NodeIndex node) const {
   if (!up(node)) return replica_.liveness.cut_off(node, now_) ? "cut" : "down";

@@ -104,20 +104,17 @@ std::string Coordinator::meta_of(const Request& request) const {
     list(copy.holder == copy.home ? acks : hints, copy.holder);
     if (copy.holder != copy.home) hints += ">" + replica_.name(copy.home);
   }
-  const std::string r = std::to_string(request.quorum.r), w = std::to_string(request.quorum.w);
-  const std::string_view meta[] = {"coordinator", replica_.name(replica_.self()),
-                                   "mode",        name_of(request.quorum.mode),
-                                   "r",           r,
-                                   "w",           w,
-                                   "acks",        acks,
-                                   "hints",       hints};
-  constexpr size_t kUsualMetaBytes = 160;
+  constexpr size_t kUsualMetaBytes = 200;
   std::string resp;
   resp.reserve(request.reply.size() + kUsualMetaBytes);
   resp::array(resp, 2);
   resp += request.reply;
-  resp::array(resp, std::size(meta));
-  for (const std::string_view word : meta) resp::bulk(resp, word);
+  resp::fields(resp, {{"coordinator", replica_.name(replica_.self())},
+                      {"mode", name_of(request.quorum.mode)},
+                      {"r", std::to_string(request.quorum.r)},
+                      {"w", std::to_string(request.quorum.w)},
+                      {"acks", acks},
+                      {"hints", hints}});
   return resp;
 }
 

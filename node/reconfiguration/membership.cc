@@ -6,7 +6,6 @@
 #include "node/base/error.h"
 #include "node/base/joined.h"
 #include "node/ring/rebalance.h"
-#include "node/ring/table_digest.h"
 #include "node/wire/command.h"
 #include "node/wire/resp.h"
 
@@ -431,7 +430,6 @@ std::string Membership::waits_for(Instant now) const {
 
 std::string Membership::status(Instant now) const {
   const RoutingTable& table = replica_.table();
-  std::vector<std::string> fields = {"epoch", std::to_string(table.epoch), "change", describe_change(table)};
   std::string waiting, members;
   for (const PendingChange& request : pending_) {
     if (next_step(table, request.change).kind != Step::Kind::kWait) continue;
@@ -439,20 +437,22 @@ std::string Membership::status(Instant now) const {
   }
   for (const Member& member : table.members) {
     static constexpr const char* kNames[] = {"member", "joining", "leaving", "lost", "left"};
-    members += (members.empty() ? "" : ",") + member.name + "=" + kNames[static_cast<size_t>(member.state)];
+    if (!members.empty()) members += ',';
+    members.append(member.name).append(1, '=').append(kNames[static_cast<size_t>(member.state)]);
   }
-  fields.insert(fields.end(), {"members",        members,
-                               "waiting",        waiting,
-                               "refused",        refused_,
-                               "done",           done(now) ? "yes" : "no",
-                               "votes",          voters.votes() ? "yes" : "no",
-                               "slots-to-fetch", std::to_string(transfer_.slots_left()),
-                               "slots-to-drop",  std::to_string(misplaced_.slots()),
-                               "digest",         digest_of(table),
-                               "cluster",        table.cluster.to_string(),
-                               "waits-for",      waits_for(now)});
   std::string resp;
-  resp::words(resp, fields);
+  resp::fields(resp, {{"epoch", std::to_string(table.epoch)},
+                      {"change", describe_change(table)},
+                      {"members", members},
+                      {"waiting", waiting},
+                      {"refused", refused_},
+                      {"done", done(now) ? "yes" : "no"},
+                      {"votes", voters.votes() ? "yes" : "no"},
+                      {"slots-to-fetch", std::to_string(transfer_.slots_left())},
+                      {"slots-to-drop", std::to_string(misplaced_.slots())},
+                      {"digest", replica_.table_digest()},
+                      {"cluster", table.cluster.to_string()},
+                      {"waits-for", waits_for(now)}});
   return resp;
 }
 

@@ -160,6 +160,8 @@ Applied whole_cart(const Command& command, const Record& local, const Record& se
 }
 
 void put_cart(std::string& reply, const Items& items) {
+  constexpr size_t kUsualItemBytes = 160;
+  reply.reserve(kUsualItemBytes * items.size());
   resp::array(reply, items.size());
   for (const auto& [item, entries] : items) {
     int64_t quantity = 0;

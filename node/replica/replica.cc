@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "node/base/hash.h"
+#include "node/ring/table_digest.h"
 
 namespace node {
 
@@ -81,6 +82,11 @@ bool Replica::leaving() const {
   return me != nullptr && !me->after();
 }
 
+const std::string& Replica::table_digest() const {
+  if (table_digest_.empty()) table_digest_ = digest_of(table_);
+  return table_digest_;
+}
+
 void Replica::install(RoutingTable table) {
   assert(table.epoch > table_.epoch && "epochs only grow");
   set_table(std::move(table));
@@ -88,7 +94,13 @@ void Replica::install(RoutingTable table) {
 
 void Replica::set_table(RoutingTable table) {
   table_ = std::move(table);
+  table_digest_.clear();
   layout_ = table_.members.empty() ? Layout() : Layout(table_, nodes_);
+  own_slots_.assign(kSlots, false);
+  for (const Placement& placement : layout_.placements()) {
+    if (placement.is_home(self_))
+      std::fill(own_slots_.begin() + placement.begin, own_slots_.begin() + placement.end, true);
+  }
   if (table_.epoch > 0) {  // the cluster's N, R, W and ring override this node's settings
     const Quorums all = table_.quorums();
     options_.replicas = all.n;

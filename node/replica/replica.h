@@ -72,6 +72,7 @@ class Replica {
 
   // ---- Who keeps a key
   const RoutingTable& table() const { return table_; }
+  const std::string& table_digest() const;  // see ring/table_digest.h
   const Layout& layout() const { return layout_; }
   // Persists a newly agreed routing table. Once the table is on disk, the journal returns an Install action for the
   // table (journal.h).
@@ -91,15 +92,16 @@ class Replica {
   const std::vector<NodeIndex>& contacts() const { return contacts_; }
   size_t replicas() const { return replicas_; }  // N, or fewer if there are fewer members
   const Placement& placement(const std::string& key) const { return layout_.at(slot_of(key)); }
-  bool is_home(Slot slot, NodeIndex node) const { return layout_.at(slot).is_home(node); }
+  bool is_home(Slot slot, NodeIndex node) const {
+    return node == self_ ? own_slots_[slot] : layout_.at(slot).is_home(node);
+  }
   // Calls visit(slot) for each slot that has records here although this node is not one of its homes
   // (reconfiguration/misplaced.h). Stops when `visit` returns false.
   template <typename Visit>
   void each_misplaced(Visit visit) const {
     const Tree& tree = records.tree();
     for (unsigned slot = tree.next_filled(0); slot < kSlots; slot = tree.next_filled(slot + 1)) {
-      const auto slot_of_others = static_cast<Slot>(slot);
-      if (!is_home(slot_of_others, self_) && !visit(slot_of_others)) return;
+      if (!own_slots_[slot] && !visit(static_cast<Slot>(slot))) return;
     }
   }
   bool up(NodeIndex node, Instant now) const { return liveness.up(node, now); }
@@ -181,7 +183,9 @@ class Replica {
   NodeIndex self_;
   std::vector<NodeIndex> contacts_;
   RoutingTable table_;
-  uint64_t adopted_ = 0;  // epoch of the newest table that was handed to the journal
+  std::vector<bool> own_slots_;       // for each slot, whether this node is one of its homes
+  mutable std::string table_digest_;  // empty until it is first asked for
+  uint64_t adopted_ = 0;              // epoch of the newest table that was handed to the journal
   Layout layout_;
   std::vector<NodeIndex> others_;
   std::set<NodeIndex> lost_;

@@ -59,7 +59,8 @@ constexpr int64_t kMaxQuantity = 1'000'000'000'000;
 constexpr size_t kMaxItemBytes = 1000;
 
 const Shape* find_shape(const std::string& name) {
-  auto it = std::find_if(kShapes.begin(), kShapes.end(), [&](const Shape& shape) { return name == shape.name; });
+  const auto matches = [&](const Shape& shape) { return name[0] == shape.name[0] && name == shape.name; };
+  const auto it = std::find_if(kShapes.begin(), kShapes.end(), matches);
   return it == kShapes.end() ? nullptr : it;
 }
 

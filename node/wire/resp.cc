@@ -159,6 +159,16 @@ void words(std::string& out, const std::vector<std::string>& words) {
   for (const std::string& word : words) bulk(out, word);
 }
 
+void fields(std::string& out, std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
+  constexpr size_t kUsualFieldBytes = 32;
+  out.reserve(out.size() + kUsualFieldBytes * fields.size());
+  array(out, 2 * fields.size());
+  for (const auto& [name, value] : fields) {
+    bulk(out, name);
+    bulk(out, value);
+  }
+}
+
 RespReader::RespReader(Limits limits) : limits_(limits) {}
 
 void RespReader::feed(std::string_view bytes) {

@@ -22,6 +22,8 @@ void null(std::string& out);                           // $-1, the null reply
 void array(std::string& out, size_t elements);         // *n; the elements follow
 // An array of bulk strings: how requests and messages between nodes travel.
 void words(std::string& out, const std::vector<std::string>& words);
+// Writes an array of names and values in turn.
+void fields(std::string& out, std::initializer_list<std::pair<std::string_view, std::string_view>> fields);
 
 // Parses the bytes of one connection into requests: arrays of bulk strings, or inline commands quoted as in redis-cli.
 // Memory use is bounded by the limits plus the bytes of the last feed() call. A request over the limits is read to its

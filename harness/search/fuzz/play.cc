@@ -87,7 +87,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   if (auto done = session.run_phases(); !done) return tl::unexpected(done.error().message);
   if (programs != nullptr && options.at_the_end) options.at_the_end(*programs);
   const Testbed& testbed = session.testbed();
-  if (!testbed.refusal().empty()) return tl::unexpected(testbed.refusal());
+  if (!testbed.refusal().empty()) return tl::unexpected(std::string(testbed.refusal()));
   if (Signals::interrupted() || enough() || (!session.is_complete() && !testbed.over_budget()))
     return tl::unexpected(std::string("interrupted"));
   auto history = session.finish();

@@ -46,8 +46,8 @@ class OneRequest : public Script {
   // Extracts the value of the operation from the reply. The error says what was wrong with the reply.
   using Read = Parsed<Value> (*)(const Operation& operation, const Reply& reply);
 
-  OneRequest(Operation operation, Request request, Attempts::Rules rules, Read read)
-      : operation_(std::move(operation)), request_(std::move(request)), rules_(rules), attempts_(rules), read_(read) {}
+  OneRequest(const Operation& operation, Request request, Attempts::Rules rules, Read read)
+      : operation_(operation), request_(std::move(request)), rules_(rules), attempts_(rules), read_(read) {}
 
   Request request() const override {
     under_way_ = true;
@@ -295,7 +295,10 @@ std::unique_ptr<Script> remove(const Operation& operation, Request request, OneR
 }
 
 std::unique_ptr<Script> add(const Operation& operation, Request request, OneRequest::Read read) {
-  request.insert(request.end(), {"ID", operation.session, std::to_string(operation.seq)});
+  request.reserve(request.size() + 3);
+  request.emplace_back("ID");
+  request.push_back(operation.session);
+  request.push_back(std::to_string(operation.seq));
   return std::make_unique<OneRequest>(operation, std::move(request), kIdentified, read);
 }
 
