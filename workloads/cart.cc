@@ -3,7 +3,6 @@
 // If a removal lists no tags, the node first reads the cart to find them.
 #include <algorithm>
 #include <iterator>
-#include <map>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -78,11 +77,11 @@ class Cart : public Workload {
       operation.seq = ++view.seq;
       operation.value.set("tag", operation.session + ":" + std::to_string(operation.seq));
     } else if (operation.has_observed) {
-      const auto known = view.tags.find(operation.value[style_.item].string());
+      Tags* const known = view.find(operation.value[style_.item].string());
       // Minimizing a schedule may have dropped the operations from which the process learned the item's tags (ids of
       // additions). The removal is then sent without tags, and the node looks them up.
-      operation.has_observed = known != view.tags.end();
-      if (operation.has_observed) operation.observed = known->second.all();
+      operation.has_observed = known != nullptr;
+      if (operation.has_observed) operation.observed = known->all();
     }
     return operation;
   }
@@ -95,15 +94,15 @@ class Cart : public Workload {
     // A failed addition's sequence number is not reused, so that each id (session:seq) belongs to only one addition.
     if (outcome == EventType::kFail) return;
     if (operation.f == "add") {
-      view->tags[operation.value[style_.item].string()].add(operation.value["tag"].string());
+      view->tags_of(operation.value[style_.item].string()).more.push_back(operation.value["tag"].string());
     } else if (operation.f == "remove") {
       forget_tags(*view, value[style_.item].string(), value["removed"]);
-      if (!tags_) view->tags.erase(operation.value[style_.item].string());
+      if (!tags_) view->forget(operation.value[style_.item].string());
     } else if (operation.f == "read") {
       view->tags.clear();
       for (const Value& line : value.list()) {
         const Value& tags = line["tags"];
-        if (!tags.map().empty() || !tags.list().empty()) view->tags[line[style_.item].string()].read(tags);
+        if (!tags.map().empty() || !tags.list().empty()) view->tags_of(line[style_.item].string()).read = tags;
       }
     }
   }
@@ -121,31 +120,44 @@ class Cart : public Workload {
  private:
   // The tags of one item that a process knows. Most are replaced by the next read before they are used, so those of a
   // read stay in the form that the read returned until then.
-  class Tags {
-   public:
-    void read(Value tags) { read_ = std::move(tags); }
-    void add(std::string tag) { tags_.push_back(std::move(tag)); }
-    std::vector<std::string>& all() {
-      if (read_.is_null()) return tags_;
-      std::vector<std::string> all;
-      all.reserve(read_.map().size() + read_.list().size() + tags_.size());
-      for (const auto& [tag, quantity] : read_.map()) all.push_back(tag);
-      for (const Value& tag : read_.list()) all.push_back(tag.string());
-      std::move(tags_.begin(), tags_.end(), std::back_inserter(all));
-      read_ = {};
-      return tags_ = std::move(all);
-    }
+  struct Tags {
+    std::string item;
+    Value read = {};
+    std::vector<std::string> more = {};  // these come after those of `read`
 
-   private:
-    Value read_;
-    std::vector<std::string> tags_;  // these come after those of read_
+    std::vector<std::string>& all() {
+      if (read.is_null()) return more;
+      std::vector<std::string> all;
+      all.reserve(read.map().size() + read.list().size() + more.size());
+      for (const auto& [tag, quantity] : read.map()) all.push_back(tag);
+      for (const Value& tag : read.list()) all.push_back(tag.string());
+      std::move(more.begin(), more.end(), std::back_inserter(all));
+      read = {};
+      return more = std::move(all);
+    }
   };
 
   // What a process knows of a cart: the result of the process's last read, plus what the process has added and removed
   // since.
   struct View {
     int64_t seq = 0;
-    std::map<std::string, Tags, std::less<>> tags;  // the known tags of each item; an item without any is left out
+    std::vector<Tags> tags;  // sorted by item; an item without known tags is left out
+
+    auto place_of(const std::string& item) {
+      if (tags.empty() || tags.back().item < item) return tags.end();  // a read lists its items in order
+      return std::partition_point(tags.begin(), tags.end(), [&](const Tags& each) { return each.item < item; });
+    }
+    Tags* find(const std::string& item) {
+      const auto place = place_of(item);
+      return place != tags.end() && place->item == item ? &*place : nullptr;
+    }
+    Tags& tags_of(const std::string& item) {
+      const auto place = place_of(item);
+      return place != tags.end() && place->item == item ? *place : *tags.insert(place, Tags{item});
+    }
+    void forget(const std::string& item) {
+      std::erase_if(tags, [&](const Tags& each) { return each.item == item; });
+    }
   };
 
   static std::ptrdiff_t items_of(const Style& style, const Shape& shape) {
@@ -199,18 +211,17 @@ class Cart : public Workload {
   }
 
   Operation remove_observed(const std::string& key, const View& view, Random& random) const {
-    auto item = std::next(view.tags.begin(), static_cast<std::ptrdiff_t>(random.below(view.tags.size())));
-    Operation remove = operation("remove", key, item->first);
+    Operation remove = operation("remove", key, view.tags[random.below(view.tags.size())].item);
     remove.has_observed = true;
     return remove;
   }
 
   static void forget_tags(View& view, const std::string& item, const Value& removed) {
-    auto known = view.tags.find(item);
-    if (known == view.tags.end()) return;
-    std::vector<std::string>& tags = known->second.all();
+    Tags* const known = view.find(item);
+    if (known == nullptr) return;
+    std::vector<std::string>& tags = known->all();
     for (const Value& tag : removed.list()) std::erase(tags, tag.string());
-    if (tags.empty()) view.tags.erase(known);
+    if (tags.empty()) view.forget(item);
   }
 
   const Style& style_;

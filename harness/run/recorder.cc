@@ -80,6 +80,7 @@ void Recorder::push(Item item) {
   if (discards_) return;
   if (fd_ < 0) {
     take(std::move(item), nullptr);
+    if (!judge_) return;
     std::lock_guard lock(mutex_);
     return note_live();
   }

@@ -43,9 +43,9 @@ void Reaper::look(Instant now, unsigned first, unsigned end) {
     const bool still = first_home(slot_of_seen(old)) && item && item->digest == old->second.digest;
     old = still ? std::next(old) : seen_.erase(old);
   }
-  for (unsigned i = first; i < end; ++i) {
+  for (unsigned i = tree.next_filled(first); i < end; i = tree.next_filled(i + 1)) {
     const auto slot = static_cast<Slot>(i);
-    if (tree.empty(slot) || !first_home(slot)) continue;
+    if (!first_home(slot)) continue;
     tree.each({slot, 0, 0}, [&](const Tree::Item& item) {
       if (is_tombstone(item.bytes)) seen_.emplace(item.key, Seen{item.digest, now});
       return true;

@@ -8,6 +8,7 @@
 #include <cstring>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace node {
 
@@ -95,6 +96,12 @@ class Reader {
   void fail() {  // marks the input as malformed
     ok_ = false;
     next_ = end_;
+  }
+  // Skips `size` bytes, and returns the first of them. Returns null if fewer are left.
+  const char* take(size_t size) {
+    if (size <= left()) return std::exchange(next_, next_ + size);
+    fail();
+    return nullptr;
   }
   const char* position() const { return next_; }
   size_t left() const { return static_cast<size_t>(end_ - next_); }

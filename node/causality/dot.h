@@ -31,13 +31,23 @@ class Actor {
   static Actor parse(std::string_view text);
 
   void encode(Writer& w) const { w.fixed128(high_, low_); }
+  static constexpr size_t kEncodedBytes = 16;
+  static Actor decode(const char* bytes) {
+    uint64_t parts[2];
+    std::memcpy(parts, bytes, kEncodedBytes);
+    return Actor(big_endian(parts[0]), big_endian(parts[1]));
+  }
   static Actor decode(Reader& r) {
-    const uint64_t high = r.fixed64();
-    return Actor(high, r.fixed64());
+    const char* const bytes = r.take(kEncodedBytes);
+    return bytes == nullptr ? Actor() : decode(bytes);
   }
 
   friend bool operator==(const Actor&, const Actor&) = default;
   friend auto operator<=>(const Actor&, const Actor&) = default;
+  // The same order as <=>, in fewer instructions.
+  friend bool operator<(const Actor& a, const Actor& b) {
+    return a.high_ != b.high_ ? a.high_ < b.high_ : a.low_ < b.low_;
+  }
 
  private:
   Actor(uint64_t high, uint64_t low) : high_(high), low_(low) {}
@@ -68,6 +78,7 @@ struct Dot {
 
   friend bool operator==(const Dot&, const Dot&) = default;
   friend auto operator<=>(const Dot&, const Dot&) = default;
+  friend bool operator<(const Dot& a, const Dot& b) { return a.actor != b.actor ? a.actor < b.actor : a.n < b.n; }
 };
 
 }  // namespace node

@@ -35,6 +35,24 @@ Reader after_whole_cart(Reader r) {
   }
 }
 
+// Skips one encoded sibling, and returns the number of its dot.
+[[gnu::always_inline]] inline uint64_t skip_sibling(Reader& r) {
+  // In the usual line of a cart, each of the four numbers takes one byte. That needs fewer checks.
+  constexpr size_t kBytesBesideItem = Actor::kEncodedBytes + 4;
+  if (r.left() >= kBytesBesideItem) [[likely]] {
+    const auto* const numbers = reinterpret_cast<const unsigned char*>(r.position()) + Actor::kEncodedBytes;
+    const size_t n = numbers[0], type = numbers[1], length = numbers[2];
+    if ((n | length) < 0x80 && type <= 1 && r.left() >= kBytesBesideItem + length && numbers[3 + length] < 0x80)
+        [[likely]] {
+      r.take(kBytesBesideItem + length);
+      return n;
+    }
+  }
+  const uint64_t n = Dot::decode(r).n;
+  skip_content(r);
+  return n;
+}
+
 // Call after the last sibling. True if the record was well-formed, and has no counter and no linearizable register.
 bool has_only_siblings(Reader r) { return r.u64() == 0 && r.u64() == 0 && r.done(); }
 
@@ -64,10 +82,12 @@ class EncodedSiblings {
   [[gnu::always_inline]] void read() {
     if (left_ == 0) return;
     const char* const begin = reader_.position();
-    part_.dot = Dot::decode(reader_);
-    skip_content(reader_);
-    part_.bytes = {begin, reader_.position()};
-    if (!reader_.ok()) left_ = 0;
+    const uint64_t n = skip_sibling(reader_);
+    if (reader_.ok()) {
+      part_ = {{Actor::decode(begin), n}, {begin, reader_.position()}};
+    } else {
+      left_ = 0;
+    }
   }
 
   Reader reader_;
@@ -81,7 +101,7 @@ struct ActorSplit {
   uint64_t in_middle = 0, outside = 0;  // numbers of elements
 };
 
-// Reads a list whose elements each begin with an actor. `skip` skips the rest of one element.
+// Reads a list whose elements each begin with an actor. `skip` skips one element.
 template <typename Skip>
 ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
   Reader r = from;
@@ -89,7 +109,7 @@ ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
   uint64_t left = count;
   const auto take_while = [&](auto belongs) __attribute__((always_inline)) {
     const char* const begin = r.position();
-    for (Reader next = r; left > 0 && belongs(Actor::decode(next)); --left, r = next) skip(next);
+    for (; left > 0 && r.left() >= Actor::kEncodedBytes && belongs(Actor::decode(r.position())); --left) skip(r);
     return std::string_view(begin, r.position());
   };
   ActorSplit split;
@@ -98,6 +118,7 @@ ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
   split.middle = take_while([&](const Actor& actor) { return !(last < actor); });
   split.in_middle -= left;
   split.after = take_while([](const Actor&) { return true; });
+  if (left > 0) r.fail();
   split.outside = count - split.in_middle;
   from = r;
   return split;
@@ -129,14 +150,12 @@ EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::str
   Reader r(older.empty() ? std::string_view("\0\0\0\0", 4) : older);
   const ActorSplit runs = split_by_actor(
       r, first, last, [](Reader & run) __attribute__((always_inline)) {
+        run.take(Actor::kEncodedBytes);
         run.u64();
         run.u64();
       });
   const ActorSplit siblings = split_by_actor(
-      r, first, last, [](Reader & sibling) __attribute__((always_inline)) {
-        sibling.u64();
-        skip_content(sibling);
-      });
+      r, first, last, [](Reader & sibling) __attribute__((always_inline)) { skip_sibling(sibling); });
   if (!has_only_siblings(r)) return Joined::kUnclear;
   Reader affected_runs(runs.middle);
   affected_.read_runs(affected_runs, runs.in_middle);
