@@ -17,6 +17,8 @@ add_subdirectory(checkers)
 add_subdirectory(workloads)
 add_subdirectory(nemesis)
 add_subdirectory(harness)
+link_first(node_core node_runtime history_formats checkers workloads nemesis harness_base harness_world harness_systems
+  harness_lib harness_search harness_reconcile harness_bench)
 
 if(DYNAMOCS_SANITIZE)
   target_sources(dynamo-node PRIVATE ${CMAKE_SOURCE_DIR}/cmake/node_sanitizer_defaults.cc)

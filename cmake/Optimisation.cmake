@@ -3,13 +3,15 @@
 # For hot code made of tiny functions, which g++ stops inlining in translation units as large as ours. With more
 # inlining it warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
 function(inline_eagerly target)
-  target_compile_options(${target} PRIVATE
-    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-O3;-fno-plt;--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O3>
+    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
 endfunction()
 
 # For cold code, which runs once per command or per run: flags, settings, set-up. It compiles in half the time.
+# clang's -Og takes nearly as long as its -O2.
+set(LIGHT_OPTIMISATION "$<$<CONFIG:Release>:$<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O0>>")
 function(optimise_lightly target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Og>)
+  target_compile_options(${target} PRIVATE ${LIGHT_OPTIMISATION})
 endfunction()
 
 # cold_sources(LIBRARY FILE…): like target_sources(), for the cold files of a library whose other files are hot.
@@ -25,10 +27,11 @@ function(cold_sources library)
   target_sources(${cold} PRIVATE ${ARGN})
 endfunction()
 
-# link_first(PROGRAM LIBRARY…): where hot and cold files use the same template, the linker keeps the first copy that it
-# meets. This puts the hot files of the libraries before all others.
-function(link_first program)
+# link_first(LIBRARY…): marks libraries as hot. Where hot and cold files use the same template, the linker keeps the first
+# copy that it meets. So every program that uses such a library gets its hot files as link options, which precede even
+# the program's own files. all.cc is left out, because a program may bring its own table instead.
+function(link_first)
   foreach(library IN LISTS ARGN)
-    target_link_libraries(${program} PRIVATE $<TARGET_OBJECTS:${library}>)
+    target_link_options(${library} INTERFACE "$<$<CONFIG:Release>:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
   endforeach()
 endfunction()

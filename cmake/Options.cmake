@@ -20,6 +20,8 @@ if(CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE})
 endif()
 
+# Both make the many short calls of memcpy, memcmp and delete cheaper.
+add_compile_options("$<$<CONFIG:Release>:-fno-plt;-fsized-deallocation>")
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Werror=return-type -Werror=switch)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # The first two are false alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the

@@ -80,6 +80,8 @@ install_packages() {
 # configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {
   local cache=$release/CMakeCache.txt had=OFF tests
+  # clang needs two thirds of the time of g++, and its programs are as fast. CMake reads CXX only the first time.
+  local -x CXX=${CXX:-$(type -P clang++)}
   cd "$root" || return
   ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
   [[ $1 == all ]] && tests=ON || tests=$had
@@ -111,7 +113,11 @@ build_release() {
     }
     if [[ $1 != all ]] && up_to_date "$1"; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
-    if [[ $1 == all ]]; then install_packages run test; else install_packages run; fi 9>&-
+    case $1 in
+      harness-basic) install_packages run ;;
+      harness) install_packages run lab ;;
+      all) install_packages run lab test ;;
+    esac 9>&-
     # The stamp is made before the build, so that a file that changes during the build counts as newer.
     touch "$stamp.new"
     say "building $* in $release$([[ -e $stamp ]] || echo ' (the first time this takes some minutes)')"

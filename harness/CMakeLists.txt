@@ -37,12 +37,11 @@ endforeach()
 
 function(add_harness name commands)
   add_executable(${name} main.cc)
-  link_first(${name} node_core history_formats checkers harness_world harness_systems harness_lib ${ARGN})
   target_link_libraries(${name} PRIVATE ${commands})
   allocate_by_jemalloc(${name})
   add_dependencies(${name} harness-agent harness-faults)
 endfunction()
 
-add_harness(harness harness_more_commands harness_search harness_reconcile harness_bench)
+add_harness(harness harness_more_commands)
 # The same program without searches, lab and benchmarks. bin/harness builds only this one until more is asked for.
 add_harness(harness-basic harness_cli)

@@ -1,6 +1,8 @@
 add_library(nemesis STATIC
   action.cc
   all.cc
+  schedule.cc)
+cold_sources(nemesis
   draft.cc
   faults/bad_storage.cc
   faults/clock.cc
@@ -22,7 +24,6 @@ add_library(nemesis STATIC
   faults/upgrade.cc
   nemesis.cc
   partitions.cc
-  schedule.cc
   track.cc)
 target_link_libraries(nemesis PUBLIC workloads PRIVATE fmt::fmt)
 # all.cc holds the table of nemeses. It is an object file of its own, so that a program can link a different table.

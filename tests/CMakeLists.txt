@@ -10,8 +10,8 @@ endmacro()
 # clang-tidy skips the tests: GoogleTest's macros would double its time, and it finds little there.
 set(CMAKE_CXX_CLANG_TIDY "")
 
-# Tests build faster with -Og. The code under test keeps the optimisation with which it ships.
-add_compile_options("$<$<CONFIG:Release>:-Og;-g0>")
+# Tests build faster with little optimisation. The code under test keeps the optimisation with which it ships.
+add_compile_options(${LIGHT_OPTIMISATION} $<$<CONFIG:Release>:-g0>)
 
 foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab liars schedules system
     clients web)

@@ -1,21 +1,22 @@
 target_sources(harness_lib PRIVATE
-  check_progress.cc
-  page/columns.cc
   fault_bands.cc
-  page/html_report.cc
-  junit.cc
-  operations_table.cc
-  progress.cc
-  proofs.cc
-  terminal.cc
-  text.cc
-  wording.cc
+  page/columns.cc
   story/counts.cc
   story/messages.cc
   story/origin.cc
   story/replica_life.cc
-  story/output.cc
-  story/phrases.cc
   story/story.cc
   story/subject.cc
   story/trace.cc)
+cold_sources(harness_lib
+  check_progress.cc
+  junit.cc
+  operations_table.cc
+  page/html_report.cc
+  progress.cc
+  proofs.cc
+  story/output.cc
+  story/phrases.cc
+  terminal.cc
+  text.cc
+  wording.cc)

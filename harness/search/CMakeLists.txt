@@ -1,5 +1,6 @@
 # `harness run --sim` needs these two, to find out whether a program repeats.
-cold_sources(harness_lib fuzz/play.cc fuzz/repeatable.cc)
+target_sources(harness_lib PRIVATE fuzz/play.cc)
+cold_sources(harness_lib fuzz/repeatable.cc)
 
 target_sources(harness_search PRIVATE
   explore/explore.cc

@@ -1,7 +1,10 @@
+target_sources(harness_lib PRIVATE
+  artifacts.cc
+  session.cc
+  simulated_testbed.cc
+  workers.cc)
 cold_sources(harness_lib
   check_flags.cc
-  workers.cc
-  artifacts.cc
   plan.cc
   report_facts.cc
   run.cc
@@ -9,6 +12,4 @@ cold_sources(harness_lib
   up.cc
   possible_faults.cc
   program_output.cc
-  real_testbed.cc
-  session.cc
-  simulated_testbed.cc)
+  real_testbed.cc)

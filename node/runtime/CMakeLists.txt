@@ -30,7 +30,6 @@ target_link_libraries(node_runtime
   PRIVATE PkgConfig::lmdb PkgConfig::hiredis PkgConfig::tomlplusplus CLI11::CLI11 fmt::fmt)
 
 add_executable(dynamo-node ../main.cc)
-link_first(dynamo-node node_core node_runtime)
 target_link_libraries(dynamo-node PRIVATE node_runtime fmt::fmt)
 allocate_by_jemalloc(dynamo-node)
 inline_eagerly(node_runtime)

@@ -119,6 +119,24 @@ SearchesAreBuiltWhenTheyAreFirstUsed() {
   [[ $(<"$machine/ran") == harness ]] || fail "the whole program was not kept"
 }
 
+TheLabsCompilerIsInstalledWithTheLab() {
+  echo g++ >"$machine/missing"
+  run "$tree/bin/harness" run
+  expect_no_call "apt-get"
+  run "$tree/bin/harness" lab
+  expect_err "missing Debian packages: g++"
+}
+
+ClangIsUsedUnlessCxxNamesAnotherCompiler() {
+  fake clang++ </dev/null
+  echo 'printenv CXX | sed "s/^/compiler /"' >>"$fakes/cmake"
+  run env -u CXX "$tree/bin/harness"
+  expect_err "compiler $fakes/clang++"
+  rm -r "$tree/build"
+  run env CXX=g++ "$tree/bin/harness"
+  expect_err "compiler g++"
+}
+
 AfterAnEditAnOlderWholeProgramIsNotRun() {
   run "$tree/bin/harness" fuzz
   edit node/ring.cc
@@ -153,7 +171,7 @@ ItWorksFromAnyDirectoryAndThroughASymlink() {
 }
 
 OnlyTheProgramWritesOnStandardOutput() {
-  echo g++ >"$machine/missing"
+  echo cmake >"$machine/missing"
   run "$tree/bin/harness" --json
   expect_out "program --json"
   expect_err "apt-get talks"
