@@ -61,6 +61,10 @@ add_library(node_core STATIC
   commands/connection.cc
   commands/dump.cc
   commands/page.cc
+  commands/cluster.cc
+  commands/info.cc
+  commands/ring.cc
+  commands/ring_view.cc
   commands/session.cc
   commands/snapshot.cc
   commands/transaction.cc
@@ -74,12 +78,8 @@ cold_sources(node_core
   settings/peers.cc
   settings/table.cc
   settings/validate.cc
-  commands/cluster.cc
   commands/config.cc
-  commands/debug.cc
-  commands/info.cc
-  commands/ring.cc
-  commands/ring_view.cc)
+  commands/debug.cc)
 inline_eagerly(node_core)
 
 add_subdirectory(runtime)

@@ -1,7 +1,7 @@
+target_sources(harness_lib PRIVATE serve/runs.cc)
 cold_sources(harness_lib
   dashboard/dashboard.cc
   dashboard/watch.cc
   http/listener.cc
   http/server.cc
-  serve/runs.cc
   serve/site.cc)

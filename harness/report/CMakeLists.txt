@@ -1,6 +1,7 @@
 target_sources(harness_lib PRIVATE
   fault_bands.cc
   page/columns.cc
+  page/html_report.cc
   story/counts.cc
   story/messages.cc
   story/origin.cc
@@ -12,7 +13,6 @@ cold_sources(harness_lib
   check_progress.cc
   junit.cc
   operations_table.cc
-  page/html_report.cc
   progress.cc
   proofs.cc
   story/output.cc

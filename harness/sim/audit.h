@@ -41,7 +41,7 @@ class Audit {
   // Checks a message. If it replicates a write to one of the key's replicas, returns that write, which is valid until
   // the next call. Otherwise returns null.
   const Copy* on_send(int from, int to, const node::Packet& packet);
-  // Called before the write is durable. `value_hash` is node::hash64 of its value.
+  // Called before the write is durable. `value_hash` is a hash of its value.
   void on_persist(int node, const node::Persist& persist, uint64_t value_hash);
   void on_lost_disk();
 

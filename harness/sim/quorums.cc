@@ -18,10 +18,6 @@ namespace {
 
 constexpr size_t kCopiesRemembered = 4096;  // how many replicated writes are remembered per key
 
-// Returns an iterator to the start of the 64 most recent entries of `copies`, the writes of one key that were sent to
-// replicas. That is usually far enough back: nearly every write is answered before 64 more entries are added.
-auto recent(const auto& copies) { return copies.end() - std::min<ptrdiff_t>(64, std::ssize(copies)); }
-
 // Returns one field of the metadata in the reply to a command with the option META. Such a reply is an array of two:
 // the reply proper, and an array of names and values. `before` is the field's name with the RESP framing around it.
 constexpr std::string_view kModeField = "\r\nmode\r\n$", kWField = "\r\nw\r\n$";
@@ -105,12 +101,12 @@ bool Quorums::is_complete(int node) const {
 // ---- Which nodes have a write
 
 void Quorums::on_copy(const std::string& storage_key, const std::string& delta) {
-  std::deque<Sent>& copies = copies_[storage_key];
+  Sent& sent = copies_[storage_key];
   const uint64_t hash = node::hash64(delta);
-  const auto same = [hash](const Sent& sent) { return sent.hash == hash; };
-  if (std::any_of(copies.crbegin(), std::make_reverse_iterator(recent(copies)), same)) return;
-  if (copies.size() == kCopiesRemembered) copies.pop_front();
-  copies.push_back({hash, delta});
+  if (std::find(sent.hashes.begin(), sent.hashes.end(), hash) != sent.hashes.end()) return;
+  sent.hashes[sent.count++ % kRecent] = hash;
+  if (sent.deltas.size() == kCopiesRemembered) sent.deltas.pop_front();
+  sent.deltas.push_back(delta);
 }
 
 Quorums::Spread Quorums::spread(const node::StoredKey& key, const std::string& delta) {
@@ -243,19 +239,20 @@ void Quorums::on_answer(int node, const node::Words& request, const std::string&
   if (mode == "lin") write.needed = owners / 2 + 1;
   const auto copies = copies_.find(write.key.bytes);
   if (copies == copies_.end()) return;
-  const auto add_copy = [&](const Sent& copy) {
+  const auto add_copy = [&](const std::string& delta) {
     Record record;
-    if (!Record::decode(copy.delta, record) || !contains_effect(record, *command)) return;
+    if (!Record::decode(delta, record) || !contains_effect(record, *command)) return;
     if (reads) record.linear.claims.clear();
-    write.deltas.push_back(reads ? record.encode() : copy.delta);
+    write.deltas.push_back(reads ? record.encode() : delta);
   };
-  const std::deque<Sent>& sent = copies->second;
-  std::for_each(recent(sent), sent.end(), add_copy);
+  const std::deque<std::string>& sent = copies->second.deltas;
+  const auto recent = sent.end() - static_cast<ptrdiff_t>(std::min(kRecent, sent.size()));
+  std::for_each(recent, sent.end(), add_copy);
   if (write.deltas.empty()) return;
   if (!is_on_quorum(write)) add_held(write, *command);
   // Also search the older deltas that were sent to replicas. The recent ones that matched may belong to later writes,
   // and match only because their causal context includes this write.
-  if (!is_on_quorum(write)) std::for_each(sent.begin(), recent(sent), add_copy);
+  if (!is_on_quorum(write)) std::for_each(sent.begin(), recent, add_copy);
   if (!is_on_quorum(write)) {
     return broke_(node, reads ? "showed what is not on a majority in MODE lin"
                               : "acknowledged a write that more than N-W owners lack");

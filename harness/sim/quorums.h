@@ -13,6 +13,7 @@
 // no longer checked.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -50,9 +51,13 @@ class Quorums {
     std::vector<std::string> deltas;
     size_t needed = 0;  // the write quorum, W
   };
+  // Nearly every write is answered before this many more writes of its key are sent to replicas.
+  static constexpr size_t kRecent = 64;
+  // The writes of one key that were sent to replicas.
   struct Sent {
-    uint64_t hash = 0;  // of `delta`
-    std::string delta;
+    std::deque<std::string> deltas;          // oldest first
+    std::array<uint64_t, kRecent> hashes{};  // those of the recent deltas, as a ring
+    size_t count = 0;
   };
   void use(const node::RoutingTable& table);
   void add_held(Write& write, const node::Command& command);
@@ -84,8 +89,8 @@ class Quorums {
   uint64_t epoch_ = 0;
   node::Directory directory_;
   node::Layout layout_;
-  std::vector<int> node_of_member_;  // index in `directory_` -> index of the simulated node, or -1
-  std::unordered_map<std::string, std::deque<Sent>> copies_;  // recently sent deltas, keyed by storage key
+  std::vector<int> node_of_member_;               // index in `directory_` -> index of the simulated node, or -1
+  std::unordered_map<std::string, Sent> copies_;  // keyed by storage key
   std::map<std::string, std::vector<Write>> acknowledged_;
   struct Pending {
     uint64_t number = 0;  // the write's sequence number in the node's journal, or 0 if no write is pending

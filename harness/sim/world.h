@@ -28,6 +28,7 @@
 #include "harness/sim/budget.h"
 #include "harness/sim/clock.h"
 #include "harness/sim/disk.h"
+#include "harness/sim/event_queue.h"
 #include "harness/sim/network.h"
 #include "harness/sim/program.h"
 #include "harness/sim/quorums.h"
@@ -153,7 +154,7 @@ class World {
   // Runs the next event that is due by `until`. If there is none, advances to `until` and returns false.
   bool advance(Instant until);
   // The time of the next event, or Instant::max() if there is none.
-  Instant next() const { return queue_.empty() ? Instant::max() : queue_.front().at; }
+  Instant next() const { return queue_.empty() ? Instant::max() : queue_.first().at; }
   // Carries out effects that a program produced on its own, not in response to an input.
   void take(int node, node::Effects effects);
   // Runs events until the condition holds. Returns false if it does not hold within the limit.
@@ -237,17 +238,6 @@ class World {
     uint32_t depth = 0;  // the message's position in a chain of messages that trigger each other, from 1 (budget.h)
     node::Packet packet;
   };
-  // An entry of the queue. It is small, so that heap operations are cheap; the event itself stays in events_.
-  struct Due {
-    Instant at;
-    uint64_t order;  // breaks ties: first by rank, then by the order of scheduling
-    Event* event;
-    friend bool operator<(const Due& a, const Due& b) {  // reversed, so that the earliest entry tops the heap
-      // Without branches, which the processor could not predict.
-      const int64_t first = a.at.count(), second = b.at.count();
-      return (first > second) | ((first == second) & (a.order > b.order));
-    }
-  };
   struct Question {
     int node = 0;
     ClientId client = 0;
@@ -293,7 +283,7 @@ class World {
   Instant now_{0};
   uint64_t events_done_ = 0;
 
-  std::vector<Due> queue_;  // a heap
+  EventQueue<Event> queue_;  // points into events_
   uint64_t scheduled_ = 0;
   std::deque<Event> events_;
   std::vector<Event*> free_events_;

@@ -14,7 +14,7 @@ void encode_line(Writer& w, const CartLine& line) {
   w.i64(line.quantity);
 }
 
-void decode_line(Reader& r, CartLine& line) {
+[[gnu::always_inline]] inline void decode_line(Reader& r, CartLine& line) {
   line.item += r.string();  // quicker than an assignment, which has to allow for overlap
   line.quantity = r.i64();
 }

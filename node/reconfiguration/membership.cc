@@ -170,13 +170,15 @@ bool Membership::takes_any_cluster(Instant now) const {
 void Membership::refresh_links(Turn& turn) {
   Links links;
   const RoutingTable& table = replica_.table();
+  links.to.reserve(table.members.size());
+  links.known.members.reserve(table.members.size());
   links.known.self = {table.cluster, voters.disk(), own_address(), takes_any_cluster(turn.now)};
   for (const Member& member : table.members) {
     const NodeIndex node = replica_.nodes().index(member.name);
     if (node == replica_.self() || member.address.empty()) continue;
     const std::string address = expected_at(member, turn.now);
     const bool counts = member.before() || member.after();
-    if (counts) links.known.members[member.name] = address;
+    if (counts) links.known.members.emplace_back(member.name, address);
     if ((counts && replica_.member()) || replica_.liveness.hears(node, turn.now)) {
       links.to.emplace_back(member.name, address);
     }

@@ -49,7 +49,14 @@ std::vector<CartEntry> reconcile(const Record& record, Merge merge) {
   return entries;
 }
 
-using Items = std::map<std::string_view, std::vector<const CartEntry*>>;
+// The order of strings. Items mostly differ in their first byte, which spares a call of memcmp.
+struct ItemOrder {
+  bool operator()(std::string_view a, std::string_view b) const {
+    if (a.empty() || b.empty() || a[0] == b[0]) return a < b;
+    return std::char_traits<char>::lt(a[0], b[0]);
+  }
+};
+using Items = std::map<std::string_view, std::vector<const CartEntry*>, ItemOrder>;
 
 // Groups additions by item. `of_set` selects those of the record's set (true) or of its cart (false).
 Items items_of(const std::vector<CartEntry>& entries, bool of_set) {

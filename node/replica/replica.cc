@@ -66,10 +66,7 @@ void Replica::forget_everything(Turn& turn) {
   for (const std::string& key : keys_of(hints, SIZE_MAX)) drop_hint(turn, key);
 }
 
-bool Replica::member() const {
-  const Member* me = table_.find(name(self_));
-  return me != nullptr && (me->before() || me->after());
-}
+bool Replica::member() const { return me_ != nullptr && (me_->before() || me_->after()); }
 
 uint64_t Replica::delay_of(NodeIndex node) const {
   constexpr uint64_t kClearlyUs = 10'000;
@@ -77,10 +74,7 @@ uint64_t Replica::delay_of(NodeIndex node) const {
   return profile == nullptr ? 0 : profile->load.delay_us / kClearlyUs;
 }
 
-bool Replica::leaving() const {
-  const Member* me = table_.find(name(self_));
-  return me != nullptr && !me->after();
-}
+bool Replica::leaving() const { return me_ != nullptr && !me_->after(); }
 
 const std::string& Replica::table_digest() const {
   if (table_digest_.empty()) table_digest_ = digest_of(table_);
@@ -94,6 +88,7 @@ void Replica::install(RoutingTable table) {
 
 void Replica::set_table(RoutingTable table) {
   table_ = std::move(table);
+  me_ = table_.find(name(self_));
   table_digest_.clear();
   layout_ = table_.members.empty() ? Layout() : Layout(table_, nodes_);
   own_slots_.assign(kSlots, false);

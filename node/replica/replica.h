@@ -183,6 +183,7 @@ class Replica {
   NodeIndex self_;
   std::vector<NodeIndex> contacts_;
   RoutingTable table_;
+  const Member* me_ = nullptr;        // this node's entry in table_, or null
   std::vector<bool> own_slots_;       // for each slot, whether this node is one of its homes
   mutable std::string table_digest_;  // empty until it is first asked for
   uint64_t adopted_ = 0;              // epoch of the newest table that was handed to the journal

@@ -45,7 +45,8 @@ std::string refusal(const KnownPeers& known, std::string_view self, std::string_
   const std::string who = std::string(name) + at(origin);
   if (name == self) return refusal_of_second(name, known.self, origin);
   const Origin& ours = known.self;
-  const auto member = known.members.find(std::string(name));
+  const auto member =
+      std::find_if(known.members.begin(), known.members.end(), [&](const auto& each) { return each.first == name; });
   if (!origin) {
     if (ours.cluster.is_null()) return "";
     return sentence(kStranger, who + " runs a program that is older than this cluster's data: it must be upgraded");

@@ -8,10 +8,11 @@
 // the Links effect (wire/effects.h).
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "node/causality/dot.h"
 
@@ -33,7 +34,7 @@ struct Origin {
 // What a node needs to know to accept or reject greetings.
 struct KnownPeers {
   Origin self;
-  std::map<std::string, std::string> members;  // name → expected address
+  std::vector<std::pair<std::string, std::string>> members;  // the name and expected address of each
   friend bool operator==(const KnownPeers&, const KnownPeers&) = default;
 };
 
