@@ -12,14 +12,13 @@ import socketserver
 import sys
 import threading
 import time
-from pathlib import Path
 
 from store import Json, Store, key_numbers, refusal, writes
 
 lie, layout, journal_path, name, address, data = sys.argv[1:]
-starts = Path(data, "starts")
-restarts = len(starts.read_bytes()) if starts.exists() else 0
-starts.write_bytes(b"." * (restarts + 1))
+with open(f"{data}/starts", "ab") as starts:  # gets one byte at each start
+    restarts = starts.tell()
+    starts.write(b".")
 started = time.monotonic()
 journal = open(journal_path, "ab+", buffering=0)
 read_until = 0

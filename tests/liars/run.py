@@ -43,7 +43,7 @@ def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
         f"[node]\ncommand = {json.dumps(node)}\n"
         f"[client]\ncommand = {json.dumps([*python, str(HERE / 'client.py')])}\n"
     )
-    flags = ["--target", "store.toml", "--workload", workload, "--concurrency", "3"]
+    flags = ["--target", "store.toml", "--workload", workload, "--nodes", "3", "--concurrency", "3"]
     if lie in (*NEED_A_KILL, "honest", "recovers-slowly"):
         flags += ["--nemesis", "kill", "--kill", "all", "--nemesis-interval", "1500ms"]
     return flags + ["--time-limit", "1500ms"]

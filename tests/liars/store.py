@@ -1,10 +1,14 @@
 """A test store for every data type. It is correct unless a deliberate bug (a "lie") is selected. Its requests and
 answers follow the protocol for client programs (docs/targets.md)."""
 
-from collections.abc import Callable
-from typing import Any
+from __future__ import annotations
 
-Json = dict[str, Any]
+TYPE_CHECKING = False  # the tests start this program thousands of times, and importing `typing` is slow
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
+
+Json = dict[str, "Any"]
 OK: Json = {"type": "ok"}
 
 
