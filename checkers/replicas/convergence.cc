@@ -214,8 +214,7 @@ std::string addition_name(const Value& addition, const Value& tag) {
   std::string name;
   append_json(name, item_of(addition));
   append_json(name, addition["quantity"]);
-  name += tag.string();
-  return name;
+  return name.append(1, ' ').append(tag.string());
 }
 
 // Reports stored versions that no client wrote, by looking up each register value and cart tag in the history. This

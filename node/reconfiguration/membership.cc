@@ -438,9 +438,9 @@ std::string Membership::status(Instant now) const {
     waiting += (waiting.empty() ? "" : ", ") + describe(request.change);
   }
   for (const Member& member : table.members) {
-    static constexpr const char* kNames[] = {"member", "joining", "leaving", "lost", "left"};
+    static constexpr const char* kStates[] = {"member", "joining", "leaving", "lost", "left"};
     if (!members.empty()) members += ',';
-    members.append(member.name).append(1, '=').append(kNames[static_cast<size_t>(member.state)]);
+    members.append(member.name).append(1, '=').append(kStates[static_cast<size_t>(member.state)]);
   }
   std::string resp;
   resp::fields(resp, {{"epoch", std::to_string(table.epoch)},

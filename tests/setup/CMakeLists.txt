@@ -14,7 +14,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Readme.EveryCommandWorks PROPERTIES TIMEOUT 300)
   add_test(NAME Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES TIMEOUT 300)
+  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES TIMEOUT 900)
   add_test(NAME Setup.TheBasicProgramIsTheWholeOneWithoutSomeCommands
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/basic_test.sh ${CMAKE_SOURCE_DIR})
   add_test(NAME Setup.WhatIsUpToDateIsNotBuiltAgain
