@@ -80,7 +80,7 @@ install_packages() {
 # configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {
   local cache=$release/CMakeCache.txt had=OFF tests
-  # clang needs two thirds of the time of g++, and its programs are as fast. CMake reads CXX only the first time.
+  # clang builds the tree sooner than g++. CMake reads CXX only the first time.
   local -x CXX=${CXX:-$(type -P clang++)}
   cd "$root" || return
   ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
