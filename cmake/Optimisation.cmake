@@ -1,9 +1,10 @@
 # Spends the compiler's time where the programs spend theirs.
 
-# For hot code made of tiny functions, which g++ stops inlining in translation units as large as ours. With more
-# inlining it warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
+# For hot code made of tiny functions, which both compilers inline too little by default. With more
+# inlining g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
 function(inline_eagerly target)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O3>
+    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=800>"
     "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
 endfunction()
 
