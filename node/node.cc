@@ -133,8 +133,8 @@ Cause::Kind cause_of(const Timer& timer) {
 // records could resurrect deleted keys.
 bool relies_on_disk(const Body& body) {
   if (const auto* read = std::get_if<ReadRequest>(&body)) return !read->hints;
-  return holds<Prepare, Accept>(body) || holds<SyncGroups, SyncSlots>(body) || holds<SyncBranches, SyncLeaves>(body) ||
-         holds<SyncWant, SyncPull>(body) || holds<Fetch, MisplacedKnown>(body);
+  return holds<Prepare, Accept, SyncGroups, SyncSlots, SyncBranches, SyncLeaves, SyncWant, SyncPull, Fetch,
+               MisplacedKnown>(body);
 }
 
 std::string_view likely_key(const Input& input) {
@@ -293,8 +293,7 @@ bool Node::Core::check_epoch(Turn& turn, NodeIndex from, const Message& message)
   const Body& body = message.body;
   const bool request = holds<WriteRequest, ReadRequest>(body);
   const bool answer = holds<WriteReply, ReadReply>(body);
-  const bool harmless =
-      holds<Repair, Forward>(body) || holds<ForwardReply, Heartbeat>(body) || holds<Gossip, Hello>(body);
+  const bool harmless = holds<Repair, Forward, ForwardReply, Heartbeat, Gossip, Hello>(body);
   if (replica.hooks.mended(mend::Role::kTables)) {
     part->on_other_table(turn, from, message.epoch);
     return harmless || ((request || answer) && part->hears(turn, message.epoch, request));

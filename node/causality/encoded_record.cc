@@ -53,9 +53,6 @@ Reader after_whole_cart(Reader r) {
   return n;
 }
 
-// Call after the last sibling. True if the record was well-formed, and has no counter and no linearizable register.
-bool has_only_siblings(Reader r) { return r.u64() == 0 && r.u64() == 0 && r.done(); }
-
 // Iterates over encoded siblings.
 class EncodedSiblings {
  public:
@@ -97,29 +94,26 @@ class EncodedSiblings {
 
 // An encoded list that is sorted by actor, cut into three pieces. `middle` has the elements of a given range of actors.
 struct ActorSplit {
-  std::string_view before, middle, after;
-  uint64_t in_middle = 0, outside = 0;  // numbers of elements
+  std::string_view before, middle;
+  uint64_t count = 0, in_middle = 0, after = 0;  // numbers of elements
 };
 
-// Reads a list whose elements each begin with an actor. `skip` skips one element.
+// Reads a list whose elements each begin with an actor, up to the end of `middle`. `skip` skips one element.
 template <typename Skip>
 ActorSplit split_by_actor(Reader& from, Actor first, Actor last, Skip skip) {
   Reader r = from;
-  const uint64_t count = r.count();
-  uint64_t left = count;
+  ActorSplit split;
+  uint64_t left = split.count = r.count();
   const auto take_while = [&](auto belongs) __attribute__((always_inline)) {
     const char* const begin = r.position();
     for (; left > 0 && r.left() >= Actor::kEncodedBytes && belongs(Actor::decode(r.position())); --left) skip(r);
     return std::string_view(begin, r.position());
   };
-  ActorSplit split;
   split.before = take_while([&](const Actor& actor) { return actor < first; });
   split.in_middle = left;
   split.middle = take_while([&](const Actor& actor) { return !(last < actor); });
   split.in_middle -= left;
-  split.after = take_while([](const Actor&) { return true; });
-  if (left > 0) r.fail();
-  split.outside = count - split.in_middle;
+  split.after = left;
   from = r;
   return split;
 }
@@ -138,7 +132,8 @@ bool EncodedRecord::read(std::string_view bytes) {
     if (!seen.contains(sibling->dot) || !(before < sibling->dot)) return false;
     before = sibling->dot;
   }
-  return has_only_siblings(sibling.rest());
+  Reader rest = sibling.rest();
+  return rest.u64() == 0 && rest.u64() == 0 && rest.done();  // no counter, and no linearizable register
 }
 
 // Only the updates of actors that this record's context names can change. A single write names few actors, so most of
@@ -148,20 +143,22 @@ EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::str
   if (context_.empty()) return Joined::kSame;
   const Actor first = context_.runs().front().actor, last = context_.runs().back().actor;
   Reader r(older.empty() ? std::string_view("\0\0\0\0", 4) : older);
-  const ActorSplit runs = split_by_actor(
-      r, first, last, [](Reader & run) __attribute__((always_inline)) {
-        run.take(Actor::kEncodedBytes);
-        run.u64();
-        run.u64();
-      });
+  const auto skip_run = [](Reader & run) __attribute__((always_inline)) {
+    run.take(Actor::kEncodedBytes);
+    run.u64();
+    run.u64();
+  };
+  const ActorSplit runs = split_by_actor(r, first, last, skip_run);
+  for (uint64_t left = runs.after; left > 0; --left) skip_run(r);
+  const std::string_view later_runs(runs.middle.data() + runs.middle.size(), r.position());
   const ActorSplit siblings = split_by_actor(
       r, first, last, [](Reader & sibling) __attribute__((always_inline)) { skip_sibling(sibling); });
-  if (!has_only_siblings(r)) return Joined::kUnclear;
+  if (!r.ok()) return Joined::kUnclear;
   Reader affected_runs(runs.middle);
   affected_.read_runs(affected_runs, runs.in_middle);
 
   kept_.clear();
-  uint64_t count = siblings.outside;
+  uint64_t count = siblings.count - siblings.in_middle;
   bool damaged = false;
   const auto keep = [&](const Part& part) {
     ++count;
@@ -187,16 +184,14 @@ EncodedRecord::Joined EncodedRecord::merge_into(std::string_view older, std::str
   out.clear();
   out.reserve(older.size() + siblings_.size() + kMostRunBytes * (context_.runs().size() + 1));
   Writer w(out);
-  w.u64(runs.outside + affected_.runs().size());
+  w.u64(runs.count - runs.in_middle + affected_.runs().size());
   out += runs.before;
   affected_.encode_runs(w);
-  out += runs.after;
+  out += later_runs;
   w.u64(count);
   out += siblings.before;
   for (const std::string_view piece : kept_) out += piece;
-  out += siblings.after;
-  w.u64(0);  // the record has no counter tallies
-  w.u64(0);  // the record has no linearizable register
+  out.append(r.position(), r.left());  // the later siblings, and the counter and the register of `older`
   return Joined::kNews;
 }
 

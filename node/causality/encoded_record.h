@@ -21,9 +21,8 @@ class EncodedRecord {
   enum class Joined {
     kSame,  // merging this record would not change `older`
     kNews,  // the merged record was written to `out`
-    // The caller must decode the records and use Record::merge. There are two causes:
-    //   - `older` holds a counter or a linearizable register;
-    //   - the records have different contents for the same dot, because of corruption.
+    // The records have different contents for the same dot, because of corruption. The caller must decode them and use
+    // Record::merge.
     kUnclear,
   };
   // Merges this record into `older`, which must be a valid encoded record, or empty. The object keeps its buffers, so

@@ -170,6 +170,17 @@ std::string Record::encode() const {
   return bytes;
 }
 
+Record Record::outline(std::string_view bytes) {
+  Reader r(bytes);
+  Record record;
+  record.context = Context::decode(r);
+  if (r.count() == 0) return record;
+  Sibling& first = record.siblings.emplace_back();
+  first.dot = Dot::decode(r);
+  decode_content(r, first.content);
+  return record;
+}
+
 bool Record::decode(std::string_view bytes, Record& record) {
   Reader r(bytes);
   record = {};

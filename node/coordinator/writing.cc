@@ -84,7 +84,7 @@ void Coordinator::apply(Turn& turn, Request& request, const Record* seen) {
   turn.cause = {Cause::Kind::kWrite, forwarded ? replica_.name(request.asker.peer) : ""};
   const std::string& key = request.command.key;
   const bool drawn = replica_.hooks.non_expanding();
-  const Record local = drawn ? experiment_.building_on(key) : replica_.building_on(request.key);
+  const Record local = drawn ? experiment_.building_on(key) : replica_.building_on(request.key, request.command);
   const Coordinating by = coordinating(turn, key, local);
   assert((by.hooks.planted(Bug::kReuseActor) || !local.context.contains(Dot{by.actor, by.next_n})) &&
          "a dot is never reused");

@@ -170,6 +170,21 @@ Result<Applied> apply_write(const Command& command, const Record& local, const R
   return applied;
 }
 
+// A write to an observed-remove cart does not depend on the cart's lines, unless it repeats an addition or the cart is
+// near its limit. One line is enough to show that the key holds a cart.
+Record decode_for(const Command& command, std::string_view bytes, Merge merge) {
+  Record record;
+  if (bytes.empty()) return record;
+  if (merge == Merge::kObservedRemove && type_of(command) == Type::kCart &&
+      bytes.size() < Options::kMaxValueBytes / 4) {
+    record = Record::outline(bytes);
+    const bool repeats = record.context.contains(Dot{command.session, command.seq});
+    if (!repeats && types_in(record)[static_cast<size_t>(Type::kCart)]) return record;
+  }
+  Record::decode(bytes, record);
+  return record;
+}
+
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge) {
   Result<void> fits = check_type(command, merged);
   if (!fits) return tl::unexpected(fits.error());

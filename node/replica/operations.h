@@ -40,6 +40,9 @@ struct Applied {
 // `seen` is the merged result of that read. Otherwise `seen` equals `local`.
 Result<Applied> apply_write(const Command& command, const Record& local, const Record& seen, const Coordinating& by);
 
+// Decodes as much of a valid record as apply_write needs as its `local`. Empty bytes give an empty record.
+Record decode_for(const Command& command, std::string_view bytes, Merge merge);
+
 // The reply (RESP) of a read, from the merged answers of R replicas.
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge);
 

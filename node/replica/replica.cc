@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "node/base/hash.h"
+#include "node/replica/operations.h"
 #include "node/ring/table_digest.h"
 
 namespace node {
@@ -186,9 +187,12 @@ std::string Replica::shown(const StoredKey& key, bool with_hints) const {
   return more ? record.encode() : bytes;
 }
 
-Record Replica::building_on(const StoredKey& key) const {
-  Record record = hooks.planted(Bug::kBuildOnDisk) ? records.visible(key) : records.latest(key);
-  if (is_home(key.slot(), self_)) return record;
+Record Replica::building_on(const StoredKey& key, const Command& write) const {
+  const std::string_view bytes =
+      hooks.planted(Bug::kBuildOnDisk) ? records.visible_bytes(key) : records.latest_bytes(key);
+  if (is_home(key.slot(), self_)) return decode_for(write, bytes, options_.merge);
+  Record record;
+  if (!bytes.empty()) Record::decode(bytes, record);
   for (const std::string& home : nodes_.names()) record.merge(hints.latest(hint_key(home, key.bytes)));
   return record;
 }

@@ -24,6 +24,7 @@
 #include "node/replica/table.h"
 #include "node/ring/layout.h"
 #include "node/test_hooks.h"
+#include "node/wire/command.h"
 #include "node/wire/message.h"
 
 namespace node {
@@ -142,8 +143,8 @@ class Replica {
   // Returns the encoded record with which this node answers a read: the state on disk, merged with the key's hints if
   // `with_hints`. The caller must first check with `guard` that the read may be answered.
   std::string shown(const StoredKey& key, bool with_hints) const;
-  // Returns the state on which this node bases its next write of the key, including changes that are not on disk yet.
-  Record building_on(const StoredKey& key) const;
+  // Returns the state on which this node bases this write of the key, including changes that are not on disk yet.
+  Record building_on(const StoredKey& key, const Command& write) const;
   // Makes the writes that reached the disk visible, and returns the actions that waited for those writes. Call this
   // function repeatedly until the result is empty.
   const std::vector<Continuation>& settle(Instant now);

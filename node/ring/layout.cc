@@ -11,9 +11,11 @@ namespace {
 
 using Nodes = std::vector<NodeIndex>;
 
+// `more` has no node twice, so only the few nodes that were there before are searched.
 void add_missing(Nodes& nodes, const Nodes& more) {
+  const auto before = std::ssize(nodes);
   for (NodeIndex node : more) {
-    if (!contains(nodes, node)) nodes.push_back(node);
+    if (std::count(nodes.begin(), nodes.begin() + before, node) == 0) nodes.push_back(node);
   }
 }
 

@@ -124,7 +124,7 @@ class OptionParser {
   }
 
  private:
-  Result<void> one(const std::string& name) {
+  Result<void> one(std::string_view name) {
     if (name == "R") return quorum(name, command_.r);
     if (name == "W") return quorum(name, command_.w);
     if (name == "MODE") {
@@ -162,17 +162,17 @@ class OptionParser {
       return bad("one key at a time: no operation spans several items");
     }
     if (command_.kind == Kind::kSadd || command_.kind == Kind::kSrem) {
-      return bad("unknown option '" + name.substr(0, 32) + "' (one member at a time)");
+      return bad("unknown option '" + std::string(name.substr(0, 32)) + "' (one member at a time)");
     }
-    return bad("unknown option '" + name.substr(0, 32) + "'");
+    return bad("unknown option '" + std::string(name.substr(0, 32)) + "'");
   }
 
   std::optional<int64_t> number() { return at_ < words_.size() ? parse_integer(words_[at_++]) : std::nullopt; }
 
-  Result<void> quorum(const std::string& name, std::optional<int>& target) {
+  Result<void> quorum(std::string_view name, std::optional<int>& target) {
     std::optional<int64_t> value = number();
     if (!value || *value < 1 || *value > options_.replicas) {
-      return bad(name + " is 1 to " + std::to_string(options_.replicas) + ", the number of replicas");
+      return bad(std::string(name) + " is 1 to " + std::to_string(options_.replicas) + ", the number of replicas");
     }
     target = static_cast<int>(*value);
     return {};

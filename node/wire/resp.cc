@@ -19,21 +19,19 @@ constexpr size_t kMaxHeaderBytes = 32;
 constexpr size_t kTrustedReserveBytes = 64u << 10;
 constexpr size_t kKeptBufferBytes = 16u << 10;
 
-char* put_line_end(char* at) {
-  *at++ = '\r';
-  *at++ = '\n';
-  return at;
-}
+void end_line(std::string& out) { (out += '\r') += '\n'; }
 
-// Writes at most kMaxHeaderBytes, and returns their end.
-char* put_number_line(char* at, char type, int64_t value) {
-  *at = type;
-  return put_line_end(std::to_chars(at + 1, at + kMaxHeaderBytes - 2, value).ptr);
-}
-
+// Most numbers are lengths of one or two digits. Appending those byte by byte is quicker than a call of memcpy.
 void number_line(std::string& out, char type, int64_t value) {
-  char line[kMaxHeaderBytes];
-  out.append(line, static_cast<size_t>(put_number_line(line, type, value) - line));
+  out += type;
+  if (value < 0 || value >= 100) {
+    char digits[kMaxHeaderBytes];
+    out.append(digits, static_cast<size_t>(std::to_chars(digits, std::end(digits), value).ptr - digits));
+  } else {
+    if (value >= 10) out += static_cast<char>('0' + value / 10);
+    out += static_cast<char>('0' + value % 10);
+  }
+  end_line(out);
 }
 
 void text_line(std::string& out, char type, std::string_view text) {
@@ -42,7 +40,7 @@ void text_line(std::string& out, char type, std::string_view text) {
   out += text;
   std::replace_if(
       out.begin() + start, out.end(), [](char c) { return c == '\r' || c == '\n'; }, ' ');
-  out += kLineEnd;
+  end_line(out);
 }
 
 int hex_digit(char c) {
@@ -140,18 +138,10 @@ void array(std::string& out, size_t elements) { number_line(out, '*', static_cas
 void bulk_head(std::string& out, size_t bytes) { number_line(out, '$', static_cast<int64_t>(bytes)); }
 
 void bulk(std::string& out, std::string_view bytes) {
-  // Most words are short, and one append costs less than three.
-  if (constexpr size_t kShort = 30; bytes.size() <= kShort) {
-    char line[kMaxHeaderBytes + kShort + 2];
-    char* const word = put_number_line(line, '$', static_cast<int64_t>(bytes.size()));
-    out.append(line, static_cast<size_t>(put_line_end(std::copy(bytes.begin(), bytes.end(), word)) - line));
-    return;
-  }
   // If `out` is empty, `bytes` is probably the whole reply, so allocate the reply's memory in one step.
   if (out.empty() && bytes.size() > out.capacity()) out.reserve(kMaxHeaderBytes + bytes.size());
   bulk_head(out, bytes.size());
-  out += bytes;
-  out += kLineEnd;
+  end_line(out += bytes);
 }
 
 void words(std::string& out, const std::vector<std::string>& words) {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "node/causality/encoded_record.h"
+#include "node/replica/operations.h"
 #include "tests/generators.h"
 #include "tests/node/causality/generators.h"
 
@@ -434,13 +435,41 @@ RC_GTEST_PROP(EncodedRecordProperty, JoinsToTheBytesOfTheMergedRecord, ()) {
   if (encoded.merge_into("", joined) == EncodedRecord::Joined::kNews) RC_ASSERT(joined == newer_bytes);
 }
 
-RC_GTEST_PROP(EncodedRecordProperty, LeavesCountersAndRegistersToTheCaller, ()) {
+RC_GTEST_PROP(EncodedRecordProperty, KeepsTheCounterAndTheRegisterOfTheOlderRecord, ()) {
   const Record older = *a_record();
-  const std::string newer_bytes = siblings_alone().encode();
+  const Dot dot = *a_dot();
+  Record newer;
+  newer.context.add(*a_dot());
+  if (older.find(dot) == nullptr) newer.put({dot, *some_content()});
+  const std::string newer_bytes = newer.encode();
   EncodedRecord encoded;
-  RC_PRE(encoded.read(newer_bytes) && !encoded.context().empty() && !(older.tallies.empty() && older.linear.empty()));
+  RC_ASSERT(encoded.read(newer_bytes));
   std::string joined;
-  RC_ASSERT(encoded.merge_into(older.encode(), joined) == EncodedRecord::Joined::kUnclear);
+  const EncodedRecord::Joined how = encoded.merge_into(older.encode(), joined);
+  RC_ASSERT(how != EncodedRecord::Joined::kUnclear);
+  Record merged = older;
+  merged.merge(newer);
+  RC_ASSERT((how == EncodedRecord::Joined::kNews ? joined : older.encode()) == merged.encode());
+}
+
+RC_GTEST_PROP(RecordProperty, AWriteToACartIsTheSameOnItsOutline, ()) {
+  const Record whole = *a_record(), seen = siblings_alone();
+  const bool retry = !whole.siblings.empty() && *rc::gen::arbitrary<bool>();
+  const Dot id = retry ? (*rc::gen::elementOf(whole.siblings)).dot : *a_dot();
+  Command command;
+  command.kind = *rc::gen::element(Command::Kind::kCartAdd, Command::Kind::kCartRemove, Command::Kind::kSadd);
+  command.item = "same";
+  command.amount = command.of_set() ? 0 : 2;
+  command.session = id.actor;
+  command.seq = id.n;
+  const Coordinating by{Actor::incarnation(9, 9), 1, {}};
+  const Record part = decode_for(command, whole.encode(), by.merge);
+  RC_CLASSIFY(part.siblings.size() < whole.siblings.size(), "outline");
+  const auto outcome = [&](const Record& local) {
+    const Result<Applied> applied = apply_write(command, local, seen, by);
+    return applied ? applied->reply + applied->delta.encode() : applied.error().text;
+  };
+  RC_ASSERT(outcome(part) == outcome(whole));
 }
 
 RC_GTEST_PROP(EncodedRecordProperty, ReadsNothingThatIsNoRecordOrHoldsMoreThanSiblings, ()) {
