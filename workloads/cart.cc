@@ -67,12 +67,13 @@ class Cart : public Workload {
   }
 
   Operation bind(int64_t process, Operation operation) override {
+    const std::string_view f = operation.f;
     keys_.note(operation.key);
-    if (segregated_ && operation.f != "read") items_.insert(operation.value[style_.item].string());
+    if (segregated_ && f != "read") items_.insert(operation.value[style_.item].string());
     lay_out(operation);
     // Creates the process's view of the cart if there is none. Reads need one too, to store their result.
     View& view = views_.of(process, operation.key);
-    if (operation.f == "add") {
+    if (f == "add") {
       operation.session = session_of(process);
       operation.seq = ++view.seq;
       operation.value.set("tag", operation.session + ":" + std::to_string(operation.seq));
@@ -93,12 +94,13 @@ class Cart : public Workload {
     if (view == nullptr) return;
     // A failed addition's sequence number is not reused, so that each id (session:seq) belongs to only one addition.
     if (outcome == EventType::kFail) return;
-    if (operation.f == "add") {
+    const std::string_view f = operation.f;
+    if (f == "add") {
       view->tags_of(operation.value[style_.item].string()).more.push_back(operation.value["tag"].string());
-    } else if (operation.f == "remove") {
+    } else if (f == "remove") {
       forget_tags(*view, value[style_.item].string(), value["removed"]);
       if (!tags_) view->forget(operation.value[style_.item].string());
-    } else if (operation.f == "read") {
+    } else if (f == "read") {
       view->tags.clear();
       for (const Value& line : value.list()) {
         const Value& tags = line["tags"];

@@ -18,8 +18,6 @@ bool is_only_a_manner(const Notation& notation) {
          (notation.kind == Notation::Kind::kNumber && notation.plain.is_int());
 }
 
-using Entry = std::pair<std::string, const Value*>;  // a key as it is written, and its value
-
 class EdnWriter {
  public:
   EdnWriter(std::string& out, bool canonical) : out_(out), canonical_(canonical) {}
@@ -33,13 +31,7 @@ class EdnWriter {
     } else if (value.is_list()) {
       sequence('[', value.list(), ']');
     } else if (value.is_map()) {
-      std::vector<Entry> entries;
-      for (const auto& entry : value.map()) {
-        std::string key;
-        append_edn_keyword(key, entry.first);
-        entries.emplace_back(std::move(key), &entry.second);
-      }
-      map(std::move(entries));
+      map(value.map(), [&value](std::string& out, size_t i) { append_edn_keyword(out, value.map()[i].first); });
     } else if (value.is_double() && !std::isfinite(value.number())) {
       out_ += std::isnan(value.number()) ? "##NaN" : value.number() < 0 ? "##-Inf" : "##Inf";
     } else if (value.is_int()) {
@@ -75,16 +67,10 @@ class EdnWriter {
         out_ += '#';
         sequence('{', notation.plain.list(), '}');
         break;
-      case Notation::Kind::kMap: {
-        std::vector<Entry> entries;
-        for (size_t i = 0; i < notation.keys.size(); ++i) {
-          std::string key;
-          EdnWriter(key, canonical_).write(notation.keys[i]);
-          entries.emplace_back(std::move(key), &notation.plain.map()[i].second);
-        }
-        map(std::move(entries));
+      case Notation::Kind::kMap:
+        map(notation.plain.map(),
+            [&](std::string& out, size_t i) { EdnWriter(out, canonical_).write(notation.keys[i]); });
         break;
-      }
       case Notation::Kind::kTag:
         out_ += '#';
         out_ += notation.text;
@@ -105,16 +91,18 @@ class EdnWriter {
     out_ += close;
   }
 
-  void map(std::vector<Entry> entries) {
-    if (canonical_) std::sort(entries.begin(), entries.end());
+  // `append_key` writes the key of the entry with a given index.
+  void map(const Map& entries, const auto& append_key) {
+    std::vector<std::pair<std::string, size_t>> sorted;  // for the canonical form: each key as written, and its index
+    for (size_t i = 0; canonical_ && i < entries.size(); ++i) append_key(sorted.emplace_back("", i).first, i);
+    std::sort(sorted.begin(), sorted.end());
     out_ += '{';
-    bool first = true;
-    for (const auto& [key, value] : entries) {
-      if (!first) out_ += ", ";
-      first = false;
-      out_ += key;
+    for (size_t place = 0; place < entries.size(); ++place) {
+      const size_t i = canonical_ ? sorted[place].second : place;
+      if (place > 0) out_ += ", ";
+      append_key(out_, i);
       out_ += ' ';
-      write(*value);
+      write(entries[i].second);
     }
     out_ += '}';
   }

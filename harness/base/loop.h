@@ -30,7 +30,7 @@ class Loop {
   // Makes `call` run on the loop's thread, in order of posting. Any thread may post.
   virtual void post(Call call) = 0;
 
-  // Sets the one function that is called every kTick while the loop runs.
+  // Sets the one function that is called every kTick while the loop runs; on virtual time, more rarely.
   virtual void on_tick(Call call) = 0;
 
   // Returns the longest delay of any periodic tick so far. A large value means that this process was starved of CPU.

@@ -129,8 +129,10 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
                                               system_.traits().starts_within));
   faults_->add(std::make_unique<MemberChanges>(*faults_, environment_.worker, *members_, roster_, std::move(joiners)));
   faults_->add(std::make_unique<AckerKills>(*faults_));
-  if (members_change)
-    tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder);
+  if (members_change) {
+    tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder,
+                                       [this](const std::string& node) { return faults_->changing(node); });
+  }
   clients_ =
       std::make_unique<Clients>(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(),
                                 *workload_, *operations_, recorder_,

@@ -1,5 +1,6 @@
 #include "harness/run/tables.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "checkers/common/looks.h"
@@ -9,34 +10,52 @@ namespace harness {
 
 namespace {
 
-// The time between two polls for routing tables. No table is missed, because each table stays in force for some hundred
-// milliseconds while data moves.
+// The time between two polls while members change. No table is missed, because each table stays in force for some
+// hundred milliseconds while data moves.
 constexpr std::chrono::milliseconds kLookInterval{100};
+// The time between two polls once nothing has changed for this long.
+constexpr std::chrono::milliseconds kRestInterval{1'000};
 constexpr std::chrono::milliseconds kLookTimeout{1'000};
 
 }  // namespace
 
 Tables::Tables(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts,
-               Recorder& recorder)
-    : loop_(loop), connector_(connector), system_(system), hosts_(hosts), recorder_(recorder) {}
+               Recorder& recorder, std::function<bool(const std::string&)> changing)
+    : loop_(loop),
+      connector_(connector),
+      system_(system),
+      hosts_(hosts),
+      recorder_(recorder),
+      changing_(std::move(changing)),
+      timer_(loop, [this] { poll(); }) {}
 
 void Tables::start() {
-  for (const Host& host : hosts_) {
-    looks_.push_back(std::make_unique<Look>(*this, host));
-    looks_.back()->again.arm({});
-  }
+  for (const Host& host : hosts_) looks_.push_back({host.name, connector_.connect(host, {}, 0)});
+  busy_ = loop_.now();
+  timer_.arm({});
 }
 
 void Tables::stop() {
-  for (auto& look : looks_) look->client->cancel();
+  timer_.disarm();
+  for (Look& look : looks_) look.client->cancel();
   looks_.clear();
 }
 
+void Tables::poll() {
+  timer_.arm(kLookInterval);
+  const auto now = loop_.now();
+  if (std::ranges::any_of(looks_, changing_, &Look::node)) busy_ = now;
+  if (now - busy_ > kRestInterval && now - asked_ < kRestInterval) return;
+  asked_ = now;
+  for (Look& look : looks_) ask(look);
+}
+
 void Tables::ask(Look& look) {
+  if (std::exchange(look.awaited, true)) return;
   look.client->send(system_.traits().membership->status_request(), kLookTimeout,
                     [this, &look](const Connection::Outcome& outcome) {
+                      look.awaited = false;
                       if (outcome.answered) note(look, outcome.reply);
-                      look.again.arm(kLookInterval);
                     });
 }
 
@@ -47,6 +66,7 @@ void Tables::note(Look& look, const Reply& reply) {
   std::string told = std::to_string(epoch) + " " + digest;
   if (told == look.told) return;
   look.told = std::move(told);
+  busy_ = loop_.now();
   checkers::Event event;
   event.type = checkers::EventType::kInfo;
   event.process = checkers::kNemesisProcess;

@@ -1,7 +1,8 @@
-// During membership changes, polls each node for its routing table and records every new table in the history. A
+// In a run with membership changes, polls each node for its routing table and records every new table in the history. A
 // checker then verifies that no two nodes had different tables in the same epoch.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -15,7 +16,9 @@ namespace harness {
 
 class Tables {
  public:
-  Tables(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, Recorder& recorder);
+  // `changing` tells whether the harness is making a node join or leave.
+  Tables(Loop& loop, Connector& connector, const System& system, const std::vector<Host>& hosts, Recorder& recorder,
+         std::function<bool(const std::string& node)> changing);
   ~Tables() { stop(); }
   Tables(const Tables&) = delete;
   Tables& operator=(const Tables&) = delete;
@@ -25,15 +28,12 @@ class Tables {
 
  private:
   struct Look {  // the state kept for one node
-    Look(Tables& tables, const Host& host)
-        : node(host.name),
-          client(tables.connector_.connect(host, {}, 0)),
-          again(tables.loop_, [this, &tables] { tables.ask(*this); }) {}
-    const std::string node;
-    const std::unique_ptr<Connection> client;
-    Timer again;
-    std::string told;  // the epoch and digest that the node last reported
+    std::string node;
+    std::unique_ptr<Connection> client;
+    bool awaited = false;
+    std::string told = {};  // the epoch and digest that the node last reported
   };
+  void poll();
   void ask(Look& look);
   void note(Look& look, const Reply& reply);
 
@@ -42,7 +42,11 @@ class Tables {
   const System& system_;
   const std::vector<Host>& hosts_;
   Recorder& recorder_;
-  std::vector<std::unique_ptr<Look>> looks_;
+  const std::function<bool(const std::string&)> changing_;
+  std::vector<Look> looks_;
+  Timer timer_;
+  SteadyClock::time_point asked_;  // the time of the last poll
+  SteadyClock::time_point busy_;   // the last time that members were changing, or that a node had a new table
 };
 
 }  // namespace harness

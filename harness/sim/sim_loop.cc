@@ -7,6 +7,10 @@ namespace harness::sim {
 
 namespace {
 
+// Ticks renew the progress line, and virtual time passes so quickly that a few are enough. They are no events of the
+// world: those would let `done` see moments that it does not see in a run which nobody watches.
+constexpr auto kVirtualTick = 5 * Loop::kTick;
+
 class SimAlarm : public Loop::Alarm {
  public:
   SimAlarm(World& world, Loop::Call call, uint16_t rank)
@@ -26,12 +30,6 @@ class SimAlarm : public Loop::Alarm {
 }  // namespace
 
 SimLoop::SimLoop(World& world) : world_(world) {
-  tick_ = make_alarm(
-      [this] {
-        if (tick_call_) tick_call_();
-        tick_->arm(kTick);
-      },
-      World::kLastRank);
   post_ = make_alarm(
       [this] {
         std::vector<Call> calls;
@@ -42,14 +40,17 @@ SimLoop::SimLoop(World& world) : world_(world) {
 }
 
 bool SimLoop::run_until(const std::function<bool()>& done, SteadyClock::time_point deadline) {
-  const bool ticks = tick_call_ != nullptr;
-  if (ticks) tick_->arm(kTick);
   const Instant limit = world_.now() + kLongestWait;
   // The deadline may lie in the past. Clamping it keeps virtual time from running backwards.
   const Instant end = std::clamp(Instant(deadline.time_since_epoch()), world_.now(), limit);
   bool came = done();
-  while (!came && advance(end)) came = done();
-  if (ticks) tick_->disarm();
+  while (!came && advance(end)) {
+    if (tick_call_ && world_.now() >= next_tick_) {
+      next_tick_ = world_.now() + kVirtualTick;
+      tick_call_();
+    }
+    came = done();
+  }
   if (!came) came = done();
   if (!came && end == limit) throw std::runtime_error("the simulated run waits for something that never comes");
   return came;

@@ -31,7 +31,7 @@ class SimLoop : public Loop {
  private:
   World& world_;
   Call tick_call_;
-  std::unique_ptr<Alarm> tick_;
+  Instant next_tick_{0};
   std::vector<Call> posted_;
   std::unique_ptr<Alarm> post_;
 };

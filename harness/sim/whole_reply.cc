@@ -10,6 +10,12 @@ constexpr int kDeepestReply = 8;  // the limit on arrays within arrays
 
 // Consumes a number and the line end after it.
 bool take_number(std::string_view& bytes, int64_t& number) {
+  // Nearly every number is a length of one digit, for which from_chars is slow.
+  if (bytes.size() > 2 && bytes[0] >= '0' && bytes[0] <= '9' && bytes.substr(1).starts_with("\r\n")) {
+    number = bytes[0] - '0';
+    bytes.remove_prefix(3);
+    return true;
+  }
   const auto [end, error] = std::from_chars(bytes.data(), bytes.data() + bytes.size(), number);
   bytes.remove_prefix(static_cast<size_t>(end - bytes.data()));
   if (error != std::errc() || !bytes.starts_with("\r\n")) return false;

@@ -1,5 +1,5 @@
-// Parses the replies of simulated nodes. Each arrives in one piece, so it needs none of the buffering that makes
-// hiredis (harness/systems/resp.h) take three times as long.
+// Parses the replies of simulated nodes. Each arrives in one piece, so it needs none of the buffering of hiredis
+// (harness/systems/resp.h).
 #pragma once
 
 #include <optional>

@@ -25,7 +25,8 @@ enum WorldPurpose : uint64_t { kNetwork = 100, kLife, kSync, kCrash, kLinkBreaks
 // all timers.
 constexpr uint16_t kNodesRank = 0xffff;
 
-// Hashes the bytes of messages, replies and records for the run's hash. It takes half the time of node::hash64.
+// Hashes the bytes of messages, replies and records for the run's hash. It is quicker than node::hash64,
+// whose values are stored and so cannot change.
 uint64_t fingerprint(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
 
 uint64_t hash_of(const Words& words) {

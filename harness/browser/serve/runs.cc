@@ -7,8 +7,9 @@
 
 #include <algorithm>
 #include <fstream>
-#include <nlohmann/json.hpp>
 #include <system_error>
+
+#include "checkers/formats/json.h"
 
 namespace harness {
 
@@ -16,7 +17,6 @@ namespace fs = std::filesystem;
 using checkers::List;
 using checkers::Map;
 using checkers::Value;
-using Json = nlohmann::json;
 
 namespace {
 
@@ -34,7 +34,8 @@ std::vector<fs::directory_entry> folders(const fs::path& in) {
   return found;
 }
 
-Json read_json(const fs::path& file, bool first_line) {
+// Returns null if the file is missing or broken.
+Value read_json(const fs::path& file, bool first_line) {
   std::ifstream in(file, std::ios::binary);
   std::string text;
   if (first_line) {
@@ -42,24 +43,24 @@ Json read_json(const fs::path& file, bool first_line) {
   } else {
     text.assign(std::istreambuf_iterator<char>(in), {});
   }
-  return Json::parse(text, nullptr, false);  // a missing or broken file gives a "discarded" value
+  checkers::JsonReader reader(text);
+  Value value;
+  return reader.read(value) && reader.end() ? value : Value();
 }
 
 // A field as text for people. A list becomes its elements with commas between them.
-std::string text_of(const Json& from, const char* name) {
-  if (!from.is_object() || !from.contains(name) || from[name].is_null()) return "";
-  const Json& field = from[name];
-  if (field.is_string()) return field.get<std::string>();
-  if (!field.is_array()) return field.dump();
+std::string text_of(const Value& from, const char* name) {
+  const auto plain = [](const Value& value) { return value.is_string() ? value.string() : checkers::to_json(value); };
+  const Value& field = from[name];
+  if (!field.is_list()) return field.is_null() ? "" : plain(field);
   std::string words;
-  for (const Json& word : field)
-    words += (words.empty() ? "" : ", ") + (word.is_string() ? word.get<std::string>() : word.dump());
+  for (const Value& word : field.list()) words += (words.empty() ? "" : ", ") + plain(word);
   return words;
 }
 
 // Describes how a run's system under test was configured. For the built-in Dynamo, this gives the quorums. For other
 // systems, it gives the consistency level that they claim. There is no such description for Maelstrom nodes.
-std::string mode_of(const Json& test) {
+std::string mode_of(const Value& test) {
   const std::string mode = text_of(test, "mode");
   std::string isolation = text_of(test, "isolation");
   const std::string system = text_of(test, "system"), merge = text_of(test, "merge");
@@ -71,7 +72,7 @@ std::string mode_of(const Json& test) {
                      text_of(test, "write_quorum"), merge.empty() || merge == "observed-remove" ? "" : ", " + merge);
 }
 
-std::string world_of(const Json& run) {
+std::string world_of(const Value& run) {
   const std::string hosts = text_of(run, "hosts");
   return hosts.empty() ? "" : hosts.find("virtual time") != std::string::npos ? "simulated" : "real";
 }
@@ -92,11 +93,10 @@ std::vector<std::string> Runs::list() const {
 const Value& Runs::about(const std::string& run) {
   const auto known = known_.find(run);
   if (known != known_.end() && !known->second["verdict"].is_null()) return known->second;
-  const Json test = read_json(store_ / run / "history.jsonl", true);
-  const Json results = read_json(store_ / run / "results.json", false);
+  const Value test = read_json(store_ / run / "history.jsonl", true);
+  const Value results = read_json(store_ / run / "results.json", false);
   const std::string verdict = text_of(results, "verdict");
-  const Json of_run = results.is_object() && results.contains("run") ? results["run"] : Json();
-  const Json nodes = test.is_object() && test.contains("nodes") ? test["nodes"] : Json();
+  const Value& of_run = results["run"];
   std::error_code error;
   return known_[run] = Map{{"run", run},
                            {"workload", text_of(test, "workload")},
@@ -106,7 +106,7 @@ const Value& Runs::about(const std::string& run) {
                            {"mode", mode_of(test)},
                            {"world", world_of(of_run)},
                            {"bug", text_of(test, "bug")},
-                           {"nodes", static_cast<int64_t>(nodes.size())},
+                           {"nodes", static_cast<int64_t>(test["nodes"].list().size())},
                            {"verdict", verdict.empty() ? Value() : Value(verdict)},
                            {"operations", text_of(of_run, "operations")},
                            {"report", fs::is_regular_file(store_ / run / "report.html", error)}};

@@ -279,11 +279,13 @@ FirstWitness first_witness(const FailureClass& failure, const checkers::Judgemen
 }
 
 // The lines of the schedule that caused the given events of the history.
-std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>& events, const Played& played) {
+std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>& events,
+                                                     const checkers::History& history,
+                                                     const nemesis::Schedule& schedule) {
   std::vector<nemesis::OperationEvent> lines;
   std::map<int64_t, size_t> begun;  // for each process, the index of its latest operation in the schedule
   size_t next = 0;
-  for (const checkers::Event& event : played.history.events) {
+  for (const checkers::Event& event : history.events) {
     if (event.process == checkers::kNemesisProcess) continue;
     if (event.type == checkers::EventType::kInvoke) {
       begun.erase(event.process);
@@ -291,9 +293,9 @@ std::vector<nemesis::OperationEvent> lines_of_events(const std::vector<int64_t>&
       begun[event.process] = next++;
     }
     const auto line = begun.find(event.process);
-    if (line == begun.end() || line->second >= played.schedule.operations.size()) continue;
+    if (line == begun.end() || line->second >= schedule.operations.size()) continue;
     if (std::find(events.begin(), events.end(), event.index) != events.end()) {
-      lines.push_back(played.schedule.operations[line->second]);
+      lines.push_back(schedule.operations[line->second]);
     }
   }
   return lines;
@@ -308,7 +310,7 @@ tl::expected<Played, std::string> play_and_keep(const RunSettings& settings, con
   auto played = play(settings, system, {.directory = directory});
   if (!played) return played;
   const std::string results = pretty_json(checkers::to_value(played->judgement));
-  auto kept = write_exports(directory, settings, played->history, played->schedule.faults);
+  auto kept = write_exports(directory, settings, played->history, played->faults);
   if (kept) kept = write_file(directory / "results.json", results);
   if (!kept) return tl::unexpected(kept.error());
   return played;
@@ -365,10 +367,11 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
 
   const FirstWitness witness = first_witness(*failure, first->judgement);
   options.suspect = witness.key;
-  options.proof = lines_of_events(witness.events, *first);
+  const nemesis::Schedule original = executed_schedule(failing, first->history, first->faults);
+  options.proof = lines_of_events(witness.events, first->history, original);
   options.usual = default_settings(system);
   RunSettings settings = failing;
-  settings.schedule = first->schedule;
+  settings.schedule = original;
   // Reset the settings for generating operations, because the schedule now lists every operation. Keep the number of
   // items per cart if each item is stored under its own key: a read needs that number to fetch all items.
   settings.keys = 0;
@@ -398,7 +401,7 @@ tl::expected<ShrinkResult, std::string> shrink_run(const RunSettings& failing, c
   result.smallest.unfinished = shrunk.unfinished;
   result.explanation = first_witness(*failure, small->judgement).explanation;
   if (directory.empty()) return result;
-  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(first->schedule)},
+  const std::pair<const char*, std::string> files[] = {{"original.txt", nemesis::to_text(original)},
                                                        {"schedule.txt", nemesis::to_text(result.smallest.schedule)},
                                                        {"explanation.txt", result.explanation + "\n"}};
   for (const auto& [name, text] : files) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "harness/base/signals.h"
-#include "harness/session/artifacts.h"
 #include "harness/session/possible_faults.h"
 #include "harness/session/session.h"
 #include "harness/session/simulated_testbed.h"
@@ -101,7 +100,7 @@ tl::expected<Played, std::string> play(const RunSettings& settings, const System
   played.judgement = session.judge(played.history, 1, how);
   if (Signals::interrupted()) return tl::unexpected(std::string("interrupted"));
   played.failures = classes_of(played.judgement, programs != nullptr);
-  played.schedule = executed_schedule(settings, played.history, session.phases().faults().executed());
+  played.faults = session.phases().faults().executed();
   const sim::World& world = session.simulated()->world();
   played.trace_hash = world.hash();
   played.events = world.events();

@@ -42,7 +42,7 @@ struct Played {
   std::vector<FailureClass> failures;  // each class once; the class that best explains the bug is first
   checkers::Judgement judgement;
   checkers::History history;
-  nemesis::Schedule schedule;  // the operations and faults as executed; replaying them repeats this run
+  std::vector<nemesis::FaultEvent> faults;  // as executed; executed_schedule() adds the operations
   uint64_t trace_hash = 0;
   uint64_t events = 0;                       // how many steps the nodes took
   std::chrono::nanoseconds virtual_time{0};  // how long the whole run took in virtual time

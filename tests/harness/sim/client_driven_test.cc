@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/search/fuzz/play.h"
+#include "harness/session/artifacts.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "nemesis/schedule.h"
 
@@ -100,7 +101,7 @@ TEST(ClientDriven, ARouteFromBeforeAJoinCostsOneHopAtMost) {
       settings.cluster.read_quorum = settings.cluster.write_quorum = majority(replicas);
       settings.nemeses = {"membership"};
       // Keeps the generated operations, and replaces the faults with two successive joins.
-      settings.schedule = played(settings).schedule;
+      settings.schedule = executed_schedule(settings, played(settings).history, {});
       settings.schedule->faults = nemesis::parse_schedule("@1.500s join n6\n@4s join n7\n")->faults;
       const Played run = played(settings);
       EXPECT_EQ(run.judgement.verdict, checkers::Verdict::kValid);
@@ -129,8 +130,8 @@ TEST(ClientDriven, ARunIsPlayedAgainToTheLastEventByItsSchedule) {
     settings.nemesis_interval = 1s;
     const Played first = played(settings);
     EXPECT_EQ(first.judgement.verdict, checkers::Verdict::kValid) << workload;
-    EXPECT_NE(first.schedule.header.find(" coordination=client "), std::string::npos) << first.schedule.header;
-    settings.schedule = first.schedule;
+    settings.schedule = executed_schedule(settings, first.history, first.faults);
+    EXPECT_NE(settings.schedule->header.find(" coordination=client "), std::string::npos) << settings.schedule->header;
     EXPECT_EQ(first.trace_hash, played(settings).trace_hash) << workload;
   }
 }

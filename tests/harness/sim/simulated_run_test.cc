@@ -3,6 +3,8 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <nlohmann/json.hpp>
+#include <set>
 #include <sstream>
 
 #include "harness/search/fuzz/play.h"
@@ -366,6 +368,35 @@ TEST(Budget, IsHardlyTouchedByTheBuiltInStore) {
     EXPECT_GT(played->budget_used, 0) << "seed " << seed;
     EXPECT_LT(played->budget_used, 0.05) << "seed " << seed;
   }
+}
+
+TEST_F(SimulatedRun, RecordsEveryRoutingTableOfAChangeAfterARest) {
+  RunSettings late = settings("cart", {"membership"}, 1);
+  late.time_limit = 10s;
+  late.schedule = *nemesis::parse_schedule("@5.450s join n6\n");
+  std::istringstream history(play(late).history);
+  std::set<int> epochs;
+  for (std::string line; std::getline(history, line);) {
+    const auto record = nlohmann::json::parse(line);
+    if (record.value("f", "") == "routing-table") epochs.insert(record["value"]["epoch"].get<int>());
+  }
+  EXPECT_EQ(epochs, (std::set{1, 2, 3, 4}));
+}
+
+// Otherwise a seed would be another run in `harness run`, which shows its progress, than in a search.
+TEST(SimulatedLoop, EndsAWaitAtTheSameMomentWhetherOrNotItTicks) {
+  int ticks = 0;
+  const auto end_of_wait = [](Loop::Call tick) {
+    sim::World world({}, {});
+    sim::SimLoop loop(world);
+    loop.on_tick(std::move(tick));
+    Timer only_event(loop, [] {});
+    only_event.arm(1s);
+    loop.run_until([&] { return world.now() >= 130ms; });
+    return world.now();
+  };
+  EXPECT_EQ(end_of_wait([&] { ++ticks; }), end_of_wait(nullptr));
+  EXPECT_GT(ticks, 0);
 }
 
 }  // namespace
