@@ -69,12 +69,10 @@ Result check_crashes(const CheckerInput& input) {
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
   if (nodes > 0) result.verdict = Verdict::kValid;
   findings.move_into(result);
-  result.summary =
-      findings.count() > 0
-          ? fmt::format("{} by itself or reported an error",
-                        fmt::format("{} node process{} ended", findings.count(), findings.count() == 1 ? "" : "es"))
-      : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
-                  : "no node was watched";
+  result.summary = findings.count() > 0
+                       ? fmt::format("a node ended by itself or reported an error, {}", count(findings.count(), "time"))
+                   : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
+                               : "no node was watched";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {

@@ -95,7 +95,7 @@ int bench_formats(const BenchFlags& flags) {
   Workers one(1), all(static_cast<size_t>(threads));
   terminal.print_line(fmt::format("{} operations, the best of {} rounds; {} thread{}\n", with_commas(operations),
                                   kReadings, all.threads(), all.threads() == 1 ? "" : "s"));
-  terminal.print_line(fmt::format("  {:<42}{:>12}{:>9}{:>14}{:>16}", "format", "lines", "MB", "lines a second",
+  terminal.print_line(fmt::format("  {:<42}{:>12}{:>9}{:>16}{:>16}", "format", "lines", "MB", "lines a second",
                                   fmt::format("on {} thread{}", all.threads(), all.threads() == 1 ? "" : "s")));
   const Sample samples[] = {
       sample("jsonl, as others write it", operations, false, [](const Event& e) { return checkers::to_line(e); }),
@@ -109,7 +109,7 @@ int bench_formats(const BenchFlags& flags) {
     const auto rate = [&](double seconds) {
       return seconds > 0 ? with_commas(static_cast<int64_t>(static_cast<double>(one_of.lines) / seconds)) : "not read";
     };
-    terminal.print_line(fmt::format("  {:<42}{:>12}{:>9}{:>14}{:>16}", one_of.name, with_commas(one_of.lines),
+    terminal.print_line(fmt::format("  {:<42}{:>12}{:>9}{:>16}{:>16}", one_of.name, with_commas(one_of.lines),
                                     one_of.text.size() / 1'000'000, rate(alone), rate(together)));
   }
   return read ? 0 : kHarnessFailed;

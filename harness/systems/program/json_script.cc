@@ -19,7 +19,6 @@ using checkers::Map;
 using checkers::Value;
 using workloads::Operation;
 using Kind = Operation::Kind;
-using ParsedValue = tl::expected<Value, std::string>;
 
 tl::unexpected<std::string> expected(std::string_view what, const Value& got) {
   return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, to_json(got)));
@@ -39,7 +38,7 @@ bool all_numbers(const List& values) {
 
 // Checks that the answer to a transaction lists the same steps as the request did. Returns the steps, with the results
 // of the reads filled in.
-ParsedValue read_steps(const Operation& operation, const Value& answer) {
+Parsed<Value> read_steps(const Operation& operation, const Value& answer) {
   const List& sent = operation.value.list();
   if (answer.list().size() != sent.size()) return expected(fmt::format("a list of {} steps", sent.size()), answer);
   const bool on_lists = operation.kind == Kind::kAppend;
@@ -62,7 +61,7 @@ ParsedValue read_steps(const Operation& operation, const Value& answer) {
 }
 
 // Parses a log into a list of [offset, record]. If the records have no offsets, they are numbered from 1.
-ParsedValue read_log(const Value& answer) {
+Parsed<Value> read_log(const Value& answer) {
   constexpr std::string_view kForm = "a list of [offset, text], or a list of texts";
   if (!answer.is_list() && !answer.is_null()) return expected(kForm, answer);
   List log;
@@ -76,7 +75,7 @@ ParsedValue read_log(const Value& answer) {
 }
 
 // Converts the value in a client program's answer to the format used in histories.
-ParsedValue read_value(const Operation& operation, const Value& value) {
+Parsed<Value> read_value(const Operation& operation, const Value& value) {
   switch (operation.kind) {
     case Kind::kAppend:
     case Kind::kTxnRegister:
@@ -85,14 +84,14 @@ ParsedValue read_value(const Operation& operation, const Value& value) {
       const checkers::Map& accounts = value.map();
       const bool fits =
           std::all_of(accounts.begin(), accounts.end(), [](const auto& each) { return each.second.is_int(); });
-      return fits && !accounts.empty() ? ParsedValue(value) : expected("the balance of each account", value);
+      return fits && !accounts.empty() ? Parsed<Value>(value) : expected("the balance of each account", value);
     }
     case Kind::kCounter:
       if (value.is_null()) return Value(int64_t{0});
-      return value.is_int() ? ParsedValue(value) : expected("a whole number", value);
+      return value.is_int() ? Parsed<Value>(value) : expected("a whole number", value);
     case Kind::kRegister:
       if (value.is_null()) return Value(List{});
-      return value.is_string() ? ParsedValue(Value(List{value})) : expected("a text or null", value);
+      return value.is_string() ? Parsed<Value>(Value(List{value})) : expected("a text or null", value);
     case Kind::kSet:
     case Kind::kCart: {
       if (!value.is_list()) return expected("a list of texts", value);
@@ -104,9 +103,9 @@ ParsedValue read_value(const Operation& operation, const Value& value) {
       return Value(std::move(members));
     }
     case Kind::kQueue:
-      return value.is_null() || value.is_string() ? ParsedValue(value) : expected("a text or null", value);
+      return value.is_null() || value.is_string() ? Parsed<Value>(value) : expected("a text or null", value);
     case Kind::kUniqueIds:
-      return value.is_null() ? expected("an id", value) : ParsedValue(value);
+      return value.is_null() ? expected("an id", value) : Parsed<Value>(value);
     case Kind::kKafka: {  // the form of these answers is checked where they arrive (maelstrom/dialect.h)
       if (operation.f != "send") return value;
       Value sent = operation.value;
@@ -162,7 +161,7 @@ class JsonScript : public Script {
     if (type != "ok") return closed(attempts_.unanswered("\"type\" is none of ok, fail, info: " + shown(reply)));
     if (operation_.kind == Kind::kLog && operation_.f == "append") return appended(answer["value"]);
     if (!asks(operation_)) return Completion{EventType::kOk, operation_.value, Value()};
-    ParsedValue value = read_value(operation_, answer["value"]);
+    Parsed<Value> value = read_value(operation_, answer["value"]);
     if (!value) return closed(attempts_.unanswered("the client program answered with " + value.error()));
     return Completion{EventType::kOk, std::move(*value), Value()};
   }
