@@ -15,9 +15,15 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Keeps the tree's path out of object files, so that all clones on a machine share one ccache.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
+# With their heap on huge pages, the compiler and clang-tidy take a tenth less time.
+set(on_huge_pages env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+if(CMAKE_CXX_CLANG_TIDY)
+  list(PREPEND CMAKE_CXX_CLANG_TIDY ${on_huge_pages})
+endif()
+set(CMAKE_CXX_COMPILER_LAUNCHER ${on_huge_pages})
 find_program(CCACHE ccache)
 if(CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE})
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE})
 endif()
 
 # Both make the many short calls of memcpy, memcmp and delete cheaper.
@@ -27,6 +33,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # The first two are false alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the
   # sanitizers look for the same bugs. The third fires because unity builds treat a .cc file as a header.
   add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-subobject-linkage)
+elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
+  add_compile_options(-Wno-deprecated-declarations) # it would warn of what std::stable_sort calls in libstdc++ 12
 endif()
 if(DYNAMOCS_SANITIZE)
   # Leaves out the checks of UndefinedBehaviorSanitizer that AddressSanitizer also covers, because they double the build

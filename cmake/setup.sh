@@ -81,7 +81,7 @@ install_packages() {
 configure() {
   local cache=$release/CMakeCache.txt had=OFF tests
   # clang builds the tree sooner than g++. CMake reads CXX only the first time.
-  local -x CXX=${CXX:-$(type -P clang++)}
+  local -x CXX=${CXX:-$(type -P clang++-19 || type -P clang++)}
   cd "$root" || return
   ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
   [[ $1 == all ]] && tests=ON || tests=$had

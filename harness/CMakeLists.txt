@@ -4,7 +4,7 @@
 add_library(harness_lib STATIC)
 target_link_libraries(harness_lib
   PUBLIC harness_hosts harness_systems harness_world harness_vtime harness_web nemesis workloads checkers
-  PRIVATE node_runtime PkgConfig::libevent nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
+  PRIVATE node_runtime PkgConfig::libevent fmt::fmt Threads::Threads)
 
 add_library(harness_cli STATIC)
 target_link_libraries(harness_cli PUBLIC harness_lib PRIVATE CLI11::CLI11 fmt::fmt)
@@ -38,6 +38,7 @@ endforeach()
 function(add_harness name commands)
   add_executable(${name} main.cc)
   target_link_libraries(${name} PRIVATE ${commands})
+  optimise_lightly(${name})
   allocate_by_jemalloc(${name})
   add_dependencies(${name} harness-agent harness-faults)
 endfunction()

@@ -24,7 +24,6 @@ add_library(node_core STATIC
   wire/resp3.cc
   wire/replies.cc
   wire/command.cc
-  wire/greeting.cc
   wire/message.cc
   membership/liveness.cc
   membership/load_meter.cc
@@ -44,7 +43,6 @@ add_library(node_core STATIC
   antientropy/reaper.cc
   antientropy/recovery.cc
   antientropy/old_image.cc
-  reconfiguration/paxos.cc
   reconfiguration/change.cc
   reconfiguration/voters.cc
   reconfiguration/introductions.cc
@@ -58,13 +56,7 @@ add_library(node_core STATIC
   coordinator/writing.cc
   coordinator/forwarding.cc
   commands/catalogue.cc
-  commands/connection.cc
   commands/dump.cc
-  commands/page.cc
-  commands/cluster.cc
-  commands/info.cc
-  commands/ring.cc
-  commands/ring_view.cc
   commands/session.cc
   commands/snapshot.cc
   commands/transaction.cc
@@ -79,7 +71,15 @@ cold_sources(node_core
   settings/table.cc
   settings/validate.cc
   commands/config.cc
-  commands/debug.cc)
+  commands/debug.cc
+  commands/cluster.cc
+  commands/connection.cc
+  commands/info.cc
+  commands/page.cc
+  commands/ring.cc
+  commands/ring_view.cc
+  reconfiguration/paxos.cc
+  wire/greeting.cc)
 inline_eagerly(node_core)
 
 add_subdirectory(runtime)

@@ -11,7 +11,7 @@ endmacro()
 set(CMAKE_CXX_CLANG_TIDY "")
 
 # Tests build faster with little optimisation. The code under test keeps the optimisation with which it ships.
-add_compile_options(${LIGHT_OPTIMISATION} $<$<CONFIG:Release>:-g0>)
+add_compile_options(${LIGHT_OPTIMISATION})
 
 foreach(folder setup install architecture docs node checkers fuzz workloads nemesis harness lab liars schedules system
     clients web)

@@ -1,7 +1,6 @@
 # Systems under test, and the client that talks to them.
 add_library(harness_systems STATIC
   attempts.cc
-  dynamo/bugs.cc
   client.cc
   dump_json.cc
   dynamo/dynamo.cc
@@ -19,15 +18,16 @@ add_library(harness_systems STATIC
   redis/redis_script.cc
   resp.cc
   segregated_cart.cc
-  all.cc
-  dynamo/dynamo_inspector.cc
   definite_errors.cc
   reply.cc
   capabilities.cc
   system.cc
-  dynamo/dynamo_admin.cc
-  dynamo/settings.cc)
+  dynamo/dynamo_admin.cc)
 cold_sources(harness_systems
+  all.cc
+  dynamo/bugs.cc
+  dynamo/dynamo_inspector.cc
+  dynamo/settings.cc
   program/program_target.cc
   program/target_file.cc
   program/toml_fields.cc)

@@ -1,16 +1,13 @@
 # The only part of the node that does I/O: sockets, clocks, threads, disks.
 add_library(node_runtime STATIC
-  address.cc
   change_log_file.cc
   connection.cc
   admission_control.cc
-  entropy.cc
   image_reader.cc
   lmdb_storage.cc
   log.cc
   loop.cc
   memory_storage.cc
-  mended_library.cc
   out_buffer.cc
   peer_link.cc
   redis_image.cc
@@ -23,8 +20,11 @@ add_library(node_runtime STATIC
   storage_thread.cc
   write_ahead_log.cc)
 cold_sources(node_runtime
+  address.cc
   command_line.cc
-  config_file.cc)
+  config_file.cc
+  entropy.cc
+  mended_library.cc)
 target_link_libraries(node_runtime
   PUBLIC node_core PkgConfig::libevent Threads::Threads
   PRIVATE PkgConfig::lmdb PkgConfig::hiredis PkgConfig::tomlplusplus CLI11::CLI11 fmt::fmt)

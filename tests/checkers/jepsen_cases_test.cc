@@ -159,8 +159,8 @@ TEST(JepsensCases, AreAllThere) {
   EXPECT_GE(cases().size(), 30u);
   for (const auto& [name, difference] : kDifferences) {
     const auto all = cases();
-    EXPECT_TRUE(std::any_of(all.begin(), all.end(), [&name = name](const JepsenCase& one) {
-      return one.group + "/" + one.name == name;
+    EXPECT_TRUE(std::any_of(all.begin(), all.end(), [&wanted = name](const JepsenCase& one) {
+      return one.group + "/" + one.name == wanted;
     })) << name;
   }
 }

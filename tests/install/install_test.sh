@@ -73,7 +73,7 @@ ACMakeProjectFetchesTheCheckers() {
   rm -rf "$project"
   mkdir -p "$origin" "$project"
   [[ -z $(type -P ccache) ]] || export CMAKE_CXX_COMPILER_LAUNCHER=ccache
-  local -x CXX=${CXX:-$(type -P clang++)} # sooner done than g++
+  local -x CXX=${CXX:-$(type -P clang++-19)} # sooner done than g++
   cp -r "$tree"/{CMakeLists.txt,cmake,checkers} "$origin/"
   git -C "$origin" init --quiet --initial-branch main
   git -C "$origin" add .
