@@ -45,6 +45,7 @@ add_executable(checkers_test
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)
+allocate_by_jemalloc(checkers_test)
 # These tests take minutes under sanitizers. bin/test runs them, and the sanitized run leaves them out.
 string(JOIN ":" soaks Staleness.DeltaIs* Live.*AsAtTheEnd Live.KeysThatNobody* Siblings.AreRejectedExactly*)
 # These tests demand a minimum number of cases of each kind, so they always run all their cases.
@@ -66,7 +67,7 @@ add_subdirectory(transactions)
 
 add_test(NAME Edn.IsReadByClojureAsJepsenReadsIt
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/formats/read_by_clojure.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR})
-set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS system TIMEOUT 300)
+set_tests_properties(Edn.IsReadByClojureAsJepsenReadsIt PROPERTIES SKIP_RETURN_CODE 77 LABELS slow TIMEOUT 300)
 
 # The same comparisons with brute force on more cases: for `bin/test --long`.
 add_test(NAME checkers_against_brute_force

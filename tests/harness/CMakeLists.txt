@@ -62,6 +62,7 @@ target_compile_definitions(harness_test PRIVATE HISTORIES_DIR="${CMAKE_SOURCE_DI
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples" PROGRAMS="${CMAKE_SOURCE_DIR}/tests/harness/search/fuzz")
 target_link_libraries(harness_test PRIVATE harness_search PkgConfig::hiredis PkgConfig::libevent fmt::fmt nlohmann_json::nlohmann_json
   GTest::gmock GTest::gtest_main)
+allocate_by_jemalloc(harness_test)
 # Tests that start threads: parallel checkers, and the recorder's writer.
 string(JOIN ":" threaded Workers.* CheckProgress* Recorder*)
 # Slow tests: they fuzz external programs at a few hundred messages per second, and shrink each failure.

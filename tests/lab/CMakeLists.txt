@@ -4,7 +4,7 @@ if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
 endif()
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
-# Grades the solutions and skeletons of each exercise. The default suite takes one exercise of each kind, in one
+# Grades the solutions and skeletons of each exercise. Without --long, one exercise of each kind is graded, in one
 # language.
 set(always 1 2 4 6 8 14)
 set(grades ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/grades.py)
@@ -26,10 +26,12 @@ foreach(points ${exercises})
     set_tests_properties(${test} PROPERTIES TIMEOUT 900)
   endif()
 endforeach()
+set_tests_properties(Lab.02-unique-names.GetsThePointsThatItDeserves Lab.06-who-keeps-a-key.GetsThePointsThatItDeserves
+  Lab.08-read-repair.GetsThePointsThatItDeserves PROPERTIES LABELS slow COST 200)
 
 add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
   COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
-set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900)
+set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900 COST 100)
 
 add_test(NAME Lab.NodesMayUseTheirOwnTimers
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
@@ -41,7 +43,7 @@ set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES TIMEOUT 900 RUN_SERI
 
 add_test(NAME Lab.NoSubmissionCostsTheGrader
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+set_tests_properties(Lab.NoSubmissionCostsTheGrader PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
 
 # These tests run `lab check`, which has a limit of 20 s of wall time.
 foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGradesAndAutograder:class)

@@ -12,6 +12,9 @@ foreach(row ${rows})
   add_test(NAME Liars.${row} COMMAND ${liars} $<TARGET_FILE:harness> ${row})
   set_tests_properties(Liars.${row} PROPERTIES LABELS system TIMEOUT 300)
 endforeach()
+# These rows have a sibling with the same workload, which is tried with the other tests.
+set_tests_properties(Liars.txn-register,snapshot-isolation Liars.append,read-committed Liars.register,eventual
+  Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS slow)
 # The default suite tries one lie for each of these workloads, and `bin/test --long` all of them.
 set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual PROPERTIES LABELS long)
 foreach(case log,linearizable:forgets-last lin-kv,linearizable:compares-nothing g-set,eventual:drops-writes)

@@ -60,6 +60,7 @@ add_executable(node_test
   wire/resp3_test.cc
   wire/wire_properties_test.cc)
 target_link_libraries(node_test PRIVATE node_sim nlohmann_json::nlohmann_json GTest::gtest_main rapidcheck)
+allocate_by_jemalloc(node_test)
 target_compile_definitions(node_test PRIVATE SOURCE_ROOT="${CMAKE_SOURCE_DIR}")
 # These tests take minutes under sanitizers, so the sanitized run skips them. bin/test runs them.
 string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults* EqualRing.NodesKeep*

@@ -128,10 +128,10 @@ TheLabsCompilerIsInstalledWithTheLab() {
 }
 
 ClangIsUsedUnlessCxxNamesAnotherCompiler() {
-  fake clang++ </dev/null
+  fake clang++-19 </dev/null
   echo 'printenv CXX | sed "s/^/compiler /"' >>"$fakes/cmake"
   run env -u CXX "$tree/bin/harness"
-  expect_err "compiler $fakes/clang++"
+  expect_err "compiler $fakes/clang++-19"
   rm -r "$tree/build"
   run env CXX=g++ "$tree/bin/harness"
   expect_err "compiler g++"
@@ -362,10 +362,15 @@ AReaderCannotBuild() {
   expect_err "cannot build"
 }
 
-TestBuildsEverythingAndLeavesOutTheLongTests() {
+TestBuildsEverythingAndLeavesOutTheSlowAndLongTests() {
   run "$tree/bin/test" -R Cart
   expect_call "cmake --build $tree/build/release --target all"
-  grep -q "^ctest --test-dir $tree/build/release .*--label-exclude ^long\$ -R Cart\$" "$calls" || fail "ctest call"
+  grep -q "^ctest --test-dir $tree/build/release .*--label-exclude ^(slow|long)\$ -R Cart\$" "$calls" || fail "ctest call"
+}
+
+TestSlowLeavesOutOnlyTheLongTests() {
+  run "$tree/bin/test" --slow
+  grep -q "^ctest .*--label-exclude ^long\$\$" "$calls" || fail "ctest call"
 }
 
 TestLongLeavesOutNothing() {

@@ -38,8 +38,9 @@ add_dependencies(system_test harness dynamo-node lin_kv)
 
 # Each test starts a cluster of its own. Those whose name begins with Long are for `bin/test --long`.
 discover_tests(system_test
-  TEST_FILTER "-Long*:*/Long*"
+  TEST_FILTER "-Long*:*/Long*:Isolation.*"
   PROPERTIES LABELS system TIMEOUT 180)
+discover_tests(system_test TEST_FILTER Isolation.* PROPERTIES LABELS slow TIMEOUT 180)
 discover_tests(system_test
   TEST_FILTER "Long*:*/Long*"
   TEST_SUFFIX " (long)"

@@ -3,6 +3,7 @@ add_executable(linear_test
   linear_property_test.cc
   random_history.cc)
 target_link_libraries(linear_test PRIVATE checkers GTest::gtest_main)
+allocate_by_jemalloc(linear_test)
 discover_tests(linear_test)
 # The same tests on many more histories, for `bin/test --long`.
 add_test(NAME Linearizability.IsDecidedRightlyOnMillionsOfHistories COMMAND linear_test --gtest_filter=*IsDecidedRightly:*Agrees*)

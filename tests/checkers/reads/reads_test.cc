@@ -183,7 +183,8 @@ std::optional<Nanos> least_delta_by_definition(const linear::Translation& transl
     for (const Nanos time : times) delays.push_back(std::max(sweep.at(source).start() - time, Nanos(0)));
   }
   std::sort(delays.begin(), delays.end());
-  for (const Nanos delay : delays) {
+  // A longer delay allows all orders that a shorter one does.
+  const auto least = std::partition_point(delays.begin(), delays.end(), [&](Nanos delay) {
     linear::History delayed = translation.history;
     for (size_t i = 0; i < delayed.operations.size(); ++i) {
       linear::Operation& operation = delayed.operations[i];
@@ -192,9 +193,9 @@ std::optional<Nanos> least_delta_by_definition(const linear::Translation& transl
       operation.called = read ? 2 * (source.start() - delay).count() - 1 : 2 * source.start().count();
       if (operation.returned != linear::kOpen) operation.returned = 2 * source.end().count();
     }
-    if (linear::has_an_order(delayed)) return delay;
-  }
-  return {};
+    return !linear::has_an_order(delayed);
+  });
+  return least == delays.end() ? std::nullopt : std::optional(*least);
 }
 
 TEST(Staleness, DeltaIsTheLeastDelayOfReadsThatExplainsThem) {

@@ -10,6 +10,7 @@ add_executable(transactions_test
   ../scenario.cc)
 target_compile_definitions(transactions_test PRIVATE CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/../corpus")
 target_link_libraries(transactions_test PRIVATE checkers GTest::gtest_main)
+allocate_by_jemalloc(transactions_test)
 # These tests take many seconds under sanitizers, so the sanitized run leaves them out.
 string(JOIN ":" soaks LongHistories.WithOne* LongHistories.AreUnknownIfTheTime*)
 discover_tests(transactions_test TEST_FILTER -${soaks})
