@@ -97,6 +97,7 @@ Workshop::Workshop() {
   fs::create_directory(store());
   fs::copy_file(HARNESS_PROGRAM, harness());
   fs::copy_file(NODE_PROGRAM, node());
+  fs::copy_file(fs::path(HARNESS_PROGRAM).replace_filename("harness-faults"), path_ / "bin" / "harness-faults");
   for (const fs::path& folder : {path_, path_ / "bin", store()}) {
     fs::permissions(folder, fs::perms::all);
   }
