@@ -42,8 +42,7 @@ void OldImage::recognise(Turn& turn) {
 
 void OldImage::set_aside(Turn& turn, const std::string& storage_key, const Record& record) {
   std::string& kept = aside_[storage_key];
-  Record all;
-  if (!kept.empty()) Record::decode(kept, all);
+  Record all = Record::decoded(kept);
   all.merge(record);
   kept = all.encode();
   replica_.journal.write(turn, replica_.timers, Table::kState, kAsideKey + storage_key, kept);

@@ -92,7 +92,8 @@ class EncodedSiblings {
   Part part_;
 };
 
-// An encoded list that is sorted by actor, cut into three pieces. `middle` has the elements of a given range of actors.
+// The front of an encoded list that is sorted by actor: `middle` has the elements of a given range of actors, and
+// `before` those that precede them. The rest is only counted.
 struct ActorSplit {
   std::string_view before, middle;
   uint64_t count = 0, in_middle = 0, after = 0;  // numbers of elements

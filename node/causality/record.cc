@@ -170,6 +170,12 @@ std::string Record::encode() const {
   return bytes;
 }
 
+Record Record::decoded(std::string_view bytes) {
+  Record record;
+  if (!bytes.empty()) decode(bytes, record);
+  return record;
+}
+
 Record Record::outline(std::string_view bytes) {
   Reader r(bytes);
   Record record;

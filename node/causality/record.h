@@ -93,6 +93,8 @@ struct Record {
   // The encoding is canonical: equal records give equal bytes.
   std::string encode() const;
   static bool decode(std::string_view bytes, Record& record);
+  // Decodes bytes that are known to be a valid record. Empty bytes give an empty record.
+  static Record decoded(std::string_view bytes);
   // Decodes only the context and the first sibling of a valid record.
   static Record outline(std::string_view bytes);
   friend bool operator==(const Record&, const Record&) = default;

@@ -136,9 +136,7 @@ std::string Coordinator::repair_record(const Request& request) const {
   if (!replica_.hooks.planted(Bug::kRepairWithFirstReply)) return repaired.encode();
   // The planted bug sends a record that has the causal context of all answers, but only the values of the first answer.
   // The replicas then treat the other answers' values as overwritten, and discard them.
-  Record chosen;
-  Record::decode(request.answers.front().record, chosen);
-  repaired.siblings = chosen.siblings;
+  repaired.siblings = Record::decoded(request.answers.front().record).siblings;
   return repaired.encode();
 }
 

@@ -117,7 +117,7 @@ Result<void> check_limits(const Command& command, const Record& local, Applied& 
                                                           std::to_string(Options::kMaxSiblings) +
                                                           ": VGET them and VPUT one value with the CTX it gives"});
   }
-  applied.many_siblings = siblings >= Options::kManySiblings;
+  applied.many_siblings = siblings >= Options::kManySiblings && siblings_of(applied.delta) > 0;
   const size_t bytes = bytes_of(after);
   if (bytes > Options::kMaxValueBytes && bytes > bytes_of(local)) {
     return tl::unexpected(Error{Error::Kind::kTooBig, std::string("the ") + (name_of(type_of(command)) + 2) +
@@ -173,16 +173,13 @@ Result<Applied> apply_write(const Command& command, const Record& local, const R
 // A write to an observed-remove cart does not depend on the cart's lines, unless it repeats an addition or the cart is
 // near its limit. One line is enough to show that the key holds a cart.
 Record decode_for(const Command& command, std::string_view bytes, Merge merge) {
-  Record record;
-  if (bytes.empty()) return record;
-  if (merge == Merge::kObservedRemove && type_of(command) == Type::kCart &&
+  if (!bytes.empty() && merge == Merge::kObservedRemove && type_of(command) == Type::kCart &&
       bytes.size() < Options::kMaxValueBytes / 4) {
-    record = Record::outline(bytes);
+    Record record = Record::outline(bytes);
     const bool repeats = record.context.contains(Dot{command.session, command.seq});
     if (!repeats && types_in(record)[static_cast<size_t>(Type::kCart)]) return record;
   }
-  Record::decode(bytes, record);
-  return record;
+  return Record::decoded(bytes);
 }
 
 Result<std::string> answer_read(const Command& command, const Record& merged, Merge merge) {

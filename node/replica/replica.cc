@@ -191,8 +191,7 @@ Record Replica::building_on(const StoredKey& key, const Command& write) const {
   const std::string_view bytes =
       hooks.planted(Bug::kBuildOnDisk) ? records.visible_bytes(key) : records.latest_bytes(key);
   if (is_home(key.slot(), self_)) return decode_for(write, bytes, options_.merge);
-  Record record;
-  if (!bytes.empty()) Record::decode(bytes, record);
+  Record record = Record::decoded(bytes);
   for (const std::string& home : nodes_.names()) record.merge(hints.latest(hint_key(home, key.bytes)));
   return record;
 }

@@ -15,13 +15,6 @@ uint64_t digest_of(const StoredKey& key, std::string_view bytes, const TestHooks
   return hooks.planted(Bug::kDigestsCancel) ? hash64(bytes) : hash64(bytes, key.hash);
 }
 
-// Decodes bytes that are known to be a valid record, or empty.
-Record decoded(std::string_view bytes) {
-  Record record;
-  if (!bytes.empty()) Record::decode(bytes, record);
-  return record;
-}
-
 }  // namespace
 
 bool RecordTable::load(const StoredKey& key, std::string_view bytes) {
@@ -36,7 +29,7 @@ std::string_view RecordTable::visible_bytes(const StoredKey& key) const {
   return item ? item->bytes : std::string_view();
 }
 
-Record RecordTable::visible(const StoredKey& key) const { return decoded(visible_bytes(key)); }
+Record RecordTable::visible(const StoredKey& key) const { return Record::decoded(visible_bytes(key)); }
 
 const RecordTable::Staged* RecordTable::newest(const StoredKey& key) const {
   if (staged_.empty()) return nullptr;
@@ -57,7 +50,7 @@ std::string_view RecordTable::latest_bytes(const StoredKey& key) const {
   return staged == nullptr ? visible_bytes(key) : staged->bytes;
 }
 
-Record RecordTable::latest(const StoredKey& key) const { return decoded(latest_bytes(key)); }
+Record RecordTable::latest(const StoredKey& key) const { return Record::decoded(latest_bytes(key)); }
 
 bool RecordTable::unchanged_since(const StoredKey& key, uint64_t digest) const {
   const auto item = tree_.find(key);
@@ -83,7 +76,7 @@ std::optional<uint64_t> RecordTable::merge(Turn& turn, Timers& timers, const Sto
   }
   Record news;
   if (!Record::decode(delta, news)) return std::nullopt;
-  Record latest = decoded(before);
+  Record latest = Record::decoded(before);
   return latest.merge(news) ? stage(turn, timers, key, latest.encode(), delta) : as_it_is();
 }
 

@@ -1,7 +1,6 @@
 #include "node/ring/ring.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "node/base/hash.h"
 
@@ -22,7 +21,7 @@ Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_o
   std::vector<size_t> met(numbers, points.size());
   lists_.reserve(points.size());
   ends_.reserve(points.size());
-  auto next = list_of_slot_.begin();  // the first slot that has no preference list yet
+  size_t next = 0;  // the first slot that has no preference list yet
   for (size_t start = 0; start < points.size(); ++start) {
     std::vector<NodeIndex> preference_list;
     preference_list.reserve(members.size());
@@ -37,8 +36,7 @@ Ring::Ring(const Points& points, const std::vector<NodeIndex>& members) : list_o
       meet(points[point < points.size() ? point : point - points.size()].member);
     }
     for (NodeIndex member : members) meet(member);
-    const auto end = std::max(next, list_of_slot_.begin() + points[start].slot + 1);
-    std::fill(std::exchange(next, end), end, static_cast<uint16_t>(lists_.size()));
+    for (; next <= points[start].slot; ++next) list_of_slot_[next] = static_cast<uint16_t>(lists_.size());
     lists_.push_back(std::move(preference_list));
     ends_.push_back(points[start].slot + 1u);
   }

@@ -19,7 +19,7 @@ constexpr size_t kMaxHeaderBytes = 32;
 constexpr size_t kTrustedReserveBytes = 64u << 10;
 constexpr size_t kKeptBufferBytes = 16u << 10;
 
-void end_line(std::string& out) { (out += '\r') += '\n'; }
+void end_line(std::string& out) { (out += kLineEnd[0]) += kLineEnd[1]; }
 
 // Most numbers are lengths of one or two digits. Appending those byte by byte is quicker than a call of memcpy.
 void number_line(std::string& out, char type, int64_t value) {
