@@ -59,6 +59,18 @@ bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesi
   return 2 * (wiped.size() + unnamed) < static_cast<size_t>(cluster.replicas);
 }
 
+std::unique_ptr<workloads::Workload> new_workload(const RunSettings& settings, const System& system) {
+  return workloads::make_workload(settings.workload, {.keys_at_once = keys_at_once(settings),
+                                                      .registers = registers(settings.cluster),
+                                                      .layout = cart_layout(settings.cluster),
+                                                      .shape = settings.shape,
+                                                      .cas = system.can(Capability::kCas),
+                                                      .tags = system.can(Capability::kContexts),
+                                                      .zeros = system.can(Capability::kStandardStreams),
+                                                      .many_sets = system.can(Capability::kBlackBox),
+                                                      .half_reads = settings.programs.as_maelstrom});
+}
+
 }  // namespace
 
 Phases::Phases(const RunSettings& settings, const System& system, const Environment& environment, Recorder& recorder,
@@ -68,15 +80,7 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
       environment_(environment),
       recorder_(recorder),
       watcher_(std::move(watcher)),
-      workload_(workloads::make_workload(settings.workload, {.keys_at_once = keys_at_once(settings),
-                                                             .registers = registers(settings.cluster),
-                                                             .layout = cart_layout(settings.cluster),
-                                                             .shape = settings.shape,
-                                                             .cas = system.can(Capability::kCas),
-                                                             .tags = system.can(Capability::kContexts),
-                                                             .zeros = system.can(Capability::kStandardStreams),
-                                                             .many_sets = system.can(Capability::kBlackBox),
-                                                             .half_reads = settings.programs.as_maelstrom})),
+      workload_(new_workload(settings, system)),
       roster_(environment.hosts.hosts(), settings.cluster.spares),
       members_(std::make_unique<Members>(environment.loop, environment.connector, system, environment.hosts.hosts(),
                                          roster_)),
@@ -367,7 +371,7 @@ void Phases::await_recovery(std::vector<std::string> keys) {
   if (!readable || ended() || system_.can(Capability::kDump) ||
       !WriteProbe::is_needed(*workloads::kind_of(settings_.workload)))
     return;
-  WriteProbe probe(environment_, system_, roster_, *workload_,
+  WriteProbe probe(environment_, system_, roster_, *workload_, new_workload(settings_, system_),
                    settings_.cluster.request_timeout + Clients::kReplyGrace);
   retry_until_recovery_limit("no node takes a write", [&] { return probe.run(stop); });
   if (!ended()) recorder_.add(probe.record());

@@ -17,7 +17,7 @@ workloads::Operation WriteProbe::draw_write() {
   // No client has this process id, so the probe's write has a session of its own.
   constexpr int64_t kProcess = 1'000'000'000;
   for (;;) {
-    workloads::Operation operation = workload_.next(kProcess, random_);
+    workloads::Operation operation = workload_.bind(kProcess, unused_->next(kProcess, random_));
     // Do not probe a black-box store with a compare-and-set, because even a healthy store may refuse it. Programs that
     // speak Maelstrom's protocol are not covered by this rule, so that their recorded runs replay unchanged.
     const bool may_be_refused = operation.f == "cas" && system_.can(Capability::kBlackBox);

@@ -5,6 +5,8 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
+#include <utility>
 #include <vector>
 
 #include "checkers/history.h"
@@ -17,9 +19,16 @@ namespace harness {
 
 class WriteProbe {
  public:
+  // Writes are drawn from `unused`, a new workload like the run's, and bound by `workload`. So a run and its replay
+  // send the same writes, although a replay has drawn nothing from its `workload`.
   WriteProbe(const Environment& environment, const System& system, const Roster& roster, workloads::Workload& workload,
-             std::chrono::milliseconds timeout)
-      : environment_(environment), system_(system), roster_(roster), workload_(workload), timeout_(timeout) {}
+             std::unique_ptr<workloads::Workload> unused, std::chrono::milliseconds timeout)
+      : environment_(environment),
+        system_(system),
+        roster_(roster),
+        workload_(workload),
+        unused_(std::move(unused)),
+        timeout_(timeout) {}
 
   // Whether this kind of data needs the probe. Queues and locks do not, because their final "reads" already write.
   static bool is_needed(workloads::Operation::Kind data);
@@ -38,6 +47,7 @@ class WriteProbe {
   const System& system_;
   const Roster& roster_;
   workloads::Workload& workload_;
+  const std::unique_ptr<workloads::Workload> unused_;
   const std::chrono::milliseconds timeout_;
   workloads::Random random_{1};
   checkers::Value outcome_;

@@ -30,6 +30,7 @@ target_link_libraries(lin_kv PRIVATE nlohmann_json::nlohmann_json)
 target_compile_definitions(system_test PRIVATE
   LIN_KV="$<TARGET_FILE:lin_kv>"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples"
+  LIARS="${CMAKE_SOURCE_DIR}/tests/liars"
   RESTRICTED="${CMAKE_SOURCE_DIR}/tests/lab/restricted.py"
   SCHEDULES="${CMAKE_SOURCE_DIR}/tests/schedules"
   STORED="${CMAKE_SOURCE_DIR}/tests/stored"
@@ -40,7 +41,7 @@ add_dependencies(system_test harness dynamo-node lin_kv)
 discover_tests(system_test
   TEST_FILTER "-Long*:*/Long*:Isolation.*"
   PROPERTIES LABELS system TIMEOUT 180)
-discover_tests(system_test TEST_FILTER Isolation.* PROPERTIES LABELS slow TIMEOUT 180)
+discover_tests(system_test TEST_FILTER Isolation.* PROPERTIES LABELS slow LABELS system TIMEOUT 180)
 discover_tests(system_test
   TEST_FILTER "Long*:*/Long*"
   TEST_SUFFIX " (long)"

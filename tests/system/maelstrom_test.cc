@@ -352,6 +352,23 @@ TEST(Targets, ASimulatedProgramDoesTheSameAgain) {
   EXPECT_EQ(trace(), trace());
 }
 
+// The last message of such a run is a write that is not in its schedule.
+TEST(Targets, AReplayHasTheTraceOfItsRunWhateverTheWorkload) {
+  const Workshop workshop;
+  const auto trace = [&](std::vector<std::string> flags) {
+    flags.insert(flags.begin(), {"run", "--sim", "--json"});
+    const Ended ended = workshop.run(flags);
+    EXPECT_EQ(ended.exit_code, 0) << ended.errors;
+    return nlohmann::json::parse(ended.output).at("run").at("trace_hash").get<std::string>();
+  };
+  for (const std::string workload : {"lin-kv", "txn-rw-register", "txn-list-append", "kafka", "g-set", "pn-counter"}) {
+    const std::string program = "'" LIARS "/maelstrom_node.py' honest " + workload;
+    const std::string first = trace({"--target", "maelstrom", "--bin", program, "--workload", workload, "--nodes", "2",
+                                     "--time-limit", "500ms", "--seed", "1"});
+    EXPECT_EQ(trace({"--schedule", std::filesystem::canonical(workshop.store() / "latest")}), first) << workload;
+  }
+}
+
 TEST(Targets, AScheduleWithCompareAndSetPlaysAgainWhereNodesHaveIt) {
   const Workshop workshop;
   ASSERT_EQ(workshop
