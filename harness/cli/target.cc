@@ -13,6 +13,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
+#include "harness/run/leader_aim.h"
 #include "harness/run/node_log.h"
 #include "harness/session/real_testbed.h"
 #include "harness/session/session.h"
@@ -118,6 +119,26 @@ class TargetCheck {
     if (session_.first_crashed().empty()) return {};
     return trouble(kHarnessFailed,
                    fmt::format("node {} ended by itself: it must run until it is stopped", session_.first_crashed()));
+  }
+
+  // Tries the command [leader], if the target has one. It comes last, because it may need keys that are in use.
+  Tried try_leader(Terminal& terminal) {
+    LeaderAim::Commands commands;
+    for (size_t i = 0; i < static_cast<size_t>(workloads_.front().nodes); ++i) {
+      Launch launch = system_.launch(workloads_.front().cluster, hosts_.hosts(), i);
+      if (launch.is_leader.empty()) return {};
+      commands[hosts_.hosts()[i].name] = std::move(launch.is_leader);
+    }
+    std::string leader;
+    session_.environment().worker.run_and_wait([&](Hosts&) { leader = find_leader(commands); });
+    if (leader.empty()) {
+      return trouble(kBadArguments,
+                     fmt::format("the command [leader] succeeded for no node within {} s. For {} it is: {}",
+                                 LeaderAim::kSearchLimit.count(), commands.begin()->first,
+                                 fmt::join(commands.begin()->second, " ")));
+    }
+    terminal.print_line(fmt::format("  {}  {}", pad("[leader]", 12), leader));
+    return {};
   }
 
   // Returns the nodes whose logs may explain the failure: the first node that exited. If none exited, returns the nodes
@@ -329,6 +350,7 @@ int check_target(const std::string& file, TypedFlags typed, const std::filesyste
     terminal.print_line(fmt::format("  {} nodes run", nodes));
     tried = check.try_workloads(terminal);
   }
+  if (tried && !Signals::interrupted()) tried = check.try_leader(terminal);
   if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
   if (!(*session)->lost().empty()) tried = trouble(kHarnessFailed, (*session)->lost().front());
   if (json) print_problem(**system, tried);

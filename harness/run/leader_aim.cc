@@ -21,8 +21,9 @@ bool only_ends_a_fault(FaultEvent::Action action) {
   return std::any_of(nemesis::all_actions().begin(), nemesis::all_actions().end(), is_undone_by_it);
 }
 
-// Returns the name of the leader. Asks all nodes in parallel, since a paused node never answers. A node that says it is
-// not the leader is asked again.
+}  // namespace
+
+// Asks all nodes in parallel, since a paused node never answers. A node that says it is not the leader is asked again.
 std::string find_leader(const LeaderAim::Commands& commands) {
   constexpr std::chrono::milliseconds kPause{20};
   const auto deadline = std::chrono::steady_clock::now() + LeaderAim::kSearchLimit;
@@ -41,8 +42,6 @@ std::string find_leader(const LeaderAim::Commands& commands) {
   }
   return "";
 }
-
-}  // namespace
 
 bool LeaderAim::take(const FaultEvent& fault) {
   if (stopped_) return false;

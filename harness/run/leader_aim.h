@@ -46,4 +46,7 @@ class LeaderAim : public FaultHandler {
   std::deque<nemesis::FaultEvent> held_;  // events held back until the search for the leader ends
 };
 
+// Returns the name of the leader, or "" if there is none within LeaderAim::kSearchLimit. Blocks meanwhile.
+std::string find_leader(const LeaderAim::Commands& commands);
+
 }  // namespace harness

@@ -272,6 +272,14 @@ class TargetFiles(Run):
         faults = self.run_faults("@0s pause leader; @0s begin hand-over n1; @0s resume leader; @0s kill leader")
         self.assertEqual(faults, ["pause n2", "begin n1", "resume n2", "kill n3", "end n1", "restart n3"])
 
+    def test_target_check_names_the_leader_or_fails(self) -> None:
+        self.target(more=LEADER_AND_FAULTS)
+        for leader, code, said in (("n1", VALID, "[leader] n1"), ("nobody", BAD_INPUT, "[leader] succeeded for no node")):
+            (self.folder / "leader").write_text(leader + "\n")
+            check = subprocess.run([HARNESS, "target", "check", "store.toml"], cwd=self.folder, capture_output=True, text=True)
+            self.assertEqual(check.returncode, code, check.stdout + check.stderr)
+            self.assertIn(said, " ".join((check.stdout + check.stderr).split()))
+
     def test_a_partition_cuts_the_leader_off(self) -> None:
         self.needs("queue")
         self.run_faults("@0s partition leader")
