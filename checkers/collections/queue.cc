@@ -53,7 +53,7 @@ class Queues {
   int64_t emptied_ = 0;  // the number of queues that were emptied
   Result result_;
   Findings findings_;
-  int64_t attempted_ = 0, acknowledged_ = 0, taken_ = 0, lost_ = 0, left_ = 0, excused_ = 0, unexpected_ = 0,
+  int64_t put_in_ = 0, acknowledged_ = 0, taken_ = 0, lost_ = 0, left_ = 0, excused_ = 0, unexpected_ = 0,
           duplicated_ = 0, recovered_ = 0;
   List lost_values_, unexpected_values_, duplicated_values_, recovered_values_;
 };
@@ -78,7 +78,7 @@ void Queues::check(const KeyOperations& key) {
   for (const Operation* operation : key.operations) {
     if (operation->f() == "enqueue") {
       Element& element = element_of(operation->argument());
-      ++attempted_;
+      put_in_ += !operation->failed();
       acknowledged_ += operation->ok();
       element.acknowledged += operation->ok() && !may_be_undone(*operation);
       if (operation->failed()) {
@@ -205,7 +205,7 @@ void Queues::judge_lost(const std::vector<const Element*>& lost, int64_t open, b
 }
 
 void Queues::summarize() {
-  result_.evidence = {{"elements put in", attempted_}, {"acknowledged", acknowledged_}, {"taken out", taken_}};
+  result_.evidence = {{"elements put in", put_in_}, {"acknowledged", acknowledged_}, {"taken out", taken_}};
   result_.details.set("lost", std::move(lost_values_));
   result_.details.set("unexpected", std::move(unexpected_values_));
   result_.details.set("duplicated", std::move(duplicated_values_));
@@ -215,7 +215,7 @@ void Queues::summarize() {
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
   result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",
-                                count(attempted_, "element"), taken_, unexpected_, duplicated_, recovered_);
+                                count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
   if (unexpected_ > 0 && !input_.judging.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {

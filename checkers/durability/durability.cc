@@ -40,6 +40,7 @@ std::string durability_summary(const DurabilityTally& tally) {
   std::string summary = lost_of(tally.lost, tally.judged, "write");
   if (!tally.losers.empty() && (*tally.losers.begin())->f() == "txn")
     summary += ", of " + count(static_cast<int64_t>(tally.losers.size()), "committed transaction");
+  if (tally.lost_in_places > 0) summary += fmt::format("; {} of them only on some nodes", tally.lost_in_places);
   if (tally.lost_as_expected > 0) summary += fmt::format("; {} lost as expected", tally.lost_as_expected);
   if (const int64_t others = tally.findings.count() - tally.lost; others > 0)
     summary += fmt::format("; {} that should not be there", count(others, "value"));
@@ -66,6 +67,7 @@ void DurabilityTally::add_loss(const std::string& key, const Operation& write, c
   }
   if (!is_certain(missed.size(), reads)) return;
   ++lost;
+  lost_in_places += missed.size() < reads;
   losers.insert(&write);
   findings.add([&] {
     const Operation& read = *missed.front();

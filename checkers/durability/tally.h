@@ -35,6 +35,7 @@ struct DurabilityTally {
   const CheckerInput& input;
   Findings findings;
   int64_t acknowledged = 0, judged = 0, lost = 0, final_reads = 0;
+  int64_t lost_in_places = 0;    // those of `lost` that some final reads do show
   int64_t lost_as_expected = 0;  // lost writes that the run's settings allow
   bool in_doubt = false;
   std::set<const Operation*> losers;  // the operations with at least one lost write

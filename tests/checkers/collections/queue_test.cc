@@ -55,7 +55,11 @@ TEST(Queue, IsValidExactlyIfWhatCameOutCanBeMatchedWithWhatWentIn) {
       if (operation.f() == "dequeue" && operation.ok()) out.push_back(&operation);
     }
     const bool expected = matches(out, in, 0);
-    ASSERT_EQ(check(history, "queue").verdict != Verdict::kInvalid, expected);
+    const Result result = check(history, "queue");
+    ASSERT_EQ(result.verdict != Verdict::kInvalid, expected);
+    if (result.verdict == Verdict::kValid) {
+      ASSERT_TRUE(result.summary.starts_with(std::to_string(in.size()) + " element")) << result.summary;
+    }
     ++(expected ? valid : invalid);
   });
   EXPECT_GT(valid, 1'000U);
