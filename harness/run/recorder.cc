@@ -86,6 +86,7 @@ void Recorder::push(Item item) {
   }
   std::lock_guard lock(mutex_);
   pending_.push_back(std::move(item));
+  if (pending_.size() == kBatch) wake_.notify_one();
 }
 
 const checkers::History& Recorder::settled() {
@@ -120,7 +121,7 @@ void Recorder::write_loop() {
   std::string lines;
   std::unique_lock lock(mutex_);
   while (true) {
-    wake_.wait_for(lock, kFlush, [this] { return stop_ || (hurry_ && !pending_.empty()); });
+    wake_.wait_for(lock, kFlush, [this] { return stop_ || pending_.size() >= (hurry_ ? 1 : kBatch); });
     if (pending_.empty()) {
       if (stop_) return;
       continue;

@@ -70,6 +70,9 @@ class Recorder {
   static constexpr std::chrono::milliseconds kFlush{100};
 
  private:
+  // With this many records waiting, the writer starts early. It then has little left to do when a fast run ends.
+  static constexpr size_t kBatch = 1'000;
+
   struct Lateness {
     checkers::Nanos time;
     checkers::Nanos lateness;

@@ -33,10 +33,15 @@ nemesis::OperationEvent operation_of(const Event& event, workloads::Operation::K
   return line;
 }
 
-std::string edn_text(const checkers::History& history) {
-  std::string text;
-  checkers::write_history_edn(history, [&text](std::string_view line) { text += line; });
-  return text;
+void write_edn(const checkers::History& history, const WritePart& write_part) {
+  constexpr size_t kPartBytes = 128u << 10;
+  std::string part;
+  checkers::write_history_edn(history, [&](std::string_view line) {
+    if ((part += line).size() < kPartBytes) return;
+    write_part(part);
+    part.clear();
+  });
+  write_part(part);
 }
 
 bool is_short(const Value& value) {
@@ -116,7 +121,7 @@ Value to_value(const RunFacts& facts) {
 tl::expected<void, std::string> write_exports(const std::filesystem::path& directory, const RunSettings& settings,
                                               const checkers::History& history,
                                               const std::vector<nemesis::FaultEvent>& executed) {
-  auto written = write_file(directory / "history.edn", edn_text(history));
+  auto written = write_file_in_parts(directory / "history.edn", [&](const WritePart& to) { write_edn(history, to); });
   if (written) written = write_file(directory / "test.edn", checkers::test_edn(history));
   if (written)
     written = write_file(directory / "schedule.txt", to_text(executed_schedule(settings, history, executed)));

@@ -1,10 +1,9 @@
 #include "harness/session/store.h"
 
 #include <fcntl.h>
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <limits.h>
-#include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <system_error>
@@ -41,9 +40,11 @@ std::string run_name(const std::string& workload, const std::vector<std::string>
 
 std::string timestamp(std::chrono::system_clock::time_point when) {
   using namespace std::chrono;
-  auto seconds_part = floor<seconds>(when);
-  return fmt::format("{:%Y%m%dT%H%M%S}.{:03}Z", fmt::gmtime(system_clock::to_time_t(seconds_part)),
-                     duration_cast<milliseconds>(when - seconds_part).count());
+  const time_t whole = system_clock::to_time_t(floor<seconds>(when));
+  tm utc{};
+  char text[32] = "";
+  strftime(text, sizeof text, "%Y%m%dT%H%M%S", gmtime_r(&whole, &utc));
+  return fmt::format("{}.{:03}Z", text, duration_cast<milliseconds>(when - floor<seconds>(when)).count());
 }
 
 tl::expected<fs::path, std::string> create_run_directory(const fs::path& store, const std::string& name,
@@ -66,21 +67,26 @@ tl::expected<fs::path, std::string> create_run_directory(const fs::path& store, 
   return tl::unexpected(reason(root / name / timestamp(when), error));
 }
 
-tl::expected<void, std::string> write_file(const fs::path& file, std::string_view text) {
-  int fd = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-  if (fd < 0) return tl::unexpected(fmt::format("cannot write {}: {}", file.string(), strerror(errno)));
-  while (!text.empty()) {
-    ssize_t written = write(fd, text.data(), text.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) {
-      std::string why = strerror(errno);
-      close(fd);
-      return tl::unexpected(fmt::format("cannot write {}: {}", file.string(), why));
-    }
-    text.remove_prefix(static_cast<size_t>(written));
+tl::expected<void, std::string> write_file_in_parts(const fs::path& file,
+                                                    const std::function<void(const WritePart&)>& produce) {
+  const int fd = open(file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+  int error = fd < 0 ? errno : 0;
+  if (fd >= 0) {
+    produce([&](std::string_view part) {
+      while (!part.empty() && error == 0) {
+        const ssize_t written = write(fd, part.data(), part.size());
+        if (written >= 0) part.remove_prefix(static_cast<size_t>(written));
+        if (written < 0 && errno != EINTR) error = errno;
+      }
+    });
+    if (close(fd) != 0 && error == 0) error = errno;
   }
-  if (close(fd) != 0) return tl::unexpected(fmt::format("cannot write {}: {}", file.string(), strerror(errno)));
+  if (error != 0) return tl::unexpected(reason(file, {error, std::generic_category()}));
   return {};
+}
+
+tl::expected<void, std::string> write_file(const fs::path& file, std::string_view text) {
+  return write_file_in_parts(file, [text](const WritePart& write_part) { write_part(text); });
 }
 
 std::string shown(const fs::path& path) {

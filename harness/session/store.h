@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <tl/expected.hpp>
@@ -24,6 +25,10 @@ tl::expected<std::filesystem::path, std::string> create_run_directory(const std:
 
 // Writes a whole file. The error names the file and the reason.
 tl::expected<void, std::string> write_file(const std::filesystem::path& file, std::string_view text);
+// The same for a file that is too large to keep in memory. Each part costs a system call.
+using WritePart = std::function<void(std::string_view)>;
+tl::expected<void, std::string> write_file_in_parts(const std::filesystem::path& file,
+                                                    const std::function<void(const WritePart&)>& produce);
 
 // Formats a path for display: relative to the working directory if that is shorter.
 std::string shown(const std::filesystem::path& path);

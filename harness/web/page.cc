@@ -89,14 +89,11 @@ std::string page(std::string_view title, std::string_view module, std::string_vi
   }
   html += "}}</script>\n<main></main>\n<script type=\"application/json\" id=\"data\">";
   html.reserve(html.size() + json.size() + json.size() / 64 + 200);
-  for (const char c : json) {
-    if (c == '<') {
-      html += "\\u003c";  // "</script>" in a string would end the element
-    } else {
-      html += c;
-    }
-  }
-  return html + fmt::format("</script>\n<script type=\"module\">import \"{}\";</script>\n</html>\n", module);
+  for (size_t bracket = 0; (bracket = json.find('<')) != std::string_view::npos; json.remove_prefix(bracket + 1))
+    html.append(json, 0, bracket) += "\\u003c";  // "</script>" in a string would end the element
+  html += json;
+  html += fmt::format("</script>\n<script type=\"module\">import \"{}\";</script>\n</html>\n", module);
+  return html;
 }
 
 }  // namespace harness::web

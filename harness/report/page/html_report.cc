@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <future>
 #include <map>
 #include <set>
 #include <unordered_set>
@@ -132,6 +133,12 @@ Value promises_of(const History& history) {
 
 std::string report_json(const History& history, const checkers::Judgement& judgement, const ReportFacts& facts) {
   const Axis axis(history);
+  std::set<int64_t> witness_events;
+  for (const checkers::Result& result : judgement.results) {
+    for (const checkers::Witness& witness : result.witnesses)
+      witness_events.insert(witness.events.begin(), witness.events.end());
+  }
+  auto columns = std::async([&] { return columns_json(history, axis, witness_events); });
   List lines;
   for (const Fact& fact : facts.facts) {
     if (!fact.value.empty()) lines.emplace_back(List{fact.name, fact.value});
@@ -165,14 +172,9 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   report.set("polls", polls_of(history, axis));
   report.set("dumps", dumps_of(history, axis));
   report.set("differing", differing_of(history));
-  std::set<int64_t> witness_events;
-  for (const checkers::Result& result : judgement.results) {
-    for (const checkers::Witness& witness : result.witnesses)
-      witness_events.insert(witness.events.begin(), witness.events.end());
-  }
   std::string json = checkers::to_json(report);
   json.pop_back();
-  return json + ",\"history\":" + columns_json(history, axis, witness_events) + "}";
+  return std::move(json) + ",\"history\":" + columns.get() + "}";
 }
 
 std::string html_report(const History& history, const checkers::Judgement& judgement, const ReportFacts& facts) {
