@@ -10,9 +10,7 @@ pkg_check_modules(libevent_pthreads REQUIRED IMPORTED_TARGET libevent_pthreads)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
 pkg_check_modules(tomlplusplus REQUIRED IMPORTED_TARGET tomlplusplus)
 pkg_check_modules(lmdb REQUIRED IMPORTED_TARGET lmdb)
-# The programs make millions of small allocations, and libc's allocator takes up to a third of their time. jemalloc is
-# optional, and needs no headers: if it is missing, libc's allocator is used.
-find_library(JEMALLOC NAMES libjemalloc.so.2 jemalloc)
+# The programs make millions of small allocations, and libc's allocator takes up to a third of their time.
 function(allocate_by_jemalloc program)
   if(JEMALLOC AND NOT DYNAMOCS_SANITIZE AND NOT DYNAMOCS_SANITIZE_THREADS)
     # No code names a symbol of jemalloc, so the linker must be told to keep it.

@@ -15,8 +15,13 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Keeps the tree's path out of object files, so that all clones on a machine share one ccache.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
-# With their heap on huge pages, the compiler and clang-tidy take a tenth less time.
-set(on_huge_pages env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
+# jemalloc is optional, and needs no headers. With it, and their heap on huge pages, the compiler and clang-tidy take
+# an eighth less time.
+find_library(JEMALLOC NAMES libjemalloc.so.2 jemalloc)
+set(on_huge_pages env)
+if(JEMALLOC)
+  list(APPEND on_huge_pages LD_PRELOAD=${JEMALLOC} MALLOC_CONF=thp:always,dirty_decay_ms:-1)
+endif()
 if(CMAKE_CXX_CLANG_TIDY)
   list(PREPEND CMAKE_CXX_CLANG_TIDY ${on_huge_pages})
 endif()
@@ -33,7 +38,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # The first two are false alarms of g++ 12 inside std::variant, std::optional and std::string; clang and the
   # sanitizers look for the same bugs. The third fires because unity builds treat a .cc file as a header.
   add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-subobject-linkage)
-elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19)
+elseif(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 19 AND CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES MATCHES "c\\+\\+/12")
   add_compile_options(-Wno-deprecated-declarations) # it would warn of what std::stable_sort calls in libstdc++ 12
 endif()
 if(DYNAMOCS_SANITIZE)

@@ -26,7 +26,7 @@ sockaddr_un socket_address(const std::string& folder) {
   for (const char letter : folder) hash = sim::mix(hash ^ static_cast<unsigned char>(letter));
   sockaddr_un address = {};
   address.sun_family = AF_UNIX;
-  fmt::format_to(address.sun_path + 1, "harness-faults-{:016x}", hash);
+  fmt::format("harness-faults-{:016x}", hash).copy(address.sun_path + 1, sizeof address.sun_path - 1);
   return address;
 }
 

@@ -39,7 +39,7 @@ Probed reset_own_connection() {
   const Fd listener(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const Fd client(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   ifreq loopback = {};
-  fmt::format_to(loopback.ifr_name, "lo");
+  std::string_view("lo").copy(loopback.ifr_name, IFNAMSIZ);
   loopback.ifr_flags = IFF_UP;
   const sockaddr_in address = {AF_INET, htons(1024), {htonl(INADDR_LOOPBACK)}, {}};
   const auto* where = reinterpret_cast<const sockaddr*>(&address);
