@@ -19,6 +19,7 @@ target_sources(harness_bench PRIVATE
   ring.cc
   scale.cc
   sim.cc
+  sim_beside.cc
   sla.cc
   transactions.cc
   versions.cc

@@ -28,7 +28,7 @@ struct BenchFlags {
   int64_t operations = 1'000'000;  // for formats, files and transactions: the size of the history
   int threads = 0;                 // for formats: how many threads read; 0: one for each core
   std::string browser;             // for report: a program that opens an HTML page and prints its timings
-  std::string program;             // for maelstrom: the node to run; for node: another version to compare with
+  std::string program;             // for maelstrom: the node to run; for node and sim: another version to compare with
   std::string porcupine;           // for checkers: another checker to compare with (beside.h)
   std::string hosts;               // for hosts: the file that lists the machines
   std::string ssh_config;          // for hosts: the configuration file of ssh
@@ -44,6 +44,7 @@ int bench_maelstrom(const BenchFlags& flags);
 int bench_virtual_time(const BenchFlags& flags);
 int bench_node(const BenchFlags& flags);
 int bench_sim(const BenchFlags& flags);
+int bench_sim_beside(const BenchFlags& flags);
 int bench_fuzz(const BenchFlags& flags);
 int bench_sla(const BenchFlags& flags);
 int bench_scale(const BenchFlags& flags);

@@ -122,6 +122,7 @@ bool bench_bug(const System& system, const std::string& bug, Terminal& terminal)
 }  // namespace
 
 int bench_sim(const BenchFlags& flags) {
+  if (!flags.program.empty()) return bench_sim_beside(flags);
   const std::vector<std::string>& only = flags.bugs;
   auto system = make_system("dynamo", node_program());
   if (!system) return complain(kBadArguments, system.error());

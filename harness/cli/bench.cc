@@ -86,7 +86,11 @@ CarryOut add_bench(CLI::App& app) {
       "sim", "how fast the simulated world is, and how soon and how small fuzzing finds each planted bug", bench_sim);
   auto* only = sim->add_option("--bug", f.bugs, "only these bugs, and no speed")->delimiter(',')->type_name("NAME,…");
   sim->add_flag("--speed", f.speed_only, "only the speed of the simulated world")->excludes(only);
-  sim->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 5)")
+  sim->add_option("--beside", f.program, "only compare the speed with another version of harness")
+      ->type_name("PROGRAM")
+      ->check(CLI::ExistingFile.description(""))
+      ->excludes(only);
+  sim->add_option("--rounds", f.rounds, "rounds, of which the median counts (default 5; with --beside 9)")
       ->type_name("COUNT")
       ->check(CLI::Range(1, 100));
 

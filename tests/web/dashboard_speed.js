@@ -1,5 +1,8 @@
 // Measures the dashboard's latency on a real cluster: from a button press to the frame that shows the node's new state.
+// Also measures how soon `harness serve` lists the runs of a large store.
+import { rmSync } from "node:fs";
 import { close, open } from "./browser.js";
+import { storeOf } from "./many_runs.js";
 import { start } from "./program.js";
 
 const rounds = 11;
@@ -58,4 +61,27 @@ for (const [i, [name, state]] of steps.entries()) {
   const most = sorted[rounds - 1];
   const verdict = `≤ ${goal} ms ${most <= goal ? "reached" : "missed"}`;
   console.log(`  ${name.padEnd(18)}${state.padEnd(12)}${cell(sorted[rounds >> 1])}${cell(most)}  ${verdict}`);
+}
+
+/** The milliseconds until a server that has just started delivers its list of runs. @param {string} store */
+async function timeToList(store) {
+  const server = await start(["serve", "--store", store, "--listen", "127.0.0.1:0"]);
+  try {
+    const began = performance.now();
+    await (await fetch(server.url)).text();
+    return performance.now() - began;
+  } finally {
+    await server.stop();
+  }
+}
+
+const store = storeOf(3000);
+try {
+  const listed = [];
+  for (let round = 0; round < rounds; ++round) listed.push(await timeToList(store));
+  listed.sort((a, b) => a - b);
+  const verdict = `≤ 1000 ms ${listed[rounds - 1] <= 1000 ? "reached" : "missed"}`;
+  console.log(`  ${"the list of 3,000 runs".padEnd(30)}${cell(listed[rounds >> 1])}${cell(listed[rounds - 1])}  ${verdict}`);
+} finally {
+  rmSync(store, { recursive: true });
 }

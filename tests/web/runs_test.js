@@ -1,36 +1,16 @@
 // Tests the web page that lists all saved runs.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFileSync, rmSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { accessible, close, open } from "./browser.js";
+import { storeOf } from "./many_runs.js";
 import { start } from "./program.js";
 
-const RUNS = 3000;
-const quorums = { mode: "strict", replicas: 3, read_quorum: 2, write_quorum: 2 };
-const store = mkdtempSync(join(tmpdir(), "web-test-"));
+const store = storeOf(3000);
 /** @type {Awaited<ReturnType<typeof start>>} */
 let server;
 
-/** The timestamp of the run with index `number`. @param {number} number */
-function time(number) {
-  const [date, clock] = new Date(Date.UTC(2026, 0, 1) + number * 60_000).toISOString().replaceAll(/[-:]/g, "").split("T");
-  return `${date}T${clock}`;
-}
-
 before(async () => {
-  for (let i = 0; i < RUNS; ++i) {
-    const folder = join(store, i % 3 === 0 ? "set-none" : "cart-kill", time(i));
-    mkdirSync(folder, { recursive: true });
-    const [workload, nemesis] = i % 3 === 0 ? ["set", "none"] : ["cart", "kill"];
-    const test = { type: "test", workload, nemesis: [nemesis], system: "dynamo", seed: i, nodes: ["n1", "n2", "n3"], bug: null, ...quorums };
-    writeFileSync(join(folder, "history.jsonl"), `${JSON.stringify(test)}\n`);
-    writeFileSync(
-      join(folder, "results.json"),
-      JSON.stringify({ verdict: i === 7 ? "invalid" : "valid", run: { operations: 1000 + i, hosts: "simulated, on virtual time" } }),
-    );
-  }
   server = await start(["serve", "--store", store, "--listen", "127.0.0.1:0"]);
 });
 after(async () => {
