@@ -309,4 +309,11 @@ bool JsonReader::escape(std::string& out) {
   return true;
 }
 
+std::optional<Value> parse_json(std::string_view text) {
+  JsonReader reader(text);
+  Value value;
+  if (reader.read(value) && reader.end()) return value;
+  return std::nullopt;
+}
+
 }  // namespace checkers

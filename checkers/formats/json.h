@@ -8,6 +8,7 @@
 
 #include <bit>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -85,6 +86,9 @@ class JsonReader {
   std::string decoded_;  // holds the decoded form of a string that had escapes
   std::string reason_;
 };
+
+// Returns the value that `text` holds. Returns nothing if the text is not JSON, or has more after the value.
+std::optional<Value> parse_json(std::string_view text);
 
 inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
 

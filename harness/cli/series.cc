@@ -40,7 +40,7 @@ struct EndedRun {
 EndedRun run_here(const TypedFlags& flags, SteadyClock::time_point began) {
   std::string json;
   EndedRun run{.exit_code = run_command(flags, began, &json)};
-  if (!checkers::JsonReader(json).read(run.results)) run.results = {};
+  run.results = checkers::parse_json(json).value_or(Value());
   return run;
 }
 

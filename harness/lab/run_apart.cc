@@ -124,10 +124,6 @@ std::string run_in_shell(const std::string& command) {
   return finished.errors.empty() ? fmt::format("it ended with exit code {}", finished.exit_code) : finished.errors;
 }
 
-checkers::Value read_json(const std::string& text) {
-  checkers::Value value;
-  checkers::JsonReader(text).read(value);
-  return value;
-}
+checkers::Value read_json(const std::string& text) { return checkers::parse_json(text).value_or(checkers::Value()); }
 
 }  // namespace harness::lab

@@ -295,9 +295,8 @@ std::string Node::why_not_ready(Instant now) const {
 }
 
 void Node::ask(const node::ClientRequest& request, Instant now, Effects& effects) {
-  Value operation;
-  const std::string& words = request.words.front();
-  if (!checkers::JsonReader(words).read(operation) || operation["f"].string() == "remove") {
+  const Value operation = checkers::parse_json(request.words.front()).value_or(Value());
+  if (operation.is_null() || operation["f"].string() == "remove") {
     effects.push_back(
         reply(request.client, request.ticket, Map{{"type", "fail"}, {"error", "Maelstrom has no such operation"}}));
     return;
@@ -353,8 +352,8 @@ void Node::take_lines(Instant now, Effects& effects) {
 
 void Node::route(const std::string& line, Instant now, Effects& effects) {
   cluster_.hear(now, name(), line);
-  Value message;
-  if (checkers::JsonReader reader(line); !reader.read(message) || !reader.end() || !message["dest"].is_string()) {
+  const Value message = checkers::parse_json(line).value_or(Value());
+  if (!message["dest"].is_string()) {
     give_up(effects,
             fmt::format("it wrote \"{}\" to its standard output, and that is no message: what is not for other "
                         "nodes or clients belongs on its standard error",

@@ -55,8 +55,9 @@ size_t MessagePicture::line_of(const std::string& name) {
 // node's end of such a message is logged.
 void MessagePicture::add(std::string_view type, std::string_view line) {
   const bool full = arrows_.size() >= kMostMessages;
-  checkers::Value message;
-  if ((full && ++passed_over_ > kMostPassedOver) || !checkers::JsonReader(line).read(message)) return;
+  if (full && ++passed_over_ > kMostPassedOver) return;
+  const checkers::Value message = checkers::parse_json(line).value_or(checkers::Value());
+  if (message.is_null()) return;
   // Messages to and from the service `clock` are left out, because timers would crowd the picture.
   if (message["src"].string() == "clock" || message["dest"].string() == "clock") return;
   const int64_t id = message["id"].integer();

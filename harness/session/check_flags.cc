@@ -87,9 +87,7 @@ tl::expected<size_t, std::string> parse_bytes(std::string_view text) {
 }
 
 tl::expected<Value, std::string> parse_value(const std::string& text) {
-  checkers::JsonReader json(text);
-  Value value;
-  if (json.read(value) && json.end()) return value;
+  if (auto value = checkers::parse_json(text)) return std::move(*value);
   checkers::EdnReader edn(text);
   auto form = edn.read();
   if (!form || edn.peek() != '\0' || !edn.at_end())

@@ -43,9 +43,7 @@ Value read_json(const fs::path& file, bool first_line) {
   } else {
     text.assign(std::istreambuf_iterator<char>(in), {});
   }
-  checkers::JsonReader reader(text);
-  Value value;
-  return reader.read(value) && reader.end() ? value : Value();
+  return checkers::parse_json(text).value_or(Value());
 }
 
 // A field as text for people. A list becomes its elements with commas between them.

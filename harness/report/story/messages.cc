@@ -135,8 +135,7 @@ Messages read_messages(std::istream& lines) {
   MessageReader reader;
   size_t bytes = 0;
   for (std::string line; bytes < kMostLogBytes && std::getline(lines, line); bytes += line.size()) {
-    Value record;
-    if (!checkers::JsonReader(line).read(record)) continue;
+    const Value record = checkers::parse_json(line).value_or(Value());
     const Nanos time(record["time"].integer());
     if (record["type"].string() == "send") reader.add_sent(time, record["message"]);
     if (record["type"].string() == "receive") reader.add_received(time, record["message"]);

@@ -24,10 +24,8 @@ namespace {
 constexpr std::string_view kExtension = ".changes";
 
 checkers::Versions versions_of(const node::Record& record) {
-  const std::string json = node::record_json("", record, "");
-  checkers::JsonReader reader(json);
-  checkers::Value root;
-  return reader.read(root) ? checkers::Versions(root["versions"].list()) : checkers::Versions();
+  const auto root = checkers::parse_json(node::record_json("", record, ""));
+  return root ? checkers::Versions((*root)["versions"].list()) : checkers::Versions();
 }
 
 struct RoutingTables {

@@ -71,9 +71,8 @@ void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessSt
 Value recorded_results(const std::filesystem::path& run) {
   std::ifstream file(run / "results.json", std::ios::binary);
   const std::string text(std::istreambuf_iterator<char>(file), {});
-  checkers::JsonReader reader(text);
-  Value results;
-  return !text.empty() && reader.read(results) && results.is_map() ? results : Value();
+  const Value results = checkers::parse_json(text).value_or(Value());
+  return results.is_map() ? results : Value();
 }
 
 checkers::Nanos clock_zero(const Value& results) { return checkers::Nanos(results["run"]["clock_zero_ns"].integer()); }

@@ -147,10 +147,8 @@ class JsonScript : public Script {
   std::optional<Completion> on_reply(const Reply& reply) override {
     under_way_ = false;
     redirect_.clear();
-    Value answer;
-    checkers::JsonReader reader(reply.text);
-    const bool whole = reader.read(answer) && reader.end() && answer.is_map();
-    if (!whole)
+    const Value answer = checkers::parse_json(reply.text).value_or(Value());
+    if (!answer.is_map())
       return closed(attempts_.unanswered("the client program did not answer with a line of JSON: " + shown(reply)));
     const std::string& type = answer["type"].string();
     const std::string& error = answer["error"].string();
@@ -214,9 +212,8 @@ Request json_ping(std::string_view data) {
 }
 
 bool is_alive(const Reply& reply) {
-  Value answer;
-  return checkers::JsonReader(reply.text).read(answer) &&
-         (answer["type"].string() == "ok" || answer["refused"].boolean() || !answer["redirect"].string().empty());
+  const Value answer = checkers::parse_json(reply.text).value_or(Value());
+  return answer["type"].string() == "ok" || answer["refused"].boolean() || !answer["redirect"].string().empty();
 }
 
 }  // namespace harness

@@ -42,12 +42,7 @@ Request http_parts(const std::string& text) {
   return {text.substr(0, first), text.substr(first + 1, second - first - 1), text.substr(second + 1)};
 }
 
-std::optional<Value> json_of(const std::string& text) {
-  Value value;
-  checkers::JsonReader reader(text);
-  return reader.read(value) && reader.end() ? std::optional(value) : std::nullopt;
-}
-Value parsed(const std::string& text) { return json_of(text).value_or(Value(text)); }
+Value parsed(const std::string& text) { return checkers::parse_json(text).value_or(Value(text)); }
 
 // Follows a path of field names and list indices, such as "kvs.0.value". Returns null if the path leads nowhere.
 Value found_at(Value value, const std::string& path) {
@@ -143,7 +138,7 @@ Value answer_line(const Requests& requests, std::string_view data, std::string_v
     return error_line(names_http_error(requests.definite_errors, answer.integer, answer.text),
                       fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown)));
   }
-  const std::optional<Value> json = answer.text.empty() ? Value() : json_of(answer.text);
+  const std::optional<Value> json = answer.text.empty() ? Value() : checkers::parse_json(answer.text);
   if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(answer.text), path);
   return Map{{"type", "fail"},
              {"error", fmt::format("the answer is no JSON, in which {} could be looked for: {}", path,
