@@ -53,19 +53,20 @@ std::string difference_between(const Said* first, const Said* again) {
 }
 
 std::string first_difference(const RunSettings& settings, const System& system, const std::vector<Said>& said,
-                             std::chrono::milliseconds most, std::chrono::milliseconds listen) {
-  const auto deadline = std::chrono::steady_clock::now() + most;
+                             const std::function<bool(size_t lines)>& compared_enough,
+                             std::chrono::milliseconds listen) {
   size_t same = 0;
   std::string difference;
   bool enough = false;
   PlayOptions options;
   options.only = "stats";
   options.enough = [&](const std::vector<Said>& again) {
+    if (enough) return true;  // a run that is cut short ends its faults early, so what follows may rightly differ
     for (; difference.empty() && same < again.size(); ++same) {
       const Said* first = same < said.size() ? &said[same] : nullptr;
       if (first == nullptr || !(*first == again[same])) difference = difference_between(first, &again[same]);
     }
-    enough = enough || !difference.empty() || std::chrono::steady_clock::now() > deadline;
+    enough = !difference.empty() || (compared_enough && compared_enough(same));
     return enough;
   };
   options.at_the_end = [&](maelstrom::Cluster& cluster) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -13,12 +14,14 @@
 namespace harness {
 
 // Repeats a run, and compares the programs' output with `said`, their output in the first run. Returns a description of
-// the first message that differs, or "". `most` limits the real time that the repeat may take.
+// the first message that differs, or "". The repeat ends early once `compared_enough` returns true; it is given
+// the number of lines that were compared so far.
 //
 // Some programs have timers that run on real time (harness/maelstrom/own_timers.h). Such programs are left without
 // input for the duration `listen` after the repeat. Any message that they send in that time counts as a difference.
 std::string first_difference(const RunSettings& settings, const System& system,
-                             const std::vector<maelstrom::Said>& said, std::chrono::milliseconds most,
+                             const std::vector<maelstrom::Said>& said,
+                             const std::function<bool(size_t lines)>& compared_enough = nullptr,
                              std::chrono::milliseconds listen = {});
 
 // Advice for the author of a nondeterministic program.

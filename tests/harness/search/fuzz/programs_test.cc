@@ -4,7 +4,9 @@
 #include <fstream>
 
 #include "harness/search/fuzz/campaign.h"
+#include "harness/search/fuzz/play.h"
 #include "harness/search/fuzz/repeatable.h"
+#include "harness/settings/run_flags.h"
 #include "harness/systems/program/maelstrom.h"
 #include "tests/harness/run/fakes.h"
 
@@ -97,6 +99,31 @@ TEST_F(Programs, OneThatLooksAtTheRealMachineIsToldWhereItDiffersAndIsNotShrunk)
   EXPECT_NE(state.difference.find("\"at\": "), std::string::npos) << state.difference;
   ASSERT_FALSE(state.found.empty());
   for (const FoundClass& found : state.found) EXPECT_FALSE(found.smallest) << to_text(found.failure);
+}
+
+// A run that is cut short handles its last faults in another way, so its programs may go on to write something else.
+TEST_F(Programs, WhatTheyWriteAfterARepetitionWasCutShortIsNoDifference) {
+  const auto settings = settings_of({{"sim", ""},
+                                     {"target", "maelstrom"},
+                                     {"bin", EXAMPLES "/maelstrom/gossip.py"},
+                                     {"workload", "broadcast"},
+                                     {"nodes", "3"},
+                                     {"nemesis", "kill"},
+                                     {"nemesis-interval", "200ms"},
+                                     {"time-limit", "500ms"},
+                                     {"rate", "20"},
+                                     {"seed", "1"}},
+                                    *maelstrom_);
+  ASSERT_TRUE(settings) << settings.error();
+  const auto whole = play(*settings, *maelstrom_);
+  ASSERT_TRUE(whole) << whole.error();
+  int cuts = 0;
+  for (size_t cut = 0; cut < whole->said.size(); ++cut) {
+    if (whole->said[cut].line.find("init_ok") == std::string::npos) continue;  // cuts just before a node is back
+    EXPECT_EQ(first_difference(*settings, *maelstrom_, whole->said, [cut](size_t lines) { return lines >= cut; }), "");
+    ++cuts;
+  }
+  EXPECT_GT(cuts, settings->nodes);
 }
 
 // If a node crashes, the crash is reported before the violations that it causes. The report gives the node's name, exit
