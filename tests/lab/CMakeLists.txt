@@ -31,7 +31,7 @@ set_tests_properties(Lab.02-unique-names.GetsThePointsThatItDeserves Lab.06-who-
 
 add_test(NAME Lab.EachExerciseCatchesItsFirstMistake
   COMMAND ${mistakes} --first $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab 1 2 3 4 5 6 7 8 9 10 11 12 13 14)
-set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES TIMEOUT 900 COST 100)
+set_tests_properties(Lab.EachExerciseCatchesItsFirstMistake PROPERTIES LABELS slow TIMEOUT 900 COST 100)
 
 add_test(NAME Lab.NodesMayUseTheirOwnTimers
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/own_timers_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
@@ -39,7 +39,7 @@ set_tests_properties(Lab.NodesMayUseTheirOwnTimers PROPERTIES TIMEOUT 900 RUN_SE
 
 add_test(NAME Lab.AsAStudentAndAsATeacher
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+set_tests_properties(Lab.AsAStudentAndAsATeacher PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
 
 add_test(NAME Lab.NoSubmissionCostsTheGrader
   COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/submissions_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
@@ -52,7 +52,7 @@ foreach(test PointsComeFromTheWorkAlone:cheats ACheckEndsInTime:time ExportGrade
   list(GET test 1 script)
   add_test(NAME Lab.${name}
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.sh $<TARGET_FILE:harness> ${CMAKE_SOURCE_DIR}/lab)
-  set_tests_properties(Lab.${name} PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+  set_tests_properties(Lab.${name} PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL TRUE)
 endforeach()
 
 foreach(suite bullseye bookworm)

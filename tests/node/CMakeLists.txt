@@ -67,7 +67,8 @@ string(JOIN ":" soaks Soak.* LinearSoak.* Suspicion.* LivenessTest.WithoutFaults
        LargeCluster.* PublishedLosses.* Pbs/* AntiEntropyBytes.* AntiEntropyAfterAHeal.* AntiEntropyTest.MoreThanOne*
        Availability.OfSloppyWrites* PlainCounter.EndsBetween* Diverge.OfManyKeys* IdleTraffic.* BackgroundTest.HintsTrickle*)
 discover_tests(node_test TEST_FILTER -${soaks})
-discover_tests(node_test TEST_FILTER ${soaks} PROPERTIES LABELS soak)
+discover_tests(node_test TEST_FILTER ${soaks}-LargeCluster.MakesAnIdle* PROPERTIES LABELS soak)
+discover_tests(node_test TEST_FILTER LargeCluster.MakesAnIdle* PROPERTIES LABELS slow)
 # Row CH2: the scenarios once more on a ring of equal partitions. It skips the scenarios that count tokens,
 # or that need a combination of homes which such a ring does not have.
 string(JOIN ":" on_both_rings QuorumTest.* HandoffTest.* AntiEntropyTest.* DurabilityTest.* RecoveryTest.* ReadRepair.*

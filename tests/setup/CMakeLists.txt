@@ -14,7 +14,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Readme.EveryCommandWorks PROPERTIES TIMEOUT 300)
   add_test(NAME Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES TIMEOUT 900)
+  set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS slow TIMEOUT 900)
   add_test(NAME Setup.TheBasicProgramIsTheWholeOneWithoutSomeCommands
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/basic_test.sh ${CMAKE_SOURCE_DIR})
   add_test(NAME Setup.WhatIsUpToDateIsNotBuiltAgain
@@ -35,6 +35,6 @@ find_program(VAGRANT vagrant)
 if(VAGRANT)
   add_test(NAME Vagrantfile.IsValid COMMAND ${VAGRANT} validate --ignore-provider
            WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
-  set_tests_properties(Vagrantfile.IsValid PROPERTIES
+  set_tests_properties(Vagrantfile.IsValid PROPERTIES LABELS slow
     ENVIRONMENT "VAGRANT_CWD=${CMAKE_SOURCE_DIR};VAGRANT_HOME=${CMAKE_CURRENT_BINARY_DIR}/home;VAGRANT_DOTFILE_PATH=${CMAKE_CURRENT_BINARY_DIR}/state")
 endif()
