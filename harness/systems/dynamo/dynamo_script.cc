@@ -168,6 +168,9 @@ class RegisterWrite : public Script {
 
 // Reads a cart whose items have separate keys, one item after another. After a failure it continues at another node,
 // and keeps the items that were already read.
+//
+// A final read asks again for an item that was refused. Otherwise a node that is merely slow now and then would seem to
+// refuse a cart of many items for ever.
 class SegregatedCartRead : public Script {
  public:
   explicit SegregatedCartRead(Operation operation) : operation_(std::move(operation)) {}
@@ -175,7 +178,11 @@ class SegregatedCartRead : public Script {
   Request request() const override { return {"CART.GET", item_key(operation_.key, operation_.items[next_])}; }
 
   std::optional<Completion> on_reply(const Reply& reply) override {
-    if (reply.kind == Reply::Kind::kError) return closed(attempts_.refused(reply.text, false));
+    if (reply.kind == Reply::Kind::kError) {
+      if (operation_.final && ++refusals_ < kReadAttempts) return std::nullopt;
+      return closed(attempts_.refused(reply.text, false));
+    }
+    refusals_ = 0;
     Parsed<Answer> answer = parse_answer(reply);
     Parsed<Value> lines = answer ? parse_cart(*answer->reply) : tl::unexpected(answer.error());
     if (!lines) return closed(attempts_.refused("unexpected reply: " + lines.error(), false));
@@ -210,7 +217,8 @@ class SegregatedCartRead : public Script {
 
   Operation operation_;
   Attempts attempts_{kRead};
-  size_t next_ = 0;  // the index of the next item
+  size_t next_ = 0;   // the index of the next item
+  int refusals_ = 0;  // of that item
   List cart_;
   List acks_;
   Value fields_;

@@ -84,6 +84,19 @@ TEST(SegregatedCart, ARefusedItemEndsTheRead) {
   EXPECT_EQ(failed->outcome, EventType::kFail);
 }
 
+TEST(SegregatedCart, AFinalReadAsksTwiceForEachItem) {
+  Operation read = of_cart("read");
+  read.final = true;
+  const auto script = dynamo_script(read);
+  EXPECT_FALSE(script->on_reply(error("TIMEOUT")));
+  EXPECT_EQ(script->request().back(), "{cart:1}:eggs");
+  EXPECT_FALSE(script->on_reply(from_n2(line("eggs", 1, "p0:1"))));
+  EXPECT_FALSE(script->on_reply(error("TIMEOUT")));
+  const auto failed = script->on_reply(error("TIMEOUT"));
+  ASSERT_TRUE(failed);
+  EXPECT_EQ(failed->outcome, EventType::kFail);
+}
+
 TEST(SegregatedCart, ADumpShowsItWhole) {
   checkers::Dump dump;
   dump.records = {{item_key("cart:1", "milk"), List{version("s4:1")}, "A", ""},
