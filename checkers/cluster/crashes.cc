@@ -71,8 +71,9 @@ Result check_crashes(const CheckerInput& input) {
   findings.move_into(result);
   result.summary = findings.count() > 0
                        ? fmt::format("a node ended by itself or reported an error, {}", count(findings.count(), "time"))
-                   : nodes > 0 ? fmt::format("none of {} crashed", count(nodes, "node"))
-                               : "no node was watched";
+                   : nodes > 1  ? fmt::format("none of {} nodes crashed", nodes)
+                   : nodes == 1 ? "the node did not crash"
+                                : "no node was watched";
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {

@@ -170,7 +170,10 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   }
   Terminal terminal(flags.json ? stderr : stdout);
   print_subject(terminal, extent, history, judgement, flags, read - began, judged - read);
-  if (!history.test.promises.empty()) print_promises(terminal, history.test.promises, history.test);
+  // The verdict of a whole run is as brief as the run printed it.
+  const bool is_run = !history.test.promises.empty();
+  const Detail detail = is_run && flags.checkers.empty() && !flags.verbose ? Detail::kBrief : Detail::kFull;
+  if (is_run && detail == Detail::kFull) print_promises(terminal, history.test.promises, history.test);
   if (flags.report) {
     const auto zero = clock_zero(recorded_results(flags.history));
     const auto stories = tell_witnesses(history, judgement, flags.history, zero);
@@ -190,7 +193,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     // The example violations (witnesses) were printed above, so do not print them again.
     for (checkers::Result& result : judgement.results) result.witnesses.clear();
   }
-  print_judgement(terminal, judgement, notes, history.test);
+  print_judgement(terminal, judgement, notes, history.test, detail);
   return exit_code;
 }
 
@@ -246,6 +249,7 @@ CarryOut add_check(CLI::App& app) {
   app.add_option("--report", f.report, "also write the verdict and the whole history as a page for a browser")
       ->type_name("FILE");
   app.add_flag("--json", f.json, "results on standard output, everything else on standard error");
+  app.add_flag("-v,--verbose", f.verbose, "of a run, also print the promises, the evidence and the latencies");
   auto junit = std::make_shared<std::string>();
   add_junit_flag(app, *junit);
   return [flags, junit] { return check_command(*flags, *junit); };

@@ -28,14 +28,19 @@ class AlignedRows {
   explicit AlignedRows(std::vector<std::string> titles) : rows_{std::move(titles)} {}
   void add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
 
-  void print(Terminal& terminal) const {
-    std::vector<int> widths(rows_[0].size(), 0);
-    for (const auto& row : rows_) {
-      for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width_of(row[i]));
+  // Leaves out the columns with these titles, one after another, until the table can fit into `width`.
+  void spare(int width, std::initializer_list<std::string_view> titles) {
+    for (const std::string_view title : titles) {
+      if (kLeastWidth + width_of_figures(column_widths()) <= width) return;
+      const auto column = std::find(rows_[0].begin(), rows_[0].end(), title) - rows_[0].begin();
+      for (auto& row : rows_) row.erase(row.begin() + column);
     }
+  }
+
+  void print(Terminal& terminal) const {
+    std::vector<int> widths = column_widths();
     // In a narrow window, the first column shrinks and its text is wrapped.
-    const int others = std::accumulate(widths.begin() + 1, widths.end(), 2 * static_cast<int>(widths.size()));
-    widths[0] = std::min(widths[0], std::max(terminal.width() - others, kLeastWidth));
+    widths[0] = std::min(widths[0], std::max(terminal.width() - width_of_figures(widths), kLeastWidth));
     terminal.print_line("");
     for (size_t r = 0; r < rows_.size(); ++r) {
       std::string line = "  " + wrap(on_one_line(rows_[r][0]), 2, 2 + widths[0]);
@@ -48,6 +53,19 @@ class AlignedRows {
   }
 
  private:
+  std::vector<int> column_widths() const {
+    std::vector<int> widths(rows_[0].size(), 0);
+    for (const auto& row : rows_) {
+      for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width_of(row[i]));
+    }
+    return widths;
+  }
+
+  // The width of all columns but the first, with the margin and the gaps.
+  static int width_of_figures(const std::vector<int>& widths) {
+    return std::accumulate(widths.begin() + 1, widths.end(), 2 * static_cast<int>(widths.size()));
+  }
+
   static constexpr int kLeastWidth = 9;
   std::vector<std::vector<std::string>> rows_;
 };
@@ -73,6 +91,7 @@ void print_operations(Terminal& terminal, const Value& stats) {
                percent(row["ok"].integer(), row["count"].integer()), latency(quantiles, "p50"),
                latency(quantiles, "p95"), latency(quantiles, "p99"), latency(quantiles, "max")});
   }
+  table.spare(terminal.width(), {"p95", "ok", "max"});
   table.print(terminal);
 }
 

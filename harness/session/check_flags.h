@@ -32,6 +32,7 @@ struct CheckFlags {
   bool explain = false;
   std::optional<std::string> report;  // the file to write the report to
   bool json = false;
+  bool verbose = false;
 };
 
 // "4GB", "512M", "1GiB" (all in powers of 1024), or plain bytes.

@@ -87,6 +87,14 @@ class Terminal(unittest.TestCase):
             self.assertIn(part, shown.text)
         self.assert_fits(shown)
 
+    def test_check_is_as_brief_as_the_run_and_its_table_fits_large_numbers(self) -> None:
+        self.harness("run --sim --time-limit 20s --rate 1000 --nemesis pause --seed 7")
+        self.assertLessEqual(len(self.harness("check store/latest").lines), 24)
+        shown = self.harness("check store/latest -v")
+        for part in ("What this run promises", "acknowledged additions", "p99"):
+            self.assertIn(part, shown.text)
+        self.assert_fits(shown)
+
     def test_violations_stories_and_help_fit(self) -> None:
         self.assert_fits(self.harness(f"{SHORT} {BUG} --seed 1", 1))
         self.assert_fits(self.harness("story"))

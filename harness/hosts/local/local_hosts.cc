@@ -110,8 +110,8 @@ Status give_addresses(Way way, std::vector<Host>& hosts) {
 
 std::string description_of(Way way, size_t count, const Firewall* firewall) {
   if (firewall == nullptr) return fmt::format("loopback: {} addresses on 127.0.0.0/8, no partitions", count);
-  return fmt::format("{} {} network namespaces, {}", way == Way::kRoot ? "root:" : "rootless: user namespace,", count,
-                     firewall->name());
+  return fmt::format("{} {} network namespace{}, {}", way == Way::kRoot ? "root:" : "rootless: user namespace,", count,
+                     count == 1 ? "" : "s", firewall->name());
 }
 
 // Creates the hosts with the method `way` (root, rootless or loopback). `refused` says why the methods tried earlier
