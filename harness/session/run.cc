@@ -262,11 +262,12 @@ std::vector<std::string> Run::notes() const {
 // Leaves the cluster up until ctrl-C, so that the user can look at it.
 void Run::keep_running() {
   terminal_.print_line("");
-  terminal_.print_line("  The cluster stays up until ctrl-C:");
+  std::string invitation = "  The cluster stays up until ctrl-C:";
   for (const Host& host : session_->environment().hosts.hosts()) {
     if (host.outside_port != 0 && system_.traits().serves_outside)
-      terminal_.print_line(fmt::format("    redis-cli -p {}   # {}", host.outside_port, host.name));
+      invitation += fmt::format("\n    redis-cli -p {}   # {}", host.outside_port, host.name);
   }
+  terminal_.print_line(invitation);  // at once, so that a script that waits for its first line finds all ports
   session_->environment().loop.run_until([] { return Signals::interrupted(); });
   terminal_.print_line("");
   session_->stop_nodes();
