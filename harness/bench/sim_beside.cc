@@ -9,6 +9,7 @@
 #include "harness/base/scratch.h"
 #include "harness/base/signals.h"
 #include "harness/bench/bench.h"
+#include "harness/bench/cluster.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run_error.h"
 
@@ -49,13 +50,12 @@ SimSpeed speed_of_a_whole_run(const std::string& program, int seed) {
   return kLength / (std::chrono::steady_clock::now() - finished->began);
 }
 
-std::string row_of_pairs(std::string_view what, std::array<std::vector<double>, 2> speeds) {
+std::string row_of_pairs(std::string_view what, const std::array<std::vector<double>, 2>& speeds) {
   std::vector<double> ratios;
   for (size_t i = 0; i < speeds[0].size(); ++i) ratios.push_back(speeds[0][i] / speeds[1][i]);
-  for (std::vector<double>* values : {&speeds[0], &speeds[1], &ratios}) std::sort(values->begin(), values->end());
-  const size_t middle = ratios.size() / 2;
-  return fmt::format("  {:<28}{:>6.0f} ×{:>6.0f} ×{:>8.2f}  {:.2f} to {:.2f}", what, speeds[0][middle],
-                     speeds[1][middle], ratios[middle], ratios.front(), ratios.back());
+  const auto [least, most] = std::minmax_element(ratios.begin(), ratios.end());
+  return fmt::format("  {:<28}{:>6.0f} ×{:>6.0f} ×{:>8.2f}  {:.2f} to {:.2f}", what, bench::median(speeds[0]),
+                     bench::median(speeds[1]), bench::median(ratios), *least, *most);
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ int bench_sim_beside(const BenchFlags& flags) {
         speeds[which].push_back(*speed);
       }
     }
-    terminal.print_line(row_of_pairs(what, std::move(speeds)));
+    terminal.print_line(row_of_pairs(what, speeds));
   }
   return 0;
 }

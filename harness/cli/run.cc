@@ -88,9 +88,7 @@ std::string difference_when_repeated(const RunSettings& settings, const System& 
   // real-time run as well.
   const Millis listen =
       verdict == checkers::Verdict::kValid ? Millis(0) : settings.convergence_limit + std::chrono::seconds(1);
-  const auto deadline = SteadyClock::now() + kShort;
-  const auto is_late = [deadline](size_t /*lines*/) { return SteadyClock::now() > deadline; };
-  return first_difference(settings, system, said, is_late, listen);
+  return first_difference(settings, system, said, after_real_time(kShort), listen);
 }
 
 // Runs the test. If the programs cannot run on virtual time, reruns it in real time, provided the settings allow that.

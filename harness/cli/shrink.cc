@@ -88,7 +88,8 @@ int shrink_simulated(const Task& task, Terminal& terminal) {
   const std::optional<FailureClass> failure = chosen(first->failures, task.flags.failure);
   if (!failure) return nothing_to_shrink(first->failures, task.flags.failure, "in the simulated world");
   if (!first->said.empty()) {
-    const std::string difference = first_difference(task.settings, task.system, first->said);
+    const std::string difference =
+        first_difference(task.settings, task.system, first->said, after_real_time(std::chrono::minutes(10)));
     if (!difference.empty()) {
       return complain(
           checkers::exit_code(checkers::Verdict::kUnknown),

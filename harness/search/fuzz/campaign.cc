@@ -60,7 +60,7 @@ std::string text_in(std::string field) {
 // warn early about a nondeterministic program.
 std::string difference_in(const Played& played, const RunSettings& settings, const System& system, bool first) {
   if (played.said.empty() || (played.failures.empty() && !first)) return "";
-  return first_difference(settings, system, played.said);
+  return first_difference(settings, system, played.said, after_real_time(std::chrono::hours(1)));
 }
 
 // Returns why the verdict is unknown, or "" if the verdict is valid or invalid.

@@ -52,9 +52,13 @@ std::string difference_between(const Said* first, const Said* again) {
                               seconds(*again), after);
 }
 
+ComparedEnough after_real_time(std::chrono::milliseconds most) {
+  const auto deadline = std::chrono::steady_clock::now() + most;
+  return [deadline](size_t /*lines*/) { return std::chrono::steady_clock::now() > deadline; };
+}
+
 std::string first_difference(const RunSettings& settings, const System& system, const std::vector<Said>& said,
-                             const std::function<bool(size_t lines)>& compared_enough,
-                             std::chrono::milliseconds listen) {
+                             const ComparedEnough& compared_enough, std::chrono::milliseconds listen) {
   size_t same = 0;
   std::string difference;
   bool enough = false;
@@ -66,7 +70,7 @@ std::string first_difference(const RunSettings& settings, const System& system, 
       const Said* first = same < said.size() ? &said[same] : nullptr;
       if (first == nullptr || !(*first == again[same])) difference = difference_between(first, &again[same]);
     }
-    enough = !difference.empty() || (compared_enough && compared_enough(same));
+    enough = !difference.empty() || compared_enough(same);
     return enough;
   };
   options.at_the_end = [&](maelstrom::Cluster& cluster) {

@@ -13,15 +13,18 @@
 
 namespace harness {
 
+// Decides when a repeat ends early. It is given the number of lines that were compared so far.
+using ComparedEnough = std::function<bool(size_t lines)>;
+// Ends the repeat when this much real time has passed, counted from now.
+ComparedEnough after_real_time(std::chrono::milliseconds most);
+
 // Repeats a run, and compares the programs' output with `said`, their output in the first run. Returns a description of
-// the first message that differs, or "". The repeat ends early once `compared_enough` returns true; it is given
-// the number of lines that were compared so far.
+// the first message that differs, or "".
 //
 // Some programs have timers that run on real time (harness/maelstrom/own_timers.h). Such programs are left without
 // input for the duration `listen` after the repeat. Any message that they send in that time counts as a difference.
 std::string first_difference(const RunSettings& settings, const System& system,
-                             const std::vector<maelstrom::Said>& said,
-                             const std::function<bool(size_t lines)>& compared_enough = nullptr,
+                             const std::vector<maelstrom::Said>& said, const ComparedEnough& compared_enough,
                              std::chrono::milliseconds listen = {});
 
 // Advice for the author of a nondeterministic program.
