@@ -44,7 +44,7 @@ def catch_up() -> None:
         store.hear(entry)
     if lie.startswith("forgets") and forgotten < restarts:
         forgotten += 1
-        entry = {"forget": 3 if lie == "forgets-last" else 10**9}
+        entry = {"forget": "last" if lie == "forgets-last" else "all"}
         record(entry)
         store.hear(entry)
 

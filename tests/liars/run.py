@@ -58,12 +58,12 @@ def maelstrom_flags(workload: str, lie: str) -> list[str]:
     return flags + ["--time-limit", "2s"] + (["--model", "read-committed"] if weak else [])
 
 
-def run(harness: str, row: str, lie: str, layout: str, seed: int) -> Run:
+def run(harness: str, row: str, lie: str, layout: str) -> Run:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         kind, _, workload = row.partition(",")
         flags = maelstrom_flags(workload, lie) if kind == "maelstrom" else target_flags(folder, row, lie, layout)
-        command = [harness, "run", *flags, "--seed", str(seed), "--json"]
+        command = [harness, "run", *flags, "--seed", "1", "--json"]
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
         if done.returncode > UNKNOWN:
             return Run(done.returncode, done.stderr, {}, set())
@@ -94,13 +94,7 @@ def faults_of_liar(ran: Run, proofs: Proofs) -> list[str]:
 
 
 def try_case(harness: str, name: str, lie: str, layout: str) -> bool:
-    # A lock has two states. If an operation on it is under way at the kill, either state is right afterwards, so a store
-    # that forgets a few steps may have broken no promise in that run.
-    may_do_no_harm = name.startswith("lock,") and lie == "forgets-last"
-    for seed in (1, 2, 3) if may_do_no_harm else (1,):
-        ran = run(harness, name, lie, layout, seed)
-        if ran.exit_code != VALID:
-            break
+    ran = run(harness, name, lie, layout)
     row = ROWS[name]
     if lie in row:
         faults = faults_of_liar(ran, row[lie])

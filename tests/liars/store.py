@@ -31,6 +31,13 @@ def key_numbers(operation: Json) -> list[int]:
     return [int(number)] if number.isdigit() else []
 
 
+def without_last(operations: list[Json]) -> list[Json]:
+    """Drops the last three operations. On locks and queues that may do no harm, because their operations undo each
+    other. So there every lock loses its last step, and every queue its last element."""
+    last = {each["key"]: at for at, each in enumerate(operations) if each["f"] in ("acquire", "release", "enqueue")}
+    return [each for at, each in enumerate(operations) if at not in last.values()] if last else operations[:-3]
+
+
 class Data:
     """The data that one copy of the store holds after a given sequence of operations."""
 
@@ -113,7 +120,7 @@ class Store:
 
     def hear(self, entry: Json) -> None:
         if "forget" in entry:
-            del self.kept[-entry["forget"] :]
+            self.kept = without_last(self.kept) if entry["forget"] == "last" else []
             self.data = Data(self.kept)
         else:
             self.kept.append(entry)
