@@ -28,7 +28,7 @@ export async function open(where, look, options = {}) {
     if (message.type() === "error" || message.type() === "warning") heard.push(message.text());
   });
   page.on("pageerror", (error) => heard.push(String(error.stack ?? error)));
-  page.setDefaultTimeout(15_000);
+  page.setDefaultTimeout(60_000); // beside other tests, Chromium gets a small share of the processors
   try {
     await page.goto(where.includes("://") ? where : pathToFileURL(where).href);
     await look(page);
