@@ -32,7 +32,8 @@ endfunction()
 # copy that it meets. So every program that uses such a library gets its hot files as link options, which precede even
 # the program's own files. all.cc is left out, because a program may bring its own table instead.
 function(link_first)
+  set(optimised "$<OR:$<CONFIG:Release>,$<BOOL:${DYNAMOCS_SANITIZE}>>")
   foreach(library IN LISTS ARGN)
-    target_link_options(${library} INTERFACE "$<$<CONFIG:Release>:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
+    target_link_options(${library} INTERFACE "$<${optimised}:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
   endforeach()
 endfunction()

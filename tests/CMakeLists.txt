@@ -19,3 +19,10 @@ foreach(folder setup install architecture docs node checkers fuzz workloads neme
     add_subdirectory(${folder})
   endif()
 endforeach()
+
+# Under sanitizers the tests spend their time in these libraries. Optimising them takes less time than it saves.
+if(DYNAMOCS_SANITIZE)
+  foreach(library node_core node_sim checkers history_formats)
+    target_compile_options(${library} PRIVATE $<$<CONFIG:Debug>:-O1>)
+  endforeach()
+endif()

@@ -57,6 +57,7 @@ if(DYNAMOCS_SANITIZE)
   set(small Corpus/GoodHistory.*:Corpus/BadHistory.*)
   discover_tests(checkers_test TEST_FILTER -${soaks}:${counted}:${small})
   add_test(NAME Corpus.GoodAndBadHistories COMMAND checkers_test --gtest_filter=${small})
+  set_tests_properties(Corpus.GoodAndBadHistories PROPERTIES COST 100) # the longest test starts first
 else()
   discover_tests(checkers_test TEST_FILTER -${soaks}:${counted})
 endif()
