@@ -61,7 +61,7 @@ void heading(Terminal& terminal, std::string_view text) {
 
 std::string evidence_text(const std::vector<checkers::Evidence>& evidence) {
   std::vector<std::string> parts;
-  for (const auto& item : evidence) parts.push_back(fmt::format("{} {}", with_commas(item.count), item.what));
+  for (const auto& item : evidence) parts.push_back(fmt::format("{}: {}", item.what, with_commas(item.count)));
   return fmt::format("{}", fmt::join(parts, " · "));
 }
 

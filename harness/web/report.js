@@ -99,7 +99,7 @@ function verdictSection() {
 function resultRow(result) {
   const allowed = report.lossy_checkers.includes(result.checker);
   const { sign, look } = allowed ? { sign: "!", look: "unsure" } : verdicts[result.verdict];
-  const evidence = Object.entries(result.evidence).map(([what, count]) => `${withCommas(count)} ${what}`);
+  const evidence = Object.entries(result.evidence).map(([what, count]) => `${what}: ${withCommas(count)}`);
   return h(
     "tr",
     {},
@@ -113,7 +113,7 @@ function resultRow(result) {
         {},
         h("summary", {}, result.summary),
         h("p", {}, result.promise),
-        evidence.length > 0 && h("p", {}, `Looked at: ${evidence.join(" · ")}.`),
+        evidence.length > 0 && h("p", {}, ["Evidence", ...evidence].join(" · ")),
         result.details !== null && h("pre", {}, JSON.stringify(result.details, null, 1)),
       ),
     ),
