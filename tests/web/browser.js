@@ -9,7 +9,7 @@ import { chromium } from "playwright-core";
 /** @typedef {import("playwright-core").BrowserContextOptions} Options */
 
 const browser = await chromium.launch({
-  executablePath: "/usr/bin/chromium",
+  executablePath: "/usr/bin/chromium-headless-shell",
   args: ["--no-sandbox"], // needed when the test runs as root
 });
 
@@ -28,7 +28,6 @@ export async function open(where, look, options = {}) {
     if (message.type() === "error" || message.type() === "warning") heard.push(message.text());
   });
   page.on("pageerror", (error) => heard.push(String(error.stack ?? error)));
-  page.setDefaultTimeout(60_000); // beside other tests, Chromium gets a small share of the processors
   try {
     await page.goto(where.includes("://") ? where : pathToFileURL(where).href);
     await look(page);

@@ -3,7 +3,8 @@
 # be tried, prints the reason and exits 77.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
-place=$([[ $(type -P chromium) ]] || { echo "Chromium is missing" >&2; exit 1; }; "$here/../setup/npm.sh" web) || {
+place=$([[ $(type -P chromium-headless-shell) ]] || { echo "chromium-headless-shell is missing" >&2; exit 1; }
+  "$here/../setup/npm.sh" web) || {
   echo "$1 was not tried"
   [[ ${CI:-} == true ]] && exit 1 # in CI a missing browser is a failure, not a skip
   exit 77

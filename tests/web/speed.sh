@@ -5,7 +5,7 @@
 #   speed.sh --dashboard   how soon the dashboard of the program $HARNESS shows a change
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")")
-[[ $(type -P chromium) ]] || { echo "Chromium is missing"; exit; }
+[[ $(type -P chromium-headless-shell) ]] || { echo "chromium-headless-shell is missing"; exit; }
 place=$("$here/../setup/npm.sh" web) || { echo "Node.js with npm is missing"; exit; }
 [[ $1 != --dashboard ]] || exec node "$place/dashboard_speed.js"
 exec timeout 100 node "$place/speed.js" "$1"
