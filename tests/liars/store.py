@@ -176,4 +176,6 @@ class Store:
             self.record(operation)
         if times != 1:
             self.data = Data(self.kept)
-        return refusal("not now") if self.lie == "applies-refused" and self.written % 3 == 0 else answer
+        # At the end a register shows only its last write. So one register has all its writes refused.
+        refused = self.written % 3 == 0 or (operation["f"] in ("write", "cas") and key_numbers(operation) == [2])
+        return refusal("not now") if self.lie == "applies-refused" and refused else answer
