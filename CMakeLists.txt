@@ -33,3 +33,5 @@ if(DYNAMOCS_TESTS)
 elseif(DYNAMOCS_FUZZ)
   add_subdirectory(tests/fuzz)
 endif()
+
+include(Precompiled)

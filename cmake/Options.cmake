@@ -28,7 +28,8 @@ endif()
 set(CMAKE_CXX_COMPILER_LAUNCHER ${on_huge_pages})
 find_program(CCACHE ccache)
 if(CCACHE)
-  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${CCACHE})
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
+    CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1 ${CCACHE}) # these two for Precompiled.cmake
 endif()
 
 # Both make the many short calls of memcpy, memcmp and delete cheaper.

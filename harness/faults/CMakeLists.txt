@@ -11,9 +11,8 @@ target_link_libraries(harness-faults PRIVATE harness_base PkgConfig::fuse3 PkgCo
 
 # Wrong clocks need the tracing of harness/vtime, which exists only for x86-64.
 if(COMMAND add_vdso_image)
-  add_vdso_image(clock_vdso clock_error.h)
-  target_sources(harness-faults PRIVATE clock_tracer.cc deadlines.cc clock_vdso_image.inc)
-  target_include_directories(harness-faults PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+  add_vdso_image(harness-faults clock_vdso clock_error.h)
+  target_sources(harness-faults PRIVATE clock_tracer.cc deadlines.cc)
   pkg_check_modules(libseccomp REQUIRED IMPORTED_TARGET libseccomp)
   target_link_libraries(harness-faults PRIVATE harness_vtime PkgConfig::libseccomp)
 else()

@@ -5,9 +5,9 @@ if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8
   return()
 endif()
 
-# Compiles NAME.cc of the calling folder to NAME_image.inc, which lists the bytes of the vDSO. Further arguments are the
-# headers that it includes. A vDSO runs inside other programs, so it gets none of the project's flags and libraries.
-function(add_vdso_image name)
+# Compiles NAME.cc of the calling folder to NAME_image.inc, which lists the bytes of the vDSO, for TARGET to include. Further
+# arguments are the headers of NAME.cc. A vDSO runs inside other programs, so it gets none of the project's flags and libraries.
+function(add_vdso_image target name)
   set(here ${CMAKE_CURRENT_FUNCTION_LIST_DIR})
   add_custom_command(
     OUTPUT ${name}_image.inc
@@ -17,11 +17,14 @@ function(add_vdso_image name)
     COMMAND ${CMAKE_COMMAND} -D INPUT=${name}.so -D OUTPUT=${name}_image.inc -P ${here}/list_bytes.cmake
     DEPENDS ${name}.cc ${ARGN} ${here}/vdso.lds ${here}/list_bytes.cmake
     VERBATIM)
+  # As a source of TARGET it would wait for all libraries of TARGET, and hold up all that use TARGET.
+  add_custom_target(${name}_image DEPENDS ${name}_image.inc)
+  add_dependencies(${target} ${name}_image)
+  target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endfunction()
-add_vdso_image(vdso clock_page.h)
 
 pkg_check_modules(libseccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5.4)
 add_library(harness_vtime STATIC calls.cc descriptor_calls.cc injection.cc launch.cc process_calls.cc scheduler.cc
-  supervisor.cc thread_state.cc time_calls.cc timers.cc tracee.cc watchdog.cc vdso_image.inc)
-target_include_directories(harness_vtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+  supervisor.cc thread_state.cc time_calls.cc timers.cc tracee.cc watchdog.cc)
+add_vdso_image(harness_vtime vdso clock_page.h)
 target_link_libraries(harness_vtime PUBLIC harness_base PRIVATE PkgConfig::libseccomp)

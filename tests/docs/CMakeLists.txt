@@ -63,6 +63,8 @@ file(GENERATE OUTPUT ${out}/workloads.cc CONTENT "${workloads_table}")
 add_executable(docs_harness ${CMAKE_SOURCE_DIR}/harness/main.cc
   ${out}/loose_cable.cc ${out}/likes.cc ${out}/nemeses.cc ${out}/workloads.cc)
 target_link_libraries(docs_harness PRIVATE harness_cli)
+# The code of the documents must compile with the includes that it shows.
+set_target_properties(docs_test docs_judge docs_harness PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
 # These tests run only in build/release: other builds may lack the programs, and would show nothing new.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")

@@ -27,6 +27,7 @@ target_link_libraries(system_test PRIVATE harness_vtime harness_systems harness_
 # An example from docs/examples that must be compiled before it can run.
 add_executable(lin_kv ${CMAKE_SOURCE_DIR}/docs/examples/maelstrom/lin_kv.cc)
 target_link_libraries(lin_kv PRIVATE nlohmann_json::nlohmann_json)
+set_target_properties(lin_kv PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # as its readers compile it
 target_compile_definitions(system_test PRIVATE
   LIN_KV="$<TARGET_FILE:lin_kv>"
   EXAMPLES="${CMAKE_SOURCE_DIR}/docs/examples"

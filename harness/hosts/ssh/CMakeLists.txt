@@ -12,6 +12,7 @@ foreach(property COMPILE_OPTIONS LINK_OPTIONS)
   set_property(TARGET harness-agent PROPERTY ${property} ${options})
 endforeach()
 target_compile_options(harness-agent PRIVATE -fPIC -Os -ffunction-sections)
+set_target_properties(harness-agent PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 target_link_options(harness-agent PRIVATE -s LINKER:--gc-sections)
 target_link_libraries(harness-agent PRIVATE fmt::fmt-header-only)
 # Some distributions have no static C library by default. Hosts then need the same libraries as this machine.

@@ -9,6 +9,7 @@ if(NOT CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
 endif()
 add_executable(counter_starter ${CMAKE_SOURCE_DIR}/docs/examples/reconcile/counter.cc)
 target_link_libraries(counter_starter PRIVATE nlohmann_json::nlohmann_json)
+set_target_properties(counter_starter PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # as its readers compile it
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 set(run ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run.py)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS table.py)

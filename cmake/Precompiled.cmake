@@ -1,0 +1,58 @@
+# Precompiles the libraries' headers that nearly every source includes. Only clang's release build does that, so the other
+# builds notice a missing #include. A target stays out by the property DISABLE_PRECOMPILE_HEADERS.
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang OR NOT CMAKE_BUILD_TYPE STREQUAL Release)
+  return()
+endif()
+
+set(common_headers algorithm array charconv chrono cmath deque filesystem fstream functional map memory mutex optional set
+  span sstream string thread unordered_map unordered_set variant vector fmt/format.h fmt/ranges.h tl/expected.hpp)
+
+function(add_precompiled name)
+  file(CONFIGURE OUTPUT precompiled.cc CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/precompiled.cc)
+  list(TRANSFORM ARGN REPLACE ".+" "<\\0>" OUTPUT_VARIABLE headers)
+  target_precompile_headers(${name} PRIVATE ${headers})
+  target_link_libraries(${name} PRIVATE fmt::fmt)
+  target_compile_options(${name} PRIVATE -pthread)
+  # The result names the tree's path. So ccache must not hand it to another clone, and looks at the .sum file in its
+  # place. It still sees the headers themselves.
+  set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${on_huge_pages}" UNITY_BUILD OFF)
+  file(CONFIGURE OUTPUT CMakeFiles/${name}.dir/cmake_pch.hxx.pch.sum CONTENT "${ARGN}")
+endfunction()
+
+# clang refuses headers that were precompiled with another optimisation, or without -pthread.
+add_precompiled(precompiled_hot ${common_headers})
+add_precompiled(precompiled_cold ${common_headers})
+optimise_lightly(precompiled_cold)
+if(DYNAMOCS_TESTS)
+  find_package(GTest REQUIRED)
+  add_precompiled(precompiled_tests ${common_headers} gmock/gmock.h gtest/gtest.h nlohmann/json.hpp)
+  target_link_libraries(precompiled_tests PRIVATE GTest::gmock nlohmann_json::nlohmann_json)
+  optimise_lightly(precompiled_tests)
+endif()
+
+function(use_precompiled_in folder)
+  get_directory_property(targets DIRECTORY ${folder} BUILDSYSTEM_TARGETS)
+  list(FILTER targets EXCLUDE REGEX ^precompiled_)
+  foreach(target IN LISTS targets)
+    get_target_property(type ${target} TYPE)
+    get_target_property(options ${target} COMPILE_OPTIONS)
+    get_target_property(libraries ${target} LINK_LIBRARIES)
+    if(NOT type MATCHES "EXECUTABLE|STATIC|OBJECT")
+      continue()
+    elseif(NOT LIGHT_OPTIMISATION IN_LIST options)
+      set(kind hot)
+    elseif(libraries MATCHES GTest::)
+      set(kind tests)
+    else()
+      set(kind cold)
+    endif()
+    target_precompile_headers(${target} REUSE_FROM precompiled_${kind})
+    target_compile_options(${target} PRIVATE -pthread)
+  endforeach()
+  get_directory_property(folders DIRECTORY ${folder} SUBDIRECTORIES)
+  foreach(below IN LISTS folders)
+    use_precompiled_in(${below})
+  endforeach()
+endfunction()
+use_precompiled_in(${CMAKE_SOURCE_DIR})
