@@ -92,6 +92,17 @@ configure() {
   fi # otherwise ninja configures again by itself when it has to
 }
 
+# clang refuses a precompiled header once a package has replaced one of its files. ninja misses that, because such files
+# keep the date that they have in the package. The time of their last change of status tells.
+remove_stale_precompiled() (
+  cd "$release" || return
+  for precompiled in CMakeFiles/*/*.pch; do
+    [[ -e $precompiled ]] || continue
+    mapfile -t headers < <(ninja -t deps "$precompiled" | sed -n 's/^  *//p')
+    [[ -z $(find "${headers[@]}" -maxdepth 0 -cnewer "$precompiled" 2>&1) ]] || rm "$precompiled"
+  done
+)
+
 # True if the build directory is writable or, if it does not exist yet, can be created.
 release_is_writable() {
   local directory=$release
@@ -123,6 +134,7 @@ build_release() {
     say "building $* in $release$([[ -e $stamp ]] || echo ' (the first time this takes some minutes)')"
     # ccache needs a writable home directory, but the build should work without one.
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
+    remove_stale_precompiled
     { configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"
   ) 9>"$release/.lock"

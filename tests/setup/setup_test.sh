@@ -212,6 +212,23 @@ ChangedPresetsAreConfiguredAgain() {
   expect_call "cmake --preset release -D DYNAMOCS_TESTS=OFF"
 }
 
+HeadersArePrecompiledAgainAfterAPackageReplacedOne() {
+  local folder=$tree/build/release/CMakeFiles name
+  fake ninja <<'FAKE'
+printf '%s: #deps 1\n    %s\n\n' "$3" "$machine/usr/${3##*/}.h"
+FAKE
+  build_once
+  mkdir -p "$folder/precompiled.dir"
+  for name in kept replaced; do touch "$machine/usr/$name.pch.h" "$folder/precompiled.dir/$name.pch"; done
+  until [[ $(find "$machine/usr/replaced.pch.h" -cnewer "$folder/precompiled.dir/replaced.pch") ]]; do
+    touch -d 2020-01-01 "$machine/usr/replaced.pch.h"
+  done
+  edit node/ring.cc
+  run "$tree/bin/harness"
+  expect_status 7
+  [[ $(ls "$folder/precompiled.dir") == kept.pch ]] || fail "these are left: $(ls "$folder/precompiled.dir")"
+}
+
 AMovedTreeIsConfiguredAfresh() {
   build_once
   echo "CMAKE_HOME_DIRECTORY:INTERNAL=/where/it/was" >"$tree/build/release/CMakeCache.txt"
