@@ -38,7 +38,7 @@ class LiveChecker {
 
  protected:
   template <typename MakeWitness>
-  void violated(MakeWitness make_witness) {
+  void violated(const MakeWitness& make_witness) {
     if (!violation_) violation_ = make_witness();
   }
   void count_judged() { ++judged_; }

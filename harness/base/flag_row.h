@@ -96,7 +96,7 @@ FlagRow<Settings> duration(FlagRow<Settings> row, std::chrono::milliseconds Sett
 
 // A switch that sets the member to `on`.
 template <typename Settings, typename T>
-FlagRow<Settings> choice(FlagRow<Settings> row, T Settings::*member, std::type_identity_t<T> on) {
+FlagRow<Settings> choice(FlagRow<Settings> row, T Settings::*member, const std::type_identity_t<T>& on) {
   row.read = [member, on](Settings& settings, const std::string& /*typed*/) -> Read {
     settings.*member = on;
     return {};

@@ -348,7 +348,7 @@ int grade_works(LabFlags flags) {
   const std::string visibility = flags.seed == lab::kPublicSeed ? "visible" : flags.visibility;
   checkers::List all;
   for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise, visibility));
-  print_json(all.size() == 1 ? all.front() : checkers::Value(std::move(all)));
+  print_json(all.size() == 1 ? all.front() : checkers::Value(all));
   return 0;
 }
 

@@ -172,7 +172,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   if (namespaces) {
     if (auto done = arrange_files(room, limits); !done) return tl::unexpected(done.error());
   }
-  const Sandbox sandbox = copy_of(original, room, limits);
+  Sandbox sandbox = copy_of(original, room, limits);
   if (namespaces) {
     if (auto done = hide(hidden, room); !done) return tl::unexpected(done.error());
   }

@@ -68,7 +68,7 @@ tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const s
     return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
                                       fmt::join(languages, ", ")));
   }
-  const fs::path to = (folder / exercise.name()).lexically_normal();
+  fs::path to = (folder / exercise.name()).lexically_normal();
   std::error_code error;
   if (fs::exists(to, error)) {
     return tl::unexpected(fmt::format("{} is there already: go on in it, or start elsewhere with --to", to.string()));

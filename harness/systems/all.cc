@@ -31,7 +31,7 @@ tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
   for (std::string folder; std::getline(folders, folder, ':');) {
     // The path is made absolute, because the program may be started in another working directory than the harness's.
     std::error_code error;
-    const fs::path candidate = fs::absolute(fs::path(folder) / program, error);
+    fs::path candidate = fs::absolute(fs::path(folder) / program, error);
     if (!error && is_program(candidate)) return candidate;
   }
   return tl::unexpected(fmt::format("{} not found on PATH ({})", program, path == nullptr ? "not set" : path));

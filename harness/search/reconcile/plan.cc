@@ -58,13 +58,13 @@ tl::expected<Description, std::string> parse_description(const Json& json) {
 }
 
 tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes& wishes, const Description& program) {
-  const Rules rules{.kind = kind,
-                    .replicas = wishes.replicas,
-                    .local = updates_are_local(*kind_named(kind).value(), wishes.local ? wishes.local : program.local),
-                    .deltas = wishes.deltas.value_or(program.deltas),
-                    .merges = program.merges,
-                    .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
-                    .state_limit = wishes.state_limit};
+  Rules rules{.kind = kind,
+              .replicas = wishes.replicas,
+              .local = updates_are_local(*kind_named(kind).value(), wishes.local ? wishes.local : program.local),
+              .deltas = wishes.deltas.value_or(program.deltas),
+              .merges = program.merges,
+              .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
+              .state_limit = wishes.state_limit};
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
     return tl::unexpected<std::string>("the program has no merge, so its replicas need deltas: causal or any");

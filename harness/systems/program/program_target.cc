@@ -22,7 +22,7 @@ using Protocol = Requests::Protocol;
 // is returned unchanged.
 tl::expected<std::string, std::string> find_program_of(const std::filesystem::path& folder, const std::string& name) {
   if (name.find('{') != std::string::npos) return name;
-  const std::string program = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
+  std::string program = name.find('/') != std::string::npos ? (folder / name).string() : find_program(name);
   if (!program.empty() && ::access(program.c_str(), X_OK) == 0) return program;
   return tl::unexpected(program.empty() ? name + " is not on PATH" : program + " is no program that can be run");
 }
