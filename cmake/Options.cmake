@@ -13,7 +13,8 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-# Keeps the tree's path out of object files, so that all clones on a machine share one ccache.
+# Keeps the tree's path out of object files, so that all clones on a machine share one ccache. They do not share what is
+# built with precompiled headers.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
 # jemalloc is optional, and needs no headers. With it, and their heap on huge pages, the compiler and clang-tidy take
 # an eighth less time.

@@ -14,8 +14,8 @@ function(add_precompiled name)
   target_precompile_headers(${name} PRIVATE ${headers})
   target_link_libraries(${name} PRIVATE fmt::fmt)
   target_compile_options(${name} PRIVATE -pthread)
-  # The result names the tree's path. So ccache must not hand it to another clone, and looks at the .sum file in its
-  # place. It still sees the headers themselves.
+  # The result holds paths and dates, so ccache must not keep it. For the sources that use it, ccache looks at the .sum
+  # file in its place, and at the headers themselves.
   set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "${on_huge_pages}" UNITY_BUILD OFF)
   file(CONFIGURE OUTPUT CMakeFiles/${name}.dir/cmake_pch.hxx.pch.sum CONTENT "${ARGN}")
 endfunction()
