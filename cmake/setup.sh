@@ -95,13 +95,17 @@ configure() {
 # clang refuses a precompiled header once a package has replaced one of its files. ninja misses that, because such files
 # keep the date that they have in the package. The time of their last change of status tells.
 remove_stale_precompiled() (
-  cd "$release" || return
-  for precompiled in CMakeFiles/*/*.pch; do
-    [[ -e $precompiled ]] || continue
+  for found in "$root"/build/*/CMakeFiles/*/*.pch; do
+    [[ -e $found ]] || continue
+    cd "${found%/CMakeFiles/*}" || return
+    precompiled=CMakeFiles/${found##*/CMakeFiles/}
     mapfile -t headers < <(ninja -t deps "$precompiled" | sed -n 's/^  *//p')
     [[ -z $(find "${headers[@]}" -maxdepth 0 -cnewer "$precompiled" 2>&1) ]] || rm "$precompiled"
   done
 )
+
+# ninja would start two jobs more. Those slow down the longest file, which is then left to finish alone.
+one_job_per_processor() { export CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}; }
 
 # True if the build directory is writable or, if it does not exist yet, can be created.
 release_is_writable() {
@@ -111,7 +115,7 @@ release_is_writable() {
 }
 
 # Installs, configures and builds the given targets in build/release; one caller at a time, the others wait. The first
-# target is harness, harness-basic or all.
+# target is harness, harness-basic, harness-agent or all.
 build_release() {
   local stamp
   stamp=$(stamp_of "${1/#all/harness}")
@@ -125,7 +129,7 @@ build_release() {
     if [[ $1 != all ]] && up_to_date "$1"; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
     case $1 in
-      harness-basic) install_packages run ;;
+      harness-basic | harness-agent) install_packages run ;;
       harness) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-
@@ -135,6 +139,7 @@ build_release() {
     # ccache needs a writable home directory, but the build should work without one.
     [[ -w ${HOME:-} ]] || export CCACHE_DISABLE=1
     remove_stale_precompiled
+    one_job_per_processor
     { configure "$@" && cmake --build "$release" --target "$@"; } 9>&- >&2 || die "the build failed, see above"
     mv "$stamp.new" "$stamp"
   ) 9>"$release/.lock"

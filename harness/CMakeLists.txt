@@ -40,9 +40,10 @@ function(add_harness name commands)
   target_link_libraries(${name} PRIVATE ${commands})
   optimise_lightly(${name})
   allocate_by_jemalloc(${name})
-  add_dependencies(${name} harness-agent harness-faults)
+  add_dependencies(${name} harness-faults)
 endfunction()
 
 add_harness(harness harness_more_commands)
+add_dependencies(harness harness-agent)
 # The same program without searches, lab and benchmarks. bin/harness builds only this one until more is asked for.
 add_harness(harness-basic harness_cli)

@@ -119,6 +119,15 @@ SearchesAreBuiltWhenTheyAreFirstUsed() {
   [[ $(<"$machine/ran") == harness ]] || fail "the whole program was not kept"
 }
 
+TheAgentIsBuiltForTheFirstRunOnOtherMachines() {
+  build_once
+  run "$tree/bin/harness" run --hosts=hosts.txt
+  expect_call "cmake --build $tree/build/release --target harness-agent"
+  : >"$calls"
+  run "$tree/bin/harness" run --hosts hosts.txt
+  expect_no_call "cmake"
+}
+
 TheLabsCompilerIsInstalledWithTheLab() {
   echo g++ >"$machine/missing"
   run "$tree/bin/harness" run
