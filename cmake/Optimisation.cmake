@@ -3,14 +3,20 @@
 # For hot code made of tiny functions, which both compilers inline too little by default. With more
 # inlining g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
 function(inline_eagerly target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O3>
-    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>:SHELL:-mllvm -inline-threshold=800>"
-    "$<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
+  if(CMAKE_BUILD_TYPE STREQUAL Release)
+    target_compile_options(${target} PRIVATE -O3
+      "$<$<CXX_COMPILER_ID:Clang>:SHELL:-mllvm -inline-threshold=800>"
+      "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=200;-Wno-stringop-overflow;-Wno-array-bounds>")
+  endif()
 endfunction()
 
 # For cold code, which runs once per command or per run: flags, settings, set-up. It compiles in half the time.
 # clang's -Og takes nearly as long as its -O2.
-set(LIGHT_OPTIMISATION "$<$<CONFIG:Release>:$<IF:$<CXX_COMPILER_ID:GNU>,-Og,-O0>>")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  set(LIGHT_OPTIMISATION $<$<CONFIG:Release>:-Og>)
+else()
+  set(LIGHT_OPTIMISATION -O0)
+endif()
 function(optimise_lightly target)
   target_compile_options(${target} PRIVATE ${LIGHT_OPTIMISATION})
 endfunction()
@@ -32,8 +38,7 @@ endfunction()
 # copy that it meets. So every program that uses such a library gets its hot files as link options, which precede even
 # the program's own files. all.cc is left out, because a program may bring its own table instead.
 function(link_first)
-  set(optimised "$<OR:$<CONFIG:Release>,$<BOOL:${DYNAMOCS_SANITIZE}>>")
   foreach(library IN LISTS ARGN)
-    target_link_options(${library} INTERFACE "$<${optimised}:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
+    target_link_options(${library} INTERFACE "$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>")
   endforeach()
 endfunction()

@@ -30,7 +30,14 @@ set(CMAKE_CXX_COMPILER_LAUNCHER ${on_huge_pages})
 find_program(CCACHE ccache)
 if(CCACHE)
   list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR}
-    CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1 ${CCACHE}) # these two for Precompiled.cmake
+    CCACHE_DEPEND=1 # saves a run of the preprocessor
+    CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_PCH_EXTSUM=1 # for Precompiled.cmake
+    ${CCACHE})
+endif()
+# lld is optional too. It links in a fifth of the time.
+find_program(LLD NAMES ld.lld-19 ld.lld)
+if(LLD AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  add_link_options(--ld-path=${LLD})
 endif()
 
 # Both make the many short calls of memcpy, memcmp and delete cheaper.
