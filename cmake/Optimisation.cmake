@@ -39,6 +39,6 @@ endfunction()
 # the program's own files. all.cc is left out, because a program may bring its own table instead.
 function(link_first)
   foreach(library IN LISTS ARGN)
-    target_link_options(${library} INTERFACE "$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>")
+    target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
   endforeach()
 endfunction()

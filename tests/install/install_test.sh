@@ -63,7 +63,8 @@ judges() {
 
 ACMakeProjectFindsTheCheckers() {
   code '# CMakeLists.txt' >"$scratch/CMakeLists.txt"
-  judges "$scratch" -D CMAKE_PREFIX_PATH="$installed"
+  # The library is built as Release, and options for that type must not reach those who use it.
+  judges "$scratch" -D CMAKE_PREFIX_PATH="$installed" -D CMAKE_BUILD_TYPE=Release
 }
 
 ACMakeProjectFetchesTheCheckers() {
