@@ -8,6 +8,7 @@
 #include "node/antientropy/merkle_sync.h"
 #include "node/antientropy/reaper.h"
 #include "node/antientropy/recovery.h"
+#include "node/base/hash.h"
 #include "node/base/holds.h"
 #include "node/client/client_api.h"
 #include "node/handoff/handoff.h"
@@ -404,10 +405,12 @@ void Node::Core::on_link(Turn& turn, const LinkChanged& link) {
 
 void Node::Core::on_read(Turn& turn, NodeIndex from, const RequestId& id, const ReadRequest& read) {
   // The test hook "late-answer" (test_hooks.h) delays the answer to a read. It does not apply to sloppy reads: their
-  // coordinator would ask fallback nodes instead, which do not have the data.
-  if (!read.hints && replica.hooks.rare_path("late-answer", id.n)) {
+  // coordinator would ask fallback nodes instead, which do not have the data. Coordinators that have counted equally
+  // many requests must not share their luck, or a key could go unanswered through all of them.
+  const uint64_t occasion = hash64(replica.nodes().name(from), id.n);
+  if (!read.hints && replica.hooks.rare_path("late-answer", occasion)) {
     to_answer_late[++late_answers] = {from, id, read};
-    replica.timers.add(turn.now + TestHooks::kWhile * (5 + id.n % 32), {Timer::Kind::kLateAnswer, late_answers});
+    replica.timers.add(turn.now + TestHooks::kWhile * (5 + occasion % 32), {Timer::Kind::kLateAnswer, late_answers});
     return;
   }
   replica.send(turn, from, id, ReadReply{replica.shown(StoredKey::of(read.key), read.hints)});
