@@ -23,16 +23,23 @@ first=$(awk '/^```sh[ \t]*$/ {inside = 1; next} inside && !/^#/ {print; exit}' "
 printf '$ %s\n' "$first"
 in_debian "$builder" "cd /dynamocs; $first --time-limit 5s"
 
-printf '$ cmake/release.sh
-'
+printf '$ cmake/release.sh\n'
 in_debian "$builder" "/dynamocs/cmake/release.sh /packages"
 mv "$builder/packages" "$user/"
 rm -rf --one-file-system "$builder"
 
-# Test the tarball first. Installing the .deb package also installs libraries, which could hide a library that the
-# tarball lacks.
-in_debian "$user" "apt-get install --yes --no-install-recommends iproute2 iptables libevent-2.1-7
-  cd /tmp; tar xf /packages/dynamocs-*.tar.gz; dynamocs-*/bin/harness run --workload cart --nemesis partition --time-limit 5s"
+# Only Debian 12 makes a tarball, for itself and later systems. Test it first: the .deb package also installs libraries,
+# which could hide a library that the tarball lacks.
+if [[ $suite == bookworm ]]; then
+  later=$folder/later
+  make_debian trixie "$later"
+  cp -a "$user/packages" "$later/"
+  for system in "$user" "$later"; do
+    in_debian "$system" "apt-get install --yes --no-install-recommends iproute2 iptables libevent-2.1-7
+      cd /tmp; tar xf /packages/dynamocs-*.tar.gz
+      dynamocs-*/bin/harness run --workload cart --nemesis partition --time-limit 5s"
+  done
+fi
 in_debian "$user" "apt-get install --yes --no-install-recommends /packages/dynamocs_*.deb
   cd /tmp; harness run --workload cart --nemesis partition --time-limit 5s"
 
