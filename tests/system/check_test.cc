@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <random>
+#include <regex>
 
 #include "tests/system/program.h"
 
@@ -186,9 +187,10 @@ class LongCheck : public Check {
                      workshop_.path());
     EXPECT_NE(check.await_output("  linearizable  0 %, after ", std::chrono::seconds(60)), "");
     check.signal(SIGINT);
-    std::string text = check.await_output("perhaps not all", std::chrono::seconds(60));
+    std::string text =
+        check.await_output("interrupted by SIGINT: this is what was known by then", std::chrono::seconds(60));
     EXPECT_EQ(check.await_end(std::chrono::seconds(60)), exit_code) << text;
-    EXPECT_NE(check.await_output("interrupted by SIGINT: this is what was known by then", std::chrono::seconds(1)), "");
+    EXPECT_TRUE(std::regex_search(text, std::regex(R"(perhaps\s+not\s+all)"))) << text;
     return text;
   }
 };
