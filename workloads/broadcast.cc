@@ -66,9 +66,7 @@ class Broadcast : public Workload {
 class GrowingSets : public Broadcast {
  public:
   explicit GrowingSets(const Load& load)
-      : Broadcast(load, ""),
-        pool_(KeyPool::shaped({.prefix = "set", .keys_at_once = load.keys_at_once, .operations = {40, 160}},
-                              load.shape)) {}
+      : Broadcast(load, ""), pool_(KeyPool::shaped({.prefix = "set", .operations = {40, 160}}, load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);

@@ -56,7 +56,7 @@ class Cart : public Workload {
         tags_(load.tags),
         shop_(style.items.begin(), style.items.begin() + items_of(style, load.shape)),
         remove_percent_(shop_.size() <= kFewItems ? kRemovePercentOfFew : kRemovePercent),
-        pool_(KeyPool::shaped({.prefix = style.prefix, .keys_at_once = load.keys_at_once}, load.shape)),
+        pool_(KeyPool::shaped({.prefix = style.prefix}, load)),
         items_(shop_.begin(), shop_.end()) {}
 
   Operation next(int64_t process, Random& random) override {

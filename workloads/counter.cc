@@ -15,9 +15,8 @@ constexpr uint64_t kLargestAmount = 5;
 
 class Counter : public Workload {
  public:
-  Counter(int keys_at_once, const Shape& shape)
-      : unidentified_percent_(shape.unidentified_percent),
-        pool_(KeyPool::shaped({.prefix = "counter", .keys_at_once = keys_at_once}, shape)) {}
+  explicit Counter(const Load& load)
+      : unidentified_percent_(load.shape.unidentified_percent), pool_(KeyPool::shaped({.prefix = "counter"}, load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);
@@ -92,9 +91,7 @@ WorkloadInfo counter() {
   return {.name = "counter",
           .what = "counters: add positive and negative amounts, read the sum; a retried increment counts once",
           .data = Operation::Kind::kCounter,
-          .make = [](const Load& load) -> std::unique_ptr<Workload> {
-            return std::make_unique<Counter>(load.keys_at_once, load.shape);
-          }};
+          .make = [](const Load& load) -> std::unique_ptr<Workload> { return std::make_unique<Counter>(load); }};
 }
 
 }  // namespace workloads

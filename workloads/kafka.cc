@@ -6,6 +6,7 @@
 
 #include "workloads/common.h"
 #include "workloads/key_log.h"
+#include "workloads/key_picker.h"
 
 namespace workloads {
 namespace {
@@ -30,7 +31,8 @@ int64_t last_offset_in(const checkers::Value& messages) {
 class Kafka : public Workload {
  public:
   explicit Kafka(const Load& load)
-      : sends_per_key_(load.shape.writes_per_key > 0 ? load.shape.writes_per_key : kUsualSends) {
+      : sends_per_key_(load.shape.writes_per_key > 0 ? load.shape.writes_per_key : kUsualSends),
+        picker_(load.keys_at_once, load.run_length) {
     while (next_key_ < load.keys_at_once) in_use_.push_back(std::to_string(next_key_++));
   }
 
@@ -39,12 +41,11 @@ class Kafka : public Workload {
     if (!consumer.uncommitted.empty()) return bind(process, operation_on("commit", consumer.uncommitted));
     if (consumer.next.empty() || random.chance(kAssignPercent)) {
       Offsets keys;
-      for (uint64_t left = 1 + random.below(kMostAssigned); left > 0; --left)
-        keys[in_use_[random.below(in_use_.size())]];
+      for (uint64_t left = 1 + random.below(kMostAssigned); left > 0; --left) keys[in_use_[picker_.pick(random)]];
       return bind(process, operation_on("assign", keys));
     }
     if (!random.chance(kSendPercent)) return bind(process, operation_on("poll", consumer.next));
-    std::string& key = in_use_[random.below(in_use_.size())];
+    std::string& key = in_use_[picker_.pick(random)];
     Operation send = operation_on("send", {});
     send.value.set("key", key);
     if (logs_[key].sent + 1 >= sends_per_key_) key = std::to_string(next_key_++);
@@ -131,6 +132,7 @@ class Kafka : public Workload {
   }
 
   const int sends_per_key_;
+  KeyPicker picker_;
   int next_key_ = 0;
   std::vector<std::string> in_use_;
   KeyLog keys_;

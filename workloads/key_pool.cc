@@ -8,9 +8,13 @@ namespace workloads {
 KeyPool::KeyPool(Options options)
     : options_(std::move(options)),
       slots_(static_cast<size_t>(std::max(1, options_.keys_at_once))),
+      picker_(options_.keys_at_once, options_.run_length),
       recent_(slots_.size()) {}
 
-KeyPool::Options KeyPool::shaped(Options options, const Shape& shape) {
+KeyPool::Options KeyPool::shaped(Options options, const Load& load) {
+  const Shape& shape = load.shape;
+  options.keys_at_once = load.keys_at_once;
+  options.run_length = load.run_length;
   options.keys_a_slot = shape.keys_a_slot;
   options.keys_before = shape.keys_before;
   if (shape.key_life > 0) options.operations = options.cold_operations = {1, shape.key_life};
@@ -18,7 +22,7 @@ KeyPool::Options KeyPool::shaped(Options options, const Shape& shape) {
 }
 
 KeyPool::Pick KeyPool::pick(Random& random) {
-  Slot& slot = slots_[random.below(slots_.size())];
+  Slot& slot = slots_[picker_.pick(random)];
   Pick pick;
   pick.first = slot.left == 0;
   if (pick.first) open(slot, random);
@@ -56,6 +60,9 @@ void KeyPool::open(Slot& slot, Random& random) {
   const Range& range = slot.cold ? options_.cold_operations : options_.operations;
   const auto width = static_cast<uint64_t>(range.most) - static_cast<uint64_t>(range.least) + 1;
   slot.left = range.least + static_cast<int>(random.below(width));
+  // While all keys in use are cold, nothing is read. That may last for a tenth of the run.
+  if (options_.run_length > 0 && std::all_of(slots_.begin(), slots_.end(), [](const Slot& each) { return each.cold; }))
+    slot.left = static_cast<int>(std::min<int64_t>(slot.left, 1 + options_.run_length / 10));
   const std::string group =
       options_.keys_a_slot == 0 ? "" : "." + std::to_string((number - 1) / static_cast<size_t>(options_.keys_a_slot));
   slot.key = (group.empty() ? options_.prefix : "{" + options_.prefix + group + "}") + ":" +

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "workloads/key_picker.h"
 #include "workloads/recent_writes.h"
 #include "workloads/workload.h"
 
@@ -30,10 +31,11 @@ class KeyPool {
     int keys_a_slot = 0;              // this many consecutive keys share a hash tag; 0 means no hash tags
     int keys_before = 0;              // added to the number in each key's name
     bool from_zero = false;           // if true, the key names begin with prefix:0
+    int64_t run_length = 0;           // Load::run_length
   };
-  // Returns `options` with the overrides in `shape` applied. Shape::key_life, if set, replaces both `operations` and
+  // Returns `options` with the settings in `load` applied. Shape::key_life, if set, replaces both `operations` and
   // `cold_operations`.
-  static Options shaped(Options options, const Shape& shape);
+  static Options shaped(Options options, const Load& load);
   struct Pick {
     std::string key;
     bool cold = false;
@@ -64,6 +66,7 @@ class KeyPool {
 
   Options options_;
   std::vector<Slot> slots_;
+  KeyPicker picker_;
   RecentWrites<std::string> recent_;
   std::vector<std::string> keys_;
   size_t cold_keys_ = 0;

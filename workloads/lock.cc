@@ -25,11 +25,8 @@ constexpr const char* kUnusedLock = "lock:0";  // only the final check uses this
 class Lock : public Workload {
  public:
   explicit Lock(const Load& load)
-      : pool_(KeyPool::shaped({.prefix = "lock",
-                               .keys_at_once = load.keys_at_once,
-                               .operations = kLockOperations,
-                               .cold_operations = kLockOperations},
-                              load.shape)) {
+      : pool_(KeyPool::shaped({.prefix = "lock", .operations = kLockOperations, .cold_operations = kLockOperations},
+                              load)) {
     keys_.note(kUnusedLock);
   }
 

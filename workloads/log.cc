@@ -16,11 +16,8 @@ constexpr KeyPool::Range kLogOperations{40, 160};
 class Logs : public Workload {
  public:
   explicit Logs(const Load& load)
-      : pool_(KeyPool::shaped({.prefix = "log",
-                               .keys_at_once = load.keys_at_once,
-                               .operations = kLogOperations,
-                               .cold_operations = kLogOperations},
-                              load.shape)) {}
+      : pool_(KeyPool::shaped({.prefix = "log", .operations = kLogOperations, .cold_operations = kLogOperations},
+                              load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);

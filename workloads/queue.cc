@@ -13,8 +13,7 @@ constexpr int kDequeuePercent = 48;  // below 50, so that queues are usually not
 
 class Queue : public Workload {
  public:
-  explicit Queue(const Load& load)
-      : pool_(KeyPool::shaped({.prefix = "queue", .keys_at_once = load.keys_at_once}, load.shape)) {}
+  explicit Queue(const Load& load) : pool_(KeyPool::shaped({.prefix = "queue"}, load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const KeyPool::Pick pick = pool_.pick(random);

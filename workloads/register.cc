@@ -34,12 +34,11 @@ class Register : public Workload {
       : kind_(load.registers),
         stale_reads_(stale_reads),
         pool_(KeyPool::shaped({.prefix = "register",
-                               .keys_at_once = load.keys_at_once,
                                .cold_percent = kColdPercent,
                                .operations = kOperations,
                                .cold_operations = kColdWrites,
                                .from_zero = load.zeros && load.registers == Registers::kLinear},
-                              load.shape)) {}
+                              load)) {}
 
   Operation next(int64_t process, Random& random) override {
     const bool once = stale_reads_ && written_once_.is_next(random);

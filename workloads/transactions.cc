@@ -6,6 +6,7 @@
 
 #include "workloads/common.h"
 #include "workloads/key_log.h"
+#include "workloads/key_picker.h"
 #include "workloads/recent_writes.h"
 #include "workloads/writes.h"
 #include "workloads/written_once.h"
@@ -24,6 +25,8 @@ constexpr int kReadsFirstPercent = 75;
 // A key is retired after it has been used in kLeastLife to kMostLife transaction steps. The bounds are low to keep the
 // lists short, because every read returns a whole list.
 constexpr int kLeastLife = 30, kMostLife = 90;
+// Only the final reads see the write that retires a key. So a key with at most kFewWrites stays for kLastReads.
+constexpr int kFewWrites = 3, kLastReads = 2;
 
 class Transactions : public Workload {
  public:
@@ -34,7 +37,9 @@ class Transactions : public Workload {
         longest_(static_cast<size_t>(load.shape.txn_length)),
         writes_per_key_(load.shape.writes_per_key),
         in_use_(static_cast<size_t>(load.keys_at_once)),
+        picker_(load.keys_at_once, load.run_length),
         recent_(in_use_.size()),
+        written_once_(are_short() ? 4 : 1),
         last_key_(load.zeros ? -1 : 0) {}
 
   Operation next(int64_t process, Random& random) override {
@@ -42,11 +47,14 @@ class Transactions : public Workload {
     for (uint64_t left = 1 + random.below(longest_ > 0 ? longest_ : kDrawnSteps); left > 0; --left) {
       InUse& place = pick(random);
       const int64_t key = place.key;
-      const bool reads = random.chance(kTxnReadPercent);
+      const bool reads = random.chance(kTxnReadPercent) || is_full(place);
       const bool on_lists = kind_ == Operation::Kind::kAppend;
-      if (reads || (!on_lists && random.chance(kReadsFirstPercent))) steps.push_back(List{"r", key, Value()});
+      const bool has_room = !are_short() || steps.size() + left < longest_;
+      if (reads || (!on_lists && has_room && random.chance(kReadsFirstPercent)))
+        steps.push_back(List{"r", key, Value()});
       if (!reads) steps.push_back(List{on_lists ? "append" : "w", key, Value()});
-      if (!reads && ++place.writes == writes_per_key_) place.left = 0;
+      if (!reads && ++place.writes == writes_per_key_)
+        place.left = std::min(place.left, writes_per_key_ <= kFewWrites ? kLastReads : 0);
     }
     if (kind_ == Operation::Kind::kTxnRegister && std::any_of(steps.begin(), steps.end(), is_write_step) &&
         written_once_.is_next(random))
@@ -95,8 +103,12 @@ class Transactions : public Workload {
     int writes = 0;
   };
 
+  // In short transactions, extra steps would push out the writes to the keys in use.
+  bool are_short() const { return longest_ > 0 && longest_ < kDrawnSteps; }
+  bool is_full(const InUse& place) const { return writes_per_key_ > 0 && place.writes == writes_per_key_; }
+
   InUse& pick(Random& random) {
-    InUse& place = in_use_[random.below(in_use_.size())];
+    InUse& place = in_use_[picker_.pick(random)];
     if (place.left == 0) {
       place.key = ++last_key_;
       place.writes = 0;
@@ -121,9 +133,10 @@ class Transactions : public Workload {
   const size_t longest_;      // the most steps per transaction; 0 means no extra limit
   const int writes_per_key_;  // a key is replaced after this many writes; 0 means no limit
   std::vector<InUse> in_use_;
+  KeyPicker picker_;
   RecentWrites<int64_t> recent_;
   // Decides which transactions get an extra step: a write to a key that is never written again.
-  WrittenOnce written_once_{1};
+  WrittenOnce written_once_;
   int64_t last_key_;
   KeyLog keys_;
   std::map<int64_t, int64_t> written_;  // the last value written to each key

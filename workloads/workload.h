@@ -155,6 +155,8 @@ struct Load {
   bool zeros = false;       // use 0 as a key, a value and an amount, because programs often mistake 0 for "none"
   bool many_sets = false;   // g-set spreads its members over many keys, so that each read stays short
   bool half_reads = false;  // half of the operations on a single set or counter are reads, as in Maelstrom
+  // About how many operations the run will have. A short run picks its keys so that reads still meet writes. 0: plenty.
+  int64_t run_length = 0;
 };
 
 // Describes one workload. A new workload for an existing data type is one source file and one line in all.cc.

@@ -4,6 +4,7 @@ add_executable(workloads_test
   counter_test.cc
   drive.cc
   key_pool_test.cc
+  meeting_test.cc
   operation_words_test.cc
   register_test.cc
   transactions_test.cc
