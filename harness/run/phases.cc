@@ -59,6 +59,13 @@ bool majority_remembers(const ClusterSettings& cluster, const std::vector<nemesi
   return 2 * (wiped.size() + unnamed) < static_cast<size_t>(cluster.replicas);
 }
 
+// How many operations the workload plans for. The simulated built-in store needs no plan: searches give it keys that
+// are seldom used or never read on purpose, and its replicas are compared.
+int64_t run_length(const RunSettings& settings, const System& system) {
+  if (settings.sim && !system.can(Capability::kStandardStreams)) return 0;
+  return static_cast<int64_t>(settings.rate * std::chrono::duration<double>(settings.time_limit).count());
+}
+
 std::unique_ptr<workloads::Workload> new_workload(const RunSettings& settings, const System& system) {
   return workloads::make_workload(settings.workload, {.keys_at_once = keys_at_once(settings),
                                                       .registers = registers(settings.cluster),
@@ -68,7 +75,8 @@ std::unique_ptr<workloads::Workload> new_workload(const RunSettings& settings, c
                                                       .tags = system.can(Capability::kContexts),
                                                       .zeros = system.can(Capability::kStandardStreams),
                                                       .many_sets = system.can(Capability::kBlackBox),
-                                                      .half_reads = settings.programs.as_maelstrom});
+                                                      .half_reads = settings.programs.as_maelstrom,
+                                                      .run_length = run_length(settings, system)});
 }
 
 }  // namespace
