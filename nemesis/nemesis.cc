@@ -72,6 +72,34 @@ std::vector<const Nemesis*> in_order_of_drawing(const std::vector<std::string>& 
   return order;
 }
 
+// Draws a schedule in which the nemeses that keep others away wait at least `rest` after each of their faults.
+tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
+  Draft draft(settings);
+  for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
+    if (nemesis->draw == nullptr) continue;
+    const size_t before = draft.faults().size();
+    settings.least_rest = nemesis->loses_disks || nemesis->strikes_alone || nemesis->kills ? rest : Millis(0);
+    nemesis->draw(draft);
+    if (draft.faults().size() > before) continue;
+    return tl::make_unexpected(
+        fmt::format("a time limit of {} ms leaves no time for the nemesis {} at an interval of {} ms{}",
+                    settings.time_limit.count(), nemesis->name, settings.interval.count(),
+                    before == 0 ? "" : ": it must keep away from the faults of the other nemeses, and from repairs"));
+  }
+  Schedule schedule;
+  schedule.faults = draft.faults();
+  std::stable_sort(schedule.faults.begin(), schedule.faults.end(),
+                   [](const FaultEvent& a, const FaultEvent& b) { return a.at < b.at; });
+  return schedule;
+}
+
+tl::expected<Schedule, std::string> draw_with_turns_for_all(const Settings& settings) {
+  for (Millis rest{0};; rest += std::max(settings.interval, rest / 2)) {
+    auto schedule = draw_with_rest(settings, rest);
+    if (schedule || rest >= settings.time_limit) return schedule;
+  }
+}
+
 }  // namespace
 
 const Nemesis* find_nemesis(std::string_view name) {
@@ -112,22 +140,26 @@ const std::vector<PartitionShape>& partition_shapes() {
 
 tl::expected<Schedule, std::string> draw_schedule(const Settings& settings) {
   if (std::string wrong = what_does_not_fit(settings); !wrong.empty()) return tl::make_unexpected(wrong);
-  Draft draft(settings);
-  for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
-    if (nemesis->draw == nullptr) continue;
-    const size_t before = draft.faults().size();
-    nemesis->draw(draft);
-    if (draft.faults().size() > before) continue;
-    return tl::make_unexpected(
-        fmt::format("a time limit of {} ms leaves no time for the nemesis {} at an interval of {} ms{}",
-                    settings.time_limit.count(), nemesis->name, settings.interval.count(),
-                    before == 0 ? "" : ": it must keep away from the faults of the other nemeses, and from repairs"));
+  return draw_with_turns_for_all(settings);
+}
+
+bool fits_at_full_pace(const Settings& settings) {
+  return what_does_not_fit(settings).empty() && draw_with_rest(settings, Millis(0));
+}
+
+std::vector<std::string> nemeses_without_a_turn(const Settings& settings) {
+  std::vector<std::string> without_a_turn;
+  if (draw_schedule(settings)) return without_a_turn;
+  Settings tried = settings;
+  tried.nemeses.clear();
+  for (const std::string& name : settings.nemeses) {
+    tried.nemeses.push_back(name);
+    const bool fits = what_does_not_fit(tried).empty();
+    if (fits && draw_with_turns_for_all(tried)) continue;
+    tried.nemeses.pop_back();
+    if (fits) without_a_turn.push_back(name);
   }
-  Schedule schedule;
-  schedule.faults = draft.faults();
-  std::stable_sort(schedule.faults.begin(), schedule.faults.end(),
-                   [](const FaultEvent& a, const FaultEvent& b) { return a.at < b.at; });
-  return schedule;
+  return without_a_turn;
 }
 
 }  // namespace nemesis

@@ -39,6 +39,8 @@ struct Settings {
   std::vector<std::string> spares = {};  // nodes that start later, when a nemesis has them join
   size_t least_members = 3;              // N; the cluster never shrinks below this
   int write_quorum = 2;                  // W; the nemeses kill-ackers and lose-disk hit at most W-1 nodes
+  // The least time from the end of a fault to the next of its kind. draw_schedule() sets it, to make room for others.
+  Millis least_rest{0};
 };
 
 class Draft;
@@ -95,7 +97,13 @@ const std::vector<PartitionShape>& partition_shapes();  // isolate-one, halves, 
 // Each nemesis starts its first fault after about a quarter of Settings::interval. A kill lasts about a quarter of the
 // interval, and other faults about half. The cluster has time to heal between two faults of one kind.
 //
-// Adding a nemesis moves other faults only to avoid conflicts, such as pausing a dead node.
+// Adding a nemesis moves other faults only to avoid conflicts, such as pausing a dead node. If that leaves a nemesis
+// without a turn, those that take nodes down strike less often. It is an error if even one fault of each is too much.
 tl::expected<Schedule, std::string> draw_schedule(const Settings& settings);
+// Whether draw_schedule() succeeds with every nemesis striking as often as it usually does.
+bool fits_at_full_pace(const Settings& settings);
+// Returns the nemeses for which the run is too short; never "none". Without them, each of the others gets a fault.
+// Where there is time for only one of two, the one that comes first in Settings::nemeses has the turn.
+std::vector<std::string> nemeses_without_a_turn(const Settings& settings);
 
 }  // namespace nemesis

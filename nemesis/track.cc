@@ -71,7 +71,7 @@ void Track::outlast_elections() {
 std::optional<Span> Track::next() {
   Span span = free_from(next_);
   if (span.to - span.from < shortest_) return std::nullopt;
-  next_ = std::max(span.from + around(settings_.interval, random_), span.to + rest_);
+  next_ = std::max(span.from + around(settings_.interval, random_), span.to + std::max(rest_, settings_.least_rest));
   return span;
 }
 

@@ -54,7 +54,6 @@ void draw_slow_links(Draft& draft) {
   const Settings& settings = draft.settings;
   Random random = random_of("slow-links", settings.seed);
   Track track(settings, settings.interval / 4, settings.interval / 2, draft.repairs(), random);
-  if (settings.nodes.size() < 2) return;
   while (const std::optional<Span> span = track.next()) {
     FaultEvent slow = event_of(span->from, Id::kSlowLinks);
     // The delay makes a coordinator try other nodes, but is too short to trigger the failure detector.
@@ -107,6 +106,7 @@ Nemesis slow_links() {
   return {.name = "slow-links",
           .what = "some directions between nodes take tens to hundreds of milliseconds longer",
           .draw = draw_slow_links,
+          .why_not = why_no_links,
           .actions = {Id::kSlowLinks},
           .takes_aim = true};
 }

@@ -13,6 +13,7 @@ using Id = FaultEvent::Action;
 void draw_upgrades(Draft& draft) {
   Settings paced = draft.settings;
   paced.interval = std::min(paced.interval, paced.time_limit * 3 / 4 / static_cast<int>(paced.nodes.size()));
+  paced.least_rest = Millis(0);
   Random random = random_of("upgrade", paced.seed);
   Track track(paced, paced.interval / 2, paced.interval / 4, draft.no_kills(), random);
   std::vector<Strike> restarts;

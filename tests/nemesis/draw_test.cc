@@ -382,6 +382,31 @@ TEST(Draw, ChangesAtAnAcknowledgementNameNobodyWhoGoes) {
   EXPECT_GT(others, 10);
 }
 
+TEST(Draw, NemesesThatTakeNodesDownLeaveATurnToTheOthers) {
+  int crowded = 0;
+  for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    Settings many = settings_for(kAll, seed, 3 + seed % 3);
+    many.nemeses.insert(many.nemeses.end(), {"power-loss", "reset-connections", "cut-clients"});
+    const Settings one = settings_for({"kill", "pause", "lose-many-disks", "clock", "disk", "power-loss"}, seed, 1);
+    for (const Settings& settings : {many, one}) {
+      crowded += !fits_at_full_pace(settings);
+      EXPECT_EQ(nemeses_without_a_turn(settings), std::vector<std::string>()) << "seed " << seed;
+      EXPECT_FALSE(only(drawn(settings), {Action::kCutPower}).empty()) << "seed " << seed;
+    }
+  }
+  EXPECT_GT(crowded, 10);
+}
+
+TEST(Draw, NemesesForWhichARunIsTooShortAreNamed) {
+  Settings settings = settings_for({"partition", "kill", "lose-disk", "old-disk", "clock"}, 1);
+  settings.time_limit = Millis(4'000);
+  EXPECT_EQ(nemeses_without_a_turn(settings), (std::vector<std::string>{"lose-disk", "old-disk"}));
+  settings.time_limit = Millis(100);
+  EXPECT_EQ(nemeses_without_a_turn(settings), settings.nemeses);
+  settings.nemeses = {"none"};
+  EXPECT_TRUE(nemeses_without_a_turn(settings).empty());
+}
+
 TEST(Draw, NoneDrawsNothing) { EXPECT_TRUE(drawn(settings_for({"none"}, 1)).empty()); }
 
 TEST(Draw, ErrorsNameWhatDoesNotFit) {

@@ -141,7 +141,7 @@ void draw_nemeses(RunSettings& s, const SwarmFrame& frame, const System& system,
 }
 
 bool is_possible(const RunSettings& s, const System& system) {
-  return validate(s, system) && nemesis::draw_schedule(nemesis_settings(s));
+  return validate(s, system) && nemesis::fits_at_full_pace(nemesis_settings(s));
 }
 
 // Makes a random share of the clusters store their data in Redis. Those clusters get Redis faults in addition to the
