@@ -72,13 +72,18 @@ std::vector<const Nemesis*> in_order_of_drawing(const std::vector<std::string>& 
   return order;
 }
 
+bool keeps_others_away(const Nemesis& nemesis) {
+  const bool pauses = std::count(nemesis.actions.begin(), nemesis.actions.end(), FaultEvent::Action::kPause) > 0;
+  return pauses || nemesis.kills || nemesis.loses_disks || nemesis.strikes_alone;
+}
+
 // Draws a schedule in which the nemeses that keep others away wait at least `rest` after each of their faults.
 tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis rest) {
   Draft draft(settings);
   for (const Nemesis* nemesis : in_order_of_drawing(settings.nemeses)) {
     if (nemesis->draw == nullptr) continue;
     const size_t before = draft.faults().size();
-    settings.least_rest = nemesis->loses_disks || nemesis->strikes_alone || nemesis->kills ? rest : Millis(0);
+    settings.least_rest = keeps_others_away(*nemesis) ? rest : Millis(0);
     nemesis->draw(draft);
     if (draft.faults().size() > before) continue;
     return tl::make_unexpected(

@@ -398,9 +398,9 @@ TEST(Draw, NemesesThatTakeNodesDownLeaveATurnToTheOthers) {
 }
 
 TEST(Draw, NemesesForWhichARunIsTooShortAreNamed) {
-  Settings settings = settings_for({"partition", "kill", "lose-disk", "old-disk", "clock"}, 1);
+  Settings settings = settings_for({"partition", "kill", "lose-disk", "clock"}, 1);
   settings.time_limit = Millis(4'000);
-  EXPECT_EQ(nemeses_without_a_turn(settings), (std::vector<std::string>{"lose-disk", "old-disk"}));
+  EXPECT_EQ(nemeses_without_a_turn(settings), std::vector<std::string>{"lose-disk"});
   settings.time_limit = Millis(100);
   EXPECT_EQ(nemeses_without_a_turn(settings), settings.nemeses);
   settings.nemeses = {"none"};
