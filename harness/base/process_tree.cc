@@ -77,11 +77,16 @@ void for_each_child(pid_t process, pid_t thread, const Visit& visit) {
   }
 }
 
+// Returns a stat file, "12 (name) S …", from the letter of the state on. That is "X" if the process has ended.
+std::string_view read_stat(std::span<char> buffer, const Fd& file) {
+  const std::string_view stat = read_into(buffer, file);
+  const size_t name_end = stat.rfind(')');
+  return name_end == std::string_view::npos || name_end + 2 >= stat.size() ? "X" : stat.substr(name_end + 2);
+}
+
 ProcessState state_of_thread(pid_t process, pid_t thread) {
   char buffer[128];
-  const std::string_view stat = read_into(buffer, open_of_thread(process, thread, "stat"));  // "12 (name) S …"
-  const size_t name_end = stat.rfind(')');
-  const char letter = name_end == std::string_view::npos || name_end + 2 >= stat.size() ? 'X' : stat[name_end + 2];
+  const char letter = read_stat(buffer, open_of_thread(process, thread, "stat")).front();
   if (letter == 'Z' || letter == 'X') return ProcessState::kEnded;
   if (letter == 'T' || letter == 't') return ProcessState::kStopped;
   bool blocked_parent = false;
@@ -155,6 +160,26 @@ ProcessState state_of_process(pid_t process) {
 
 ProcessState stop_threads(pid_t process) {
   return for_each_active_thread(process, [process](pid_t thread) { tgkill(process, thread, SIGSTOP); });
+}
+
+ProcessorUse processor_use_of(std::span<const pid_t> processes) {
+  constexpr int kFirstTime = 11, kLastTime = 14;  // utime, stime, cutime and cstime, counted from the state
+  ProcessorUse use;
+  uint64_t ticks = 0;
+  char buffer[512];
+  for (const pid_t process : processes) {
+    std::string_view stat = read_stat(buffer, open_of_process(process, "stat"));
+    for (int field = 1; field <= kLastTime; ++field) {
+      stat.remove_prefix(stat.find(' ') + 1);
+      if (field >= kFirstTime) ticks += leading_number(stat);
+    }
+    for_each_thread(process, [&](pid_t thread) {
+      const char letter = read_stat(buffer, open_of_thread(process, thread, "stat")).front();
+      use.wants_more = use.wants_more || letter == 'R' || letter == 'D';
+    });
+  }
+  use.time = std::chrono::milliseconds(static_cast<int64_t>(ticks) * 1000 / sysconf(_SC_CLK_TCK));
+  return use;
 }
 
 uint64_t memory_above(std::span<const pid_t> processes, uint64_t limit) {

@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <span>
 
@@ -31,6 +32,12 @@ ProcessState state_of_process(pid_t process);
 // whole process is not enough: it may go to a thread that is blocked in the kernel, and the other threads would keep
 // running.
 ProcessState stop_threads(pid_t process);
+
+struct ProcessorUse {
+  std::chrono::milliseconds time{0};  // includes that of the children that were waited for
+  bool wants_more = false;            // some thread runs, or waits for a processor or a disk
+};
+ProcessorUse processor_use_of(std::span<const pid_t> processes);
 
 // Returns the total memory of these processes in bytes if it exceeds `limit`, and otherwise 0. The total includes
 // private and shared memory, in RAM or swapped out, and counts each page once. Mapped files and untouched reservations
