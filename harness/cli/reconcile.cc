@@ -35,6 +35,8 @@ struct ReconcileFlags {
   std::vector<int64_t> amounts;
   bool no_removals = false;
   bool no_crashes = false;
+  bool rising_times = false;
+  bool no_describe = false;
   int state_limit = 0;
   bool pure = false;
   std::string timeout = "10s";
@@ -68,6 +70,12 @@ std::string hint_for(const KindReport& report, const ReconcileFlags& flags) {
   if (report.rules.kind.ends_with("counter") && !reconcile::is_laws(report.rules.kind) &&
       report.rules.amounts.empty() && std::any_of(steps.begin(), steps.end(), adds_much)) {
     return "If your counter is not meant for amounts as large as this, name others, for example --amounts 1,2,-1.";
+  }
+  const auto is_not_later = [](const reconcile::TakenStep& taken) {
+    return taken.step.operation.contains("ticks") && taken.step.operation["ticks"] <= 0;
+  };
+  if (reconcile::has_times(report.rules.kind) && std::any_of(steps.begin(), steps.end(), is_not_later)) {
+    return "If the time of a write is always later than all that its replica has seen, add --rising-times.";
   }
   return "";
 }
@@ -110,8 +118,10 @@ class ReconcileCommand {
     const std::vector<std::string> argv = words_of(flags_.reconciler);
     reconciler_ = reconcile::make_node_reconciler();
     if (argv.empty()) return {};
-    auto program = reconcile::make_program_reconciler(
-        argv, {.timeout = *timeout, .pure = flags_.pure, .cancelled = [this] { return stopped(); }});
+    auto program = reconcile::make_program_reconciler(argv, {.timeout = *timeout,
+                                                             .pure = flags_.pure,
+                                                             .describes = !flags_.no_describe && flags_.replay.empty(),
+                                                             .cancelled = [this] { return stopped(); }});
     if (!program) return tl::unexpected("--reconciler: " + program.error());
     reconciler_ = std::move(*program);
     return {};
@@ -121,7 +131,8 @@ class ReconcileCommand {
     reconcile::Wishes wishes{.kinds = flags_.kinds,
                              .replicas = flags_.replicas,
                              .amounts = flags_.amounts,
-                             .state_limit = static_cast<size_t>(flags_.state_limit)};
+                             .state_limit = static_cast<size_t>(flags_.state_limit),
+                             .rising_times = flags_.rising_times};
     if (wishes.kinds == std::vector<std::string>{"all"}) wishes.kinds.clear();
     if (flags_.local || flags_.contexts) wishes.local = flags_.local;
     if (flags_.deltas.empty()) return wishes;
@@ -135,13 +146,17 @@ class ReconcileCommand {
     const auto plan =
         wishes().and_then([this](const auto& wishes) { return reconcile::make_plan(*reconciler_, wishes); });
     if (!plan) return tl::unexpected(plan.error());
+    const auto timed = [](const reconcile::Rules& rules) { return reconcile::has_times(rules.kind); };
+    if (flags_.rising_times && !reconciler_->description_is_late() && !stopped() &&
+        std::none_of(plan->searches.begin(), plan->searches.end(), timed))
+      return tl::unexpected<std::string>("--rising-times has no effect: only the writes of an lww-register have times");
     std::vector<KindReport> reports;
     for (const reconcile::Rules& rules : plan->searches) {
       // Each kind of data gets an equal share of the time that is left.
       const auto kinds_left = static_cast<int>(plan->searches.size() - reports.size());
       deadline_ = Clock::now() + (end_ - Clock::now()) / kinds_left;
       print_search(terminal_, reports.emplace_back(search(rules)));
-      if (Signals::interrupted()) break;
+      if (Signals::interrupted() || reconciler_->description_is_late()) break;
     }
     for (const std::string& kind : plan->lacking) {
       terminal_.print_line(fmt::format("  - {}: not tried, since the program can neither read nor update one", kind));
@@ -162,6 +177,12 @@ class ReconcileCommand {
         flags_.reconciler, flags_.histories};
     progress.clear();
     report.stopped = Signals::interrupted() ? "interrupted" : "out of time";
+    if (reconciler_->description_is_late()) {
+      report.hint = fmt::format(
+          "The program did not answer \"describe\" within {}, so it is unknown what to test. Give it a longer "
+          "--timeout, or name all in flags and add --no-describe.",
+          flags_.timeout);
+    }
     if (!report.found.smallest.failure) return report;
     report.hint = hint_for(report, flags_);
     // If the file cannot be saved, the verdict and the exit code stay the same.
@@ -290,6 +311,8 @@ CarryOut add_reconcile(CLI::App& app) {
           ->type_name("NUMBER,…"),
       app.add_flag("--no-removals", f.no_removals, "nothing is removed, deleted or disabled"),
       app.add_flag("--no-crashes", f.no_crashes, "each replica keeps its state and its name"),
+      app.add_flag("--rising-times", f.rising_times, "lww-register: no clock stands still or steps back"),
+      app.add_flag("--no-describe", f.no_describe, "do not ask the program to describe itself"),
       app.add_option("--state-limit", f.state_limit, "the largest state allowed once everything is removed or replaced")
           ->type_name("BYTES")
           ->check(CLI::Range(1, 1 << 20))};

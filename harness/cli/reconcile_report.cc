@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/search/reconcile/laws.h"
 #include "harness/search/reconcile/story.h"
@@ -77,6 +78,8 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
       counted(covered.concurrent_pairs, "concurrent pair")};
   if (covered.removals > 0) parts.push_back(counted(covered.removals, "removal"));
   if (covered.equal_writes > 0) parts.push_back(counted(covered.equal_writes, "repeated value"));
+  if (covered.equal_times > 0) parts.push_back(counted(covered.equal_times, "equal time"));
+  if (covered.earlier_times > 0) parts.push_back(counted(covered.earlier_times, "earlier time"));
   if (const auto& amounts = covered.amounts) {
     parts.push_back(fmt::format("amounts from {} to {}", with_commas(amounts->first), with_commas(amounts->second)));
   }
@@ -96,6 +99,28 @@ std::string coverage_text(const reconcile::Rules& rules, const Coverage& covered
     }
   }
   return fmt::format("{}", fmt::join(lines, "\n"));
+}
+
+// What a search could not have found a mistake in. Empty for a replay, which draws nothing.
+std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Coverage& covered) {
+  const bool timed = reconcile::has_times(rules.kind), any_order = rules.deltas == reconcile::Deltas::kAny;
+  const std::pair<bool, std::string> cases[] = {
+      {covered.concurrent_pairs == 0, "concurrent updates"},
+      {covered.could_remove && covered.removals == 0, "removals"},
+      {rules.merges && covered.merges == 0, "merges between updates"},
+      {rules.deltas != reconcile::Deltas::kNone && covered.deltas == 0, "deltas"},
+      {any_order && covered.deltas_out_of_order == 0, "deltas out of order"},
+      {any_order && covered.deltas_repeated == 0, "repeated deltas"},
+      {covered.crashes == 0, "crashes"},
+      {timed && covered.equal_times == 0, "equal times of one author"},
+      {timed && covered.earlier_times == 0, "clocks that step back"},
+      {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
+      {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"}};
+  std::vector<std::string> never;
+  for (const auto& [missing, what] : cases) {
+    if (missing && !covered.updates.empty()) never.push_back(what);
+  }
+  return never;
 }
 
 std::string goes_wrong(const KindReport& report) {
@@ -118,9 +143,10 @@ Json text_or_null(const std::string& text) { return text.empty() ? Json() : Json
 
 int KindReport::exit_code() const {
   const auto& failure = found.smallest.failure;
-  if (failure) return failure->cause == Failure::Cause::kImpossible ? 2 : 1;
+  const bool wrong = failure && failure->cause != Failure::Cause::kImpossible;
+  if (!wrong && (failure || found.histories < wanted)) return checkers::exit_code(checkers::Verdict::kUnknown);
   const bool searched = !found.coverage.updates.empty();
-  return found.histories < wanted || (searched && found.coverage.changes == 0) ? 2 : 0;
+  return checkers::exit_code(checkers::verdict_of(wrong ? 1 : 0, searched ? found.coverage.changes : found.histories));
 }
 
 void print_search(Terminal& terminal, const KindReport& report) {
@@ -134,7 +160,10 @@ void print_search(Terminal& terminal, const KindReport& report) {
                    found.histories < report.wanted ? fmt::format("{} after {}; none failed", report.stopped, tried)
                    : found.coverage.changes == 0   ? tried + ", but no update changed what a replica shows"
                                                    : fmt::format("{}, {}", tried, result));
+    print_wrapped(terminal, report.hint);
     if (found.histories == 0) return;
+    if (const auto never = never_drawn(report.rules, found.coverage); !never.empty())
+      print_wrapped(terminal, fmt::format("never drawn: {}", fmt::join(never, "; ")));
     print_wrapped(terminal, coverage_text(report.rules, found.coverage, terminal.columns() - kStoryIndent),
                   Colour::kDim);
     return;
@@ -175,12 +204,15 @@ Json to_json(const KindReport& report) {
             {"out_of_time", !smallest.failure && report.found.histories < report.wanted},
             {"wrong", code == 1 ? Json(reconcile::story_of(smallest)) : Json()},
             {"failure", nullptr},
+            {"never_drawn", never_drawn(report.rules, covered)},
             {"coverage",
              {{"updates", covered.updates},
               {"removals", covered.removals},
               {"concurrent_pairs", covered.concurrent_pairs},
               {"repeated_values", covered.equal_writes},
               {"amounts", covered.amounts ? Json(*covered.amounts) : Json()},
+              {"equal_times", covered.equal_times},
+              {"earlier_times", covered.earlier_times},
               {"merges", covered.merges},
               {"deltas", covered.deltas},
               {"deltas_out_of_order", covered.deltas_out_of_order},

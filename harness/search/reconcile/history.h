@@ -35,6 +35,8 @@ struct Rules {
   std::vector<int64_t> amounts = {};  // the amounts of increments; empty: a mix of small and large ones
   // The most bytes that a state may take after all its data was removed or replaced. 0: no limit.
   size_t state_limit = 0;
+  // If true, the time of a write is later than all that its author saw. Not saved, since saved steps name their times.
+  bool rising_times = false;
 };
 
 struct Step {

@@ -10,6 +10,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "harness/base/program_timer.h"
+
 namespace harness {
 
 using nlohmann::json;
@@ -86,7 +88,7 @@ tl::unexpected<std::string> JsonProgram::give_up(const std::string& why) {
 
 // Writes the request and reads one line, both within the timeout.
 tl::expected<std::string, std::string> JsonProgram::exchange(const std::string& request, bool last) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout_;
+  ProgramTimer timer(program_.keeper(), timeout_);
   const std::string line = request + "\n";
   std::string_view unsent = line;
   while (true) {
@@ -102,7 +104,7 @@ tl::expected<std::string, std::string> JsonProgram::exchange(const std::string& 
       return give_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, abbreviated(request)));
     }
     if (options_.cancelled && options_.cancelled()) return give_up("was stopped");
-    if (std::chrono::steady_clock::now() > deadline) {
+    if (timer.expired()) {
       timed_out_ = true;
       return give_up(fmt::format("did not answer within {} s; does it flush what it writes? It was asked {}",
                                  static_cast<double>(timeout_.count()) / 1000, abbreviated(request)));

@@ -23,7 +23,7 @@ class JsonProgram {
     std::function<bool()> cancelled = {};  // polled while waiting; true ends the wait with an error
   };
   // argv[0] is searched on PATH. The program and its descendants are killed by the destructor. If an answer takes
-  // longer than `timeout`, that request and all later ones fail.
+  // longer than `timeout` (as ProgramTimer counts), that request and all later ones fail.
   static tl::expected<std::unique_ptr<JsonProgram>, std::string> start(const std::vector<std::string>& argv,
                                                                        std::chrono::milliseconds timeout,
                                                                        Options options);

@@ -263,45 +263,61 @@ class SiblingsModel : public MultiValueModel {
   bool has_causal_context() const override { return true; }
 };
 
-// A register that shows one of the writes that are not superseded. If the register is `timed`, it must show a write
-// with the latest timestamp.
+// A register that shows one of the writes that are not superseded.
 class OneValueModel : public WritesModel {
  public:
-  explicit OneValueModel(bool timed) : timed_(timed) {}
   Json empty() const override { return nullptr; }
   std::string shape() const override { return "a string or null"; }
   std::optional<Json> normalise(const Json& value) const override {
     return value.is_string() || value.is_null() ? std::optional<Json>(std::in_place, value) : std::nullopt;
   }
   Json expected(const std::vector<Known>& known, const Json& shown) const override {
-    int64_t latest = 0;
-    for (const Known& each : known) latest = std::max(latest, each.live ? time_of(each) : 0);
     std::vector<std::string> winners;
     for (const Known& each : known) {
-      if (each.live && time_of(each) == latest) winners.push_back(each.update->operation["value"]);
+      if (may_win(each, known)) winners.push_back(each.update->operation["value"]);
     }
     if (winners.empty()) return nullptr;
     return holds(Json(winners), shown) ? shown : Json(fmt::format("{}", fmt::join(winners, " or ")));
   }
-  // A write's timestamp is the latest timestamp that its author saw, plus 1 or 3. The increments are small so that
-  // concurrent writes often get equal timestamps.
+
+ private:
+  virtual bool may_win(const Known& write, const std::vector<Known>& /*known*/) const { return write.live; }
+};
+
+// A register that shows the write with the latest time.
+class LastWriteModel : public OneValueModel {
+ public:
+  explicit LastWriteModel(const Rules& rules) : rising_times_(rules.rising_times) {}
+  // A write's time is the latest that its author saw, plus "ticks". These are few, so that times are often equal.
   Operations operations(const Json& shown) const override {
     Operations all = WritesModel::operations(shown);
-    if (timed_) all.updates.push_back({{"op", "write"}, {"ticks", 3}});
+    for (const int ticks : {3, 0, -2}) {
+      if (ticks > 0 || !rising_times_) all.updates.push_back({{"op", "write"}, {"ticks", ticks}});
+    }
     return all;
   }
   void complete(Json& operation, const Author& author) const override {
     WritesModel::complete(operation, author);
-    if (!timed_) return;
     int64_t latest = 0;
-    for (const Known& each : author.saw) latest = std::max(latest, time_of(each));
-    operation["time"] = latest + operation.value("ticks", 1);
+    for (const Known& each : author.saw) latest = std::max(latest, each.update->time);
+    operation["time"] = std::max<int64_t>(1, latest + operation.value("ticks", 1));
     operation.erase("ticks");
   }
 
  private:
-  static int64_t time_of(const Known& write) { return write.update->operation.value("time", int64_t{0}); }
-  const bool timed_;
+  // Right registers differ on a write that is no later than one that it saw: it may lose, replace that write all the
+  // same, or get a later time. So a write is only ruled out by one that is later in each of these ways.
+  bool may_win(const Known& write, const std::vector<Known>& known) const override {
+    bool may_be_held = write.live;
+    for (const Known& other : known) {
+      const bool saw_it = other.update->saw[write.number];
+      if ((other.live || saw_it) && other.update->time > write.update->moved_time) return false;
+      may_be_held = may_be_held || (other.live && saw_it);
+    }
+    return may_be_held;
+  }
+
+  const bool rising_times_;
 };
 
 // A placeholder for kinds of CRDT without a model. It accepts every value, and the program under test supplies the
@@ -324,6 +340,7 @@ template <bool kGrowsOnly>
 std::unique_ptr<Model> make_counter(const Rules& rules) {
   return std::make_unique<CounterModel>(rules, kGrowsOnly);
 }
+std::unique_ptr<Model> make_last_write(const Rules& rules) { return std::make_unique<LastWriteModel>(rules); }
 std::unique_ptr<Model> make_cart(const Rules& rules) {
   return rules.local ? make<LocalCartModel>(rules) : make<CartModel>(rules);
 }
@@ -356,8 +373,8 @@ const std::vector<KindInfo>& kinds() {
       {"two-phase-set", "what was removed never comes back", "value", kNever, true,
        make<SetModel, Bias::kRemovedForEver>},
       {"mv-register", "all writes that no other write saw", "value", kNever, true, make<MultiValueModel>},
-      {"register", "one of these writes, the same at all replicas", "value", kNever, true, make<OneValueModel, false>},
-      {"lww-register", "the write with the latest time", "value", kNever, true, make<OneValueModel, true>},
+      {"register", "one of these writes, the same at all replicas", "value", kNever, true, make<OneValueModel>},
+      {"lww-register", "the write with the latest time", "value", kNever, true, make_last_write},
       {"enable-wins-flag", "on after a concurrent enable and disable", "value", kOptional, true,
        make<FlagModel, Bias::kAddWins>},
       {"disable-wins-flag", "off after a concurrent enable and disable", "value", kNever, true,

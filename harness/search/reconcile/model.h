@@ -16,6 +16,10 @@ struct Update {
   Json operation;      // the fields of the update's request: "op", "item", "path" …
   Updates saw;         // the updates that the author of this update had seen
   Updates supersedes;  // the updates in `saw` that this update overwrites or removes
+  // Both are 0 unless this is a write with a time. `moved_time` is later than that of all writes in `saw`: it is what a
+  // register makes of `time` if it never lets its clock stand still or step back.
+  int64_t time = 0;
+  int64_t moved_time = 0;
 };
 
 // An update that a replica knows.
@@ -91,6 +95,7 @@ bool updates_are_local(const KindInfo& kind, std::optional<bool> wanted);
 // "laws". The error lists the kinds that exist.
 tl::expected<const KindInfo*, std::string> kind_named(const std::string& name);
 inline bool is_laws(const std::string& kind) { return kind == "laws" || kind.starts_with("laws:"); }
+inline bool has_times(const std::string& kind) { return !is_laws(kind) && kind.ends_with("lww-register"); }
 
 // Makes the model for `rules.kind`, which must be a kind that exists.
 std::unique_ptr<Model> make_model(const Rules& rules);

@@ -67,8 +67,8 @@ Record delta_of(const Record& record, const Actor& self, const Json& update) {
       const auto* line = std::get_if<node::CartLine>(&sibling.content);
       if (line != nullptr && line->item == update.at("item").get<std::string>()) delta.context.add(sibling.dot);
     }
-  } else if (update.contains("time")) {  // a write in the linearizable mode (MODE lin)
-    delta.linear.tag = {update["time"], self};
+  } else if (update.contains("time")) {  // a write in the linearizable mode (MODE lin), whose tags only grow
+    delta.linear.tag = {std::max(update["time"].get<uint64_t>(), record.linear.tag.counter + 1), self};
     delta.linear.value = update.at("value").get<std::string>();
   } else {
     delta.context = update.contains("context") ? context_of(update["context"]) : record.context;

@@ -40,6 +40,10 @@ struct Coverage {
   int64_t removals = 0;
   int64_t concurrent_pairs = 0;  // pairs of updates of which neither saw the other
   int64_t equal_writes = 0;      // writes of a value that was written before
+  bool could_remove = false;
+  int64_t equal_times = 0;    // writes with the same time as their author's previous one
+  int64_t earlier_times = 0;  // writes with an earlier time than that
+  int64_t latest_time = 0;
   int64_t merges = 0;
   int64_t deltas = 0;
   int64_t deltas_out_of_order = 0;

@@ -64,7 +64,8 @@ tl::expected<Rules, std::string> rules_for(const std::string& kind, const Wishes
               .deltas = wishes.deltas.value_or(program.deltas),
               .merges = program.merges,
               .amounts = wishes.amounts.empty() ? program.amounts : wishes.amounts,
-              .state_limit = wishes.state_limit};
+              .state_limit = wishes.state_limit,
+              .rising_times = wishes.rising_times};
   if (const std::string why = check_amounts(rules.amounts); !why.empty()) return tl::unexpected(why);
   if (rules.replicas > 1 && !rules.merges && rules.deltas == Deltas::kNone) {
     return tl::unexpected<std::string>("the program has no merge, so its replicas need deltas: causal or any");
@@ -85,11 +86,13 @@ bool has_kind(Reconciler& reconciler, Rules rules) {
   rules.deltas = Deltas::kNone;
   rules.local = true;  // with `local`, the models accept more formats of answers
   States states(reconciler, rules);
-  const auto succeeds = [](const auto& ask) {
+  const auto succeeds = [&reconciler](const auto& ask) {
     try {
       ask();
       return true;
-    } catch (const Failure&) {
+    } catch (const Failure& failure) {
+      // The next request gets the whole timeout, so that a slow kind is not taken for a missing one.
+      if (failure.cause == Failure::Cause::kTimeout) reconciler.expect_failures(false);
       return false;
     }
   };
@@ -137,8 +140,8 @@ tl::expected<Plan, std::string> make_plan(Reconciler& reconciler, const Wishes& 
     const auto rules = rules_for(kind, wishes, *program);
     if (!rules) return tl::unexpected(rules.error());
     all.push_back(*rules);
-    const bool certain =
-        described.empty() ? !wishes.kinds.empty() : std::count(described.begin(), described.end(), kind) > 0;
+    const bool certain = described.empty() ? !wishes.kinds.empty() || reconciler.description_is_late()
+                                           : std::count(described.begin(), described.end(), kind) > 0;
     if (!certain) reconciler.expect_failures(true);
     if (certain || has_kind(reconciler, *rules)) {
       plan.searches.push_back(*rules);

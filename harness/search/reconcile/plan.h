@@ -19,6 +19,7 @@ struct Wishes {
   std::optional<Deltas> deltas = {};
   std::vector<int64_t> amounts = {};
   size_t state_limit = 0;
+  bool rising_times = false;
 };
 
 struct Plan {

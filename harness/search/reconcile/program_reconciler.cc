@@ -24,14 +24,17 @@ class ProgramReconciler : public Reconciler {
   // Asks the program to describe itself. A program that does not know this request may crash or hang. So the request
   // goes to a throwaway process, and that process's input is closed right after the request.
   tl::expected<void, std::string> fetch_description() {
+    if (!options_.describes) return {};
     const auto program = JsonProgram::start(argv_, options_.timeout, {.quiet = true, .cancelled = options_.cancelled});
     if (!program) return tl::unexpected(program.error());
     const auto answer = (*program)->ask_line(R"({"op":"describe"})", true);
     if (answer && answer->contains("kinds")) description_ = *answer;
+    description_is_late_ = (*program)->timed_out();
     return {};
   }
 
   Json describe() override { return description_; }
+  bool description_is_late() const override { return description_is_late_; }
 
   tl::expected<Json, NoAnswer> ask(const std::string& request) override {
     const auto began = std::chrono::steady_clock::now();
@@ -71,6 +74,7 @@ class ProgramReconciler : public Reconciler {
   const std::vector<std::string> argv_;
   const ProgramOptions options_;
   Json description_;
+  bool description_is_late_ = false;
   std::array<Process, 2> processes_;
   std::mt19937 random_;
   milliseconds slowest_{0};  // the longest time for an answer so far, including the start of a process

@@ -27,6 +27,8 @@ class Reconciler {
   virtual tl::expected<Json, NoAnswer> ask(const std::string& request) = 0;
   // The answer to {"op":"describe"}, or null from a program that does not know this request.
   virtual Json describe() = 0;
+  // True if describe() is null only because the answer did not come in time.
+  virtual bool description_is_late() const { return false; }
   // Call this with true while many failures are expected, as in shrinking. A program's standard error is then
   // discarded, and the timeout is cut to a few times the slowest answer so far.
   virtual void expect_failures(bool /*expected*/) {}
@@ -39,6 +41,7 @@ struct ProgramOptions {
   // Checks that the program keeps no hidden state: requests are spread over two processes, which are restarted now and
   // then.
   bool pure = false;
+  bool describes = true;                 // false: the program is not asked for its description
   std::function<bool()> cancelled = {};  // polled while waiting for an answer
 };
 // argv[0] is searched on PATH. The error says why the program cannot be started.

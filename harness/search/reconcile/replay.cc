@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "harness/search/reconcile/json_program.h"
@@ -199,7 +200,9 @@ class Replay {
   bool update(Step step) {
     Replica& replica = at(step.replica);
     const View view = rules_.local ? View{states_.read(replica.state), replica.state.known} : at(step.other).client;
-    if (!choose_operation(step, states_.operations(replica.state, view.reading))) return false;
+    const Operations possible = states_.operations(replica.state, view.reading);
+    coverage_.could_remove = coverage_.could_remove || !possible.removals.empty();
+    if (!choose_operation(step, possible)) return false;
 
     const std::string actor = replica.state.name;
     const std::vector<Known> saw = states_.known(view.known);
@@ -232,11 +235,32 @@ class Replay {
     taken.delta = updated.delta;
     deltas_.push_back({std::move(updated.delta), given_number_, taken.step.number});
     change(replica, std::move(updated.state));
-    coverage_.changes += states_.read(before).value != states_.read(replica.state).value;
+    const bool changed = states_.read(before).value != states_.read(replica.state).value;
+    coverage_.changes += changed;
+    if (request.contains("time")) compare_with_previous_write(request, replica.state, changed);
     // Check that merging the old state cannot undo the update. This is needed only for CRDTs without a reference model,
     // because a model would detect the undone update anyway.
     if (is_laws(rules_.kind) && can_merge()) check_growth(states_, before, replica.state);
     return true;
+  }
+
+  // A register that always drops its author's second write within a tick still converges, and the model cannot tell it
+  // from one that breaks ties by the values.
+  void compare_with_previous_write(const Json& write, const State& state, bool changed) {
+    coverage_.latest_time = std::max(coverage_.latest_time, write["time"].get<int64_t>());
+    const Json previous = std::exchange(last_writes_[state.name + write.value("path", Json()).dump()], write);
+    if (previous.is_null()) return;
+    coverage_.earlier_times += write["time"] < previous["time"];
+    if (write["time"] != previous["time"] || write["value"] == previous["value"]) return;
+    ++coverage_.equal_times;
+    if (changed || !states_.ignores_second_write(write, previous["value"])) return;
+    throw Failure{.cause = Failure::Cause::kWrongValue,
+                  .text = fmt::format("then {} has dropped {}: of its own two writes with one time it keeps the first, "
+                                      "whichever value that has",
+                                      state.name, write.value("value", "")),
+                  .state = state.json,
+                  .expected = write["value"],
+                  .shown = states_.read(state).value};
   }
 
   void count(const Step& step, const Json& operation, const std::string& actor) {
@@ -342,6 +366,7 @@ class Replay {
   Coverage& coverage_;
   std::set<std::string> authors_;
   std::set<Json> written_;
+  std::map<std::string, Json> last_writes_;  // the latest request with a time, by actor and path
 };
 
 }  // namespace

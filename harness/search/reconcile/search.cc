@@ -8,6 +8,15 @@ namespace harness::reconcile {
 Findings search(Reconciler& reconciler, const Rules& rules, const Drawing& drawing, const SearchLimits& limits) {
   using Clock = std::chrono::steady_clock;
   Findings found;
+  if (reconciler.description_is_late()) {
+    // The rules are a guess then. Only a program that answers nothing else either is wrong by any rules.
+    Outcome outcome = replay(reconciler, rules, {});
+    if (outcome.failure && outcome.failure->cause == Failure::Cause::kTimeout) {
+      found.smallest = std::move(outcome);
+      found.histories = 1;
+    }
+    return found;
+  }
   while (found.histories < drawing.histories && !found.smallest.failure) {
     limits.progress(found.histories, false);
     Outcome outcome = replay(reconciler, rules, draw_history(rules, drawing, found.histories), &found.coverage);

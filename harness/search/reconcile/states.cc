@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/search/reconcile/json_program.h"
 #include "harness/search/reconcile/laws.h"
 
@@ -61,6 +63,33 @@ Json States::ask(const std::string& request, const char* field) {
   return std::move(*answer);
 }
 
+void States::set_times(Update& update) {
+  update.moved_time = update.time = update.operation.value("time", int64_t{0});
+  for (const Known& each : known(update.saw)) {
+    if (update.time > 0) update.moved_time = std::max(update.moved_time, each.update->moved_time + 1);
+  }
+  // A map may have discarded a write that lost by its time, and then has nothing to show when the winner is deleted.
+  const auto may_uncover = [](const Update& a, const Update& b) {
+    return a.operation["op"] == "delete" && b.moved_time > b.time && a.operation["path"][0] == b.operation["path"][0];
+  };
+  for (const Known& each : known(~update.saw)) {
+    if (may_uncover(update, *each.update) || may_uncover(*each.update, update)) uncertain_.set(updates_.size());
+  }
+}
+
+bool States::ignores_second_write(const Json& write, const Json& other) {
+  const auto written = [&](const State& state, const Json& value) {
+    Json fields = write;
+    fields["value"] = value;
+    return State{ask(request(fields, state), "state")["state"].dump()};
+  };
+  const auto keeps = [&](const Json& first, const Json& second) {
+    const State state = written({}, first);
+    return read(written(state, second)).value == read(state).value;
+  };
+  return keeps(other, write["value"]) && keeps(write["value"], other);
+}
+
 States::Updated States::update(const State& state, const Json& fields, Update update) {
   const size_t number = updates_.size();
   Updates causes = state.known;
@@ -69,6 +98,7 @@ States::Updated States::update(const State& state, const Json& fields, Update up
     update.supersedes[i] = update.saw[i] && model_->supersedes(update.operation, updates_[i].operation);
   }
   uncertain_[number] = has_gaps(state.known) || has_gaps(update.saw) || (update.saw & uncertain_).any();
+  if (has_times(rules_.kind)) set_times(update);
   causes_.push_back(causes);
   updates_.push_back(std::move(update));
 

@@ -56,6 +56,9 @@ class States {
   // Checks two states that contain the same updates. Both must pass check() and show the same value. `law` names the
   // law that is broken if the values differ.
   void check_equal(const char* law, const State& a, const State& b);
+  // Whether `write`, a request as for update(), has no effect after the same write of the value `other`, nor that after
+  // it. If only one of the two has none, the register breaks ties by the values.
+  bool ignores_second_write(const Json& write, const Json& other);
 
  private:
   struct Seen {
@@ -65,6 +68,7 @@ class States {
 
   Json ask(const std::string& request, const char* field);
   std::string request(const Json& fields, const State& state) const;
+  void set_times(Update& update);
   // Call check_against_model() and check_convergence() only for states that lack no causally earlier update (see
   // has_gaps()).
   void check_against_model(const State& state);

@@ -2,6 +2,7 @@
 programs listed in DESCRIPTIONS describe themselves to the harness."""
 
 import itertools
+import json
 import os
 import signal
 import sys
@@ -101,6 +102,13 @@ def laws(request: Json) -> Json:
 
 if FAULT == "never-reads":
     signal.pause()
+if FAULT == "describes-late":
+    for line in sys.stdin:
+        if "describe" in line:
+            signal.pause()
+        print(json.dumps(counter(json.loads(line))), flush=True)
+while FAULT == "spins":
+    pass
 if FAULT == "floods":
     for _ in itertools.count():
         os.write(1, b"x" * 65536)

@@ -160,7 +160,7 @@ def timed(request: Json) -> Json:
         time, total = state.get(name, [0, 0])
         state[name] = [time + 1, total + request["amount"]]
     elif op == "write":
-        state["value"] = [request["time"], request["value"]]
+        state["value"] = max([request["time"], request["value"]], state.get("value", []))
     elif op == "add":
         state.setdefault(request["item"], [1, True])
     elif BUG == "delete-leaves-no-tombstone":

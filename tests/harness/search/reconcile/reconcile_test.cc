@@ -1,5 +1,8 @@
 // Unit tests of the reconcile search. table.py tests the whole command with real programs.
 #include <gtest/gtest.h>
+#include <sched.h>
+
+#include <future>
 
 #include "harness/search/reconcile/model.h"
 #include "harness/search/reconcile/replay.h"
@@ -166,6 +169,24 @@ TEST(ReconcileProgram, OneThatDoesNotReadTimesOut) {
   const auto program = make_program_reconciler({"sleep", "100"}, {.timeout = std::chrono::milliseconds(100)});
   ASSERT_TRUE(program);
   EXPECT_TRUE((*program)->ask(Json{{"state", std::string(1 << 20, 'x')}}.dump()).error().timed_out);
+}
+
+// Eight programs share one processor. Each needs 0.15 s of it, so its answer takes twice the timeout.
+TEST(ReconcileProgram, OneThatWaitsForAProcessorDoesNotTimeOut) {
+  const std::vector<std::string> argv{
+      "taskset",
+      "-c",
+      std::to_string(sched_getcpu()),
+      "sh",
+      "-c",
+      R"(until read -r stat </proc/$$/stat; set -- $stat; [ $((${14} + ${15})) -ge 15 ]; do :; done; echo {})"};
+  const auto answers = [&argv] {
+    const auto program = make_program_reconciler(argv, {.timeout = std::chrono::milliseconds(600), .describes = false});
+    return program.value()->ask("{}").has_value();
+  };
+  std::vector<std::future<bool>> all(8);
+  for (auto& each : all) each = std::async(std::launch::async, answers);
+  for (auto& each : all) EXPECT_TRUE(each.get());
 }
 
 }  // namespace
