@@ -163,11 +163,15 @@ void print_text(Terminal& terminal, const std::string& text) {
   }
 }
 
+std::string points_of(const StepGrade& step) {
+  return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
+}
+
 void print_step(Terminal& terminal, const StepGrade& step) {
-  const bool kept = step.attempt.kept;
-  terminal.print_line(fmt::format("  {} {}/{}  {}",
-                                  terminal.paint(kept ? Colour::kGreen : Colour::kRed, kept ? "✓" : "✗"), step.earned(),
-                                  step.points, step.promise));
+  const std::string mark = step.attempt.kept        ? terminal.paint(Colour::kGreen, "✓")
+                           : step.attempt.undecided ? terminal.paint(Colour::kYellow, "?")
+                                                    : terminal.paint(Colour::kRed, "✗");
+  terminal.print_line(fmt::format("  {} {}  {}", mark, points_of(step), step.promise));
   if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
 }
 
@@ -264,7 +268,10 @@ int check_work(LabFlags flags) {
   if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
   if (grade.prediction.empty()) terminal.print_line("\n  prediction.txt has no answer yet: a point, right or wrong");
   if (last.kept) terminal.print_line("\n  All promises kept, in a few runs each. The grade comes from more.");
-  return last.kept ? 0 : 1;
+  if (last.undecided)
+    terminal.print_line(
+        fmt::format("\n  This promise is undecided, not broken. This has more time: {} lab grade", program_name()));
+  return last.kept ? 0 : last.undecided ? 2 : 1;
 }
 
 // The submissions on the command line, or else the student's own work folder.
@@ -279,9 +286,10 @@ tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags
 
 std::string line_of(const Grade& grade, const Exercise& exercise) {
   std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
-  for (const StepGrade& each : grade.steps) steps += fmt::format(" {}/{}", each.earned(), each.points);
+  for (const StepGrade& each : grade.steps) steps += " " + points_of(each);
   if (grade.steps.empty()) steps.clear();
-  if (!grade.problem.empty()) steps += " " + clip(grade.problem.substr(0, grade.problem.find('\n')), 70);
+  if (const std::string remark = lab::remark_on(grade); !remark.empty())
+    steps += " " + clip(remark.substr(0, remark.find('\n')), 70);
   return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
 }
 

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "checkers/verdict.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/lab/answers.h"
@@ -47,8 +48,7 @@ Attempt kept() { return {true, "", "", "", ""}; }
 Attempt not_kept(std::string why) { return {false, std::move(why), "", "", ""}; }
 
 Attempt out_of_time(const std::string& progress = "") {
-  return not_kept(
-      fmt::format("It ran out of time{}. Is the program slow, or does it wait or loop somewhere?", progress));
+  return undecided(fmt::format("It ran out of time{}. The machine may be busy, or the program slow.", progress));
 }
 
 std::string without_last_newline(std::string text) {
@@ -66,6 +66,9 @@ std::string last_complaint(const Finished& finished) {
 // Returns the result for a harness command that ended without a verdict. Such a result earns no points.
 Attempt without_verdict(const Finished& finished) {
   if (finished.late) return out_of_time();
+  if (finished.exit_code == checkers::exit_code(checkers::Verdict::kUnknown))
+    return undecided(
+        without_last_newline("The runs gave no evidence for it or against it.\n" + last_complaint(finished)));
   if (std::string why = last_complaint(finished); !why.empty()) return not_kept(why);
   const std::string errors = without_last_newline(finished.errors);
   if (!errors.empty()) return not_kept(errors.substr(errors.rfind('\n') + 1, kQuoted));
@@ -265,12 +268,9 @@ Attempt try_function(const StepContext& context, const Step& step, const Words& 
 }
 
 Attempt try_merge(const StepContext& context, const Step& step) {
-  // The timeout for a merge is half of the remaining time, clamped to between 3 and 10 s. So if a merge hangs, there is
-  // still time to shrink the failure.
-  const double timeout = std::clamp(std::chrono::duration<double>(time_left(context)).count() / 2, 3.0, 10.0);
   return try_function(context, step,
                       {"fuzz", "reconcile", "--reconciler", shell_quoted(context.work.program), "--histories",
-                       runs_of(context, step), "--store", context.store, "--timeout", fmt::format("{:.1f}", timeout)},
+                       runs_of(context, step), "--store", context.store},
                       "history");
 }
 

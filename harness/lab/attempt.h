@@ -36,7 +36,15 @@ struct Attempt {
   bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
   std::string cost = {};     // the measured cost as a sentence, if it is within the limit
   std::string checker = {};  // the step's extra checker (Step::checker), if it found the failure
+  bool undecided = false;    // the step is not kept, but nothing wrong was found either
 };
+
+inline Attempt undecided(const std::string& why) {
+  Attempt attempt;
+  attempt.why = "Undecided. " + why;
+  attempt.undecided = true;
+  return attempt;
+}
 
 // Tests one step. Call it inside a sandbox (sandbox.h). It returns by the deadline, with the smallest failure found
 // until then.

@@ -31,7 +31,10 @@ List tests_of(const Grade& grade, const std::string& visibility) {
         Map{{"name", name}, {"score", score}, {"max_score", most}, {"output", output}, {"visibility", visibility}});
   };
   add("The prediction", grade.prediction.empty() ? 0 : 1, 1, grade.prediction);
-  for (const StepGrade& step : grade.steps) add(step.promise, step.earned(), step.points, output_of(step.attempt));
+  for (const StepGrade& step : grade.steps) {
+    add(step.promise, step.earned(), step.points, output_of(step.attempt));
+    if (step.attempt.undecided) tests.back().set("undecided", true);
+  }
   return tests;
 }
 
@@ -64,10 +67,16 @@ std::string text_cell(const std::string& raw) {
 
 }  // namespace
 
+std::string remark_on(const Grade& grade) {
+  if (grade.undecided() == 0) return grade.problem;
+  return fmt::format("undecided points: {}{}{}", grade.undecided(), grade.problem.empty() ? "" : "; ", grade.problem);
+}
+
 Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility) {
   Value value = Map{{"submission", grade.name}, {"score", grade.earned()}, {"max_score", exercise.points()}};
   if (!grade.student.empty()) value.set("student", grade.student);
-  if (!grade.problem.empty()) value.set("output", grade.problem);
+  if (grade.undecided() > 0) value.set("undecided_points", grade.undecided());
+  if (const std::string remark = remark_on(grade); !remark.empty()) value.set("output", remark);
   value.set("output_format", "text");  // otherwise Gradescope renders compiler output as HTML
   value.set("tests", tests_of(grade, visibility));
   return value;
@@ -77,11 +86,17 @@ Value to_autograder_results(const Grade& check, const Grade& grade, const Exerci
                             const std::string& visibility, const std::vector<std::string>& warnings) {
   List tests;
   for (const StepGrade& step : check.steps) {
+    if (step.attempt.undecided) {  // Gradescope has no status but "passed" and "failed"
+      tests.push_back(
+          Map{{"name", "Check, undecided: " + step.promise}, {"output", step.attempt.why}, {"visibility", "visible"}});
+      continue;
+    }
     tests.push_back(
         test_without_points("Check: " + step.promise, step.attempt.kept, output_of(step.attempt), "visible"));
   }
   for (Value& test : tests_of(grade, visibility)) tests.push_back(std::move(test));
-  if (!grade.problem.empty()) tests.push_back(test_without_points("All was tried", false, grade.problem, visibility));
+  if (const std::string remark = remark_on(grade); !remark.empty())
+    tests.push_back(test_without_points("All was tried", false, remark, visibility));
   if (!grade.student.empty()) tests.push_back(test_without_points("Whose task it is", true, grade.student, "visible"));
   for (const std::string& warning : warnings) tests.push_back(test_without_points("Warning", true, warning, "hidden"));
   const std::string usual = fmt::format(
@@ -103,10 +118,12 @@ std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, u
     csv += fmt::format("{},{},{},{},{},{}", text_cell(grade.name), text_cell(grade.student), exercise.number,
                        grade.earned(), exercise.points(), grade.prediction.empty() ? 0 : 1);
     for (size_t step = 0; step < exercise.steps.size(); ++step) {
-      csv += fmt::format(",{}", step < grade.steps.size() ? grade.steps[step].earned() : 0);
+      const StepGrade graded = step < grade.steps.size() ? grade.steps[step] : StepGrade();
+      csv += graded.attempt.undecided ? "," : fmt::format(",{}", graded.earned());
     }
     constexpr int kLongestProblem = 200;
-    const std::string problem = clip(grade.problem.substr(0, grade.problem.find('\n')), kLongestProblem);
+    const std::string remark = remark_on(grade);
+    const std::string problem = clip(remark.substr(0, remark.find('\n')), kLongestProblem);
     csv += fmt::format(",{},{}\r\n", seed, text_cell(problem));
   }
   // Excel reads a file as UTF-8 only if it begins with a byte order mark.

@@ -40,13 +40,13 @@ constexpr const char* kPartHeader = "part.h";
 Value attempt_to_value(const Attempt& attempt) {
   return Map{{"kept", attempt.kept},   {"why", attempt.why},         {"schedule", attempt.schedule},
              {"story", attempt.story}, {"picture", attempt.picture}, {"unfinished", attempt.unfinished},
-             {"cost", attempt.cost},   {"checker", attempt.checker}};
+             {"cost", attempt.cost},   {"checker", attempt.checker}, {"undecided", attempt.undecided}};
 }
 
 Attempt attempt_from_value(const Value& value) {
   return {value["kept"].boolean(), value["why"].string(),     value["schedule"].string(),
           value["story"].string(), value["picture"].string(), value["unfinished"].boolean(),
-          value["cost"].string(),  value["checker"].string()};
+          value["cost"].string(),  value["checker"].string(), value["undecided"].boolean()};
 }
 
 class Grader {
@@ -141,17 +141,18 @@ class Grader {
     if (store.path().empty()) return report("problem", "its build has left no room for the runs");
     StepContext context{exercise_,          *work, settings_.harness, settings_.seed,
                         settings_.practice, jobs_, store.path(),      {}};
-    const Attempt not_counted{false, "This is counted once the promises before it are kept.", "", "", ""};
-    bool right = true;  // whether all steps so far passed; if not, cost steps earn no points
+    const std::string counted_later = "This is counted once the promises before it are kept.";
+    std::optional<Attempt> not_counted;  // the result of cost steps, once a step was not kept
     std::optional<Attempt> effect;
     for (const Step& step : exercise_.steps) {
       context.deadline = deadline_of(step, began);
-      Attempt attempt = right || step.cost.empty() ? lab::attempt(context, step) : not_counted;
+      Attempt attempt = !not_counted || step.cost.empty() ? lab::attempt(context, step) : *not_counted;
       if (attempt.kept && step.cost.empty()) {
-        if (!effect) effect = check_effect(context);
+        if (!effect || effect->undecided) effect = check_effect(context);
         if (!effect->kept) attempt = *effect;
       }
-      right = right && attempt.kept;
+      if (!attempt.kept && !attempt.undecided) not_counted = Attempt{false, counted_later, "", "", ""};
+      if (attempt.undecided && !not_counted) not_counted = undecided(counted_later);
       for (std::string* text : {&attempt.why, &attempt.schedule, &attempt.story, &attempt.picture})
         *text = as_handed_in(*text);
       report("step", attempt_to_value(attempt));
@@ -178,12 +179,12 @@ class Grader {
     progress_(grade, &grade.steps.back());
   }
 
-  // Fails the steps that had no result yet when the time was up.
+  // Adds the steps that had no result yet when the time was up.
   void add_late_steps(Grade& grade) {
     const std::string why =
         fmt::format("It ran out of time: the build and all steps together have {}.", to_flag(settings_.time));
     while (grade.steps.size() < exercise_.steps.size()) {
-      add_step(grade, {false, why, "", "", ""});
+      add_step(grade, undecided(why));
       if (settings_.practice) return;
     }
   }
@@ -227,6 +228,12 @@ class Grader {
 int Grade::earned() const {
   int all = prediction.empty() ? 0 : 1;
   for (const StepGrade& step : steps) all += step.earned();
+  return all;
+}
+
+int Grade::undecided() const {
+  int all = 0;
+  for (const StepGrade& step : steps) all += step.attempt.undecided ? step.points : 0;
   return all;
 }
 

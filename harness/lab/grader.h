@@ -26,6 +26,7 @@ struct Grade {
   std::string prediction;
   std::vector<StepGrade> steps;  // the steps that were tried, or ran out of time
   int earned() const;
+  int undecided() const;  // the points of the undecided steps, which earned() leaves out
 };
 
 constexpr uint64_t kPublicSeed = 1;  // the seed that students practise with

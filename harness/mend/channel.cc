@@ -81,6 +81,7 @@ bool Channel::read_at_least(size_t bytes) {
     received_.erase(0, std::exchange(taken_, 0));
     chunk_.resize(std::max(chunk_.size(), std::clamp(bytes, kSmallChunk, kChunk)));
     const ssize_t got = ::recv(in_.get(), chunk_.data(), chunk_.size(), 0);
+    timed_out_ = got < 0 && errno == EAGAIN;
     if (got > 0) received_.append(chunk_, 0, static_cast<size_t>(got));
     if (got == 0 || (got < 0 && errno != EINTR)) return false;
   }

@@ -53,6 +53,8 @@ class Channel {
   void send(Op op, const Fields& fields = {});
   // Returns nothing if the other side has exited or sent an invalid frame, or if the socket's timeout has passed.
   std::optional<Frame> receive();
+  // Whether receive() returned nothing because of the timeout. It may then be called again.
+  bool timed_out() const { return timed_out_; }
   void flush();
 
  private:
@@ -64,6 +66,7 @@ class Channel {
   std::string received_;
   size_t taken_ = 0;   // how many bytes of received_ have been consumed
   std::string chunk_;  // the buffer for one recv()
+  bool timed_out_ = false;
 };
 
 }  // namespace harness::isolated

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 
+#include "harness/base/program_timer.h"
 #include "harness/mend/channel.h"
 #include "harness/mend/part_process.h"
 
@@ -27,12 +28,13 @@ constexpr std::chrono::seconds kLongestCall{10};
 // error says why the plug-in did not finish.
 tl::expected<std::string, std::string> await_done(
     isolated::Channel& channel, const std::function<void(const Frame&)>& serve = [](const Frame&) {}) {
-  const auto deadline = std::chrono::steady_clock::now() + kLongestCall;
+  ProgramTimer timer(::getpid(), kLongestCall);
   while (true) {
     const std::optional<Frame> frame = channel.receive();
-    if (std::chrono::steady_clock::now() >= deadline) {
+    if (timer.expired()) {
       return tl::unexpected(fmt::format("it ran out of time: a call did not return within {} s", kLongestCall.count()));
     }
+    if (channel.timed_out()) continue;
     if (!frame) return tl::unexpected(std::string("it crashed, or called exit()"));
     try {
       if (frame->op == Op::kDone) return frame->fields.at(0);

@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include "harness/base/confinement.h"
+#include "harness/base/program_timer.h"
 #include "node/runtime/mended_library.h"
 
 namespace harness::isolated {
@@ -261,9 +262,9 @@ tl::expected<PartStarter, std::string> PartStarter::make(const std::string& libr
 tl::expected<Channel, std::string> PartStarter::start_part(std::chrono::seconds timeout) {
   auto to = open_socket_pair(), from = open_socket_pair();
   if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
-  const timeval time{timeout.count(), 0};
+  const timeval time{timeout.count(), 0}, look{0, std::chrono::microseconds(ProgramTimer::kLookEvery).count()};
   ::setsockopt(to->writer.get(), SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
-  ::setsockopt(from->reader.get(), SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
+  ::setsockopt(from->reader.get(), SOL_SOCKET, SO_RCVTIMEO, &look, sizeof look);
   const Order order({to->reader.get(), from->writer.get()});
   if (::sendmsg(orders_.get(), &order.message, MSG_NOSIGNAL) < 0) return errno_error("starting the part's process");
   return Channel(std::move(from->reader), std::move(to->writer));

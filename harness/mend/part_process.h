@@ -20,8 +20,8 @@ class PartStarter {
   static tl::expected<PartStarter, std::string> make(const std::string& library, const mend::Node* functions);
 
   // Starts a plug-in process, and returns the channel to it. The process confines itself, loads the library, and sends
-  // kDone or kFailed. It then passes events to the plug-in until the channel is closed. Sending and receiving give up
-  // after `timeout`.
+  // kDone or kFailed. It then passes events to the plug-in until the channel is closed. Sending gives up after
+  // `timeout`, and receiving after ProgramTimer::kLookEvery.
   tl::expected<Channel, std::string> start_part(std::chrono::seconds timeout);
 
  private:
