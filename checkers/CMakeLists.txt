@@ -3,6 +3,7 @@ add_subdirectory(formats)
 
 add_library(checkers STATIC
   all.cc
+  cluster/answers.cc
   cluster/availability.cc
   collections/bank.cc
   cluster/clock_skew.cc
@@ -10,6 +11,7 @@ add_library(checkers STATIC
   collections/cart_history.cc
   collections/growing_set.cc
   collections/queue.cc
+  collections/removed_members.cc
   collections/set_full.cc
   collections/unique_ids.cc
   replicas/convergence.cc
@@ -19,6 +21,7 @@ add_library(checkers STATIC
   counter/counter_final.cc
   counter/counter_history.cc
   counter/counter_interval.cc
+  counter/counter_pairs.cc
   cluster/crashes.cc
   cluster/disk_exits.cc
   collections/echo.cc

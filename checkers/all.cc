@@ -24,6 +24,10 @@ namespace {
 
 bool has_patterns(const CheckerInput& input) { return !input.judging.log_patterns.empty(); }
 
+bool promises_one_object(const CheckerInput& input) {
+  return input.terms.one_object.status == Promise::Status::kPromised;
+}
+
 }  // namespace
 
 const std::vector<Checker>& table_of_checkers() {
@@ -44,7 +48,10 @@ const std::vector<Checker>& table_of_checkers() {
        {kElsewhere},
        check_set_full,
        {"set"}},
-      {{"strong-set", "the reads of a set that only grows are linearizable"}, {kElsewhere}, check_strong_set},
+      {.info = {"strong-set", "the reads of a set are linearizable"},
+       .workloads = {"set"},
+       .check = check_strong_set,
+       .has_material = promises_one_object},
       {{"queue", "an element is dequeued only after it was enqueued, and no more often than it was enqueued"},
        {"queue"},
        check_queue,
@@ -123,14 +130,15 @@ const std::vector<Checker>& table_of_checkers() {
       {{"availability", "the share of operations that were answered, by side of the partition"},
        {},
        check_availability},
+      {.info = {"answers", "every answer of the store is a value of the kind that was asked for"},
+       .check = check_answers,
+       .has_material = has_odd_answers},
       {{"crashes", "no node ended by itself or reported a memory error"}, {}, check_crashes},
       {.info = {"logs", "no line of a node's log matches one of the patterns given (--log-pattern)"},
        .check = check_logs,
        .subjects = {kAny},
        .has_material = has_patterns},
-      {.info = {"faults", "what the faults did, as the hosts measured it; reported"},
-       .check = check_fault_effects,
-       .has_material = has_measured_faults},
+      {.info = {"faults", kFaultsPromise}, .check = check_fault_effects, .has_material = has_measured_faults},
       {.info = {"messages",
                 "messages per operation and stable latencies of Maelstrom's nodes; judged if a limit is required"},
        .check = check_messages,

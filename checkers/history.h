@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/guarantees.h"
 #include "checkers/value.h"
 
 namespace checkers {
@@ -84,6 +85,11 @@ struct TestInfo {
   std::optional<double> require_availability;
   Nanos convergence_limit = std::chrono::seconds(30);
   std::vector<Promise> promises;
+  // What the store declares. If this is set, checkers ignore N, R, W, mode, merge and storage. It is not set for the
+  // built-in Dynamo and in older histories, whose guarantees follow from those settings.
+  std::optional<Guarantees> guarantees = {};
+  bool needs_faults = false;                       // the run is unknown unless one of its faults had an effect
+  std::vector<std::string> nemeses_left_out = {};  // those that `all` could not use, each as "NAME (why)"
 
   bool has(std::string_view capability) const;
 };

@@ -17,12 +17,14 @@ namespace checkers {
 // The harness counts as "starved" (short of CPU time) if one of its own timers fired later than this. A starved harness
 // cannot tell a slow store from a slow machine.
 inline constexpr Nanos kStarved = std::chrono::seconds(1);
+inline constexpr const char* kBehindWhileStarved = "differences between nodes while the harness lacked processor time";
 
-// The disks lost during the run. An acknowledged write must survive as long as fewer than W of the nodes that
-// acknowledged it lose their disks. A lost disk counts as lost until the end of the run, because the history does not
-// show when the node got its data back.
+// The disks lost during the run. An acknowledged write must survive as many of them as the store guarantees: for
+// Dynamo, fewer than W of the nodes that acknowledged it. A lost disk counts as lost until the end of the run, because
+// the history does not show when the node got its data back.
 class LostDisks {
  public:
+  LostDisks() = default;
   // `faults` are the events of the nemesis.
   LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas, bool kill_loses_disk);
 
@@ -33,9 +35,16 @@ class LostDisks {
   // Returns the first time at which more than `nodes` distinct nodes had lost their disks, or nullopt if that never
   // happened.
   std::optional<Nanos> beyond(int nodes) const;
+  // The operations of one key, without the reads that ended after lost disks may have taken a write of it.
+  std::vector<const Operation*> while_kept(const KeyOperations& key) const;
+
+  // Words for Result::leave_out().
+  static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
+  static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
 
  private:
-  int replicas_;
+  int replicas_ = 0;
+  std::optional<int> spare_;                           // set if the store declares its guarantees
   std::vector<std::pair<Nanos, std::string>> losses_;  // (time, node), sorted
 };
 
@@ -49,7 +58,8 @@ struct CheckerInput {
         operations(h, judging),
         sweep(operations, packed, Defaults(settings_of(h, judging)), judging),
         subject(subject_of(h, operations.names(), judging.model)),
-        lost_disks(h, operations.faults(), terms.replicas, terms.kill_loses_disk) {}
+        lost_disks(judging.lost_disks_excuse ? LostDisks(h, operations.faults(), terms.replicas, terms.kill_loses_disk)
+                                             : LostDisks()) {}
 
   const History& history;
   const Judging judging;
@@ -59,6 +69,8 @@ struct CheckerInput {
   const Subject subject;  // the data type of the keys, as given by the caller or inferred from the operations
   const LostDisks lost_disks;
 
+  // How many operations ended after `time`; 0 without one.
+  int64_t operations_after(std::optional<Nanos> time) const;
   bool starved() const { return history.lateness > kStarved; }
 };
 

@@ -58,6 +58,7 @@ struct Judging {
   std::function<bool()> stop = {};
   // Receives the progress of each checker. Called from any thread.
   ProgressMeter::Progress progress = {};
+  bool lost_disks_excuse = true;  // if false, the history is judged as if no node had lost its data
 
   void run(size_t count, const Work& work) const {
     if (for_each) return for_each(count, work);

@@ -62,12 +62,14 @@ struct Operation {
 // `judging`.
 TestInfo settings_of(const History& history, const Judging& judging);
 
-// The quorums and the mode for operations that do not specify their own.
+// The quorums and the mode for operations that do not specify their own. A store that declares its guarantees counts as
+// a single replica, which is read strictly unless its reads may be stale.
 struct Defaults {
   explicit Defaults(const TestInfo& test);
-  int r = 0;
-  int w = 0;
+  int r = 1;
+  int w = 1;
   bool strict = false;
+  bool fixed = false;  // operations cannot specify their own
 };
 
 // Fills in `returned`, `outcome`, the quorums and the mode of `operation` from its invocation and, if any, its

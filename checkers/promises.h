@@ -1,5 +1,5 @@
-// The guarantees that follow from a run's settings, with one Promise object per topic. The checkers judge the run
-// against these guarantees and quote them. derive_promises() (verdict.h) returns the same guarantees as a table.
+// What a store's guarantees mean for one run, with one Promise object per topic. The checkers judge the run against
+// these and quote them. derive_promises() (verdict.h) returns them as a table.
 #pragma once
 
 #include <string>
@@ -12,7 +12,10 @@ namespace checkers {
 struct Terms {
   explicit Terms(const TestInfo& test);
 
-  int replicas = 0;     // N, or the number of nodes if there are fewer than N
+  // As the store declares them, or derived from Dynamo's settings. No checker reads those settings for another store.
+  Guarantees guarantees;
+  int replicas = 0;     // N, or the number of nodes if there are fewer; 1 for a store that declares its guarantees
+  std::string merge;    // of Dynamo's carts and sets; "observed-remove", which excuses nothing, for other stores
   bool strict = false;  // operations use strict quorums unless they say otherwise
   bool dumps = false;   // whether the store can dump the contents of each replica
   // True if the harness does not know how the store replicates. The store is then checked only against the guarantees
@@ -35,8 +38,7 @@ struct Terms {
   // - R + W > N.
   // Unless `mended` is true, final reads through different nodes may still disagree about unacknowledged writes.
   bool finals_complete = true;
-  // In the linearizable mode ("lin"): how many nodes may lose their disks without breaking the guarantees. Such a node
-  // restores its data from a majority before it answers again.
+  // How many nodes may lose their disks before linearizability and isolation are no longer promised.
   int spare_disks = 0;
 
   Promise convergence;
@@ -54,6 +56,7 @@ struct Terms {
   Promise elements_once;   // queues: an element comes out no more often than it was put in
   Promise elements_kept;   // queues: every acknowledged element comes out
   Promise linearizable;    // registers and locks: the operations are linearizable
+  Promise one_object;      // sets and counters: the same
   Promise isolation;       // transactions (append, txn-register): the isolation level holds
   Promise sessions;        // registers: the session guarantees hold
 };

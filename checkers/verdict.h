@@ -21,6 +21,12 @@ namespace checkers {
 enum class Verdict { kValid, kInvalid, kUnknown, kReported };
 std::string_view to_string(Verdict verdict);
 
+// The one rule by which checkers, searches and grades reach a verdict. `examined` counts only what could have been a
+// violation.
+constexpr Verdict verdict_of(int64_t violations, int64_t examined) {
+  return violations > 0 ? Verdict::kInvalid : examined > 0 ? Verdict::kValid : Verdict::kUnknown;
+}
+
 // A count that shows how much a checker was able to test, for example {"reads judged", 1204}.
 struct Evidence {
   std::string what;
@@ -52,7 +58,14 @@ struct Result {
   std::vector<Evidence> evidence;
   std::vector<Witness> witnesses;  // the first few violations; `violations` counts all of them
   int64_t violations = 0;
-  Value details;  // figures for results.json: latencies, counts, times
+  Value details;                        // figures for results.json: latencies, counts, times
+  Evidence examined = {};               // what could have been a violation
+  std::vector<Evidence> left_out = {};  // what was excused or not tested; it is shown beside the verdict
+
+  // Sets the verdict by verdict_of(). What the store has not `promised` is reported instead of valid.
+  void conclude(Evidence what_was_examined, bool promised = true);
+  void doubt();                                     // makes the verdict unknown, unless there is a violation
+  void leave_out(std::string what, int64_t count);  // adds to `left_out`, unless `count` is 0
 };
 
 struct Judgement {
@@ -60,6 +73,7 @@ struct Judgement {
   Verdict verdict = Verdict::kUnknown;
   std::vector<Result> results;
   Subject subject;
+  std::vector<std::string> nemeses_left_out = {};  // as in TestInfo
 };
 
 struct CheckerInfo {
@@ -83,6 +97,9 @@ std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging
 // Returns the keys whose replicas differ in `dumps`, by the same rule as the checker `convergence`. All dumps must come
 // from the same stage of the run. The runner calls this while it waits for the replicas to converge.
 std::vector<std::string> differing_keys(const History& history, const std::vector<Dump>& dumps);
+
+// What the results have left out, each once, as in "writes that lost disks may have taken: 12".
+std::vector<std::string> not_tested(const Judgement& judgement);
 
 // Returns the content of results.json.
 Value to_value(const Judgement& judgement);

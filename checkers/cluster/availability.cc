@@ -240,9 +240,9 @@ Result check_availability(const CheckerInput& input) {
     result.verdict = Verdict::kReported;
   } else {
     const double share = static_cast<double>(all.answered) / static_cast<double>(all.all);
-    result.verdict = share >= *history.test.require_availability ? Verdict::kValid : Verdict::kInvalid;
-    if (result.verdict == Verdict::kInvalid) {
-      result.violations = 1;
+    result.violations = share < *history.test.require_availability ? 1 : 0;
+    result.conclude({"operations", all.all});
+    if (result.violations > 0) {
       Witness witness;
       witness.anomaly = "unavailable";
       witness.events = std::move(refused);
@@ -254,7 +254,8 @@ Result check_availability(const CheckerInput& input) {
       result.witnesses.push_back(std::move(witness));
     }
   }
-  if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported) result.verdict = Verdict::kValid;
+  if (probed > 0 && silent.count() == 0 && result.verdict == Verdict::kReported)
+    result.conclude({"nodes asked after the last fault", probed});
   if (silent.count() > 0 && !input.starved()) {
     result.summary += fmt::format("; {} did not answer after the last fault", count(silent.count(), "node"));
     silent.move_into(result);

@@ -6,6 +6,8 @@
 namespace checkers {
 
 Result check_availability(const CheckerInput& input);
+bool has_odd_answers(const CheckerInput& input);
+Result check_answers(const CheckerInput& input);
 Result check_crashes(const CheckerInput& input);
 Result check_logs(const CheckerInput& input);
 Result check_clock(const CheckerInput& input);

@@ -13,8 +13,8 @@
 namespace checkers {
 namespace {
 
-// A node exits with this code when its disk fails or is full, or when memory runs out. Such an exit counts as a kill,
-// not as a crash.
+// The built-in node exits with this code when its disk fails or is full, or when memory runs out. Such an exit counts
+// as a kill, not as a crash.
 constexpr int kDiskFailed = 75;
 
 bool breaks_rule(const NodeExit& exit) { return exit.report.rfind(NodeExit::kBrokenRule, 0) == 0; }
@@ -51,7 +51,7 @@ Result check_crashes(const CheckerInput& input) {
       continue;
     }
     const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, input.operations.faults());
-    const bool disk = excused || (exit.signal == 0 && exit.code == kDiskFailed);
+    const bool disk = excused || (!history.test.guarantees && exit.signal == 0 && exit.code == kDiskFailed);
     killed += exit.expected && !breaks_rule(exit);
     failed_disks += !exit.expected && disk;
     const bool crashed = !exit.expected && !disk;
@@ -67,7 +67,8 @@ Result check_crashes(const CheckerInput& input) {
   const auto nodes = static_cast<int64_t>(members_ever(history).size());
   result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
-  if (nodes > 0) result.verdict = Verdict::kValid;
+  result.conclude({"nodes", nodes});
+  result.leave_out("exits of nodes that a failing or damaged disk explains", failed_disks);
   findings.move_into(result);
   result.summary = findings.count() > 0
                        ? fmt::format("a node ended by itself or reported an error, {}", count(findings.count(), "time"))
@@ -77,7 +78,7 @@ Result check_crashes(const CheckerInput& input) {
   // The harness killed a node for exceeding a resource limit. The limit may be too low even for a correct store, so the
   // verdict is unknown, not invalid.
   if (over_limit != nullptr) {
-    if (result.verdict == Verdict::kValid) result.verdict = Verdict::kUnknown;
+    result.doubt();
     result.summary += fmt::format("; the harness ended {} at {}: {}", over_limit->node, seconds(over_limit->time),
                                   over_limit->report.substr(kPassedLimit.size()));
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 #include "checkers/common/effects.h"
 #include "checkers/explain.h"
@@ -43,6 +44,7 @@ constexpr FaultMeasure kFaultMeasures[] = {
     {kResetConnections, "connections reset"},
     {kDamagedFiles, "files damaged"},
     {kLostBytes, "bytes of disk lost"},
+    {kExposedFiles, "files in {data} exposed to a power cut"},
     {kKilledProcesses, "processes killed"},
     {kUnsyncedChanges, "unsynced changes undone"},
     {kStoppedProcesses, "processes stopped"},
@@ -59,7 +61,11 @@ struct FaultEffects {
   std::vector<Idle> idle;                         // the measured faults that had no effect
   std::map<const FaultMeasure*, int64_t> totals;  // the sum of each measurement that occurs
 
-  bool none_had_any() const { return measured > 0 && unmeasured == 0 && static_cast<int64_t>(idle.size()) == measured; }
+  std::vector<std::string> not_begun;      // each as "kill: why"
+  std::map<std::string, int64_t> in_vain;  // by name, how many faults had no effect or never began
+  std::set<std::string> struck;            // the names of the other faults
+
+  int64_t effective() const { return measured + unmeasured - std::ssize(idle); }
 };
 
 bool begins_a_fault(const Event& event) {
@@ -79,12 +85,22 @@ const FaultMeasure* deciding_measure(const Event& event) {
   return nullptr;
 }
 
+std::string fault_name(const Event& begin) {
+  constexpr std::string_view kStart = "start-";
+  if (begin.f == "skipped") return begin.value["action"].string();
+  return begin.f.substr(begin.f.starts_with(kStart) ? kStart.size() : 0);
+}
+
+// Why the fault of this record could not be carried out, or null.
+const Value& obstacle_of(const Event& record) {
+  return record.f == "skipped" ? record.value["why"] : record.fields["error"];
+}
+
 std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
   std::vector<std::string> nodes;
   for (const Value& node : begin.value["nodes"].list()) nodes.push_back(node.string());
-  constexpr std::string_view kStart = "start-";
-  return fmt::format("{}{} at {}: no {}", begin.f.substr(begin.f.starts_with(kStart) ? kStart.size() : 0),
-                     nodes.empty() ? "" : " of " + join(nodes, " "), seconds(begin.time), measure.words);
+  return fmt::format("{}{} at {}: no {}", fault_name(begin), nodes.empty() ? "" : " of " + join(nodes, " "),
+                     seconds(begin.time), measure.words);
 }
 
 // `open` lists the active faults. Removes those that the event `end` ends, and returns the first of them, or null.
@@ -105,6 +121,11 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
   FaultEffects effects;
   std::vector<const Event*> open;  // faults without a measurement so far
   for (const Event* event : records) {
+    if (const Value& why = obstacle_of(*event); !why.is_null()) {
+      effects.not_begun.push_back(fmt::format("{}: {}", fault_name(*event), excerpt(why.string())));
+      ++effects.in_vain[fault_name(*event)];
+      continue;
+    }
     const FaultMeasure* deciding = deciding_measure(*event);
     if (deciding == nullptr) {
       if (event->fields["done"].boolean() && begins_a_fault(*event)) open.push_back(event);
@@ -119,20 +140,24 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
     ++effects.measured;
     if (event->value[deciding->field].integer() <= 0) {
       effects.idle.push_back({event->index, idle_fault_text(*begin, *deciding)});
+      ++effects.in_vain[fault_name(*begin)];
+    } else {
+      effects.struck.insert(fault_name(*begin));
     }
   }
+  for (const Event* begin : open) effects.struck.insert(fault_name(*begin));
   effects.unmeasured = static_cast<int64_t>(open.size());
   return effects;
 }
 
 std::string summary_of_effects(const FaultEffects& effects) {
-  if (effects.measured == 0) return "the history has no measurement of a fault";
   const auto idle = static_cast<int64_t>(effects.idle.size());
   const std::string faults = count(effects.measured, effects.unmeasured > 0 ? "measured fault" : "fault");
-  std::string text = effects.none_had_any()
+  std::string text = effects.effective() == 0
                          ? "NO FAULT HAD ANY EFFECT, so this run does not show how the store tolerates faults"
-                     : idle > 0 ? fmt::format("{} of {} had no effect", idle, faults)
-                                : fmt::format("{0} of {1} had an effect", effects.measured, faults);
+                     : effects.measured == 0 ? "the history has no measurement of a fault"
+                     : idle > 0              ? fmt::format("{} of {} had no effect", idle, faults)
+                                             : fmt::format("{0} of {1} had an effect", effects.measured, faults);
   constexpr size_t kNamed = 3;
   std::vector<std::string> named;
   for (const FaultEffects::Idle& fault : effects.idle) {
@@ -141,6 +166,9 @@ std::string summary_of_effects(const FaultEffects& effects) {
   if (effects.idle.size() > kNamed) named.push_back(fmt::format("{} more", effects.idle.size() - kNamed));
   if (!named.empty()) text += fmt::format(" ({})", join(named, "; "));
   if (effects.unmeasured > 0) text += fmt::format("; {} not measured", count(effects.unmeasured, "other fault"));
+  if (!effects.not_begun.empty())
+    text += fmt::format("; {} could not be carried out ({})", count(std::ssize(effects.not_begun), "fault"),
+                        effects.not_begun.front());
   return text;
 }
 
@@ -148,14 +176,20 @@ std::string summary_of_effects(const FaultEffects& effects) {
 
 bool has_measured_faults(const CheckerInput& input) {
   const std::vector<const Event*>& records = input.operations.faults();
-  return std::any_of(records.begin(), records.end(),
-                     [](const Event* record) { return deciding_measure(*record) != nullptr; });
+  return input.history.test.needs_faults || std::any_of(records.begin(), records.end(), [](const Event* record) {
+           return deciding_measure(*record) != nullptr;
+         });
 }
 
 Result check_fault_effects(const CheckerInput& input) {
   const FaultEffects effects = effects_in(input.operations.faults());
-  Result result = result_of("faults", "what the faults did, as the hosts measured it; reported");
-  result.verdict = Verdict::kReported;
+  Result result = result_of("faults", std::string(kFaultsPromise));
+  result.conclude({"faults that had an effect", effects.effective()}, false);
+  if (!input.history.test.needs_faults) result.verdict = Verdict::kReported;
+  for (const auto& [name, times] : effects.in_vain) {
+    if (!effects.struck.contains(name)) result.leave_out(name + ", which never had an effect; tries", times);
+  }
+  result.leave_out("faults that could not be carried out", std::ssize(effects.not_begun));
   result.summary = summary_of_effects(effects);
   List idle;
   for (const FaultEffects::Idle& fault : effects.idle) {
@@ -164,7 +198,7 @@ Result check_fault_effects(const CheckerInput& input) {
   result.details.set("measured", effects.measured);
   result.details.set("unmeasured", effects.unmeasured);
   result.details.set("without_effect", static_cast<int64_t>(effects.idle.size()));
-  result.details.set("none_had_any", effects.none_had_any());
+  result.details.set("none_had_any", effects.effective() == 0);
   result.details.set("idle", std::move(idle));
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});

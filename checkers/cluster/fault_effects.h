@@ -1,4 +1,4 @@
-// The checker `faults`. It reports whether the faults of a run had any effect: if not, the run proves little.
+// The checker `faults`. It reports what the faults of a run did. If none had an effect, the run is unknown.
 #pragma once
 
 #include <string_view>
@@ -8,11 +8,15 @@ namespace checkers {
 struct Result;
 struct CheckerInput;
 
+inline constexpr std::string_view kFaultsPromise =
+    "what the faults did, as the hosts measured it; unknown if none had an effect";
+
 // The names of the measurements of a fault's effect. Each is a field in the value of the nemesis event that confirms
 // the fault (the event marked `done`).
 inline constexpr std::string_view kStoppedProcesses = "stopped_processes";
 inline constexpr std::string_view kKilledProcesses = "killed_processes";
 inline constexpr std::string_view kLostBytes = "lost_bytes";
+inline constexpr std::string_view kExposedFiles = "exposed_files";  // on the disks that lost their power
 inline constexpr std::string_view kUnsyncedChanges = "unsynced_changes";
 inline constexpr std::string_view kDamagedFiles = "damaged_files";
 inline constexpr std::string_view kResetConnections = "reset_connections";
@@ -36,7 +40,7 @@ inline constexpr std::string_view kEvictions = "evictions";
 // - A fault had an effect if its main measurement, such as the number of dropped packets, is above 0. So wiping an
 //   empty disk counts as no effect, even though the node was killed.
 // - Faults that one event ends together count as one fault, such as several partitions followed by one heal.
-// The checker's verdict is always `reported`, which never changes the verdict of the run.
+// - A fault that was skipped, or that ended in an error, never began.
 bool has_measured_faults(const CheckerInput& input);
 Result check_fault_effects(const CheckerInput& input);
 

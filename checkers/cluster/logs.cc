@@ -86,7 +86,7 @@ Result check_logs(const CheckerInput& input) {
   }
   result.evidence = {{"lines read", lines}, {"patterns", static_cast<int64_t>(patterns.size())}};
   result.details.set("lines", std::move(listed));
-  if (lines > 0 && !patterns.empty()) result.verdict = Verdict::kValid;
+  result.conclude({"lines", patterns.empty() ? 0 : lines});
   result.summary = patterns.empty() ? "no pattern was given"
                    : lines == 0     ? "no log was given"
                                     : fmt::format("{} of {} in {} {}", findings.count(), count(lines, "line"),

@@ -90,7 +90,7 @@ Result check_messages(const CheckerInput& input) {
         return witness;
       });
     } else if (result.verdict == Verdict::kReported) {
-      result.verdict = Verdict::kValid;
+      result.conclude({"operations", operations});
     }
   }
   findings.move_into(result);

@@ -140,7 +140,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
 
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
-  if (compared_ > 0) result_.verdict = Verdict::kValid;
+  result_.conclude({"reads after a transfer", compared_});
   result_.summary = compared_ == 0 ? "no two reads with a transfer between them"
                     : findings_.count() == 0
                         ? fmt::format("{} showed the same total", count(reads_, "read"))

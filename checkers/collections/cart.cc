@@ -51,6 +51,7 @@ class CartChecker {
   // Violations that no way of merging conflicts allows: invented or doubled items, wrong quantities.
   Findings dishonest_;
   int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, removals_ = 0, lost_ = 0, returned_ = 0;
+  int64_t excused_ = 0, in_doubt_ = 0;
   // The first few additions that were lost, and the first few that reappeared after their removal.
   List lost_names_, returned_names_;
   struct FinalRead {
@@ -188,11 +189,14 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
     if (missed == nullptr) missed = final.read;
     without.push_back(final.read->node());
   }
-  judged_ += judged;
+  ++(judged ? judged_ : excused_);
   if (missed == nullptr) return;
   // Do not report an addition that only some final reads miss if the harness was short of CPU time. The harness may
   // then have read from a node before that node had caught up.
-  if (without.size() < finals_.size() && input_.starved()) return;
+  if (without.size() < finals_.size() && input_.starved()) {
+    ++in_doubt_;
+    return;
+  }
   ++lost_;
   name(lost_names_, addition);
   if (input_.terms.lost_additions.status != Promise::Status::kPromised) return;
@@ -314,7 +318,7 @@ Result CartChecker::check() {
 // Names the reason why an anomaly is expected in this run: either the way the store merges conflicting versions, or
 // replicas that are never repaired.
 std::string CartChecker::expected_of(std::string_view merge) const {
-  const std::string& used = input_.history.test.merge;
+  const std::string& used = input_.terms.merge;
   return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";
 }
 
@@ -355,9 +359,10 @@ void CartChecker::summarize() {
   const bool returned_judged = input_.terms.returned_items.status == Promise::Status::kPromised;
   dishonest_.move_into(result_);  // report invented and wrong items first, because they may cause other violations
   violations_.move_into(result_);
-  if (result_.verdict != Verdict::kInvalid) {
-    if (judged_ > 0) result_.verdict = lost_judged ? Verdict::kValid : Verdict::kReported;
-  }
+  result_.conclude({"additions that had to be there at the end", judged_}, lost_judged);
+  result_.leave_out(LostDisks::kExcusedWrites, excused_);
+  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  if (in_doubt_ > 0 && lost_judged) result_.doubt();
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
@@ -382,6 +387,11 @@ void CartChecker::summarize() {
 }  // namespace
 
 Result check_cart(const CheckerInput& input) { return CartChecker(input, "cart").check(); }
-Result check_set(const CheckerInput& input) { return CartChecker(input, "set").check(); }
+Result check_set(const CheckerInput& input) {
+  const std::vector<Operation>& all = input.operations.all();
+  const bool tagged =
+      std::any_of(all.begin(), all.end(), [](const Operation& each) { return !item_of(each.argument()).is_null(); });
+  return tagged || !input.history.test.workload.empty() ? CartChecker(input, "set").check() : check_last_read(input);
+}
 
 }  // namespace checkers

@@ -8,6 +8,7 @@ namespace checkers {
 Result check_cart(const CheckerInput& input);
 Result check_set(const CheckerInput& input);
 Result check_set_full(const CheckerInput& input);
+Result check_last_read(const CheckerInput& input);  // Jepsen's checker `set`: set-full, of the last read alone
 Result check_strong_set(const CheckerInput& input);
 Result check_queue(const CheckerInput& input);
 Result check_total_queue(const CheckerInput& input);

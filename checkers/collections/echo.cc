@@ -28,7 +28,7 @@ Result check_echo(const CheckerInput& input) {
     });
   }
   result.evidence = {{"messages sent", sent}, {"messages answered", answered}};
-  if (answered > 0) result.verdict = Verdict::kValid;
+  result.conclude({"answers", answered});
   result.summary = answered == 0 ? "no message was answered"
                                  : fmt::format("{} answered, {} of them with something else",
                                                count(answered, "message"), findings.count());

@@ -154,7 +154,9 @@ Result check_kafka(const CheckerInput& input) {
   }
   if (const int64_t others = findings.count() - lost; others > 0)
     result.summary += "; " + count(others, "contradiction") + " about offsets";
-  if (judged > 0 && (killed || unjudged == 0)) result.verdict = Verdict::kValid;
+  result.conclude({"messages that had to be polled", judged});
+  result.leave_out(LostDisks::kLateOperations, input.operations_after(killed));
+  if (!killed && unjudged > 0) result.doubt();
   findings.move_into(result);
   return result;
 }

@@ -68,7 +68,7 @@ class WholeLogJudge {
  public:
   WholeLogJudge(const CheckerInput& input, const KeyOperations& of_key, LogTally& tally)
       : input_(input),
-        linearizable_(input.history.test.mode == "lin"),
+        linearizable_(input.terms.guarantees.linearizable()),
         key_(of_key.key),
         log_(of_key, input.lost_disks),
         tally_(tally),
@@ -236,9 +236,9 @@ std::string log_summary(const LogTally& tally) {
 
 }  // namespace
 
-std::vector<Promise> log_promises(const TestInfo& test, const std::string& limit) {
+std::vector<Promise> log_promises(const Guarantees& guarantees, const std::string& limit) {
   using Status = Promise::Status;
-  const bool linearizable = test.mode == "lin";
+  const bool linearizable = guarantees.linearizable();
   return {{"log", Status::kPromised,
            "a record that was acknowledged or read stays at its offset, once; reads show the log in order and without "
            "holes" +
@@ -266,10 +266,9 @@ Result check_log(const CheckerInput& input) {
   if (in_doubt)
     result.summary +=
         fmt::format("; the harness was starved: its timers were {} late", duration(input.history.lateness));
-  // A valid verdict needs evidence: some record that a final read had to show. If lost disks may have erased a log, a
-  // read from before the loss is enough.
-  const bool has_evidence = tally.judged > 0 || (tally.excused_logs > 0 && tally.reads > 0);
-  if (has_evidence && tally.unread_logs == 0 && !in_doubt) result.verdict = Verdict::kValid;
+  result.conclude({"records that had to be there at the end", tally.judged});
+  result.leave_out("logs that nodes may have lost with their data", tally.excused_logs);
+  if (tally.unread_logs > 0 || in_doubt) result.doubt();
   tally.losses.move_into(result);
   tally.contradictions.move_into(result);
   return result;

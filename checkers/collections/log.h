@@ -16,7 +16,7 @@ inline constexpr std::string_view kLogPromise =
 
 // Returns this checker's rows for the table of the run's guarantees. `limit` is appended to the wording of a guarantee,
 // to state its exception for lost disks. `limit` may be empty.
-std::vector<Promise> log_promises(const TestInfo& test, const std::string& limit);
+std::vector<Promise> log_promises(const Guarantees& guarantees, const std::string& limit);
 
 Result check_log(const CheckerInput& input);
 

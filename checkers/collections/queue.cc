@@ -54,7 +54,7 @@ class Queues {
   Result result_;
   Findings findings_;
   int64_t put_in_ = 0, acknowledged_ = 0, taken_ = 0, lost_ = 0, left_ = 0, excused_ = 0, unexpected_ = 0,
-          duplicated_ = 0, recovered_ = 0;
+          duplicated_ = 0, recovered_ = 0, undone_ = 0;
   List lost_values_, unexpected_values_, duplicated_values_, recovered_values_;
 };
 
@@ -80,7 +80,7 @@ void Queues::check(const KeyOperations& key) {
       Element& element = element_of(operation->argument());
       put_in_ += !operation->failed();
       acknowledged_ += operation->ok();
-      element.acknowledged += operation->ok() && !may_be_undone(*operation);
+      if (operation->ok()) ++(may_be_undone(*operation) ? undone_ : element.acknowledged);
       if (operation->failed()) {
         if (element.failed == nullptr) element.failed = operation;
       } else {
@@ -210,7 +210,10 @@ void Queues::summarize() {
   result_.details.set("unexpected", std::move(unexpected_values_));
   result_.details.set("duplicated", std::move(duplicated_values_));
   result_.details.set("recovered", std::move(recovered_values_));
-  if (total_ ? acknowledged_ > 0 : taken_ > 0) result_.verdict = Verdict::kValid;
+  result_.conclude(total_ ? Evidence{"elements that had to come out", acknowledged_ - undone_ - excused_}
+                          : Evidence{"elements taken out", taken_});
+  result_.leave_out(LostDisks::kExcusedWrites, undone_);
+  result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
   const bool imported = input_.history.test.workload.empty();
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;

@@ -1,6 +1,6 @@
 // The checkers `set-full` and `strong-set`, for grow-only sets of unique elements that are read as a whole. `set-full`,
 // as in Jepsen, demands that an element stays in the set once it was acknowledged or read. `strong-set` demands that
-// reads are linearizable.
+// reads are linearizable; in the harness's own runs it also takes removals (removed_members.h).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include "checkers/cluster/messages.h"
 #include "checkers/collections/checks.h"
 #include "checkers/collections/growing_set.h"
+#include "checkers/collections/removed_members.h"
 #include "checkers/common/seen_too_early.h"
 #include "checkers/explain.h"
 #include "checkers/formats/value_ids.h"
@@ -21,16 +22,16 @@ bool is_among(const List& list, const Value& value) { return std::find(list.begi
 class GrowingSets {
  public:
   GrowingSets(const CheckerInput& input, std::string name, bool strong)
-      : input_(input), strong_(strong), result_(result_of(std::move(name), "")) {
+      : input_(input),
+        strong_(strong),
+        members_(input.history.test.workload == "set"),
+        result_(result_of(std::move(name), "")) {
     result_.promise =
         strong ? "sets are linearizable: each read shows exactly what was added before some moment during that read"
                : "an element once known is in every later read, and no read shows what nobody added";
   }
 
   Result check();
-  // Makes the checker expect the format of the harness's `set` workload. There, an element is the field "member" of a
-  // value; the value's tags are ignored.
-  void take_members() { members_ = true; }
 
  private:
   struct Element {
@@ -46,6 +47,7 @@ class GrowingSets {
     return f == "add" || f == "broadcast" || f == "write";
   }
   const Value& element_in(const Value& value) const { return members_ ? value["member"] : value; }
+  std::vector<const Operation*> judged_part(const KeyOperations& key);
   bool fits(const KeyOperations& key);
   void load(const KeyOperations& key);
   void load_read(const Operation& read);
@@ -58,8 +60,9 @@ class GrowingSets {
   std::string named(size_t e) const { return excerpt(to_json(*elements_[e].value)); }
 
   const CheckerInput& input_;
+  const Nanos began_ = input_.judging.now();
   const bool strong_;
-  bool members_ = false;
+  const bool members_;  // in the harness's own runs, an element is the field "member" of a value
   Result result_;
   Findings findings_;
 
@@ -69,8 +72,10 @@ class GrowingSets {
   std::vector<Element> elements_;
   std::vector<const Operation*> reads_;
   GrowingSet set_;
+  RemovedMembers removed_;
 
   std::string unfit_;
+  int64_t late_reads_ = 0, removed_judged_ = 0, undecided_ = 0;
   int64_t attempted_ = 0, acknowledged_ = 0, all_reads_ = 0, stable_ = 0, lost_ = 0, never_read_ = 0, stale_ = 0,
           flickered_ = 0, recovered_ = 0, unexpected_ = 0, duplicates_ = 0;
   std::vector<int64_t> stable_after_, lost_after_;
@@ -82,6 +87,30 @@ void GrowingSets::name(std::string_view list, const Value& value) {
   auto found = std::find_if(named_.begin(), named_.end(), [&](const auto& entry) { return entry.first == list; });
   if (found == named_.end()) found = named_.insert(found, {std::string(list), {}});
   if (found->second.size() < kListed) found->second.push_back(value);
+}
+
+// The operations that are judged as a set that only grows. Judges the members with removals on the way.
+std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key) {
+  std::vector<const Operation*> part(key.operations.begin(), key.operations.end());
+  if (result_.checker == "set") {
+    const auto is_answered_read = [](const Operation* each) { return each->f() == "read" && each->ok(); };
+    const auto found = std::find_if(part.rbegin(), part.rend(), is_answered_read);
+    const Operation* last = found == part.rend() ? nullptr : *found;
+    std::erase_if(part, [&](const Operation* each) { return is_answered_read(each) && each != last; });
+  }
+  if (!members_ || !strong_) return part;
+  part = input_.lost_disks.while_kept(key);
+  late_reads_ += std::ssize(key.operations) - std::ssize(part);
+  Judging search = input_.judging;
+  search.time_budget -= input_.judging.now() - began_;  // all sets share one budget
+  search.progress = nullptr;
+  removed_ = judge_removed_members(part, search, findings_);
+  removed_judged_ += removed_.judged;
+  undecided_ += removed_.undecided;
+  std::erase_if(part, [this](const Operation* each) {
+    return each->f() == "remove" || (adds(*each) && removed_.has(each->argument()));
+  });
+  return part;
 }
 
 bool GrowingSets::fits(const KeyOperations& key) {
@@ -147,6 +176,7 @@ void GrowingSets::load_read(const Operation& read) {
   loaded.shown = Bitmap(set_.adds.size());
   Bitmap twice(set_.adds.size());
   for (const Value& shown : read.result().list()) {
+    if (removed_.has(shown)) continue;
     const Value& value = element_in(shown);
     const uint32_t id = ids_.find(value);
     const size_t place = id != kNoNumber ? places_[id] : elements_.size();
@@ -290,8 +320,9 @@ Result GrowingSets::check() {
   ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
-    if (!fits(key)) break;
-    load(key);
+    const std::vector<const Operation*> part = judged_part(key);
+    if (!fits({key.key, part})) break;
+    load({key.key, part});
     judge_fates();
     if (strong_) judge_strength();
   }
@@ -315,7 +346,10 @@ void GrowingSets::summarize() {
   for (auto& [list, values] : named_) result_.details.set(list + " elements", std::move(values));
   result_.details.set("stable_after_ns", quantiles(stable_after_));
   result_.details.set("lost_after_ns", quantiles(lost_after_));
-  if (stable_ > 0) result_.verdict = Verdict::kValid;
+  result_.conclude({"elements that reads had to show", stable_ + lost_ + removed_judged_});
+  result_.leave_out("reads after too many nodes had lost their data", late_reads_);
+  result_.leave_out("members whose search ran out of budget", undecided_);
+  if (undecided_ > 0) result_.doubt();
   findings_.move_into(result_);
   result_.summary =
       all_reads_ == 0 ? "no read succeeded"
@@ -324,7 +358,7 @@ void GrowingSets::summarize() {
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
   if (unexpected_ > 0 && !input_.judging.initial && input_.history.test.workload.empty())
     result_.summary += "; if the set was not empty at first, list its elements with --initial";
-  if (strong_ && all_reads_ > 0)
+  if (strong_ && result_.verdict != Verdict::kUnknown)
     result_.summary += findings_.count() > 0
                            ? fmt::format("; not linearizable: {}", count(findings_.count(), "violation"))
                            : "; linearizable";
@@ -334,11 +368,9 @@ void GrowingSets::summarize() {
 
 Result check_set_full(const CheckerInput& input) { return GrowingSets(input, "set-full", false).check(); }
 
-Value stable_latencies(const CheckerInput& input) {
-  GrowingSets sets(input, "set-full", false);
-  sets.take_members();
-  return sets.check().details["stable_after_ns"];
-}
+Result check_last_read(const CheckerInput& input) { return GrowingSets(input, "set", false).check(); }
+
+Value stable_latencies(const CheckerInput& input) { return check_set_full(input).details["stable_after_ns"]; }
 
 Result check_strong_set(const CheckerInput& input) { return GrowingSets(input, "strong-set", true).check(); }
 

@@ -16,7 +16,7 @@ Result check_unique_ids(const CheckerInput& input) {
   ValueIds ids;
   // Per id: the first operation that received the id, and how many operations received the id.
   std::vector<std::pair<const Operation*, int64_t>> first;
-  int64_t attempted = 0, acknowledged = 0, duplicates = 0;
+  int64_t attempted = 0, acknowledged = 0, duplicates = 0, excused = 0;
   Value low, high;
   ProgressMeter progress(input.judging, "unique-ids", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
@@ -32,6 +32,11 @@ Result check_unique_ids(const CheckerInput& input) {
     }
     const size_t id = ids.id(value);
     if (id == first.size()) first.emplace_back(&operation, 0);
+    // Maelstrom's nodes have no disk, and must find unique ids without one.
+    if (first[id].second == 1 && input.terms.black_box && input.lost_disks.excuse(*first[id].first, operation.end())) {
+      ++excused;
+      first[id] = {&operation, 0};
+    }
     if (++first[id].second != 2) continue;
     ++duplicates;
     findings.add([&] {
@@ -48,11 +53,12 @@ Result check_unique_ids(const CheckerInput& input) {
   result.evidence = {{"ids asked for", attempted}, {"ids handed out", acknowledged}};
   result.details.set("duplicated", std::move(duplicated));
   result.details.set("range", List{low, high});
-  if (acknowledged > 0) result.verdict = Verdict::kValid;
-  result.summary = acknowledged == 0 ? "no id was handed out"
-                   : duplicates == 0
-                       ? fmt::format("{} handed out, all different", count(acknowledged, "id"))
-                       : fmt::format("{} handed out, {} of them more than once", count(acknowledged, "id"), duplicates);
+  result.conclude({"ids", acknowledged});
+  result.leave_out("ids handed out again after nodes had lost their data", excused);
+  result.summary = acknowledged == 0           ? "no id was handed out"
+                   : duplicates + excused == 0 ? fmt::format("{} handed out, all different", count(acknowledged, "id"))
+                                               : fmt::format("{} handed out, {} of them more than once",
+                                                             count(acknowledged, "id"), duplicates + excused);
   findings.move_into(result);
   return result;
 }

@@ -46,6 +46,8 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
                      bool kill_loses_disk)
     : replicas_(replicas) {
+  if (const auto& declared = history.test.guarantees)
+    spare_ = declared->spare_disks(static_cast<int>(history.test.nodes.size()));
   std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited
   for (const NodeExit& exit : history.exits) {
     ends[exit.node].push_back(exit.time);
@@ -89,7 +91,8 @@ std::optional<Nanos> LostDisks::beyond(int nodes) const {
   return std::nullopt;
 }
 
-// True if the disks lost between the start of `write` and `until` may have held all its copies. There are three cases:
+// True if the disks lost between the start of `write` and `until` may have held all its copies. For a store that
+// declares its guarantees, that takes more disks than it can spare. For Dynamo there are three cases:
 // - W of the nodes that acknowledged the write lost their disks.
 // - Any W nodes lost their disks, and it is unknown which nodes hold the write. That is unknown if the write used
 //   hinted handoff or has no field `acks`.
@@ -104,12 +107,25 @@ bool LostDisks::excuse(const Operation& write, Nanos until) const {
   int lost_acks = 0;
   for (; loss != losses_.end() && loss->first <= until; ++loss) {
     if (!lost.insert(loss->second).second) continue;
-    if (count(lost) >= replicas_) return true;
+    if (count(lost) > spare_.value_or(replicas_ - 1)) return true;
     lost_acks +=
         std::any_of(acks.begin(), acks.end(), [&](const Value& node) { return node.string() == loss->second; });
   }
   const bool anywhere = acks.empty() || write.field("hints").integer() > 0;
-  return (anywhere ? count(lost) : lost_acks) >= write.w;
+  return !spare_ && (anywhere ? count(lost) : lost_acks) >= write.w;
+}
+
+std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) const {
+  std::vector<const Operation*> kept(key.operations.begin(), key.operations.end());
+  std::erase_if(
+      kept, [&](const Operation* each) { return each->f() == "read" && excuse(*key.operations.front(), each->end()); });
+  return kept;
+}
+
+int64_t CheckerInput::operations_after(std::optional<Nanos> time) const {
+  if (!time) return 0;
+  return std::count_if(operations.all().begin(), operations.all().end(),
+                       [&time](const Operation& each) { return each.end() > *time; });
 }
 
 }  // namespace checkers

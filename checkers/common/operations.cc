@@ -71,7 +71,12 @@ TestInfo settings_of(const History& history, const Judging& judging) {
   return test;
 }
 
-Defaults::Defaults(const TestInfo& test) : r(test.read_quorum), w(test.write_quorum), strict(is_strict(test.mode)) {}
+Defaults::Defaults(const TestInfo& test) : fixed(test.guarantees.has_value()) {
+  strict = test.guarantees ? test.guarantees->order != Guarantees::Order::kEventual : is_strict(test.mode);
+  if (fixed) return;
+  r = test.read_quorum;
+  w = test.write_quorum;
+}
 
 void settle(Operation& operation, const Defaults& defaults) {
   operation.invoked = operation.invocation->index;
@@ -90,11 +95,11 @@ void settle(Operation& operation, const Defaults& defaults) {
     if (event == nullptr) continue;
     for (const auto& [text, value] : event->fields.map()) {
       const std::string_view name = text;
-      if (name == "r" && !value.is_null()) operation.r = quorum(value, defaults.r);
-      if (name == "w" && !value.is_null()) operation.w = quorum(value, defaults.w);
-      if (name == "mode" && !value.is_null())
-        operation.strict = value.is_string() ? is_strict(value.string()) : defaults.strict;
       operation.may_be_final |= name == "final" || name == "final?";
+      if (defaults.fixed || value.is_null()) continue;
+      if (name == "r") operation.r = quorum(value, defaults.r);
+      if (name == "w") operation.w = quorum(value, defaults.w);
+      if (name == "mode") operation.strict = value.is_string() ? is_strict(value.string()) : defaults.strict;
     }
   }
 }

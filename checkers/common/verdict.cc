@@ -1,5 +1,7 @@
 #include "checkers/verdict.h"
 
+#include <algorithm>
+
 namespace checkers {
 namespace {
 
@@ -20,15 +22,23 @@ Value to_value(const Witness& witness) {
   return out;
 }
 
+Value to_value(const std::vector<Evidence>& counts) {
+  Value out{Map{}};
+  for (const Evidence& item : counts) {
+    if (!item.what.empty()) out.set(item.what, item.count);
+  }
+  return out;
+}
+
 Value to_value(const Result& result) {
   Value out;
   out.set("checker", result.checker);
   out.set("verdict", to_string(result.verdict));
   out.set("promise", result.promise);
   out.set("summary", result.summary);
-  Value evidence{Map{}};
-  for (const Evidence& item : result.evidence) evidence.set(item.what, item.count);
-  out.set("evidence", std::move(evidence));
+  out.set("evidence", to_value(result.evidence));
+  out.set("examined", to_value(std::vector{result.examined}));
+  out.set("left_out", to_value(result.left_out));
   out.set("violations", result.violations);
   List witnesses;
   for (const Witness& witness : result.witnesses) witnesses.push_back(to_value(witness));
@@ -53,12 +63,40 @@ std::string_view to_string(Verdict verdict) {
   return "unknown";
 }
 
+void Result::conclude(Evidence what_was_examined, bool promised) {
+  examined = std::move(what_was_examined);
+  verdict = verdict_of(violations, examined.count);
+  if (verdict == Verdict::kValid && !promised) verdict = Verdict::kReported;
+}
+
+void Result::doubt() {
+  if (verdict != Verdict::kInvalid) verdict = Verdict::kUnknown;
+}
+
+void Result::leave_out(std::string what, int64_t count) {
+  if (count > 0) left_out.push_back({std::move(what), count});
+}
+
+std::vector<std::string> not_tested(const Judgement& judgement) {
+  std::vector<std::string> lines;
+  for (const Result& result : judgement.results) {
+    for (const auto& [what, number] : result.left_out) {
+      std::string line = what + ": " + std::to_string(number);
+      if (std::find(lines.begin(), lines.end(), line) == lines.end()) lines.push_back(std::move(line));
+    }
+  }
+  for (const std::string& nemesis : judgement.nemeses_left_out) lines.push_back("nemesis " + nemesis);
+  return lines;
+}
+
 Value to_value(const Judgement& judgement) {
   Value out;
   out.set("verdict", to_string(judgement.verdict));
   List results;
   for (const Result& result : judgement.results) results.push_back(to_value(result));
   out.set("results", std::move(results));
+  const std::vector<std::string> untested = not_tested(judgement);
+  out.set("not_tested", List(untested.begin(), untested.end()));
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include "checkers/counter/counter_blame.h"
 #include "checkers/counter/counter_final.h"
 #include "checkers/counter/counter_interval.h"
+#include "checkers/counter/counter_pairs.h"
 #include "checkers/counter/counter_sums.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -40,6 +41,7 @@ class CounterChecker {
   void index_dumps();
   void judge_one_object(const KeyOperations& key, const CounterHistory& counter);
   void check_bounds(const CounterHistory& counter);
+  void check_order(const KeyOperations& key);
   void check_finals(const CounterHistory& counter, std::string_view key);
   void report_final(const CounterHistory& counter, const Operation& read, const CounterFinal& final);
   std::optional<CounterSums> held(const Operation& read) const;
@@ -60,7 +62,7 @@ class CounterChecker {
   Findings findings_;
   std::unordered_map<std::string_view, std::vector<std::pair<const Dump*, const Record*>>> dumped_;
   int64_t acknowledged_ = 0, indeterminate_ = 0, reads_ = 0, final_reads_ = 0, numbers_ = 0, unread_keys_ = 0,
-          sessions_ = 0, lost_ = 0, doubled_ = 0;
+          sessions_ = 0, lost_ = 0, doubled_ = 0, must_count_ = 0, excused_ = 0, in_doubt_ = 0;
 };
 
 void CounterChecker::index_dumps() {
@@ -90,6 +92,17 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
                       describe_with_end(*read), above ? "above" : "below", read->returned, bound, value, guess.words));
     });
   }
+}
+
+// For a store that promises to be linearizable.
+void CounterChecker::check_order(const KeyOperations& key) {
+  const std::vector<const Operation*> kept = input_.lost_disks.while_kept(key);
+  const CounterHistory counter({key.key, kept}, input_.terms.identified);
+  const auto counts_once = [&counter](const Operation* add) { return counter.most(*add) == add->argument().integer(); };
+  const int64_t known = findings_.count();
+  if (std::all_of(counter.adds().begin(), counter.adds().end(), counts_once))
+    check_counter_reads(counter, findings_, judged_);
+  if (findings_.count() == known) check_pairs_of_reads(counter, findings_);
 }
 
 void CounterChecker::report_final(const CounterHistory& counter, const Operation& read, const CounterFinal& final) {
@@ -161,6 +174,9 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
     unread_keys_ += !counter.adds().empty();
     return;
   }
+  for (const Operation* add : counter.adds()) {
+    if (add->ok()) ++(input_.lost_disks.excuse(*add, reads.front()->end()) ? excused_ : must_count_);
+  }
   const Operation* differing = nullptr;
   std::set<int64_t> reported;  // the wrong values reported so far; each counts once, however many nodes return it
   std::optional<CounterFinal> final;
@@ -176,7 +192,10 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
   // Final reads must agree with each other. Imported histories are exempt: a third-party store may have applied an
   // increment of unknown outcome on only some of its nodes.
-  if (differing != nullptr && !imported_ && input_.terms.mended && !input_.starved()) {
+  if (differing == nullptr || imported_ || !input_.terms.mended) return;
+  if (input_.starved()) {
+    ++in_doubt_;
+  } else {
     findings_.add([&] {
       const Operation& first = *reads.front();
       return make_witness("final values differ", {&first, differing},
@@ -316,7 +335,8 @@ Result CounterChecker::check() {
     const int64_t initial = imported_ && input_.judging.initial ? input_.judging.initial->integer() : 0;
     const CounterHistory counter(key, input_.terms.identified, initial);
     for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
-    for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
+    for (const Operation* read : counter.reads())
+      numbers_ += read->result().is_int() && counter.adds().size() + counter.failed().size() > 0;
     if (imported_ && !finals_marked_) {
       judge_one_object(key, counter);
     } else {
@@ -324,6 +344,10 @@ Result CounterChecker::check() {
     }
     check_finals(counter, key.key);
     check_sessions(counter, key.key);
+  }
+  // A lost or doubled increment puts reads out of order too, and is the better proof.
+  if (findings_.count() == 0 && input_.terms.one_object.status == Promise::Status::kPromised) {
+    for (const KeyOperations& key : input_.operations.by_key()) check_order(key);
   }
   summarize();
   return std::move(result_);
@@ -347,9 +371,9 @@ void CounterChecker::summarize() {
                         {"final reads", final_reads_},
                         {"reads bounded", reads_}};
     const int64_t judged = judged_.by_interval + final_reads_;
-    if (judged > 0 && numbers_ > 0) result_.verdict = Verdict::kValid;
-    result_.summary = numbers_ == 0 ? "no read returned a number"
-                      : judged == 0 ? "no final read succeeded"
+    result_.conclude({"reads of a counter with increments", std::min(judged, numbers_)});
+    result_.summary = numbers_ + findings_.count() == 0 ? "no read returned a number of a counter with increments"
+                      : judged == 0                     ? "no final read succeeded"
                       : findings_.count() == 0
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));
@@ -360,12 +384,18 @@ void CounterChecker::summarize() {
     findings_.move_into(result_);
     return;
   }
+  result_.conclude({"increments that final reads were compared with", must_count_});
+  result_.leave_out(LostDisks::kExcusedWrites, excused_);
+  result_.leave_out("counters without a final read", unread_keys_);
+  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  if (in_doubt_ > 0) result_.doubt();
   if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (acknowledged_ == 0) {
     result_.summary = "no increment was acknowledged";
+  } else if (must_count_ + findings_.count() == 0) {
+    result_.summary = "no acknowledged increment had to count at the end";
   } else {
-    result_.verdict = Verdict::kValid;
     result_.summary = fmt::format(
         "{} within what {} and {} allow", findings_.count() == 0 ? "final values are" : "not all values are",
         count(acknowledged_, "acknowledged increment"), count(indeterminate_, "indeterminate one"));

@@ -22,11 +22,6 @@ std::string_view durability_rule(const std::string& workload, const Terms& terms
   return "";
 }
 
-// Maelstrom's transaction workloads promise an isolation level, but not that the nodes ever converge.
-bool some_nodes_may_miss(const TestInfo& test) {
-  return test.has("standard-streams") && (test.workload == "append" || test.workload == "txn-register");
-}
-
 std::string durability_summary(const DurabilityTally& tally) {
   const bool bank = tally.input.history.test.workload == "bank";
   if (!tally.unfit.empty()) return tally.unfit;
@@ -47,10 +42,26 @@ std::string durability_summary(const DurabilityTally& tally) {
   return summary;
 }
 
+int64_t excused_writes(const CheckerInput& input) {
+  if (!input.lost_disks.any()) return 0;
+  const std::vector<Operation>& all = input.operations.all();
+  return std::count_if(all.begin(), all.end(), [&](const Operation& each) {
+    const std::vector<KeyStep> steps = steps_of(each);
+    const bool writes = each.f() == "txn"
+                            ? std::any_of(steps.begin(), steps.end(), [](const KeyStep& step) { return step.writes; })
+                            : each.f() != "read";
+    return writes && each.ok() && input.lost_disks.excuse(each, all.back().end());
+  });
+}
+
 }  // namespace
 
-bool wrong_clocks_choose(const TestInfo& test, const Terms& terms) {
-  return terms.by_clock && expects(test, Effect::kClockOff);
+bool DurabilityTally::clocks_were_wrong(const Operation& write) const {
+  if (!input.history.test.guarantees) return expects(input.history.test, Effect::kClockOff);
+  const std::vector<const Event*>& faults = input.operations.faults();
+  return std::any_of(faults.begin(), faults.end(), [&write](const Event* fault) {
+    return fault->index < write.returned && effect_of(*fault) == Effect::kClockOff;
+  });
 }
 
 bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
@@ -61,7 +72,7 @@ bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
-  if (!input.terms.finals_complete || (missed.size() < reads && some_nodes_may_miss(input.history.test))) {
+  if (!input.terms.finals_complete || (missed.size() < reads && !input.terms.guarantees.converges)) {
     ++lost_as_expected;
     return;
   }
@@ -126,11 +137,11 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Terms& term
   } else if (expects(test, Effect::kDiskLost)) {
     rows.push_back({"durability", Status::kNotJudged, "writes that lost disks may have taken"});
   }
-  if (some_nodes_may_miss(test)) {
+  if (!terms.guarantees.converges) {
     rows.push_back({"durability", Status::kExpected,
                     "some nodes may miss a write that another one shows: Maelstrom's transactions need not converge"});
   }
-  if (test.workload != "append" && test.workload != "bank" && wrong_clocks_choose(test, terms)) {
+  if (test.workload != "append" && test.workload != "bank" && terms.by_clock && expects(test, Effect::kClockOff)) {
     rows.push_back({"durability", Status::kExpected,
                     "wrong clocks may choose an earlier write over a later one; such writes are counted"});
   }
@@ -168,15 +179,16 @@ Result check_durability(const CheckerInput& input) {
                      {"final reads", tally.final_reads}};
   result.details.set("lost writes", tally.lost + tally.lost_as_expected);
   result.summary = durability_summary(tally);
+  result.conclude({"writes that had to be there at the end", tally.judged},
+                  rows.front().status == Promise::Status::kPromised);
+  result.leave_out(LostDisks::kExcusedWrites, excused_writes(input));
+  if (tally.in_doubt || !tally.unfit.empty()) result.doubt();
   if (tally.in_doubt) {
     result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
                                   duration(input.history.lateness));
-  } else if (tally.unfit.empty() && tally.final_reads > 0 && tally.acknowledged > 0) {
-    const bool promised = rows.front().status == Promise::Status::kPromised;
-    const bool all_excused = tally.judged == 0 && input.lost_disks.any();
-    if (tally.judged > 0 || all_excused)
-      result.verdict = promised && !all_excused ? Verdict::kValid : Verdict::kReported;
   }
+  if (tally.clocks_may_explain && input.terms.guarantees.order == Guarantees::Order::kEventual)
+    result.summary += "; if the store's clocks choose between writes, declare that with --conflicts last-write-wins";
   tally.findings.move_into(result);
   return result;
 }

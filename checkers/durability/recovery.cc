@@ -123,7 +123,8 @@ const Event* refused_write(const CheckerInput& input) {
 std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
   if (input.starved())
     return fmt::format("the harness was starved: its timers were {} late", duration(input.history.lateness));
-  const std::optional<Nanos> lost = input.lost_disks.beyond(0);
+  const std::optional<Guarantees>& declared = input.history.test.guarantees;
+  const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
   return lost && *lost < limit ? "nodes have lost their data, and may need it to recover" : "";
 }
 
@@ -196,7 +197,7 @@ Result check_recovery(const CheckerInput& input) {
   } else if (answered == 0) {
     result.summary = "no final read succeeded";
   } else {
-    result.verdict = Verdict::kValid;
+    result.conclude({"keys answered at the end", answered});
     result.summary = fmt::format("{} answered after the last fault", count(answered, "key"));
     std::vector<std::string> idle;
     std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),

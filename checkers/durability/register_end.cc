@@ -12,7 +12,7 @@ namespace {
 using Access = KeyEnd::Access;
 
 // Last-write-wins timestamps are often in milliseconds. So two nodes may give the same timestamp to writes that are at
-// most kClockTick apart.
+// most kClockTick apart. For an eventually consistent store, such writes count as concurrent.
 constexpr Nanos kClockTick = std::chrono::milliseconds(1);
 
 // The value that a read shows, or null for the initial value. Runs record a register's read as a list of siblings.
@@ -30,8 +30,9 @@ bool must_replace(const Access& last, const Access& write, const Operation& read
   // - It was retried, and an unanswered attempt can reach the store at any later time.
   // - It need not be durable, for example because too many disks were lost.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
-  const bool same_time =
-      tally.input.terms.by_clock && later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
+  const Terms& terms = tally.input.terms;
+  const bool same_time = (terms.by_clock || (terms.foreign && !terms.strict)) && later.node() != earlier.node() &&
+                         later.start() - earlier.end() <= kClockTick;
   return earlier.returned < later.invoked && !same_time;
 }
 
@@ -61,7 +62,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (source != nullptr && wrong_clocks_choose(tally.input.history.test, tally.input.terms)) {
+    } else if (source != nullptr && tally.input.terms.by_clock && tally.clocks_were_wrong(*last->operation)) {
       by_wrong_clock = true;
     } else {
       if (missed.empty() && source != nullptr && source->operation != last->operation) older = source->operation;
@@ -70,6 +71,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
   }
   tally.lost_as_expected += by_wrong_clock && missed.empty();
   if (missed.empty()) return;
+  tally.clocks_may_explain |= older != nullptr && tally.clocks_were_wrong(*last->operation);
   tally.add_loss(key, *last->operation, fmt::format("wrote {} to key {}", excerpt(to_json(*last->value)), key), missed,
                  end.reads.size(), older);
 }

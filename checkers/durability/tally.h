@@ -31,6 +31,8 @@ struct DurabilityTally {
   // all final reads. Returns false if only some are incorrect and the harness was short of CPU time. The harness may
   // then have read before all nodes had caught up.
   bool is_certain(size_t wrong, size_t reads);
+  // True if a wrong clock may have stamped `write`, or a write before it.
+  bool clocks_were_wrong(const Operation& write) const;
 
   const CheckerInput& input;
   Findings findings;
@@ -38,6 +40,7 @@ struct DurabilityTally {
   int64_t lost_in_places = 0;    // those of `lost` that some final reads do show
   int64_t lost_as_expected = 0;  // lost writes that the run's settings allow
   bool in_doubt = false;
+  bool clocks_may_explain = false;    // a lost write would be excused if the store declared last-write-wins
   std::set<const Operation*> losers;  // the operations with at least one lost write
   std::string unfit;                  // why nothing can be judged; empty if judging is possible
 };
@@ -45,8 +48,5 @@ struct DurabilityTally {
 void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);
 void judge_list_end(const std::string& key, const KeyEnd& end, DurabilityTally& tally);
 void judge_bank_end(DurabilityTally& tally);
-
-// True if the store resolves conflicts by timestamps, and the run has clock faults.
-bool wrong_clocks_choose(const TestInfo& test, const Terms& terms);
 
 }  // namespace checkers

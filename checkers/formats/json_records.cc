@@ -1,6 +1,7 @@
 #include "checkers/formats/json_records.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
@@ -89,6 +90,29 @@ std::vector<Promise> read_promises(Fields& fields, const Value& rows) {
   return promises;
 }
 
+Guarantees read_guarantees(Fields& test, const Value& declared) {
+  Guarantees guarantees;
+  Fields fields(test.check(declared, "guarantees", &Value::is_map, "an object"));
+  const auto& names = Guarantees::kOrderNames;
+  const std::string order = fields.text("order");
+  if (const auto* found = std::find(names.begin(), names.end(), order); found != names.end()) {
+    guarantees.order = static_cast<Guarantees::Order>(found - names.begin());
+  } else {
+    fields.fail("order", fmt::format("the order must be one of {}, found \"{}\"", fmt::join(names, ", "), order));
+  }
+  fields.optional_bool("survives_kill", guarantees.survives_kill);
+  if (!declared["survives_lost_disks"].is_null()) {
+    const int64_t disks = fields.integer("survives_lost_disks");
+    if (disks < 0 || disks > INT32_MAX)
+      fields.fail("survives_lost_disks", fmt::format("{} is no number of disks", disks));
+    guarantees.survives_lost_disks = static_cast<int>(disks);
+  }
+  fields.optional_bool("last_write_wins", guarantees.last_write_wins);
+  fields.optional_bool("converges", guarantees.converges);
+  if (fields.failed()) test.fail("guarantees", "in \"guarantees\": " + fields.reason);
+  return guarantees;
+}
+
 TestInfo read_test(Fields& fields, const Value& record) {
   TestInfo test;
   int64_t version = kHistoryVersion;
@@ -102,7 +126,10 @@ TestInfo read_test(Fields& fields, const Value& record) {
   fields.optional_text("drawn_by", test.drawn_by);
   fields.optional_texts("nemesis", test.nemesis);
   fields.optional_texts("effects", test.effects);
+  fields.optional_bool("needs_faults", test.needs_faults);
+  fields.optional_texts("nemeses_left_out", test.nemeses_left_out);
   fields.optional_text("system", test.system);
+  if (!record["guarantees"].is_null()) test.guarantees = read_guarantees(fields, record["guarantees"]);
   if (const Value& seed = record["seed"]; seed.is_int()) {
     test.seed = static_cast<uint64_t>(seed.integer());
   } else if (seed.is_string()) {  // seeds above 2^63−1 are written as strings

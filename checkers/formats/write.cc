@@ -76,6 +76,16 @@ void append_records(std::string& out, std::string_view name, const std::vector<R
   out += ']';
 }
 
+Value declaration_of(const Guarantees& guarantees) {
+  Value out;
+  out.set("order", Guarantees::kOrderNames.at(static_cast<size_t>(guarantees.order)));
+  out.set("survives_kill", guarantees.survives_kill);
+  if (guarantees.survives_lost_disks) out.set("survives_lost_disks", *guarantees.survives_lost_disks);
+  out.set("last_write_wins", guarantees.last_write_wins);
+  out.set("converges", guarantees.converges);
+  return out;
+}
+
 }  // namespace
 
 Value to_value(const TestInfo& test) {
@@ -85,7 +95,10 @@ Value to_value(const TestInfo& test) {
   if (!test.drawn_by.empty()) out.set("drawn_by", test.drawn_by);
   out.set("nemesis", list_of(test.nemesis));
   if (!test.effects.empty()) out.set("effects", list_of(test.effects));
+  if (test.needs_faults) out.set("needs_faults", true);
+  if (!test.nemeses_left_out.empty()) out.set("nemeses_left_out", list_of(test.nemeses_left_out));
   out.set("system", test.system);
+  if (test.guarantees) out.set("guarantees", declaration_of(*test.guarantees));
   // Numbers above 2^63−1 are not safe in JSON; such a seed is written as a string of digits.
   const bool fits = test.seed <= static_cast<uint64_t>(std::numeric_limits<int64_t>::max());
   out.set("seed", fits ? Value(static_cast<int64_t>(test.seed)) : Value(std::to_string(test.seed)));

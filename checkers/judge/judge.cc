@@ -1,5 +1,6 @@
 // Selects the checkers that fit a history, runs them, and combines their verdicts.
 #include <algorithm>
+#include <utility>
 
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
@@ -20,7 +21,9 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
   const std::string& workload = input.history.test.workload;
   // An imported history names no workload, so select the checkers by the history's data type.
   if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, input.subject.name);
-  const bool fits_mode = checker.mode.empty() || checker.mode == input.history.test.mode;
+  const bool fits_mode = checker.mode.empty() || checker.mode == (input.terms.guarantees.linearizable() ? "lin"
+                                                                  : input.terms.strict                  ? "strict"
+                                                                                                        : "sloppy");
   return fits_mode && (checker.workloads.empty() || contains(checker.workloads, workload));
 }
 
@@ -37,16 +40,42 @@ void cut_short(Result& result) {
   result.summary += "; interrupted: perhaps not all was looked at";
 }
 
+// True if lost disks could excuse a loss, although the store has not said how many of them it survives.
+bool has_undeclared_excuse(const CheckerInput& input) {
+  return !input.terms.guarantees.survives_lost_disks && input.lost_disks.beyond(input.terms.spare_disks);
+}
+
+// An excuse that the store has not declared cannot make it valid. But no store keeps what all its copies have lost, so
+// what only that excuse explains is unknown.
+Result check_without_excuse(const Checker& checker, const CheckerInput& input, const CheckerInput& unexcused) {
+  Result excused = checker.check(input);
+  if (excused.verdict == Verdict::kInvalid) return excused;
+  Result result = checker.check(unexcused);
+  if (result.verdict != Verdict::kInvalid) return result;
+  result.verdict = Verdict::kUnknown;
+  result.leave_out("anomalies of " + result.checker + " that lost disks may explain",
+                   std::exchange(result.violations, 0));
+  result.summary += "; lost disks may explain it, but the target file has no survives_lost_disks";
+  return result;
+}
+
 Judgement run_checkers(const CheckerInput& input) {
+  std::optional<CheckerInput> unexcused;
+  if (has_undeclared_excuse(input)) {
+    Judging how = input.judging;
+    how.lost_disks_excuse = false;
+    unexcused.emplace(input.history, std::move(how));
+  }
   Judgement judgement;
   judgement.subject = input.subject;
+  judgement.nemeses_left_out = input.history.test.nemeses_left_out;
   for (const Checker& checker : table_of_checkers()) {
     if (!wanted(checker, input)) continue;
     if (input.judging.stopped()) {
       judgement.results.push_back(interrupted(checker));
       continue;
     }
-    judgement.results.push_back(checker.check(input));
+    judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     if (input.judging.stopped()) cut_short(judgement.results.back());
   }
   const TestInfo& test = input.history.test;
@@ -98,6 +127,7 @@ std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging
   // (common/subject.cc).
   const History specimens = extract(packed, specimens_of(packed.operations));
   const CheckerInput input(specimens, how, &packed.operations);
+  if (has_undeclared_excuse(input)) return std::nullopt;
   const std::string& subject = input.subject.name;
   if (subject != "register" && subject != "cas-register" && subject != "kv") return std::nullopt;
   for (const Checker& checker : table_of_checkers()) {

@@ -23,7 +23,28 @@ bool has_faults(const TestInfo& test) {
   return std::any_of(test.nemesis.begin(), test.nemesis.end(), [](const std::string& name) { return name != "none"; });
 }
 
+int nodes_of(const TestInfo& test) { return static_cast<int>(test.nodes.size()); }
+int replicas_of(const TestInfo& test) {
+  return test.nodes.empty() ? test.replicas : std::min(test.replicas, nodes_of(test));
+}
+
 double in_seconds(Nanos time) { return std::chrono::duration<double>(time).count(); }
+
+// The guarantees that follow from Dynamo's settings. Older histories describe other stores by such settings, too.
+Guarantees derived_guarantees(const TestInfo& test) {
+  using enum Guarantees::Order;
+  const bool strict = test.mode == "strict", lin = test.mode == "lin";
+  const bool overlap = strict && test.read_quorum + test.write_quorum > replicas_of(test);
+  const bool transactions = test.workload == "append" || test.workload == "txn-register";
+  return {
+      .order = lin       ? kLinearizable
+               : overlap ? kReadAfterWrite
+                         : kEventual,
+      .survives_kill = test.storage != "memory",
+      .survives_lost_disks = std::max(1, test.write_quorum) - 1,
+      .last_write_wins = test.has("sloppy") && !test.has("contexts") && !lin && !(strict && test.has("ordered-writes")),
+      .converges = !(test.has("standard-streams") && transactions)};
+}
 
 Promise convergence_row(const TestInfo& test, const Terms& terms) {
   if (!terms.dumps && test.nodes.size() <= 1) {
@@ -68,7 +89,7 @@ Promise power_cycle_row(const TestInfo& test, const Terms& terms) {
 
 Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
   const int r = test.read_quorum, w = test.write_quorum, n = terms.replicas;
-  if ((test.workload == "cart" || test.workload == "set") && test.merge == "last-write-wins") {
+  if ((test.workload == "cart" || test.workload == "set") && terms.merge == "last-write-wins") {
     return {"quorum-reads", Status::kExpected,
             "reads may miss acknowledged additions: last-write-wins drops what was written concurrently"};
   }
@@ -80,7 +101,7 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: with sloppy quorums a read and a write may meet on no node"};
   }
-  if (terms.black_box)
+  if (terms.black_box && terms.guarantees.linearizable())
     return {
         "quorum-reads", Status::kPromised,
         "a read reflects every write acknowledged before it began: the store promises to be linearizable" + reduced};
@@ -90,7 +111,7 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: conflicts between plain values are resolved by timestamps"};
   }
-  if (terms.foreign && r + w <= n)
+  if (terms.foreign && terms.guarantees.order == Guarantees::Order::kEventual)
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: the store may return old values"};
   if (terms.foreign)
@@ -105,9 +126,10 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
               w, n, reduced)};
 }
 
-Promise sessions_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
+Promise sessions_row(const Terms& terms, const std::string& reduced) {
+  const bool linearizable = terms.guarantees.linearizable();
   const std::string four = "read your writes, monotonic reads, monotonic writes, writes follow reads";
-  if (test.mode == "lin" && reduced.empty()) {
+  if (linearizable && reduced.empty()) {
     return {"sessions", Status::kPromised,
             fmt::format("every session keeps the four guarantees ({}): {}", four,
                         terms.foreign ? "the store promises to be linearizable" : "MODE lin")};
@@ -115,13 +137,13 @@ Promise sessions_row(const TestInfo& test, const Terms& terms, const std::string
   if (terms.foreign) {
     return {"sessions", Status::kExpected,
             fmt::format("reads that are too old for their session are counted ({}): {}", four,
-                        test.mode == "lin" ? "lost memory or a lost disk may take what a session saw"
-                                           : "the store does not promise them")};
+                        linearizable ? "lost memory or a lost disk may take what a session saw"
+                                     : "the store does not promise them")};
   }
   return {"sessions", Status::kExpected,
           "reads that are too old for their session are counted (" + four +
               "): quorums without a write-back may answer new, then old" +
-              (test.mode == "lin" ? ", and a lost disk may take what a session saw" : "")};
+              (linearizable ? ", and a lost disk may take what a session saw" : "")};
 }
 
 Promise availability_row(const TestInfo& test) {
@@ -146,16 +168,16 @@ Promise availability_row(const TestInfo& test) {
 std::string limit_of_writes(const TestInfo& test, const Terms& terms) {
   constexpr const char* kUntilAKill = ", until a node is killed: nothing survives that";
   const bool kills = terms.kill_loses_disk && expects(test, Effect::kDown);
-  if (terms.black_box && terms.kill_loses_disk) return kills ? kUntilAKill : "";
+  if (terms.black_box && terms.kill_loses_disk && terms.spare_disks == 0) return kills ? kUntilAKill : "";
   if (!kills && !expects(test, Effect::kDiskLost)) return "";
-  if (terms.foreign && kills && test.write_quorum <= 1) return kUntilAKill;
+  const int64_t survived = terms.guarantees.spare_disks(nodes_of(test));
+  if (terms.foreign && kills && survived == 0) return kUntilAKill;
   if (terms.foreign) {
-    return fmt::format(", until {} or more have {}", count(test.write_quorum, "node"),
+    return fmt::format(", until {} or more have {}", count(survived + 1, "node"),
                        kills ? "been killed: nodes keep nothing on disk" : "lost their disks");
   }
   return fmt::format(
-      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not judged",
-      std::max(0, test.write_quorum - 1),
+      ", as long as at most W-1 = {} of the nodes that acknowledged it {}; other writes are not judged", survived,
       kills ? "are killed since (a kill loses memory storage)" : "lose their disks since (or are removed)");
 }
 
@@ -174,15 +196,26 @@ Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::st
           ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and "
             "its return"
           : "every operation takes effect at one moment between its call and its return, judged per key";
-  if (terms.black_box && (test.mode == "lin" || test.workload == "lock"))
+  const bool linearizable = terms.guarantees.linearizable();
+  if (terms.black_box && (linearizable || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
-  if (test.mode == "lin" && terms.foreign)
+  if (linearizable && terms.foreign)
     return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(terms))};
-  if (test.mode == "lin") {
+  if (linearizable) {
     return {"linearizable", Status::kPromised,
             text + limit_of_history(terms) + ": a node whose disk is lost is refilled before it answers"};
   }
   return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
+}
+
+// Dynamo has no linearizable sets or counters, and older histories did not promise this much.
+Promise one_object_row(const TestInfo& test, const std::string& reduced) {
+  const Status status = test.guarantees && test.guarantees->linearizable() ? Status::kPromised : Status::kNotJudged;
+  if (test.workload == "counter")
+    return {"counter", status,
+            "a read counts all that an earlier read has counted: the store promises to be linearizable" + reduced};
+  return {"strong-set", status,
+          "each addition, removal and read takes effect at one moment between its call and its return" + reduced};
 }
 
 // Returns the guarantees of a workload for which they depend on no setting, such as unique-ids. They are taken from the
@@ -201,21 +234,23 @@ std::vector<Promise> promises_of_checkers(const std::string& workload) {
 }  // namespace
 
 Terms::Terms(const TestInfo& test)
-    : replicas(test.nodes.empty() ? test.replicas : std::min(test.replicas, static_cast<int>(test.nodes.size()))),
-      strict(test.mode == "strict" || test.mode == "lin"),
+    : guarantees(test.guarantees ? *test.guarantees : derived_guarantees(test)),
+      replicas(replicas_of(test)),
+      merge(test.guarantees ? "observed-remove" : test.merge),
+      strict(Defaults(test).strict),
       dumps(test.has("dump")),
       black_box(test.has("black-box")),
-      foreign(black_box || test.has("standard-streams")),
+      foreign(black_box || test.has("standard-streams") || test.guarantees),
       contexts(test.has("contexts")),
-      by_clock(test.has("sloppy") && !contexts && test.mode != "lin" && !(strict && test.has("ordered-writes"))),
+      by_clock(guarantees.last_write_wins),
       identified(test.has("operation-ids")),
-      kill_loses_disk(test.storage == "memory"),
-      mended(test.experiment.empty() && (test.anti_entropy || !has_faults(test))),
-      finals_complete(mended || test.mode == "lin" || test.read_quorum + test.write_quorum > replicas),
+      kill_loses_disk(!guarantees.survives_kill),
+      mended(test.guarantees || (test.experiment.empty() && (test.anti_entropy || !has_faults(test)))),
+      finals_complete(mended || guarantees.linearizable() || test.read_quorum + test.write_quorum > replicas),
       spare_disks(replicas / 2) {
-  if (black_box && kill_loses_disk) {
-    replicas = 1;  // the store's replication is unknown, so assume that only one node holds each write
-    spare_disks = 0;
+  if (test.guarantees || (black_box && kill_loses_disk)) {
+    replicas = 1;  // how the store replicates is unknown
+    spare_disks = test.guarantees ? guarantees.spare_disks(nodes_of(test)) : 0;
   }
   const std::string reduced = limit_of_writes(test, *this);
   const std::string behind =
@@ -224,8 +259,8 @@ Terms::Terms(const TestInfo& test)
                     "replicas that missed something stay behind, because {}, and R+W = {}+{} does not exceed N = {}",
                     test.experiment.empty() ? "anti-entropy is off" : "quorums do not expand", test.read_quorum,
                     test.write_quorum, replicas);
-  const bool union_merge = test.merge == "union";
-  const bool last_write_wins = test.merge == "last-write-wins";
+  const bool union_merge = merge == "union";
+  const bool last_write_wins = merge == "last-write-wins";
   const std::string bag = test.workload == "set" ? "set" : "cart";
   const std::string item = test.workload == "set" ? "member" : "item";
 
@@ -234,8 +269,8 @@ Terms::Terms(const TestInfo& test)
   quorum_reads = quorum_reads_row(test, *this, reduced);
   availability = availability_row(test);
   crashes = {"crashes", Status::kPromised,
-             "no node ends by itself, and none reports a memory error or a broken assertion (exit code 75, a full or "
-             "failing disk, is no crash)"};
+             std::string("no node ends by itself, and none reports a memory error or a broken assertion") +
+                 (test.guarantees ? "" : " (exit code 75, a full or failing disk, is no crash)")};
 
   lost_additions =
       last_write_wins ? Promise{bag, Status::kExpected,
@@ -286,6 +321,7 @@ Terms::Terms(const TestInfo& test)
                    "every acknowledged element comes out of a queue that is drained, and nothing else does" + reduced};
 
   linearizable = linearizable_row(test, *this, reduced);
+  one_object = one_object_row(test, reduced);
   const std::string until = black_box || reduced.empty() ? reduced : limit_of_history(*this);
   isolation = {test.workload == "append" ? "list-append" : "rw-register", Status::kPromised,
                fmt::format("transactions are isolated as {} demands{}", test.isolation, until)};
@@ -301,7 +337,7 @@ Terms::Terms(const TestInfo& test)
   honest_values = {"siblings", Status::kPromised,
                    contexts ? "no read shows a value that nobody wrote, nor one beside another that was built on it"
                             : "no read shows a value that nobody wrote"};
-  sessions = sessions_row(test, *this, reduced);
+  sessions = sessions_row(*this, reduced);
 }
 
 std::vector<Promise> derive_promises(const TestInfo& test) {
@@ -325,7 +361,8 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   } else if (test.workload == "register") {
     if (terms.contexts) table.push_back(terms.lost_writes);
     // In the linearizable mode ("lin"), linearizability already rules out values that nobody wrote.
-    table.insert(table.end(), {test.mode == "lin" ? terms.linearizable : terms.honest_values, terms.sessions});
+    table.insert(table.end(),
+                 {terms.guarantees.linearizable() ? terms.linearizable : terms.honest_values, terms.sessions});
   } else if (test.workload == "lock") {
     table = {terms.linearizable};
   } else if (test.workload == "append" || test.workload == "txn-register") {
@@ -333,10 +370,12 @@ std::vector<Promise> derive_promises(const TestInfo& test) {
   } else if (test.workload == "queue") {
     table = {terms.elements_once, terms.elements_kept};
   } else if (test.workload == "log") {
-    table = log_promises(test, limit_of_writes(test, terms));
+    table = log_promises(terms.guarantees, limit_of_writes(test, terms));
   } else if (!stored) {
     table = promises_of_checkers(test.workload);
   }
+  if ((test.workload == "set" || test.workload == "counter") && terms.one_object.status == Status::kPromised)
+    table.push_back(terms.one_object);
   if (stored) table.push_back(terms.quorum_reads);
   for (Promise& row : durability_promises(test, terms)) table.push_back(std::move(row));
   table.insert(table.end(), {recovery_promise(), terms.availability, terms.crashes});

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <unordered_map>
 
 #include "checkers/formats/jepsen_operation.h"
@@ -38,6 +39,7 @@ class Translator {
       add(source, end);
       return out_.refused.empty();
     });
+    for (const Use& use : uses_) out_.observations += use.written ? use.observed : 0;
     if (!all_seen && out_.refused.empty()) out_.refused = "interrupted before";
     return std::move(out_);
   }
@@ -55,10 +57,23 @@ class Translator {
     // - The history has only completions, so it does not say when transactions began.
     if (transactions_ && (source.f() != "txn" || is_supplied(*source.invocation))) forget_times(operation);
     if (!fill(source, operation)) return;
-    out_.observations += operation.returned != kOpen && operation.kind != Kind::kWrite &&
-                         operation.kind != Kind::kAppend && operation.value != kUntold;
+    note_use(operation);
     out_.history.operations.push_back(operation);
     out_.sources.push_back(position_);
+  }
+
+  void note_use(const Operation& operation) {
+    uses_.resize(out_.keys.size());
+    const auto note = [&](int32_t key, bool writes, bool observes) {
+      Use& use = uses_[static_cast<size_t>(key)];
+      use.written |= writes;
+      use.observed += observes && operation.returned != kOpen;
+    };
+    const Kind kind = operation.kind;
+    if (kind != Kind::kTransaction)
+      return note(operation.key, kind != Kind::kRead, kind == Kind::kRead || kind == Kind::kCas);
+    for (const Step& step : std::span(out_.history.steps).last(static_cast<size_t>(operation.expected)))
+      note(step.key, step.write, !step.write);
   }
 
   void forget_times(Operation& operation) {
@@ -276,6 +291,11 @@ class Translator {
   const std::string_view model_;
   const bool transactions_;
   Translation out_;
+  struct Use {
+    bool written = false;
+    int64_t observed = 0;
+  };
+  std::vector<Use> uses_;  // of each key
   uint32_t position_ = 0;  // the position of the current operation
   ValueIds values_;
   ListAppends lists_;

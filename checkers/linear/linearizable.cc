@@ -122,16 +122,18 @@ Result check_linearizable(const CheckerInput& input) {
                      {"keys", static_cast<int64_t>(answer.keys)},
                      {"answers that could have contradicted", translation.observations}};
   result.details = details_of(answer, translation);
+  result.conclude({"answers about written keys", translation.observations});
+  result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));
   if (findings.count() > 0) {
     result.summary = fmt::format("{} ({})", describe_violations(answer, translation), all);
   } else if (translation.observations == 0) {
-    result.summary = all + ", none of which read a value";
+    result.summary = all + ", none of which read a value of a written key";
   } else {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");
-    if (answer.undecided.empty()) result.verdict = Verdict::kValid;
+    if (!answer.undecided.empty()) result.doubt();
     if (input.subject.name == "reentrant-mutex" && input.judging.model.empty()) {
       result.verdict = Verdict::kUnknown;  // the lock was only guessed to be reentrant; the user did not say so
       result.summary +=

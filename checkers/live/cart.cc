@@ -38,7 +38,7 @@ class LiveCart : public LiveChecker {
         collection_(collection_of(test)),
         replicas_(Terms(test).replicas),
         strict_(Terms(test).quorum_reads.status == Promise::Status::kPromised),
-        lossless_(test.merge != "last-write-wins"),
+        lossless_(Terms(test).merge != "last-write-wins"),
         removals_promised_(Terms(test).returned_items.status == Promise::Status::kPromised) {}
 
   void begin(const Operation& operation) override;

@@ -23,7 +23,7 @@ namespace {
 class LiveContextReads : public LiveChecker {
  public:
   explicit LiveContextReads(const TestInfo& test)
-      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(test.read_quorum) {}
+      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(Defaults(test).r) {}
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];

@@ -157,8 +157,7 @@ void LiveLinearizable::forget(Key& key) {
 
 std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test) {
   const Terms terms(test);
-  const bool judged =
-      test.workload == "register" && test.mode == "lin" && terms.linearizable.status == Promise::Status::kPromised;
+  const bool judged = test.workload == "register" && terms.linearizable.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveLinearizable>() : nullptr;
 }
 

@@ -26,7 +26,7 @@ struct Frontier {
 class LiveRegister : public LiveChecker {
  public:
   explicit LiveRegister(const TestInfo& test)
-      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(test.read_quorum) {}
+      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(Defaults(test).r) {}
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];

@@ -24,7 +24,7 @@ class CartReads {
       : input_(input),
         cart_(cart),
         tally_(tally),
-        promised_(input.history.test.merge != "last-write-wins"),
+        promised_(input.terms.merge != "last-write-wins"),
         removals_promised_(input.terms.returned_items.status == Promise::Status::kPromised),
         last_shown_to_(cart.additions().size()) {
     for (const Addition& addition : cart.additions()) {

@@ -58,7 +58,7 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
 }
 
 std::string why_read_must_see(const Operation& read, const Operation& write, const Terms& terms) {
-  if (terms.black_box) return "the store promises to be linearizable";
+  if (terms.black_box && terms.guarantees.linearizable()) return "the store promises to be linearizable";
   if (terms.foreign) return "the store promises that a read reflects every acknowledged write";
   return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, terms.replicas);
 }
@@ -85,8 +85,8 @@ Result check_quorum_reads(const CheckerInput& input) {
   if (tally.excused > 0) result.evidence.push_back({"missed writes excused by lost disks", tally.excused});
   Value versions = quantiles(tally.versions_behind);
   Value nanos = quantiles(tally.nanos_behind);
+  result.conclude({"reads that had to reflect a write", tally.judged});
   if (tally.judged > 0) {
-    result.verdict = Verdict::kValid;
     result.summary = fmt::format("{} judged", count(tally.judged, "read"));
   } else if (imported && tally.reads == 0) {
     result.summary = "no read was answered";

@@ -63,7 +63,7 @@ Result check_reads(const CheckerInput& input, std::string name, std::string prom
                      {"reads that a write ran beside",
                       static_cast<int64_t>(std::count_if(reads.reads.begin(), reads.reads.end(),
                                                          [](const ReadFacts& facts) { return !facts.alone; }))}};
-  if (judged > 0 && reads.written) result.verdict = Verdict::kValid;
+  result.conclude({"reads that could have missed a write", reads.written ? judged : 0});
   result.summary =
       judged == 0 ? "no read to judge" : fmt::format("{} judged, {} wrong", count(judged, "read"), findings.count());
   if (!reads.written) result.summary += "; nobody wrote anything that they could have missed";

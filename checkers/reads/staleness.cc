@@ -30,7 +30,7 @@ Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, s
     row.set("k", k);
     row.set("within", share);
     words += fmt::format("{}{}: {:.3f}", words.empty() ? "" : ", ", k, share);
-    if (!test.nodes.empty()) {
+    if (!test.nodes.empty() && !test.guarantees) {
       const double expected = within_versions(test.replicas, test.read_quorum, test.write_quorum, k);
       row.set("expected_of_quorums_that_do_not_expand", expected);
       if (!foreign) words += fmt::format(" ({:.3f})", expected);

@@ -34,7 +34,8 @@ class SiblingsChecker {
   const CheckerInput& input_;
   Result result_;
   Findings findings_;
-  int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, lost_ = 0, most_siblings_ = 0;
+  int64_t reads_ = 0, final_reads_ = 0, acknowledged_ = 0, judged_ = 0, excused_ = 0, in_doubt_ = 0,
+          reads_of_written_ = 0, lost_ = 0, most_siblings_ = 0;
   std::vector<const RegisterRead*> finals_;  // the final reads of the current register
 };
 
@@ -99,7 +100,12 @@ void SiblingsChecker::check_lost(const RegisterHistory& history) {
       without.push_back(read->operation->node());
     }
     judged_ += judged;
-    if (missed == nullptr || (without.size() < finals_.size() && input_.starved())) continue;
+    excused_ += !judged && !finals_.empty();
+    if (missed == nullptr) continue;
+    if (without.size() < finals_.size() && input_.starved()) {
+      ++in_doubt_;
+      continue;
+    }
     ++lost_;
     if (!complete()) continue;
     findings_.add([&] {
@@ -170,6 +176,7 @@ Result SiblingsChecker::check() {
     finals_.clear();
     for (const RegisterRead& read : history.reads()) {
       ++reads_;
+      reads_of_written_ += !history.writes().empty();
       check_read(history, read);
       if (read.operation->final()) finals_.push_back(&read);
     }
@@ -193,19 +200,22 @@ void SiblingsChecker::summarize() {
   } else if (!input_.terms.contexts) {
     // If the store runs in linearizable mode, or the history was imported, only report figures and give no verdict. The
     // checker `linearizable` already finds values that nobody wrote.
-    result_.verdict = input_.history.test.mode == "lin" || input_.history.test.workload.empty() ? Verdict::kReported
-                                                                                                : Verdict::kValid;
+    result_.conclude({"reads of written keys", reads_of_written_},
+                     !input_.terms.guarantees.linearizable() && !input_.history.test.workload.empty());
     result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";
   } else if (judged_ == 0) {
     result_.summary = "no acknowledged write had to be there at the end";
   } else {
-    result_.verdict = complete() ? Verdict::kValid : Verdict::kReported;
+    result_.conclude({"writes that had to be there at the end", judged_}, complete());
     result_.summary = lost_of(lost_, judged_, "write") +
                       (complete() ? "" : " (expected with replicas that stay behind)") +
                       fmt::format("; at most {} in a read", count(most_siblings_, "sibling"));
   }
+  result_.leave_out(LostDisks::kExcusedWrites, excused_);
+  result_.leave_out(kBehindWhileStarved, in_doubt_);
+  if (in_doubt_ > 0 && complete()) result_.doubt();
   findings_.move_into(result_);
   const int64_t others = findings_.count() - (complete() ? lost_ : 0);
   if (others > 0) result_.summary += fmt::format("; {} that should not show", count(others, "value"));

@@ -376,7 +376,7 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
 void Convergence::check_black_box() {
   const bool reads_are_judged = input_.terms.linearizable.status == Promise::Status::kPromised ||
                                 input_.terms.quorum_reads.status == Promise::Status::kPromised;
-  int64_t compared = 0, asked_of_several = 0;
+  int64_t compared = 0, asked_of_several = 0, written = 0;
   ProgressMeter progress(input_.judging, "convergence", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
@@ -413,14 +413,17 @@ void Convergence::check_black_box() {
         return make_witness("final reads differ", cast, text);
       });
     }
-    asked_of_several += first != nullptr && asked.size() > 1;
+    if (first == nullptr || asked.size() < 2) continue;
+    ++asked_of_several;
+    written += last_acknowledged(key, *first) != nullptr;
   }
   result_.evidence = {{"pairs of final reads compared", compared}, {"keys asked of several nodes", asked_of_several}};
   // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
   // leader) answered. The other nodes had the chance to return a different value, and did not.
   const bool promised =
       input_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
-  result_.verdict = promised && asked_of_several > 0 ? Verdict::kValid : Verdict::kReported;
+  result_.conclude({"written keys that were asked of several nodes", written});
+  if (!promised) result_.verdict = Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, *heal, Nanos::max())));
   result_.summary = asked_of_several == 0
@@ -462,11 +465,8 @@ void Convergence::judge(const Stage& stage) {
   result_.summary = fmt::format("{} compared on {}", count(compared_, "key"),
                                 count(static_cast<int64_t>(stage.dumps.size()), "node"));
   if (differing_.count() == 0) {
-    result_.verdict = Verdict::kValid;
-    if (compared_ == 0) {
-      result_.verdict = Verdict::kUnknown;
-      result_.summary = "no acknowledged key was found on any replica";
-    }
+    result_.conclude({"keys whose replicas were compared", compared_});
+    if (compared_ == 0) result_.summary = "no acknowledged key was found on any replica";
     if (!stage.missing.empty()) {
       result_.verdict = Verdict::kUnknown;
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");

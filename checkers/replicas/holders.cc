@@ -102,7 +102,7 @@ Result check_holders(const CheckerInput& input) {
     }
   }
   result.evidence = {{"acknowledged writes", judged}, {"of which strict", strict}};
-  if (judged > 0) result.verdict = Verdict::kValid;
+  result.conclude({"acknowledged writes", judged});
   result.summary = findings.count() > 0 ? fmt::format("{} in {}", count(findings.count(), "violation"),
                                                       count(judged, "acknowledged write"))
                    : judged > 0         ? fmt::format("{} named W holders each", count(judged, "acknowledged write"))

@@ -96,7 +96,7 @@ Result check_routing(const CheckerInput& input) {
   int64_t compared = 0;
   for (const auto& [epoch, nodes] : by_epoch) compared += nodes > 1;
   result.evidence = {{"epochs", static_cast<int64_t>(first.size())}, {"epochs compared between nodes", compared}};
-  if (compared > 0) result.verdict = Verdict::kValid;
+  result.conclude({"epochs that several nodes reported", compared});
   result.summary = findings.count() > 0 ? count(findings.count(), "contradiction")
                    : compared > 0 ? fmt::format("the nodes had the same table in each of {}", count(compared, "epoch"))
                                   : "no two nodes reported the same epoch";

@@ -191,7 +191,8 @@ Result Causal::check() {
     all += count;
     if (convergent_ || std::string_view(name) != "CyclicCF") result_.details.set(name, count);
   }
-  if (answer.reads > 0 && !history_.writes.empty() && !answer.stopped) result_.verdict = Verdict::kValid;
+  result_.conclude({"reads that could have missed a write", history_.writes.empty() ? 0 : answer.reads});
+  if (answer.stopped) result_.doubt();
   result_.summary = answer.reads + thin == 0 ? "no read succeeded"
                     : all > 0                ? "bad patterns: " + join(found)
                     : answer.out_of_memory

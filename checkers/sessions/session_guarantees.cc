@@ -35,9 +35,9 @@ struct Memory {
 
 // Checks the four session guarantees, one session at a time. Writes are numbered in order of invocation, so a newer
 // write has a larger number.
-class Guarantees {
+class FlawSearch {
  public:
-  Guarantees(const SessionHistory& history, const Judging& judging)
+  FlawSearch(const SessionHistory& history, const Judging& judging)
       : history_(history),
         progress_(judging, "sessions", history.steps.size()),
         memories_(history.keys),
@@ -107,7 +107,7 @@ class Guarantees {
   std::vector<uint32_t> read_at_;
 };
 
-void Guarantees::note_actions(const std::vector<uint32_t>& steps) {
+void FlawSearch::note_actions(const std::vector<uint32_t>& steps) {
   action_of_write_.resize(history_.writes.size());
   first_action_.assign(history_.sessions, 0);
   uint32_t session = kNothing;
@@ -119,20 +119,20 @@ void Guarantees::note_actions(const std::vector<uint32_t>& steps) {
   }
 }
 
-void Guarantees::begin_session() {
+void FlawSearch::begin_session() {
   std::fill(known_.begin(), known_.end(), Known());
   for (uint32_t other = 0; other < history_.sessions; ++other)
     seen_[other] = {kNothing, kNothing, first_action_[other]};
 }
 
-void Guarantees::add(Guarantee guarantee, SessionFlaw flaw) {
+void FlawSearch::add(Guarantee guarantee, SessionFlaw flaw) {
   flaw.guarantee = guarantee;
   if (++answer_.violations[static_cast<size_t>(guarantee)] <= kWitnessesPerGuarantee) answer_.flaws.push_back(flaw);
 }
 
 // Records that the current session, at step `number`, read the write `read` of another session, `session`. The current
 // session thereby learns everything that `session` did before that write.
-void Guarantees::learn(uint32_t session, uint32_t read, uint32_t number) {
+void FlawSearch::learn(uint32_t session, uint32_t read, uint32_t number) {
   Seen& seen = seen_[session];
   const uint32_t until = action_of_write_[read];
   if (seen.write != kNothing && until <= action_of_write_[seen.write]) return;
@@ -146,7 +146,7 @@ void Guarantees::learn(uint32_t session, uint32_t read, uint32_t number) {
   }
 }
 
-void Guarantees::follow(uint32_t number) {
+void FlawSearch::follow(uint32_t number) {
   const SessionStep& step = history_.steps[number];
   Memory& memory = memories_[step.key];
   if (memory.session != step.session) {
@@ -176,7 +176,7 @@ void Guarantees::follow(uint32_t number) {
   read_at_[step.write] = number;
 }
 
-void Guarantees::judge_read(uint32_t number, const Memory& memory) {
+void FlawSearch::judge_read(uint32_t number, const Memory& memory) {
   const SessionStep& step = history_.steps[number];
   if (memory.own_write != kNothing) {
     ++answer_.judged[0];
@@ -196,7 +196,7 @@ void Guarantees::judge_read(uint32_t number, const Memory& memory) {
   }
 }
 
-void Guarantees::judge_others(uint32_t number) {
+void FlawSearch::judge_others(uint32_t number) {
   const SessionStep& step = history_.steps[number];
   const Known& known = known_[step.key];
   if (known.written > 0) {
@@ -220,7 +220,7 @@ void Guarantees::judge_others(uint32_t number) {
 
 // Returns the session through which the current session learned of `write`. That other session read `write` and then
 // made a write of its own, which the current session read.
-uint32_t Guarantees::who_read(const SessionStep& by, uint32_t write) const {
+uint32_t FlawSearch::who_read(const SessionStep& by, uint32_t write) const {
   for (uint32_t other = 0; other < history_.sessions; ++other) {
     if (other == by.session) continue;
     for (uint32_t i = first_action_[other]; i < seen_[other].learned; ++i) {
@@ -233,7 +233,7 @@ uint32_t Guarantees::who_read(const SessionStep& by, uint32_t write) const {
 }  // namespace
 
 SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging) {
-  return Guarantees(history, judging).find();
+  return FlawSearch(history, judging).find();
 }
 
 }  // namespace checkers

@@ -123,7 +123,7 @@ Result Sessions::check() {
                                   percent(answer.violations[g], answer.judged[g])));
   }
   const bool judge = imported_ || input_.terms.sessions.status == Promise::Status::kPromised;
-  if (judged > 0) result_.verdict = Verdict::kValid;
+  result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =
       judged == 0 ? "no session read a key that it had written or read before"

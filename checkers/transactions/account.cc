@@ -193,7 +193,7 @@ void Account::move_into(Result& result) {
   result.details.set("strongest_that_holds", list_of(standing_.strongest()));
   result.details.set("undecided", list_of(standing_.open()));
   result.summary += summary();
-  result.verdict = standing_.holds(asked_) ? Verdict::kValid : Verdict::kUnknown;
+  if (!standing_.holds(asked_)) result.doubt();
   findings_.move_into(result);  // makes the result invalid if an anomaly rules out the requested model
 }
 

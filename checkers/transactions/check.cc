@@ -86,6 +86,19 @@ void decide_models(const CheckerInput& input, const Steps& steps, const Facts& f
   }
 }
 
+// The final reads of a run do not count: nothing is concurrent with them.
+int64_t reads_of_written_keys(const CheckerInput& input, const Steps& steps) {
+  std::vector<bool> written(steps.keys.size());
+  for (const transactions::Version& version : steps.versions) written[version.key] = true;
+  const bool is_run = !input.history.test.workload.empty();
+  int64_t reads = 0;
+  for (uint32_t each = 0; each < steps.all.size(); ++each) {
+    if (!steps.all[each].ok() || (is_run && steps.all[each].source->final())) continue;
+    for (const transactions::Step& step : steps.of(each)) reads += !step.write && written[step.key];
+  }
+  return reads;
+}
+
 Result judge_transactions(const CheckerInput& input, bool on_lists) {
   const Model asked = asked_for(input);
   Result result = result_of(on_lists ? "list-append" : "rw-register",
@@ -111,11 +124,10 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
                      {"answered reads", steps.reads}};
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
+  result.conclude({"reads of written keys", reads_of_written_keys(input, steps)});
   account.move_into(result);
-  if (result.verdict == Verdict::kValid && steps.reads == 0) {
-    result.verdict = Verdict::kUnknown;
-    result.summary += ", but no transaction read anything";
-  }
+  if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
+    result.summary += steps.reads == 0 ? ", but no transaction read anything" : ", but no read met a write";
   result.summary += hint_at_first_value(input, steps, facts.oddities);
   return result;
 }
@@ -132,6 +144,7 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
                [&](const Event& event) { return event.time < *end; });
   Result result = judge_transactions(CheckerInput(before, input.judging), on_lists);
   result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
+  result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
   return result;
 }
 

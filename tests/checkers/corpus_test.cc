@@ -11,6 +11,8 @@
 
 #include "checkers/history_file.h"
 #include "checkers/live/live.h"
+#include "checkers/operations.h"
+#include "tests/checkers/random.h"
 #include "tests/checkers/scenario.h"
 
 namespace checkers {
@@ -152,6 +154,60 @@ void interrupt_everywhere(const History& history) {
 
 TEST_P(BadHistory, InterruptedYieldsWhatWasKnownByThen) { interrupt_everywhere(load("bad", GetParam()).history); }
 TEST_P(GoodHistory, InterruptedYieldsWhatWasKnownByThen) { interrupt_everywhere(load("good", GetParam()).history); }
+
+// Removes the operations for which `goes` holds, and what replicas held.
+template <typename Predicate>
+History without(const History& whole, Predicate goes) {
+  std::set<int64_t> gone;
+  const Operations operations(whole);
+  for (const Operation& each : operations.all()) {
+    if (!goes(each)) continue;
+    gone.insert(each.invoked);
+    if (each.completion != nullptr) gone.insert(each.completion->index);
+  }
+  History history = whole;
+  history.dumps.clear();
+  std::erase_if(history.events, [&gone](const Event& event) { return gone.contains(event.index); });
+  return history;
+}
+
+bool only_writes(const Operation& operation) {
+  const std::set<std::string> writes = {"add",     "remove",   "write",     "put", "append",
+                                        "enqueue", "transfer", "broadcast", "send"};
+  return writes.contains(operation.f());
+}
+
+// Whatever random part of a good history is kept: once its evidence is gone, no checker of data calls it valid.
+TEST_P(GoodHistory, IsUnknownWithoutItsEvidence) {
+  const History whole = load("good", GetParam()).history;
+  const std::set<std::string> not_of_data = {"crashes", "availability", "routing", "messages", "holders", "recovery"};
+  const Judgement judgement = judge(whole, {.only = all_names()});
+  for (const Result& result : judgement.results) {
+    if (result.verdict != Verdict::kValid) continue;
+    SCOPED_TRACE(result.checker);
+    EXPECT_GT(result.examined.count, 0);
+    History nothing;
+    nothing.test = whole.test;
+    nothing.test.nodes.clear();
+    EXPECT_NE(check(nothing, result.checker).verdict, Verdict::kValid);
+    if (not_of_data.contains(result.checker)) continue;
+    Random random(1);
+    for (uint64_t dropped_of_8 = 0; dropped_of_8 < 8; ++dropped_of_8) {
+      const History part = without(whole, [&](const Operation&) { return (random.next() >> 32) % 8 < dropped_of_8; });
+      History unanswered = part;
+      for (Event& event : unanswered.events) event.type = event.type == EventType::kOk ? EventType::kInfo : event.type;
+      const Judging how{.only = {result.checker}};
+      EXPECT_EQ(judge(unanswered, how).verdict, Verdict::kUnknown) << "without answers";
+      // Naming total-queue states that the queue was emptied.
+      if (result.checker == "total-queue") continue;
+      const History unread = without(part, [](const Operation& each) { return !only_writes(each); });
+      EXPECT_EQ(judge(unread, how).verdict, Verdict::kUnknown) << "without reads";
+      History unwritten = without(part, [](const Operation& each) { return each.f() != "read"; });
+      for (Event& event : unwritten.events) event.value = Value();
+      EXPECT_EQ(judge(unwritten, how).verdict, Verdict::kUnknown) << "without writes";
+    }
+  }
+}
 
 std::string test_name(const testing::TestParamInfo<std::string>& info) {
   std::string name = info.param;

@@ -1,0 +1,47 @@
+// The checker `answers`. An answer that fits no value cannot reach the checker of its data type, so it is judged here.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "checkers/cluster/checks.h"
+#include "checkers/explain.h"
+#include "checkers/input.h"
+
+namespace checkers {
+
+bool has_odd_answers(const CheckerInput& input) {
+  const std::vector<Operation>& all = input.operations.all();
+  return !input.history.test.workload.empty() && std::any_of(all.begin(), all.end(), [&input](const Operation& each) {
+    return (!each.ok() && !each.field("malformed").is_null()) ||
+           (input.terms.foreign && !each.field("stray").is_null());
+  });
+}
+
+Result check_answers(const CheckerInput& input) {
+  Result result = result_of("answers", "every answer of the store is a value of the kind that was asked for");
+  Findings findings;
+  int64_t answers = 0, strays = 0;
+  std::string first_stray;
+  ProgressMeter progress(input.judging, "answers", input.operations.all().size());
+  for (const Operation& operation : input.operations.all()) {
+    if (!progress.advance()) break;
+    const Value &malformed = operation.field("malformed"), &stray = operation.field("stray");
+    if (!stray.is_null() && ++strays == 1) first_stray = excerpt(to_json(stray));
+    answers += operation.ok() || !malformed.is_null();
+    if (malformed.is_null()) continue;
+    findings.add([&] {
+      return make_witness("malformed answer", {&operation},
+                          fmt::format("Let A = {}. It was answered as a success, yet the answer fits no value: {}.",
+                                      describe(operation), excerpt(operation.field("error").string())));
+    });
+  }
+  result.evidence = {{"answers", answers}};
+  result.summary = fmt::format("{} of {} fit no value", findings.count(), count(answers, "answer"));
+  findings.move_into(result);
+  // Answers of the right kind may still be wrong, so they make no run valid.
+  result.conclude({"answers", answers}, false);
+  result.leave_out(fmt::format("lines of the client program that are no answer, such as {}", first_stray), strays);
+  return result;
+}
+
+}  // namespace checkers

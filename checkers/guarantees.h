@@ -1,0 +1,42 @@
+// What a store guarantees, and what may make it lose a write. Checkers accept no excuse that does not stand here.
+//
+// A linearizable store of five nodes that outlives the loss of two disks:
+//
+//   test.guarantees = Guarantees{.order = Guarantees::Order::kLinearizable, .survives_lost_disks = 2};
+//
+// The isolation of transactions is TestInfo::isolation.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string_view>
+
+namespace checkers {
+
+struct Guarantees {
+  enum class Order {
+    kEventual,        // reads may be stale until the faults are over
+    kReadAfterWrite,  // a read reflects every write that was acknowledged before it began
+    kLinearizable,
+  };
+  static constexpr std::array<std::string_view, 3> kOrderNames = {"eventual", "read-after-write", "linearizable"};
+
+  Order order = Order::kEventual;
+  bool survives_kill = true;  // if false, a node that ends counts as a lost disk
+  // Acknowledged writes outlive the loss of this many disks. If the store does not say, a loss that lost disks can
+  // explain makes the verdict unknown.
+  std::optional<int> survives_lost_disks = {};
+  // The nodes' clocks choose between two writes of a register, so a wrong clock may choose the earlier one.
+  bool last_write_wins = false;
+  bool converges = true;  // if false, a write need only be on some node in the end
+
+  bool linearizable() const { return order == Order::kLinearizable; }
+  // Up to how many lost disks a loss is a violation. Unless the store says more, that is a minority if its reads are
+  // never stale, and else none.
+  int spare_disks(int nodes) const {
+    return survives_lost_disks.value_or(order == Order::kEventual ? 0 : (nodes - 1) / 2);
+  }
+  friend bool operator==(const Guarantees&, const Guarantees&) = default;
+};
+
+}  // namespace checkers

@@ -1,0 +1,203 @@
+// Stores that declare their guarantees get those excuses and no others.
+#include <gtest/gtest.h>
+
+#include <set>
+#include <sstream>
+
+#include "checkers/history_file.h"
+#include "tests/checkers/cases.h"
+#include "tests/checkers/end_of_run/foreign_run.h"
+
+namespace checkers {
+namespace {
+
+constexpr Guarantees kLinearizableStore{.order = Guarantees::Order::kLinearizable};
+
+Scenario declaring(const std::string& workload, const Guarantees& guarantees) {
+  Scenario s = foreign_run(workload);
+  s.history.test.guarantees = guarantees;
+  s.history.test.promises = derive_promises(s.history.test);
+  return s;
+}
+
+void strike(Scenario& s, const std::string& effect, const std::vector<std::string>& nodes) {
+  s.fault("a-fault", Map{{"nodes", texts(nodes)}}).history.events.back().fields.set("effect", effect);
+  s.history.test.effects.push_back(effect);
+}
+
+Value set_entry(const std::string& name) { return Map{{"member", name}, {"tag", name}}; }
+Value set_showing(const std::set<std::string>& names) {
+  List entries;
+  for (const std::string& name : names) entries.emplace_back(Map{{"member", name}});
+  return entries;
+}
+
+// Adds a, loses disks, adds b, and ends with `shown`.
+Scenario set_after_lost_disks(const Guarantees& guarantees, const std::vector<std::string>& nodes,
+                              const std::set<std::string>& shown) {
+  Scenario s = declaring("set", guarantees);
+  s.invoke(0, "add", "k", set_entry("a")).ok(0);
+  strike(s, "disk-lost", nodes);
+  s.invoke(0, "add", "k", set_entry("b")).ok(0).final_read(9, "k", "n1", set_showing(shown));
+  return s;
+}
+
+TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyOnceTheyWereWrong) {
+  const auto finding = [](std::optional<Guarantees> guarantees, bool early) {
+    Scenario s = foreign_run("register");
+    s.history.test.guarantees = guarantees;
+    if (early) strike(s, "clock-off", {"n1"});
+    s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
+    strike(s, "clock-off", {"n1"});
+    return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
+  };
+  EXPECT_EQ(finding(Guarantees{}, true), "lost write");
+  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, true), "valid");
+  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, false), "lost write");
+  EXPECT_EQ(finding(std::nullopt, true), "valid") << "an older history keeps its meaning";
+}
+
+TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
+  const Guarantees one{.survives_lost_disks = 1};
+  EXPECT_EQ(check(set_after_lost_disks(one, {"n1"}, {"b"}).history, "set").verdict, Verdict::kInvalid);
+  const Judgement beyond = judge(set_after_lost_disks(one, {"n1", "n2"}, {"b"}).history, {.only = {"set"}});
+  EXPECT_EQ(beyond.verdict, Verdict::kValid);
+  EXPECT_EQ(not_tested(beyond),
+            std::vector<std::string>{"acknowledged writes that nodes may have lost with their data: 1"});
+}
+
+TEST(Guarantees, AnUndeclaredExcuseNeitherAcquitsNorCondemns) {
+  const auto verdict = [](const std::set<std::string>& shown) {
+    return check(set_after_lost_disks({}, {"n1"}, shown).history, "set").verdict;
+  };
+  EXPECT_EQ(verdict({"a", "b"}), Verdict::kValid);
+  EXPECT_EQ(verdict({"b"}), Verdict::kUnknown);
+  EXPECT_EQ(verdict({"a"}), Verdict::kInvalid);
+}
+
+TEST(Guarantees, IfEveryWriteIsExcusedTheResultIsUnknown) {
+  const struct {
+    std::string workload, checker, f;
+    Value written, shown, empty;
+  } kinds[] = {{"set", "set", "add", set_entry("a"), set_showing({"a"}), List{}},
+               {"counter", "counter", "add", 1, 1, 0},
+               {"register", "durability", "write", "a", texts({"a"}), List{}},
+               {"log", "log", "append", "a", List{Value(List{1, "a"})}, List{}}};
+  for (const auto& kind : kinds) {
+    Scenario s = declaring(kind.workload, {.survives_lost_disks = 0});
+    s.invoke(0, kind.f, "k", kind.written).ok(0).read(0, "k", kind.shown);
+    strike(s, "disk-lost", {"n1"});
+    const Result result = check(s.final_read(9, "k", "n1", kind.empty).history, kind.checker);
+    EXPECT_EQ(result.verdict, Verdict::kUnknown) << kind.workload;
+    EXPECT_EQ(result.left_out.size(), 1u) << kind.workload;
+  }
+}
+
+TEST(Guarantees, DynamosSettingsChangeNoJudgement) {
+  for_each_case(300, 40, [](Choices& choices) {
+    const Guarantees guarantees{.order = static_cast<Guarantees::Order>(choices.below(3)),
+                                .survives_lost_disks = static_cast<int>(choices.below(2))};
+    History history = set_after_lost_disks(guarantees, {"n1"}, {choices.one_in(2) ? "a" : "b"}).history;
+    const std::string before = to_json(to_value(judge(history)));
+    TestInfo& test = history.test;
+    for (int* number : {&test.replicas, &test.read_quorum, &test.write_quorum})
+      *number = 1 + static_cast<int>(choices.below(3));
+    test.mode = choices.one_in(2) ? "lin" : "strict";
+    test.merge = choices.one_in(2) ? "union" : "last-write-wins";
+    test.storage = "memory";
+    test.anti_entropy = false;
+    for (Event& event : history.events) {
+      event.fields.set("w", test.write_quorum);
+      event.fields.set("mode", test.mode);
+    }
+    EXPECT_EQ(to_json(to_value(judge(history))), before);
+  });
+}
+
+TEST(Guarantees, AreKeptInTheHistory) {
+  TestInfo test;
+  test.guarantees = {Guarantees::Order::kReadAfterWrite, false, 2, true, false};
+  std::istringstream written(to_line(test)), wrong(R"({"type":"test","guarantees":{"order":"strong"}})"
+                                                   "\n");
+  EXPECT_EQ(read_history(written).value().test.guarantees, test.guarantees);
+  EXPECT_FALSE(read_history(wrong));
+}
+
+TEST(Guarantees, DynamosExitCodeForAFailedDiskIsACrashOfAnotherStore) {
+  Scenario s = declaring("register", {});
+  s.history.exits.push_back({Nanos(1), "n1", 75, 0, false, ""});
+  EXPECT_EQ(finding_of(s, "crashes"), "crash");
+}
+
+TEST(Guarantees, ALinearizableStoreTakesBackNothingThatWasRead) {
+  for (const bool linearizable : {false, true}) {
+    const Guarantees guarantees = linearizable ? kLinearizableStore : Guarantees{};
+    Scenario added = declaring("set", guarantees), removed = added, counter = declaring("counter", guarantees);
+    added.invoke(0, "add", "k", set_entry("a")).info(0).read(1, "k", set_showing({"a"})).read(1, "k", List{});
+    removed.invoke(0, "add", "k", set_entry("a")).ok(0).invoke(0, "remove", "k", set_entry("a")).info(0);
+    removed.read(1, "k", List{}).read(1, "k", set_showing({"a"}));
+    counter.invoke(0, "add", "k", -1).ok(0).invoke(0, "add", "k", 3).info(0).read(1, "k", 2).read(1, "k", -1);
+    for (const Scenario* s : {&added, &removed, &counter})
+      EXPECT_EQ(judge(s->history).verdict == Verdict::kInvalid, linearizable);
+  }
+}
+
+// A right store: each operation takes effect at a random moment after its call, which may be after a time-out.
+TEST(Guarantees, LinearizableSetsAndCountersAreNeverCondemned) {
+  for_each_case(2000, 200, [](Choices& choices) {
+    const bool is_set = choices.one_in(2);
+    Scenario s = declaring(is_set ? "set" : "counter", kLinearizableStore);
+    std::set<std::string> members;
+    int64_t sum = 0, processes = 0;
+    struct Client {
+      std::optional<Event> call;
+      std::optional<Value> answer;
+    } clients[4];
+    while (choices.more()) {
+      auto& [call, answer] = clients[choices.below(4)];
+      if (!call) {
+        const std::string f = choices.one_in(2) ? "read" : is_set && choices.one_in(3) ? "remove" : "add";
+        const Value value =
+            is_set ? set_entry(std::to_string(choices.below(4))) : Value(2 * int64_t{choices.below(5)} - 3);
+        s.invoke(++processes, f, "k", f == "read" ? Value() : value);
+        call = s.open(processes);
+        if (choices.one_in(5)) s.info(processes);
+      } else if (!answer) {
+        if (call->f == "add") members.insert(call->value["member"].string());
+        if (call->f == "remove") members.erase(call->value["member"].string());
+        sum += call->value.integer();
+        answer = call->f != "read" ? Value() : is_set ? set_showing(members) : Value(sum);
+      } else {
+        if (s.is_open(call->process)) s.ok(call->process, *answer);
+        call.reset();
+        answer.reset();
+      }
+    }
+    const Result result = check(s.history, is_set ? "strong-set" : "counter");
+    EXPECT_NE(result.verdict, Verdict::kInvalid) << result.witnesses.front().explanation;
+  });
+}
+
+TEST(Faults, ARunIsUnknownUntilOneOfThemHasAnEffect) {
+  Scenario s = declaring("register", {});
+  s.history.test.needs_faults = true;
+  EXPECT_EQ(result_of(judge(s.history), "faults").verdict, Verdict::kUnknown);
+  s.fault("skipped", Map{{"action", "kill"}, {"why", "no leader"}});
+  s.fault("cut-power", Map{{"killed_processes", 1}, {"exposed_files", 0}}, true);
+  EXPECT_EQ(finding_of(s, "faults"), "unknown");
+  s.fault("pause", Map{{"stopped_processes", 1}}, true);
+  EXPECT_EQ(finding_of(s, "faults"), "reported");
+  EXPECT_EQ(not_tested(judge(s.history)), (std::vector<std::string>{"cut-power, which never had an effect; tries: 1",
+                                                                    "kill, which never had an effect; tries: 1",
+                                                                    "faults that could not be carried out: 1"}));
+}
+
+TEST(JepsensSet, IsJudgedByItsLastRead) {
+  Scenario s = elsewhere();
+  s.invoke(0, "add", "", 1).ok(0).invoke(0, "add", "", 2).ok(0).read(0, "", List{Value(1)});
+  EXPECT_EQ(finding_of(s, "set"), "lost element");
+  EXPECT_EQ(finding_of(s.read(0, "", List{1, 2}), "set"), "valid");
+}
+
+}  // namespace
+}  // namespace checkers
