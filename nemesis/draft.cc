@@ -44,7 +44,7 @@ size_t Draft::most_lost_disks() const {
 }
 
 Nodes Draft::may_lose_disks() const {
-  if (settings.spares.empty()) return settings.nodes;
+  if (settings.spares.empty() && !settings.same_disks) return settings.nodes;
   workloads::Random random = random_of("wiped-disks", settings.seed);
   const size_t most = std::max<size_t>(1, most_lost_disks());
   return choose(settings.nodes, std::min(most, settings.nodes.size()), random);

@@ -41,6 +41,7 @@ struct Settings {
   int write_quorum = 2;                  // W; the nemeses kill-ackers and lose-disk hit at most W-1 nodes
   // The least time from the end of a fault to the next of its kind. draw_schedule() sets it, to make room for others.
   Millis least_rest{0};
+  bool same_disks = false;  // the same nodes lose their disks each time, because nothing shows when a loss is repaired
 };
 
 class Draft;

@@ -109,9 +109,7 @@ bool no_seed_has_evidence(const CampaignState& state) {
 }
 
 checkers::Verdict verdict_of_search(const CampaignState& state, bool complete) {
-  if (!state.found.empty()) return checkers::Verdict::kInvalid;
-  const bool conclusive = complete && state.seeds > 0 && !no_seed_has_evidence(state);
-  return conclusive ? checkers::Verdict::kValid : checkers::Verdict::kUnknown;
+  return checkers::verdict_of(std::ssize(state.found), complete ? state.seeds - state.unknown_seeds.size() : 0);
 }
 
 checkers::Value to_value(const CampaignState& state, uint64_t first_seed, checkers::Verdict verdict) {

@@ -69,6 +69,7 @@ std::vector<std::string> flags_of(const Mode& mode, const std::string& nemesis, 
 
 struct Cell {
   AnomalyCounts counts;
+  int64_t judged = 0;   // the runs whose verdict is not unknown
   std::string broken;   // a guarantee that the mode violated, or empty
   std::string refused;  // why the mode cannot be run under the nemesis; empty if it can
 };
@@ -98,6 +99,7 @@ tl::expected<Cell, std::string> cell_of(const std::vector<std::string>& argument
     }
     auto played = play(*settings, system);
     if (!played) return tl::unexpected(played.error());
+    cell.judged += played->judgement.verdict != checkers::Verdict::kUnknown;
     cell.counts += count_anomalies(*played, *settings);
     if (cell.broken.empty() && dynamo_of(settings->cluster).bug.empty() && !played->failures.empty())
       cell.broken = fmt::format("{} (--seed {})", to_text(played->failures.front()), seed);
@@ -174,7 +176,7 @@ int matrix_command(const MatrixFlags& flags) {
   Signals signals;
   Terminal terminal(flags.json ? stderr : stdout);
   checkers::List cells;
-  bool good = true;
+  int64_t broken = 0, judged = 0;
   terminal.print_line(fmt::format("  {} runs of {} per line in the simulated world, from seed {} on", flags.seeds,
                                   flags.time_limit, flags.seed));
   for (const std::string& nemesis : nemeses) {
@@ -187,7 +189,8 @@ int matrix_command(const MatrixFlags& flags) {
       if (terminal.interactive()) terminal.print("\r\x1b[K");
       if (Signals::interrupted()) return checkers::exit_code(checkers::Verdict::kUnknown);
       if (!cell) return complain(kHarnessFailed, cell.error());
-      good = good && cell->broken.empty();
+      broken += !cell->broken.empty();
+      judged += cell->judged;
       terminal.print_line(row(terminal, mode, *cell));
       cells.push_back(to_value(mode, nemesis, arguments, *cell));
     }
@@ -196,7 +199,7 @@ int matrix_command(const MatrixFlags& flags) {
   for (const AnomalyInfo& info : all_anomalies())
     terminal.print_line("  " + pad(info.name, 12) + wrap(std::string(info.what), 14, Terminal::kTextColumns - 14));
   if (flags.json) Terminal(stdout).print_line(checkers::to_json(checkers::Value(std::move(cells))));
-  return checkers::exit_code(good ? checkers::Verdict::kValid : checkers::Verdict::kInvalid);
+  return checkers::exit_code(checkers::verdict_of(broken, judged));
 }
 
 }  // namespace

@@ -181,4 +181,10 @@ void RealHosts::stop(const Located& processes, std::chrono::milliseconds grace) 
   }
 }
 
+Machine::Result<std::string> RealHosts::run_on_disk(const std::string& node, const std::string& script) {
+  const Site& site = site_of(node);
+  return site.machine->run(
+      {"/bin/sh", "-c", "PATH=$PATH:/usr/bin:/bin; " + script, "sh", site.host.directory.string()});
+}
+
 }  // namespace harness

@@ -56,6 +56,8 @@ class RealHosts : public Hosts {
   // Returns the machine and firewall of a process. The name must be valid; apply() has already checked the names in a
   // fault event.
   const Site& site_of(const std::string& process) const;
+  // Runs a shell script with the node's directory as $1.
+  Machine::Result<std::string> run_on_disk(const std::string& node, const std::string& script);
   pid_t pid(const std::string& process) const;  // 0 if it does not run
 
   // Kills the processes, signalling all of them before waiting for any. Returns how many died, descendants included.

@@ -178,6 +178,9 @@ void print_judgement(Terminal& terminal, const checkers::Judgement& judgement, c
       print_witnesses(terminal, result, shown_name(result.checker, test));
   }
   print_headline(terminal, judgement.verdict, allowed_losses(judgement, test));
+  for (const std::string& line : checkers::not_tested(judgement))
+    terminal.print_line("  " + terminal.paint(Colour::kYellow, pad("not tested", kNameColumn)) +
+                        wrap(on_one_line(line), 2 + kNameColumn, terminal.width()));
   for (const std::string& note : notes)
     terminal.print_line("  " + terminal.paint(Colour::kYellow, wrap(note, 2, terminal.width())));
 }

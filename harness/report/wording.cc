@@ -48,7 +48,7 @@ std::string allowed_losses(const checkers::Judgement& judgement, const checkers:
     if (count > 0) losses.push_back(fmt::format("{} {}", with_commas(count), count == 1 ? kind.one : kind.several));
   }
   if (losses.empty()) return "";
-  const bool by_merge = test.merge == "last-write-wins" || test.merge == "union";
+  const bool by_merge = !test.guarantees && (test.merge == "last-write-wins" || test.merge == "union");
   return fmt::format("{}, which {}", checkers::join(losses, " and "),
                      by_merge ? "--merge " + test.merge + " allows" : "the settings of this run allow");
 }

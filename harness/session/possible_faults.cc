@@ -40,7 +40,10 @@ tl::expected<std::vector<std::string>, std::string> leave_out_impossible(RunSett
     const std::string error =
         fmt::format("nemesis {} is not possible here: {}", fmt::join(refused, ","), prepared.error());
     if (!may_leave_out) return tl::unexpected(error);
-    for (const std::string& name : refused) std::erase(settings.nemeses, name);
+    for (const std::string& name : refused) {
+      std::erase(settings.nemeses, name);
+      settings.nemeses_left_out.push_back(name + " (not possible on these hosts)");
+    }
     refusals.push_back(error);
   }
   if (refusals.empty()) return refusals;

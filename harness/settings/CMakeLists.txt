@@ -1,6 +1,7 @@
 cold_sources(harness_lib
   cluster.cc
   faults.cc
+  guarantees.cc
   load.cc
   output.cc
   programs.cc

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 
 #include "harness/base/comma_list.h"
 #include "harness/hosts/kind.h"
@@ -117,6 +118,13 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
   return {};
 }
 
+// True if the nemesis would excuse the loss of every write before it, and so hide what the other nemeses find.
+bool destroys_too_much(const nemesis::Nemesis& nemesis, const RunSettings& s) {
+  const std::optional<checkers::Guarantees> declared = declared_guarantees(s);
+  if (!declared || declared->survives_lost_disks.value_or(0) > 0) return nemesis.loses_too_many;
+  return nemesis.loses_disks || (nemesis.kills && !declared->survives_kill);
+}
+
 // Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
 constexpr Millis kLate{1000};
 constexpr Millis kShortestFault{10};
@@ -210,8 +218,10 @@ Checked check_schedule(const RunSettings& s, const System& system) {
   return {};
 }
 
-std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system) {
+std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system,
+                                          std::vector<std::string>* left_out) {
   std::vector<std::string> possible;
+  std::map<std::string_view, std::vector<std::string_view>> by_reason;
   for (const nemesis::Nemesis& info : nemesis::all_nemeses()) {
     using InAll = nemesis::Nemesis::InAll;
     const bool real = &hosts_kind(settings, system) == &kRealHosts;
@@ -222,7 +232,17 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
     if (!has_nemesis(tried, "partition")) tried.partition_shape.clear();
     if (!has_nemesis(tried, "kill")) tried.kill_targets.clear();
     tried.cluster.spares = spares_needed(tried);
-    if (validate(tried, system) && nemesis::draw_schedule(nemesis_settings(tried))) possible = tried.nemeses;
+    if (!validate(tried, system)) continue;
+    if (destroys_too_much(info, settings)) {
+      by_reason["the store does not promise to survive that"].push_back(info.name);
+    } else if (nemesis::draw_schedule(nemesis_settings(tried))) {
+      possible = tried.nemeses;
+    } else if (!nemesis::nemeses_without_a_turn(nemesis_settings(tried)).empty()) {
+      by_reason["the run is too short"].push_back(info.name);
+    }
+  }
+  for (const auto& [reason, names] : by_reason) {
+    if (left_out != nullptr) left_out->push_back(fmt::format("{} ({})", fmt::join(names, ", "), reason));
   }
   return possible.empty() ? std::vector<std::string>{"none"} : possible;
 }
@@ -275,9 +295,13 @@ nemesis::Settings nemesis_settings(const RunSettings& settings) {
   if (loses_disks && changes_members(settings)) {
     out.max_lost_disks = std::max(1, std::min(cluster.write_quorum - 1, (cluster.replicas - 1) / 2));
   }
-  // If the quorums are derived from the number of nodes, tell the nemesis that W is at least 2. The nemesis may then
-  // wipe one disk even if the real W is 1. The checkers allow for the resulting data loss.
-  if (settings.derived_quorums && !loses_disks) out.write_quorum = std::max(2, out.write_quorum);
+  // Another store loses the disks that it can spare, or one if it can spare none.
+  if (const auto declared = declared_guarantees(settings); declared && (!loses_disks || cluster.survives_lost_disks)) {
+    const int spare = declared->spare_disks(settings.nodes);
+    out.write_quorum = std::max(1, spare) + 1;
+    if (loses_disks && settings.kill_targets.empty()) out.max_lost_disks = spare;
+    out.same_disks = spare > 0;
+  }
   return out;
 }
 

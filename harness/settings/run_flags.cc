@@ -141,7 +141,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   if (!is_typed("seed")) s.cluster.seed = std::random_device()() % 1'000'000;  // short enough to be typed
   s.live = s.live || s.fail_fast;
   s.all_nemeses = s.nemeses == std::vector<std::string>{"all"};
-  if (s.all_nemeses) s.nemeses = possible_nemeses(s, system);
+  if (s.all_nemeses) s.nemeses = possible_nemeses(s, system, &s.nemeses_left_out);
   s.cluster.spares = spares_needed(s);
   if (system.can(Capability::kStandardStreams) && s.cluster.program.empty()) {
     return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));
@@ -151,6 +151,7 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
         fmt::format("--bin {} has no effect: the target is {}", command_of(s.cluster.program), s.target));
   }
   if (auto valid = validate(s, system); !valid) return tl::unexpected(valid.error());
+  if (auto obeyed = check_typed_flags(typed, s, system); !obeyed) return tl::unexpected(obeyed.error());
   return s;
 }
 

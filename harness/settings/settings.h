@@ -50,6 +50,7 @@ struct RunSettings {
   std::string workload = "cart";                // one of workloads::all_workloads()
   std::vector<std::string> nemeses = {"none"};  // names from nemesis::all_nemeses()
   bool all_nemeses = false;                     // --nemesis all: use every nemesis that the hosts support
+  std::vector<std::string> nemeses_left_out;    // those that `all` could not use, each as "NAME (why)"
   std::string target = "dynamo";                // the store under test (System::name())
   int nodes = 5;                                // 1 to kMaxNodes
   ClusterSettings cluster;                      // the settings of the store itself, and the seed
@@ -106,8 +107,9 @@ RunSettings default_settings(const System& system, const std::string& workload =
 tl::expected<void, std::string> validate(const RunSettings& settings, const System& system);
 
 // Returns the nemeses that --nemesis all stands for. Each nemesis in turn is included if it is compatible with the
-// settings and with the nemeses included so far.
-std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system);
+// settings and with the nemeses included so far. `left_out` gets those that have no time or would excuse every loss.
+std::vector<std::string> possible_nemeses(const RunSettings& settings, const System& system,
+                                          std::vector<std::string>* left_out = nullptr);
 
 // What the keys of the workload hold: cart, counter, register or set.
 std::string data_of(const RunSettings& settings);
@@ -148,6 +150,9 @@ inline bool client_driven(const RunSettings& settings) { return settings.coordin
 
 // The part of the settings that the nemesis needs.
 nemesis::Settings nemesis_settings(const RunSettings& settings);
+
+// What the store declares for this run. Empty for the built-in Dynamo, whose guarantees follow from its settings.
+std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& settings);
 
 // Builds the first record of the history, which describes the test and the guarantees to check.
 checkers::TestInfo test_info(const RunSettings& settings, const System& system);

@@ -39,6 +39,9 @@ Checked check_schedule(const RunSettings& settings, const System& system);
 std::vector<RunFlag> verdict_flags();
 Checked check_verdict(const RunSettings& settings, const System& system);
 
+// guarantees.cc: refuses flags that do nothing for this store.
+Checked check_typed_flags(const TypedFlags& typed, const RunSettings& settings, const System& system);
+
 // programs.cc: nodes that speak Maelstrom's protocol.
 std::vector<RunFlag> program_flags();
 Checked check_programs(const RunSettings& settings, const System& system);

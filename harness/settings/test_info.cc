@@ -55,7 +55,13 @@ checkers::TestInfo test_info(const RunSettings& settings, const System& system) 
   if (test.workload != settings.workload) test.drawn_by = settings.workload;
   test.nemesis = settings.nemeses;
   test.effects = effects_of(settings);
+  // Maelstrom passes nodes that need no message, and so cannot be hurt by a partition.
+  test.needs_faults =
+      !settings.programs.as_maelstrom &&
+      (settings.schedule ? !settings.schedule->faults.empty() : settings.nemeses != std::vector<std::string>{"none"});
+  test.nemeses_left_out = settings.nemeses_left_out;
   test.system = system.name();
+  test.guarantees = declared_guarantees(settings);
   test.seed = settings.cluster.seed;
   test.nodes = node_names(settings.nodes, settings.programs.first_node);
   test.replicas = settings.cluster.replicas;

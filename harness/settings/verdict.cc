@@ -38,10 +38,15 @@ std::vector<RunFlag> verdict_flags() {
   std::vector<RunFlag> table;
   rows::append(
       table,
-      std::vector{rows::text(
-          {"model", "NAME", kVerdictFlags,
-           "transactions: how they must be isolated, as in snapshot-isolation (default: as the target promises)"},
-          &ClusterSettings::isolation)},
+      std::vector{
+          rows::text(
+              {"model", "NAME", kVerdictFlags,
+               "transactions: how they must be isolated, as in snapshot-isolation (default: as the target promises)"},
+              &ClusterSettings::isolation),
+          rows::text(
+              {"conflicts", "RULE", kVerdictFlags,
+               "last-write-wins: wrong clocks may cost a register its later write (default: as the target declares)"},
+              &ClusterSettings::conflicts)},
       &RunSettings::cluster);
   rows::append(
       table,

@@ -4,14 +4,15 @@
 #include <any>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace harness {
 
 struct ClusterSettings {
-  // The following fields tell the checkers which guarantees to expect, and are recorded in the history (docs/files.md).
-  // For the built-in store, the user sets them. For other stores, they are derived from the declared consistency model.
+  // For the built-in store, the user sets the following fields. For other stores they stand for what the store
+  // declares, and the checkers get that declaration instead (settings/guarantees.cc).
   int replicas = 3;
   int read_quorum = 2;
   int write_quorum = 2;
@@ -24,6 +25,8 @@ struct ClusterSettings {
   std::string cart_layout = "object";
   std::string storage = "lmdb";  // "memory" means that a killed node loses its data
   std::string isolation;         // the isolation level that transactions must meet; empty: strict-serializable
+  std::string conflicts;         // "last-write-wins" if another store declares that its clocks choose between writes
+  std::optional<int> survives_lost_disks;  // as a target file declares it
 
   std::vector<std::string> program;  // the command line of the user's own node program, if the store runs one
   int spares = 0;                    // how many hosts, at the end of the list, join the cluster only later

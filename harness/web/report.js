@@ -72,6 +72,7 @@ function verdictSection() {
         ...(storyOf.get(witnesses[0])?.conclusions ?? []).slice(0, 1).flatMap((why) => [h("br"), `For example: ${why}`]),
       ),
     ),
+    ...report.judgement.not_tested.map((/** @type {string} */ line) => h("p", {}, h("strong", { class: "unsure" }, "Not tested: "), line)),
     ...report.notes.map((/** @type {string} */ note) => h("p", { class: "faint" }, note)),
     scrolling(
       "What each checker found",

@@ -57,8 +57,16 @@ class BadDiskFaults : public RealFault {
   nemesis::Applied cut_power(const std::vector<std::string>& nodes) {
     const auto killed = hosts_.kill(with_storage_servers(nodes));
     if (!killed) return tl::unexpected(killed.error());
-    return tell_injectors(hosts_, nodes, Machine::Words{"cut-power"}).map([&killed](uint64_t lost) {
-      return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
+    // A power cut cannot hurt what a store keeps outside its folder.
+    uint64_t files = 0;
+    for (const std::string& node : nodes) {
+      const auto dots = hosts_.run_on_disk(node, R"(find "$1/" -type f -size +0 -printf .)");
+      if (!dots) return tl::unexpected(dots.error());
+      files += dots->size();
+    }
+    return tell_injectors(hosts_, nodes, Machine::Words{"cut-power"}).map([&](uint64_t lost) {
+      return nemesis::Measurements{{std::string(checkers::kExposedFiles), files},
+                                   {std::string(checkers::kKilledProcesses), *killed},
                                    {std::string(checkers::kUnsyncedChanges), lost}};
     });
   }

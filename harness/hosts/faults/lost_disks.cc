@@ -43,11 +43,11 @@ class LostDiskFaults : public RealFault {
     uint64_t bytes = 0;
     for (const std::string& node : event.nodes) {
       const auto wiped =
-          run_on_disk(node, R"(find "$1/" -mindepth 1 \( -type f -printf '%s %b\n' -o -true \) -delete)");
+          hosts_.run_on_disk(node, R"(find "$1/" -mindepth 1 \( -type f -printf '%s %b\n' -o -true \) -delete)");
       if (!wiped) return tl::unexpected("wiping the disk of " + node + ": " + wiped.error());
       bytes += bytes_listed(*wiped);
       if (event.action != Action::kOldDisk) continue;
-      const auto back = run_on_disk(node, R"(if [ -d "$1.copy" ]; then cp -a "$1.copy/." "$1/"; fi)");
+      const auto back = hosts_.run_on_disk(node, R"(if [ -d "$1.copy" ]; then cp -a "$1.copy/." "$1/"; fi)");
       if (!back) return tl::unexpected("putting back the disk of " + node + ": " + back.error());
     }
     return nemesis::Measurements{{std::string(checkers::kKilledProcesses), *killed},
@@ -61,19 +61,12 @@ class LostDiskFaults : public RealFault {
     for (const std::string& writer : writers) {
       if (const auto paused = hosts_.pause(writer); !paused) return tl::unexpected(paused.error());
     }
-    const auto copied = run_on_disk(node, R"(rm -rf "$1.copy" && cp -a "$1/." "$1.copy")");
+    const auto copied = hosts_.run_on_disk(node, R"(rm -rf "$1.copy" && cp -a "$1/." "$1.copy")");
     for (const std::string& writer : writers) {
       if (Status resumed = hosts_.resume(writer); !resumed) return resumed;
     }
     if (!copied) return tl::unexpected("copying the disk of " + node + ": " + copied.error());
     return {};
-  }
-
-  // Runs a shell script with the node's directory as $1.
-  Machine::Result<std::string> run_on_disk(const std::string& node, const std::string& script) const {
-    const RealHosts::Site& site = hosts_.site_of(node);
-    return site.machine->run(
-        {"/bin/sh", "-c", "PATH=$PATH:/usr/bin:/bin; " + script, "sh", site.host.directory.string()});
   }
 
   RealHosts& hosts_;

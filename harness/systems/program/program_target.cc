@@ -54,8 +54,7 @@ Placeholders client_placeholders(const TargetFile& target, const std::vector<Hos
           peers_of(hosts)};
 }
 
-// Translates the consistency model that a target file declares into the settings that the checkers use: N, R, W and the
-// mode.
+// The default settings of a run, for the workloads with this promise.
 ClusterSettings settings_that_keep(const TargetPromise& promise, const TargetFile& target) {
   ClusterSettings settings;
   settings.replicas = target.nodes;
@@ -64,6 +63,8 @@ ClusterSettings settings_that_keep(const TargetPromise& promise, const TargetFil
   settings.plain = !promise.linearizable;
   settings.isolation = promise.isolation;
   settings.storage = target.survives_kill ? "disk" : "memory";
+  settings.survives_lost_disks = target.survives_lost_disks;
+  if (!promise.linearizable) settings.conflicts = target.conflicts;
   settings.request_timeout = target.timeout;
   return settings;
 }

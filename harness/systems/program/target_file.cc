@@ -285,6 +285,10 @@ std::string read(const toml::table& table, TargetFile& target) {
   if (std::string error = read_promises(table, top, target); !error.empty()) return error;
   top.number("settle_seconds", 0, 3600, target.settle_seconds);
   top.one_of("survives", {"kill", "nothing"}, survives);
+  int lost_disks = 0;
+  top.number("survives_lost_disks", 0, target.nodes - 1, lost_disks);
+  if (top.has("survives_lost_disks")) target.survives_lost_disks = lost_disks;
+  top.one_of("conflicts", {"last-write-wins"}, target.conflicts);
   top.one_of("start", {"together", "one-by-one"}, start);
   top.number("start_seconds", 1, 3600, target.start_seconds);
   top.number("stop_seconds", 0, 3600, target.stop_seconds);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -35,6 +36,8 @@ struct TargetFile {
   std::map<std::string, TargetPromise> promises;  // has an entry for each of `workloads`
   int settle_seconds = 5;                         // the time from the last fault until all nodes show the same data
   bool survives_kill = true;                      // an acknowledged write outlives kill -9 of all nodes
+  std::optional<int> survives_lost_disks;         // and the loss of this many disks
+  std::string conflicts;                          // "last-write-wins", or empty
   int start_seconds = 30;                         // the time that nodes have to get ready
   int stop_seconds = 2;                           // from SIGTERM to SIGKILL
   int memory_mb = 0;                              // the memory limit of each node; 0: the harness' default

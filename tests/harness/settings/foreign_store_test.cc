@@ -62,6 +62,32 @@ TEST_P(ForeignStore, APlantedBugIsRefused) {
   EXPECT_THAT(made.error(), testing::StartsWith("--bug forget-hints has no effect: the target is "));
 }
 
+TEST_P(ForeignStore, AFlagThatDoesNothingIsRefusedUnlessASchedulesHeaderHasIt) {
+  const TypedFlags idle = {{"no-hints", ""},    {"no-anti-entropy", ""},  {"background-repair", ""},
+                           {"rare-paths", "1"}, {"merge", "union"},       {"storage", "lmdb"},
+                           {"replicas", "3"},   {"cart-layout", "object"}};
+  const std::string file = scratch_.path() / "schedule.txt";
+  for (const auto& [flag, value] : idle) {
+    const auto made = settings({{flag, value}});
+    EXPECT_THAT(made ? "" : made.error(), testing::StartsWith("--" + flag + " has no effect"));
+    std::ofstream(file) << "# " << flag << (value.empty() ? "" : "=") << value << "\n@0.100s pause n1\n";
+    EXPECT_TRUE(settings({{flag, value}, {"schedule", file}})) << flag;
+  }
+}
+
+TEST_P(ForeignStore, HasNoExcuseOfClocksUnlessItIsDeclared) {
+  EXPECT_FALSE(declared_guarantees(settings({{"workload", "register"}}).value())->last_write_wins);
+  const auto made = settings({{"workload", "register"}, {"conflicts", "last-write-wins"}});
+  EXPECT_EQ(made && declared_guarantees(*made)->last_write_wins, GetParam() != "linearizable");
+}
+
+TEST_P(ForeignStore, AllNamesTheNemesesThatWouldExcuseEverythingAndLeavesThemOut) {
+  const RunSettings made = settings({{"nemesis", "all"}}).value();
+  EXPECT_FALSE(nemesis::any_of(made.nemeses, &nemesis::Nemesis::loses_disks));
+  EXPECT_EQ(nemesis::any_of(made.nemeses, &nemesis::Nemesis::kills), GetParam() != "maelstrom");
+  EXPECT_THAT(made.nemeses_left_out, testing::Contains(testing::HasSubstr("lose-many-disks")));
+}
+
 INSTANTIATE_TEST_SUITE_P(Each, ForeignStore, testing::Values("linearizable", "eventual", "maelstrom"));
 
 }  // namespace
