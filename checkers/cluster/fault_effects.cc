@@ -87,13 +87,7 @@ const FaultMeasure* deciding_measure(const Event& event) {
 
 std::string fault_name(const Event& begin) {
   constexpr std::string_view kStart = "start-";
-  if (begin.f == "skipped") return begin.value["action"].string();
   return begin.f.substr(begin.f.starts_with(kStart) ? kStart.size() : 0);
-}
-
-// Why the fault of this record could not be carried out, or null.
-const Value& obstacle_of(const Event& record) {
-  return record.f == "skipped" ? record.value["why"] : record.fields["error"];
 }
 
 std::string idle_fault_text(const Event& begin, const FaultMeasure& measure) {
@@ -121,11 +115,12 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
   FaultEffects effects;
   std::vector<const Event*> open;  // faults without a measurement so far
   for (const Event* event : records) {
-    if (const Value& why = obstacle_of(*event); !why.is_null()) {
-      effects.not_begun.push_back(fmt::format("{}: {}", fault_name(*event), excerpt(why.string())));
-      ++effects.in_vain[fault_name(*event)];
-      continue;
+    if (event->f == "skipped") {
+      const std::string& action = event->value["action"].string();
+      effects.not_begun.push_back(fmt::format("{}: {}", action, excerpt(event->value["why"].string())));
+      ++effects.in_vain[action.substr(0, action.find(' '))];
     }
+    if (!event->fields["error"].is_null()) continue;
     const FaultMeasure* deciding = deciding_measure(*event);
     if (deciding == nullptr) {
       if (event->fields["done"].boolean() && begins_a_fault(*event)) open.push_back(event);
