@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "harness/faults/deadlines.h"
+#include "harness/faults/rings.h"
 #include "harness/faults/wrong_clock.h"
 #include "harness/vtime/injection.h"
 
@@ -72,7 +73,7 @@ class ClockTracer {
       } else if (id == program) {
         return status;
       } else {
-        replaced_.erase(id);
+        forget(id);
       }
     }
   }
@@ -97,26 +98,29 @@ class ClockTracer {
 
   void begin_wait(Tracee& thread) {
     thread.load_registers();
-    const std::optional<ReplacedArgument> argument = translate_deadline(thread, *page_);
-    if (!argument) return thread.resume();
-    replaced_[thread.id()] = *argument;
+    AtReturn at_return = translate_deadline(thread, *page_);
+    if (!at_return) at_return = rings_.translate(thread, *page_);
+    if (!at_return) return thread.resume();
+    at_return_[thread.id()] = std::move(at_return);
     ptrace(PTRACE_SYSCALL, thread.id(), 0L, 0L);
   }
 
-  // Restores the original deadline argument after a system call, and resumes the thread. Programs expect a system call
-  // to preserve their registers, and an interrupted call is restarted with the same registers.
   void end_wait(Tracee& thread) {
-    if (const auto replaced = replaced_.extract(thread.id())) {
+    if (const auto at_return = at_return_.extract(thread.id())) {
       thread.load_registers();
-      thread.set_argument(replaced.mapped().index, replaced.mapped().value);
-      thread.store_registers();
+      at_return.mapped()(thread);
     }
     thread.resume();
   }
 
+  void forget(pid_t thread) {
+    at_return_.erase(thread);
+    rings_.forget(thread);
+  }
+
   Traced replace_vdso(Tracee& process) {
     constexpr uint64_t kCodeSegmentOf64Bits = 0x33;
-    replaced_.erase(process.id());
+    forget(process.id());
     process.load_registers();
     const Traced replaced = process.registers.cs == kCodeSegmentOf64Bits
                                 ? map_clock_file(process)
@@ -145,7 +149,8 @@ class ClockTracer {
   const Fd& file_;
   const std::shared_ptr<const ClockErrorPage> page_;
   const Address kernel_function_;
-  std::map<pid_t, ReplacedArgument> replaced_;  // each waiting thread's original deadline argument
+  std::map<pid_t, AtReturn> at_return_;  // of each thread that is in a system call
+  Rings rings_;
 };
 
 }  // namespace

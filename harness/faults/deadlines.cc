@@ -109,34 +109,45 @@ bool stop_at_deadlines() {
     result = seccomp_rule_add_array(rules.get(), SCMP_ACT_TRACE(0), static_cast<int>(call.number),
                                     static_cast<unsigned>(conditions.size()), conditions.data());
   }
+  for (const int call : {SYS_io_uring_setup, SYS_io_uring_register, SYS_io_uring_enter}) {  // see rings.h
+    if (result == 0) result = seccomp_rule_add(rules.get(), SCMP_ACT_TRACE(0), call, 0);
+  }
   if (result == 0) result = seccomp_load(rules.get());
   errno = -result;
   return result == 0;
 }
 
-std::optional<ReplacedArgument> translate_deadline(Tracee& thread, const ClockErrorPage& page) {
+std::optional<timespec> in_true_time(const timespec& deadline, clockid_t clock, const ClockErrorPage& page) {
+  if (base_clock(clock) < 0 || !is_ordinary(deadline)) return std::nullopt;
+  const int64_t translated = true_deadline(to_nanos(deadline), page.read(base_clock(clock), clock_gettime));
+  if (translated == to_nanos(deadline)) return std::nullopt;
+  return to_timespec(translated);
+}
+
+AtReturn translate_deadline(Tracee& thread, const ClockErrorPage& page) {
   const auto* call = std::find_if(std::begin(kWaitingCalls), std::end(kWaitingCalls),
                                   [&thread](const WaitingCall& each) { return each.is_made_by(thread); });
-  if (call == std::end(kWaitingCalls)) return std::nullopt;
-  const ReplacedArgument argument = {call->deadline, thread.argument(call->deadline)};
+  if (call == std::end(kWaitingCalls)) return nullptr;
+  const uint64_t original = thread.argument(call->deadline);
   itimerspec timer = {};
   void* const copy = call->sets_timer ? static_cast<void*>(&timer) : &timer.it_value;
   const size_t size = call->sets_timer ? sizeof timer : sizeof timer.it_value;
-  const clockid_t clock = base_clock(call->clock(thread));
-  if (clock < 0 || !thread.read(argument.value, copy, size) || !is_ordinary(timer.it_value)) return std::nullopt;
-
-  const int64_t deadline = to_nanos(timer.it_value);
-  const int64_t translated = true_deadline(deadline, page.read(clock, clock_gettime));
-  if (translated == deadline) return std::nullopt;
-  timer.it_value = to_timespec(translated);
+  if (!thread.read(original, copy, size)) return nullptr;
+  const auto translated = in_true_time(timer.it_value, call->clock(thread), page);
+  if (!translated) return nullptr;
+  timer.it_value = *translated;
   // The translated deadline goes on the thread's stack, because the original may be read-only or shared. It is placed
   // below the red zone, which a function may use without moving the stack pointer.
   constexpr vtime::Address kRedZone = 128;
   const vtime::Address place = thread.registers.rsp - kRedZone - sizeof timer;
-  if (!thread.write(place, copy, size)) return std::nullopt;
-  thread.set_argument(argument.index, place);
+  if (!thread.write(place, copy, size)) return nullptr;
+  thread.set_argument(call->deadline, place);
   thread.store_registers();
-  return argument;
+  // Programs expect a system call to preserve their registers, and an interrupted call is restarted with them.
+  return [call, original](Tracee& returned) {
+    returned.set_argument(call->deadline, original);
+    returned.store_registers();
+  };
 }
 
 }  // namespace harness::faults

@@ -3,6 +3,7 @@
 // late, or at once and in a busy loop.
 #pragma once
 
+#include <functional>
 #include <optional>
 
 #include "harness/faults/clock_error.h"
@@ -10,18 +11,17 @@
 
 namespace harness::faults {
 
-// Installs a seccomp filter that stops this process and its descendants at each system call with an absolute deadline.
-// The process must have a tracer. On failure, returns false and sets errno.
+// Installs a seccomp filter that stops this process and its descendants at each system call that may have an absolute
+// deadline. The process must have a tracer. On failure, returns false and sets errno.
 bool stop_at_deadlines();
 
-// An argument of a system call, as the program has passed it.
-struct ReplacedArgument {
-  int index = 0;
-  uint64_t value = 0;
-};
+// Returns the true time at which the faulty `clock` will show `deadline`, or nothing if no translation is needed.
+std::optional<timespec> in_true_time(const timespec& deadline, clockid_t clock, const ClockErrorPage& page);
+
+// What the tracer must do when a system call returns, with the thread's registers loaded. May be null.
+using AtReturn = std::function<void(vtime::Tracee&)>;
 // Makes a system call use a copy of its deadline, translated to true time. `thread` must be stopped by the seccomp
-// filter and have its registers loaded. Returns the original argument, which the caller must restore when the system
-// call returns. Returns nothing if no translation is needed.
-std::optional<ReplacedArgument> translate_deadline(vtime::Tracee& thread, const ClockErrorPage& page);
+// filter and have its registers loaded.
+AtReturn translate_deadline(vtime::Tracee& thread, const ClockErrorPage& page);
 
 }  // namespace harness::faults

@@ -28,7 +28,8 @@ bool is_pending(int signal, pid_t thread) {
 
 }  // namespace
 
-Disk::Disk(std::string folder, uint64_t seed) : folder_(std::move(folder)), random_(seed), unsynced_(folder_) {}
+Disk::Disk(std::string folder, uint64_t seed, DiskRules rules)
+    : folder_(std::move(folder)), random_(seed), unsynced_(folder_, rules) {}
 
 Disk::~Disk() {
   while (!mounts_.empty()) detach(*mounts_.back());
@@ -41,6 +42,8 @@ tl::expected<void, std::string> Disk::attach(Fd device) {
   mounts_.push_back(std::move(*mount));
   return {};
 }
+
+void Disk::attach_sync_calls(Fd listener) { listeners_.push_back(std::move(listener)); }
 
 void Disk::detach(const Mount& mount) {
   held_.remove_if([&mount](const HeldSync& sync) {
@@ -57,15 +60,19 @@ uint64_t Disk::set(const Behaviour& behaviour) {
 
 uint64_t Disk::cut_power() {
   while (!mounts_.empty()) detach(*mounts_.back());
+  calls_.clear();
+  listeners_.clear();
   return unsynced_.cut_power(behaviour_.tears ? &random_ : nullptr);
 }
 
 void Disk::add_descriptors(std::vector<pollfd>& descriptors) const {
   for (const auto& mount : mounts_) descriptors.push_back({.fd = mount->fd(), .events = POLLIN, .revents = 0});
+  for (const Fd& listener : listeners_) descriptors.push_back({.fd = listener.get(), .events = POLLIN, .revents = 0});
 }
 
 Clock::time_point Disk::next_deadline() const {
   const Clock::time_point now = Clock::now();
+  if (!calls_.empty()) return now + std::chrono::milliseconds(1);  // nothing announces SyncCall::is_flushed()
   if (held_.empty()) return now + std::chrono::seconds(1);
   if (behaviour_.hung) return now + kSignalCheck;
   return std::min(now + kSignalCheck, held_.front().since + behaviour_.sync_time);
@@ -78,7 +85,35 @@ void Disk::work() {
     if (mounts_.empty() && behaviour_.tears) disturbed_ += cut_power();
   }
   held_.remove_if([this](const HeldSync& sync) { return try_to_finish(sync); });
+  serve_sync_calls();
   unsynced_.write_back_old();
+}
+
+void Disk::serve_sync_calls() {
+  for (Fd& listener : listeners_) {
+    auto call = SyncCall::receive(listener, folder_);
+    if (!call) continue;
+    if (delays_syncs() || (behaviour_.sync_error != 0 && call->can_fail())) ++disturbed_;
+    calls_.push_back({std::move(call), Clock::now()});
+  }
+  std::erase_if(listeners_, [](const Fd& listener) { return !listener; });
+  calls_.remove_if([this](const HeldCall& held) { return try_to_finish(held); });
+}
+
+bool Disk::has_waited(Clock::time_point since) const {
+  return !behaviour_.hung && Clock::now() >= since + behaviour_.sync_time;
+}
+
+bool Disk::try_to_finish(const HeldCall& held) {
+  SyncCall& call = *held.call;
+  if (!call.is_flushed()) return false;
+  if (!call.is_awaited()) return true;
+  if (!has_waited(held.since) && !is_pending(SIGSTOP, call.thread())) return false;
+  // sync(2) cannot report an error. If it failed, a store would be blamed for a loss that it could not know of.
+  const int error = call.can_fail() ? behaviour_.sync_error : 0;
+  if (error == 0) unsynced_.write_back();
+  call.reply(error);
+  return true;
 }
 
 bool Disk::refuses_growth() {
@@ -87,7 +122,7 @@ bool Disk::refuses_growth() {
 }
 
 void Disk::sync(const Mount& mount, fuse_req* request, ino_t inode) {
-  if (!behaviour_.hung && behaviour_.sync_time.count() == 0) return finish(request, inode);
+  if (!delays_syncs()) return finish(request, inode);
   ++disturbed_;
   held_.push_back({&mount, request, inode, Clock::now()});
 }
@@ -113,8 +148,7 @@ bool Disk::try_to_finish(const HeldSync& sync) {
     fuse_reply_err(sync.request, EINTR);
     return true;
   }
-  const bool waited = !behaviour_.hung && Clock::now() >= sync.since + behaviour_.sync_time;
-  const bool due = waited || (interrupted && is_pending(SIGSTOP, thread));
+  const bool due = has_waited(sync.since) || (interrupted && is_pending(SIGSTOP, thread));
   if (due) finish(sync.request, sync.inode);
   return due;
 }

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "harness/base/random.h"
+#include "harness/faults/sync_calls.h"
 #include "harness/faults/unsynced.h"
 
 struct fuse_req;
@@ -33,11 +34,12 @@ class Disk {
     bool tears = false;  // simulate a power cut with torn writes when the node's last process ends
   };
 
-  Disk(std::string folder, uint64_t seed);
+  Disk(std::string folder, uint64_t seed, DiskRules rules);
   ~Disk();
 
   // `device` is an open /dev/fuse that was mounted over the folder, in the mount namespace of the node.
   tl::expected<void, std::string> attach(Fd device);
+  void attach_sync_calls(Fd listener);  // `listener` comes from intercept_sync_calls()
   // Changes how the disk behaves. Returns how many syncs and writes the disk has delayed, failed or torn since the last
   // call.
   uint64_t set(const Behaviour& behaviour);
@@ -63,6 +65,14 @@ class Disk {
     ino_t inode;
     Clock::time_point since;
   };
+  struct HeldCall {
+    std::unique_ptr<SyncCall> call;
+    Clock::time_point since;
+  };
+  bool delays_syncs() const { return behaviour_.hung || behaviour_.sync_time.count() > 0; }
+  bool has_waited(Clock::time_point since) const;
+  void serve_sync_calls();
+  bool try_to_finish(const HeldCall& held);
   void finish(fuse_req* request, ino_t inode);
   bool try_to_finish(const HeldSync& sync);
   void detach(const Mount& mount);
@@ -74,6 +84,8 @@ class Disk {
   uint64_t disturbed_ = 0;
   std::vector<std::unique_ptr<Mount>> mounts_;
   std::list<HeldSync> held_;
+  std::vector<Fd> listeners_;
+  std::list<HeldCall> calls_;
 };
 
 }  // namespace harness::faults

@@ -11,6 +11,7 @@
 #include <csignal>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@
 #include "harness/faults/mount.h"
 #include "harness/faults/probe.h"
 #include "harness/faults/server.h"
+#include "harness/faults/sync_calls.h"
 
 namespace harness::faults {
 namespace {
@@ -29,12 +31,13 @@ constexpr int kBadUsage = 254;
 constexpr char kHelp[] =
     R"(Injects faults into the disk, the network and the clocks of one node. `harness run` starts it where it is needed.
 
-  harness-faults serve FOLDER SEED                 serves the node whose data is in FOLDER, until SIGTERM
+  harness-faults serve FOLDER SEED [RULES]         serves the node whose data is in FOLDER, until SIGTERM
   harness-faults run FOLDER PROGRAM...             runs PROGRAM with the faulty disk mounted over FOLDER, for PROGRAM alone
   harness-faults run-with-clock FOLDER PROGRAM...  runs PROGRAM and its descendants with the node's clocks
   harness-faults tell FOLDER ORDER...              gives the server an order, and prints a count
   harness-faults probe KIND                        tries disk, cuts, queue, resets or clock; if that fails, says why
 
+RULES say what survives a power cut: linux (the default), strict or mild.
 Faults of disks and networks need root, or one user namespace for all these commands (unshare -rn). Orders:
 
 {}
@@ -48,12 +51,15 @@ int fail(int code, const std::string& reason) {
 
 int exit_code_of(const tl::expected<void, std::string>& result) { return result ? 0 : fail(kFailed, result.error()); }
 
-int serve_command(const std::string& folder, const std::string& seed_text) {
+int serve_command(const std::string& folder, const std::string& seed_text, const std::string& rules) {
   uint64_t seed = 0;
   const char* const end = seed_text.data() + seed_text.size();
   const auto parsed = std::from_chars(seed_text.data(), end, seed);
   if (parsed.ec != std::errc() || parsed.ptr != end) return fail(kBadUsage, "the seed is not a number: " + seed_text);
-  return exit_code_of(serve(folder, seed));
+  const std::map<std::string, DiskRules> known = {
+      {"linux", DiskRules::kLinux}, {"strict", DiskRules::kStrict}, {"mild", DiskRules::kMild}};
+  if (!known.contains(rules)) return fail(kBadUsage, "the rules are linux, strict or mild, not " + rules);
+  return exit_code_of(serve(folder, seed, known.at(rules)));
 }
 
 int execute(char** program) {
@@ -68,6 +74,10 @@ int run_command(const std::string& folder, char** program) {
   const std::filesystem::path here = std::filesystem::current_path(ignored);
   const Answer attached = mount_over(folder).and_then([&](Fd fuse) { return send_order(folder, "attach", fuse); });
   if (!attached) return fail(kFailed, attached.error());
+  // Some containers intercept calls themselves, which rules this out. Few stores need it, so the node still starts.
+  const Answer seen =
+      intercept_sync_calls().and_then([&](Fd calls) { return send_order(folder, "attach-sync-calls", calls); });
+  if (!seen) fmt::print(stderr, "harness-faults: sync and syncfs will make nothing durable: {}\n", seen.error());
   std::filesystem::current_path(here, ignored);  // enter the working directory again: the mount may now cover it
   return execute(program);
 }
@@ -106,13 +116,13 @@ int dispatch(int argc, char** argv) {
     if (words[1] == "clock") return exit_code_of(probe_clock());
   }
   const bool is_known =
-      (command == "serve" && words.size() == 3) || command == "run" || command == "run-with-clock" || command == "tell";
+      (command == "serve" && words.size() <= 4) || command == "run" || command == "run-with-clock" || command == "tell";
   if (!is_known || words.size() < 3) return fail(kBadUsage, "unknown command or wrong operands: see --help");
 
   std::error_code error;
   const std::string folder = std::filesystem::canonical(words[1], error);
   if (error || !std::filesystem::is_directory(folder, error)) return fail(kBadUsage, words[1] + " is not a folder");
-  if (command == "serve") return serve_command(folder, words[2]);
+  if (command == "serve") return serve_command(folder, words[2], words.size() == 4 ? words[3] : "linux");
   if (command == "run") return run_command(folder, argv + 3);
   if (command == "run-with-clock") return run_with_clock_command(folder, argv + 3);
   return tell_command(folder, fmt::to_string(fmt::join(words.begin() + 2, words.end(), " ")));

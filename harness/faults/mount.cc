@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <cstdint>
 #include <cstdlib>
 #include <unordered_map>
 #include <utility>
@@ -91,6 +92,9 @@ class FuseMount final : public Mount {
     // its cached pages when a file's modification time changes.
     handlers.init = [](void*, fuse_conn_info* connection) {
       connection->want &= ~unsigned{FUSE_CAP_ATOMIC_O_TRUNC | FUSE_CAP_AUTO_INVAL_DATA};
+      // With this capability, the kernel sends no sync after an asynchronous write with O_DIRECT and O_DSYNC.
+      connection->want &= ~unsigned{FUSE_CAP_ASYNC_DIO};
+      connection->max_background = UINT16_MAX;  // so that no request overtakes the writing of mapped pages
     };
     handlers.lookup = call<&FuseMount::look_up>;
     handlers.forget = call<&FuseMount::forget>;
@@ -210,7 +214,8 @@ class FuseMount final : public Mount {
   int resize(fuse_ino_t id, off_t size) {
     const off_t old_size = file_status(*file(id)).st_size;
     if (size > old_size && disk_.refuses_growth()) return ENOSPC;
-    if (size != old_size) disk_.unsynced().before_change(file(id), size, std::max<off_t>(0, old_size - size));
+    if (size != old_size)
+      disk_.unsynced().before_change(file(id), size, std::max<off_t>(0, old_size - size), size < old_size);
     return error_of(ftruncate(fd_of(id), size));
   }
 

@@ -1,8 +1,7 @@
 // A FUSE file system that forwards every call to the real folder beneath it, and reports changes and syncs to the Disk.
 // It works for any program, including Go programs, which bypass the C library.
 //
-// Not supported: extended attributes and RENAME_EXCHANGE. The kernel does not pass on sync(2), syncfs(2) and
-// sync_file_range(2), so they make nothing durable.
+// Not supported: extended attributes and RENAME_EXCHANGE. For sync(2) and syncfs(2), see sync_calls.h.
 #pragma once
 
 #include <memory>

@@ -133,6 +133,11 @@ constexpr OrderKind kOrders[] = {
        o.attachment = Fd(dup(e.clock.file().get()));
        return count_text(0);
      }},
+    {"attach-sync-calls", "",  // sent by `harness-faults run`
+     [](Engines& e, Operands& o) {
+       e.disk.attach_sync_calls(std::move(o.attachment));
+       return count_text(0);
+     }},
     {"attach", "",  // sent by `harness-faults run`
      [](Engines& e, Operands& o) {
        return e.disk.attach(std::move(o.attachment)).map([] { return std::string("0"); });
@@ -220,7 +225,7 @@ std::string describe_orders() {
   return text;
 }
 
-tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed) {
+tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules) {
   const Fd end = watch_for_end();
   const auto listener = listen_for_orders(folder);
   if (!listener) return tl::make_unexpected(listener.error());
@@ -228,7 +233,7 @@ tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed) 
   allow_many_files();
   auto clock = WrongClock::create();
   if (!clock) return tl::make_unexpected(clock.error());
-  Engines engines{seed, Disk(folder, seed), Damage(folder, seed), std::move(*clock), nullptr};
+  Engines engines{seed, Disk(folder, seed, rules), Damage(folder, seed), std::move(*clock), nullptr};
   std::vector<Fd> senders;  // connections whose commands have not arrived yet
   while (true) {
     std::vector<pollfd> descriptors = {for_reading(end), for_reading(*listener)};

@@ -6,6 +6,8 @@
 #include <string>
 #include <tl/expected.hpp>
 
+#include "harness/faults/unsynced.h"
+
 namespace harness::faults {
 
 // For --help: one line for each command that the fault server accepts.
@@ -13,6 +15,6 @@ std::string describe_orders();
 
 // Executes fault commands until SIGTERM, SIGINT or SIGHUP. Before it returns, it undoes all faults except damage to
 // files. Programs that outlive the server keep their clock skew and drift.
-tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed);
+tl::expected<void, std::string> serve(const std::string& folder, uint64_t seed, DiskRules rules);
 
 }  // namespace harness::faults

@@ -9,12 +9,14 @@
 #include <cerrno>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace harness::faults {
 namespace {
 
 constexpr off_t kSector = 512;  // a disk writes a sector whole or not at all
+constexpr off_t kPage = 4096;   // the kernel writes pages back in any order
 
 std::optional<struct stat> status_of(const Name& name) {
   struct stat status = {};
@@ -38,17 +40,18 @@ bool is_empty_folder(const Name& name) {
 
 }  // namespace
 
-Unsynced::Unsynced(std::string folder) : trash_path_(std::move(folder) + "/" + std::string(kTrash)) {
+Unsynced::Unsynced(std::string folder, DiskRules rules)
+    : rules_(rules), trash_path_(std::move(folder) + "/" + std::string(kTrash)) {
   remove_tree(trash_path_);  // a killed process may have left behind its folder of removed files
 }
 
-void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length) {
+void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length, bool truncates) {
   struct stat status = {};
   fstat(file->fd.get(), &status);
   const auto overwritten = static_cast<size_t>(std::clamp<off_t>(status.st_size - offset, 0, length));
   if (overwritten > kMaxBytes) return write_back_file(file->inode);
 
-  Write write{Clock::now(), offset, length, status.st_size, std::string(overwritten, '\0')};
+  Write write{Clock::now(), offset, length, status.st_size, std::string(overwritten, '\0'), truncates};
   if (overwritten > 0) (void)!pread(file->fd.get(), write.old_bytes.data(), overwritten, offset);
   bytes_ += sizeof(Write) + overwritten;
   FileLog& log = files_[file->inode];
@@ -63,7 +66,7 @@ void Unsynced::before_change(const SharedFile& file, off_t offset, off_t length)
 }
 
 void Unsynced::created(const Name& name) {
-  if (const auto status = status_of(name)) moves_.push_back({Clock::now(), {}, name, status->st_ino});
+  if (const auto status = status_of(name)) names_.push_back({Clock::now(), {Move{{}, name, status->st_ino}}});
 }
 
 int Unsynced::remove(const Name& name, bool is_folder) {
@@ -76,24 +79,28 @@ int Unsynced::remove(const Name& name, bool is_folder) {
 int Unsynced::rename(const Name& from, const Name& to, bool may_replace) {
   const auto moved = status_of(from);
   if (!moved) return errno;
-  if (const auto replaced = status_of(to)) {
-    if (!may_replace) return EEXIST;
-    if (const int error = remove(to, S_ISDIR(replaced->st_mode))) return error;
-    write_back_file(moved->st_ino);
-  }
-  return move(from, to);
+  const auto replaced = status_of(to);
+  if (!replaced) return move(from, to);
+  if (!may_replace) return EEXIST;
+  if (const int error = remove(to, S_ISDIR(replaced->st_mode))) return error;
+  if (const int error = move(from, to)) return error;
+  names_[names_.size() - 2].moves.push_back(names_.back().moves.front());
+  names_.pop_back();
+  if (rules_ == DiskRules::kMild) write_back_file(moved->st_ino);
+  return 0;
 }
 
 int Unsynced::move(const Name& from, const Name& to) {
   const auto status = status_of(from);
   if (!status) return errno;
   if (renameat(from.folder->fd.get(), from.name.c_str(), to.folder->fd.get(), to.name.c_str()) != 0) return errno;
-  moves_.push_back({Clock::now(), from, to, status->st_ino});
+  names_.push_back({Clock::now(), {Move{from, to, status->st_ino}}});
   return 0;
 }
 
 int Unsynced::move_to_trash(const Name& name) {
-  if (!trash_ || access(trash_path_.c_str(), F_OK) != 0) {  // another fault may have wiped the disk
+  // Another fault may have wiped the disk, or replaced it by a copy.
+  if (struct stat status = {}; !trash_ || fstat(trash_->fd.get(), &status) != 0 || status.st_nlink == 0) {
     mkdir(trash_path_.c_str(), 0700);
     Fd folder(open(trash_path_.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (!folder) return errno;
@@ -104,7 +111,8 @@ int Unsynced::move_to_trash(const Name& name) {
 
 void Unsynced::sync(ino_t inode) {
   write_back_file(inode);
-  write_back_moves_until(Clock::time_point::max());
+  if (rules_ == DiskRules::kMild) return write_back_names_until(Clock::time_point::max());
+  write_back_names_of(inode);
 }
 
 void Unsynced::write_back() { write_back_until(Clock::time_point::max()); }
@@ -118,14 +126,59 @@ void Unsynced::write_back_until(Clock::time_point time) {
     }
   }
   std::erase_if(files_, [](const auto& file) { return file.second.writes.empty(); });
-  write_back_moves_until(time);
+  write_back_names_until(time);
 }
 
-void Unsynced::write_back_moves_until(Clock::time_point time) {
-  for (; !moves_.empty() && moves_.front().time <= time; moves_.pop_front()) {
-    if (moves_.front().to.folder == trash_) remove_tree(path_of(moves_.front().to));
+void Unsynced::write_back_names_until(Clock::time_point time) {
+  if (names_.empty() || names_.front().time > time) return;
+  for (NameChange& change : names_) {
+    if (change.time <= time) make_durable(change);
   }
-  if (!moves_.empty() || !trash_) return;
+  drop_durable_names();
+}
+
+// Makes the changes durable that a sync of this file or folder covers, and the earlier ones that they build on. So the
+// remaining changes can still be undone.
+void Unsynced::write_back_names_of(ino_t synced) {
+  const bool is_strict = rules_ == DiskRules::kStrict;
+  std::set<ino_t> folders = {synced};               // changes in these are durable,
+  std::set<ino_t> files;                            // and changes of the names of these files and folders,
+  std::set<std::pair<ino_t, std::string>> entries;  // and changes of these names
+  if (!is_strict) files.insert(synced);
+  const auto covers = [&](const Name& name) {
+    return name.folder && (folders.contains(name.folder->inode) || entries.contains({name.folder->inode, name.name}));
+  };
+  const auto is_covered = [&](const Move& move) {
+    return files.contains(move.inode) || covers(move.from) || covers(move.to);
+  };
+  const auto cover_causes = [&](const Move& move) {
+    files.insert(move.inode);
+    const bool removes = move.to.folder == trash_;
+    if (removes) folders.insert(move.inode);  // a removed folder was emptied first
+    const bool changes_folder = !removes && move.from.folder && move.from.folder->inode != move.to.folder->inode;
+    for (const Name* name : {&move.from, &move.to}) {
+      if (!name->folder) continue;
+      entries.emplace(name->folder->inode, name->name);
+      if (!is_strict || changes_folder) files.insert(name->folder->inode);
+    }
+  };
+  for (size_t i = names_.size(); i-- > 0;) {
+    if (std::ranges::none_of(names_[i].moves, is_covered)) continue;
+    std::ranges::for_each(names_[i].moves, cover_causes);
+    make_durable(names_[i]);
+  }
+  drop_durable_names();
+}
+
+void Unsynced::make_durable(NameChange& change) {
+  for (const Move& move : std::exchange(change.moves, {})) {
+    if (move.to.folder == trash_) remove_tree(path_of(move.to));
+  }
+}
+
+void Unsynced::drop_durable_names() {
+  std::erase_if(names_, [](const NameChange& change) { return change.moves.empty(); });
+  if (!names_.empty() || !trash_) return;
   remove_tree(trash_path_);
   trash_.reset();
 }
@@ -138,22 +191,56 @@ void Unsynced::write_back_file(ino_t inode) {
 }
 
 uint64_t Unsynced::cut_power(sim::Random* torn) {
-  // With torn writes, all directory changes are made durable first. Otherwise undoing them could remove or rename the
-  // partly written file.
-  if (torn != nullptr && !files_.empty()) write_back_moves_until(Clock::time_point::max());
-  uint64_t lost = moves_.size();
+  // A journal commits names in order. Often it has them all, so that new files are there to be torn.
+  if (torn != nullptr && !names_.empty()) {
+    const size_t kept = !files_.empty() && torn->chance(50) ? names_.size() : torn->below(names_.size());
+    if (kept > 0) write_back_names_until(names_[kept - 1].time);
+  }
+  uint64_t lost = names_.size();
   for (const auto& [inode, log] : files_) {
-    const size_t first_lost = torn != nullptr ? torn->below(log.writes.size()) : 0;
-    for (size_t i = log.writes.size(); i-- > first_lost;) {
-      const Write& write = log.writes[i];
-      const bool in_part = torn != nullptr && i == first_lost && write.length > 0;
-      undo(*log.file, write, in_part ? static_cast<off_t>(torn->below(static_cast<uint64_t>(write.length))) : 0);
-      ++lost;
+    if (torn != nullptr) {
+      lost += tear(log, *torn);
+    } else {
+      for (size_t i = log.writes.size(); i-- > 0; ++lost) undo(*log.file, log.writes[i], 0);
     }
   }
-  for (; !moves_.empty(); moves_.pop_back()) undo(moves_.back());
+  for (size_t i = names_.size(); i-- > 0;) {
+    for (std::vector<Move>& moves = names_[i].moves; !moves.empty(); moves.pop_back()) undo(moves.back());
+  }
   write_back();
   return lost;
+}
+
+// Keeps the oldest writes of a file, the beginning of the next, and some pages of the others. Returns how many writes
+// are not among the oldest.
+uint64_t Unsynced::tear(const FileLog& log, sim::Random& random) const {
+  const bool reorders = rules_ != DiskRules::kMild;
+  if (reorders && files_.size() > 1 && random.chance(33)) return 0;  // this file has overtaken the others
+  const size_t first_lost = random.below(log.writes.size());
+  Pages early;
+  for (size_t i = log.writes.size(); i-- > first_lost;) {
+    const Write& write = log.writes[i];
+    if (reorders) draw_early_pages(*log.file, write, random, early);
+    const bool in_part = i == first_lost && write.length > 0 && !write.truncates;
+    undo(*log.file, write, in_part ? static_cast<off_t>(random.below(static_cast<uint64_t>(write.length))) : 0);
+  }
+  const int file = log.file->fd.get();
+  const off_t size = lseek(file, 0, SEEK_END);
+  for (const auto& [offset, bytes] : early) (void)!pwrite(file, bytes.data(), bytes.size(), offset);
+  if (rules_ != DiskRules::kStrict) (void)!ftruncate(file, size);  // a file grows only after its data is on the disk
+  return log.writes.size() - first_lost;
+}
+
+// Draws the pages that reached the disk right after `write`, which is the latest write that the file still has.
+void Unsynced::draw_early_pages(const OpenFile& file, const Write& write, sim::Random& random, Pages& early) {
+  const off_t first = write.offset - write.offset % kPage;
+  // What was written after a truncation lies in new blocks, which the file does not have if the truncation is lost.
+  if (write.truncates) return (void)early.erase(early.lower_bound(first), early.end());
+  for (off_t page = first; page < write.offset + write.length; page += kPage) {
+    if (early.contains(page) || random.chance(50)) continue;
+    std::string& bytes = early[page] = std::string(kPage, '\0');
+    bytes.resize(static_cast<size_t>(std::max<ssize_t>(0, pread(file.fd.get(), bytes.data(), bytes.size(), page))));
+  }
 }
 
 // Undoes a write, except for its first `bytes_kept` bytes (a torn write). An overwrite tears at a sector boundary.
@@ -164,8 +251,7 @@ void Unsynced::undo(const OpenFile& file, const Write& write, off_t bytes_kept) 
   const auto kept = static_cast<size_t>(end - write.offset);
   struct stat status = {};
   fstat(file.fd.get(), &status);
-  const bool was_truncation = status.st_size < write.old_size;
-  const size_t skipped = was_truncation ? 0 : std::min(kept, write.old_bytes.size());
+  const size_t skipped = std::min(kept, write.old_bytes.size());
   (void)!pwrite(file.fd.get(), write.old_bytes.data() + skipped, write.old_bytes.size() - skipped,
                 write.offset + static_cast<off_t>(skipped));
   (void)!ftruncate(file.fd.get(), kept > 0 ? std::max(write.old_size, std::min(end, status.st_size)) : write.old_size);
@@ -175,12 +261,8 @@ void Unsynced::undo(const Move& move) {
   // Another fault may have wiped or replaced the folder since this directory change was made.
   const auto status = status_of(move.to);
   if (!status || status->st_ino != move.inode) return;
-  const int folder = move.to.folder->fd.get();
-  if (move.from.folder) {
-    renameat(folder, move.to.name.c_str(), move.from.folder->fd.get(), move.from.name.c_str());
-  } else {
-    unlinkat(folder, move.to.name.c_str(), S_ISDIR(status->st_mode) ? AT_REMOVEDIR : 0);
-  }
+  if (!move.from.folder) return remove_tree(path_of(move.to));
+  renameat(move.to.folder->fd.get(), move.to.name.c_str(), move.from.folder->fd.get(), move.from.name.c_str());
 }
 
 }  // namespace harness::faults

@@ -1,10 +1,5 @@
 // An undo log of what a node has written but not synced. The real files always hold the node's latest writes, like a
 // page cache. A simulated power cut undoes the logged writes, so that only durable data remains.
-//
-// The rules are those of ext4, which guarantees more than POSIX does:
-// - Syncing a file makes its contents durable, and also all earlier directory changes anywhere.
-// - Renaming a file over another one makes the renamed file's contents durable.
-// - Changes that are older than kWriteBackAge are durable without a sync.
 #pragma once
 
 #include <sys/types.h>
@@ -16,6 +11,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/base/random.h"
 #include "harness/base/system_calls.h"
@@ -37,6 +33,17 @@ struct Name {
   std::string name;
 };
 
+// What is durable beyond the contents of a synced file, the names in a synced folder, and old changes.
+enum class DiskRules : uint8_t {
+  // Nothing. Unsynced appends may leave holes.
+  kStrict,
+  // A synced file or folder keeps its own name, and the new folders above it, as on ext4 and XFS.
+  kLinux,
+  // Any sync makes all names durable. A file that is renamed over another keeps its contents. A file's writes reach
+  // the disk in order.
+  kMild,
+};
+
 // Methods that return an int return 0 on success, and otherwise an errno.
 class Unsynced {
  public:
@@ -46,11 +53,11 @@ class Unsynced {
   // Removed files wait in this folder, at the top of the node's folder, until their removal is durable.
   static constexpr std::string_view kTrash = ".dynamocs-unsynced";
 
-  explicit Unsynced(std::string folder);
+  Unsynced(std::string folder, DiskRules rules);
   ~Unsynced() { write_back(); }
 
-  // Call before changing this range of a file, or its size.
-  void before_change(const SharedFile& file, off_t offset, off_t length);
+  // Call before changing this range of a file.
+  void before_change(const SharedFile& file, off_t offset, off_t length, bool truncates = false);
   // Call after making a file, folder or link.
   void created(const Name& name);
   int remove(const Name& name, bool is_folder);
@@ -60,8 +67,8 @@ class Unsynced {
   void write_back();      // makes all changes durable
   void write_back_old();  // makes changes older than kWriteBackAge durable; call it about once a second
 
-  // Undoes all changes that are not durable, and returns their number. If `torn` is given, it simulates torn writes:
-  // each file keeps a random number of its oldest unsynced changes, plus the beginning of the next write.
+  // Undoes all changes that are not durable, and returns their number. If `torn` is given, a random part of them has
+  // reached the disk.
   uint64_t cut_power(sim::Random* torn);
 
  private:
@@ -71,6 +78,7 @@ class Unsynced {
     off_t length = 0;
     off_t old_size = 0;
     std::string old_bytes;  // empty for an append
+    bool truncates = false;
   };
   struct FileLog {
     SharedFile file;
@@ -79,25 +87,36 @@ class Unsynced {
   // A change to a directory entry: a rename, a creation or a removal. For a creation, `from` has no folder. For a
   // removal, `to` is in the trash folder.
   struct Move {
-    Clock::time_point time;
     Name from;
     Name to;
     ino_t inode = 0;
   };
+  // The moves of one system call, which are durable together or not at all.
+  struct NameChange {
+    Clock::time_point time;
+    std::vector<Move> moves;
+  };
+  using Pages = std::map<off_t, std::string>;  // contents by offset
 
   int move(const Name& from, const Name& to);
   int move_to_trash(const Name& name);
   void write_back_until(Clock::time_point time);
-  void write_back_moves_until(Clock::time_point time);
+  void write_back_names_until(Clock::time_point time);
+  void write_back_names_of(ino_t synced);
+  void make_durable(NameChange& change);
+  void drop_durable_names();
   void write_back_file(ino_t inode);
+  uint64_t tear(const FileLog& log, sim::Random& random) const;
+  static void draw_early_pages(const OpenFile& file, const Write& write, sim::Random& random, Pages& early);
   static void undo(const OpenFile& file, const Write& write, off_t bytes_kept);
   static void undo(const Move& move);
 
+  const DiskRules rules_;
   const std::string trash_path_;
   SharedFile trash_;  // the open trash folder; null while the trash is empty
   uint64_t trash_names_ = 0;
   std::map<ino_t, FileLog> files_;
-  std::deque<Move> moves_;
+  std::deque<NameChange> names_;
   size_t bytes_ = 0;
 };
 

@@ -10,12 +10,20 @@ foreach(subject Disk Damage Network Clock)
     ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
 
-foreach(subject PowerLoss DamagedFiles Network Clocks TargetFiles Long)
+foreach(subject Rules Images)
+  add_test(NAME Durability.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/durability_test.py ${subject})
+  set_tests_properties(Durability.${subject} PROPERTIES LABELS system TIMEOUT 600 SKIP_RETURN_CODE 77
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+endforeach()
+# Another test's sync(2) would make everything on an image durable.
+set_tests_properties(Durability.Images PROPERTIES LABELS long RUN_SERIAL ON)
+
+foreach(subject PowerLoss DamagedFiles Network Clocks TargetFiles Syncing AllSyncing Long)
   add_test(NAME RealFaults.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/runs_test.py -v ${subject})
   set_tests_properties(RealFaults.${subject} PROPERTIES LABELS system TIMEOUT 300
     SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
-set_tests_properties(RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200)
+set_tests_properties(RealFaults.AllSyncing RealFaults.Long PROPERTIES LABELS long TIMEOUT 1200)
 
 # Ten runs of two minutes for each configuration of the built-in node, four at a time.
 foreach(storage lmdb redis)

@@ -1,4 +1,5 @@
 """A helper that clock_test.py runs with skewed clocks. It evaluates each line of its input, and prints the value."""
+import contextlib
 import ctypes
 import os
 import select
@@ -8,6 +9,8 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+
+import ring
 
 REALTIME, MONOTONIC, REALTIME_COARSE = 0, 1, 5
 ABSOLUTE = 1
@@ -88,6 +91,36 @@ def message_queue() -> None:
     if queue < 0:  # the kernel has no message queues
         return sleep(REALTIME)
     libc.mq_timedreceive(queue, ctypes.create_string_buffer(8), 8, None, deadline(REALTIME))
+
+
+def ring_flags(clock: int) -> int:
+    return ABSOLUTE | (8 if clock == REALTIME else 0)
+
+
+def ring_timeout(clock: int, setup: int = 0, registered: bool = False) -> None:
+    queue = ring.Ring(setup, registered)
+    for seconds in 0, 0, 0, 0, 0, 0.02:  # goes round the ring
+        end = deadline(clock, seconds)
+        queue.run(ring.entry(ring.TIMEOUT, at=ring.address(end), size=1, flags=ring_flags(clock)))
+
+
+def ring_linked_timeout(clock: int) -> None:
+    queue, end, byte = ring.Ring(), deadline(clock), bytearray(1)
+    queue.run(ring.entry(ring.READ, os.pipe()[0], at=ring.address(byte), size=1, link=True),
+              ring.entry(ring.LINK_TIMEOUT, at=ring.address(end), size=1, flags=ring_flags(clock)))
+
+
+def ring_updated_timeout(clock: int) -> None:
+    queue, first, end = ring.Ring(), deadline(clock, 100), deadline(clock)
+    queue.run(ring.entry(ring.TIMEOUT, at=ring.address(first), size=1, flags=ring_flags(clock)),
+              ring.entry(ring.TIMEOUT_UPDATE, offset=ring.address(end), flags=ABSOLUTE | 2))
+
+
+def ring_wait() -> None:
+    queue, end = ring.Ring(), deadline(MONOTONIC)
+    argument = (ctypes.c_long * 3)(0, 0, ring.address(end))
+    with contextlib.suppress(OSError):  # ETIME
+        ring.call(ring.ENTER, queue.fd, 0, 1, 1 | 8 | 32, ring.address(argument), 24)
 
 
 for line in iter(sys.stdin.readline, ""):

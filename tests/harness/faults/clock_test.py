@@ -1,6 +1,7 @@
 """Tests clock faults: compares a program's clocks with this process's true clocks, and prints the measurements."""
 import contextlib
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -9,6 +10,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+import ring
 from engine import PROGRAM, ServerTest, await_that, main
 
 HOUR = 3600
@@ -27,7 +29,7 @@ class Clock(ServerTest):
     def setUp(self) -> None:
         super().setUp()
         reader = str(Path(__file__).with_name("clock_reader.py"))
-        self.program = self.start(PROGRAM, "run-with-clock", str(self.folder), sys.executable, "-IS", reader)
+        self.program = self.start(PROGRAM, "run-with-clock", str(self.folder), sys.executable, "-BES", reader)
         self.pid = self.ask("os.getpid()")
 
     def send(self, expression: str) -> None:
@@ -118,11 +120,25 @@ class Clock(ServerTest):
             self.tell(order)
             self.expect_waits(WAITS)
 
-    def test_waits_for_a_monotonic_time_keep_their_length_after_a_drift(self) -> None:
+    def let_the_monotonic_clock_fall_behind(self) -> None:
         self.tell("drift-clock -500000")
         await_that(lambda: self.error_of("time.monotonic()", time.CLOCK_MONOTONIC)[1] < -0.05)
         self.tell("true-clock")
+
+    def test_waits_for_a_monotonic_time_keep_their_length_after_a_drift(self) -> None:
+        self.let_the_monotonic_clock_fall_behind()
         self.expect_waits(MONOTONIC_WAITS)
+
+    def test_deadlines_of_io_uring_keep_their_length(self) -> None:
+        if not ring.is_available() or [int(n) for n in re.findall(r"\d+", os.uname().release)] < [6, 12]:
+            self.skipTest("needs the io_uring of Linux 6.12")
+        waits = ("ring_timeout(%s)", "ring_timeout(%s, ring.NO_ARRAY | ring.WIDE_ENTRIES)", "ring_timeout(%s, ring.OWN_MEMORY)",
+                 "ring_timeout(%s, registered=True)", "ring_linked_timeout(%s)", "ring_updated_timeout(%s)")
+        for order in "skew-clock -60000", "skew-clock 60000":
+            self.tell(order)
+            self.expect_waits(tuple(wait % "REALTIME" for wait in waits))
+        self.let_the_monotonic_clock_fall_behind()
+        self.expect_waits(("ring_wait()", *(wait % "MONOTONIC" for wait in waits)))
 
     def test_a_paused_program_stays_paused_and_then_finishes_its_wait(self) -> None:
         self.tell("skew-clock 60000")

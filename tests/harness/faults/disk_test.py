@@ -16,6 +16,7 @@ def put(name, data, at=None, sync=False):
     os.pwrite(fd, data, os.fstat(fd).st_size if at is None else at)
     if sync: os.fsync(fd)
     os.close(fd)
+def sync(name): os.fsync(os.open(name, os.O_RDONLY))
 for line in sys.stdin:
     result = "ok"
     try: exec(line)
@@ -24,13 +25,9 @@ for line in sys.stdin:
 """
 
 
-class Disk(ServerTest):
-    def setUp(self) -> None:
-        super().setUp()
-        self.start_node()
-
+class NodeTest(ServerTest):
     def start_node(self) -> None:
-        self.node = self.start(PROGRAM, "run", str(self.folder), sys.executable, "-ISc", NODE)
+        self.node = self.start(PROGRAM, "run", str(self.folder), sys.executable, "-BISc", NODE)
 
     def begin(self, line: str) -> None:
         assert self.node.stdin
@@ -58,6 +55,12 @@ class Disk(ServerTest):
     def files(self) -> dict[str, bytes]:
         return {str(p.relative_to(self.folder)): p.read_bytes() for p in self.folder.rglob("*") if p.is_file()}
 
+
+class Disk(NodeTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.start_node()
+
     def begin_held_sync(self, line: str) -> None:
         self.tell("hang-disk")
         self.begin(line)
@@ -77,10 +80,10 @@ class Disk(ServerTest):
         self.start_node()
         self.assertEqual(self.ask("result = open('table').read()"), "0123456789")
 
-    def test_a_sync_covers_its_own_file_and_all_names(self) -> None:
+    def test_a_sync_covers_its_own_file_only(self) -> None:
         self.do("put('other', b'lost'); put('log', b'synced', sync=True)")
         self.cut_power()
-        self.assertEqual(self.files(), {"log": b"synced", "other": b""})
+        self.assertEqual(self.files(), {"log": b"synced"})
 
     def test_a_power_cut_undoes_changes_of_folders(self) -> None:
         self.do("os.mkdir('d'); put('d/a', b'a', sync=True); put('b', b'b', sync=True); put('c', b'c', sync=True)")
@@ -106,9 +109,21 @@ class Disk(ServerTest):
         self.cut_power()
         self.assertEqual(self.files()["map"].rstrip(b"\0"), b"yes")
 
-    def test_a_write_with_o_dsync_is_durable(self) -> None:
-        self.do("os.write(os.open('log', os.O_CREAT | os.O_WRONLY | os.O_DSYNC), b'kept')")
-        self.assertEqual(self.cut_power(), 0)
+    def test_files_can_be_removed_from_an_old_copy_of_the_disk(self) -> None:
+        self.do("put('a', b'x'); put('b', b'x'); os.remove('a')")
+        self.kill()
+        put_back = "copy=$(tar c . | base64) && find . -mindepth 1 -delete && echo $copy | base64 -di | tar x"
+        subprocess.check_call(put_back, shell=True, cwd=self.folder)
+        self.start_node()
+        self.do("os.remove('b')")
+
+    def test_syncs_of_the_whole_disk_hang_and_fail_too(self) -> None:
+        self.begin_held_sync("put('log', b'kept'); os.sync()")
+        self.tell("fail-disk")  # sync(2) has no way to fail
+        self.assertEqual(self.answer(), "ok")
+        self.assertEqual(self.ask("put('log', b' lost'); result = os.system('sync -f .') != 0"), "True")
+        self.begin_held_sync("os.sync()")
+        self.cut_power()
         self.assertEqual(self.files(), {"log": b"kept"})
 
     def test_write_back_makes_everything_durable(self) -> None:
@@ -120,11 +135,13 @@ class Disk(ServerTest):
     def test_a_torn_append_leaves_a_prefix_and_a_torn_overwrite_whole_sectors(self) -> None:
         self.do("put('log', b'synced', sync=True); put('table', b'o' * 65536, sync=True)")
         self.tell("tear-disk 0")
-        self.do("put('log', b'x' * 3000); put('table', b'n' * 65536, at=0)")
-        self.kill()
-        await_that(lambda: self.tell("tear-disk 0") > 0)
+        for write in "put('log', b'x' * 3000)", "put('table', b'n' * 65536, at=0)":
+            self.do(write)
+            self.kill()
+            await_that(lambda: self.tell("tear-disk 0") > 0)
+            self.start_node()
         self.assertRegex(self.files()["log"], b"^syncedx{1,2999}$")
-        self.assertRegex(self.files()["table"], b"^(n{512})+(o{512})+$")
+        self.assertRegex(self.files()["table"], b"^(n{512})+o{512}(o{512}|n{512})*$")
 
     def test_a_slow_sync_takes_its_time(self) -> None:
         self.tell("slow-disk 200")

@@ -30,7 +30,10 @@ class ServerTest(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory(prefix="faults-test-")
         self.addCleanup(scratch.cleanup)
         self.folder = Path(scratch.name)
-        self.server = self.start(PROGRAM, "serve", str(self.folder), "1")
+        self.serve()
+
+    def serve(self, *rules: str) -> None:
+        self.server = self.start(PROGRAM, "serve", str(self.folder), "1", *rules)
 
     def start(self, *argv: str) -> "subprocess.Popen[str]":
         process = subprocess.Popen(argv, cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)

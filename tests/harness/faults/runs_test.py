@@ -2,6 +2,7 @@
 
 import json
 import os
+import random
 import re
 import shutil
 import signal
@@ -14,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from engine import PROGRAM, await_that
+from syncing_store import HONEST, LIARS, possible
 
 HARNESS = str(Path(PROGRAM).with_name("harness"))
 VALID, INVALID, UNKNOWN, BAD_INPUT = 0, 1, 2, 254
@@ -150,6 +152,44 @@ class PowerLoss(Run):
             self.assertGreater(self.measured("disturbed_writes"), 0)
             self.assertIn("Exiting", self.log("n1"))
             self.assertEqual(self.result("recovery")["verdict"], "valid")
+
+
+class Syncing(Run):
+    """Stores that sync in an unusual way are valid under power loss. Stores that only seem to sync are not."""
+
+    SQLITE = Path(__file__).parents[3] / "docs/examples/sqlite"
+    FLAGS = "--time-limit 1s --request-timeout 5s"
+    SCHEDULE = "@0s p0 register.write register:1 blind; @0s p0 register.read register:1; @0.9s cut-power n1; @1s restart n1"
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.needs("disk")
+
+    def choose(self, ways: list[str]) -> list[str]:
+        return random.Random(1).sample(ways, 1 + len(ways) // 10)
+
+    def test_each_way(self) -> None:
+        for way in self.choose(possible(HONEST)) + self.choose(possible(LIARS)):
+            with self.subTest(way):
+                target, file = self.target(), self.folder / "store.toml"
+                file.write_text(file.read_text().replace("-IS", "-BES").replace("store.py", f'syncing_store.py", "{way}'))
+                self.expect(VALID if way in HONEST else INVALID, f"{target} {self.FLAGS}", self.SCHEDULE)
+
+    def test_sqlite(self) -> None:
+        self.expect(VALID, f"--target {self.SQLITE}/sqlite.toml {self.FLAGS}", self.SCHEDULE)
+        self.expect(INVALID, f"--target {self.SQLITE}/sqlite-off.toml {self.FLAGS}", self.SCHEDULE)
+
+
+class AllSyncing(Syncing):
+    def choose(self, ways: list[str]) -> list[str]:
+        return ways
+
+    def test_sqlite(self) -> None:
+        for workload in "register", "counter", "g-set":
+            flags = f"--workload {workload} --time-limit 10s --rate 50 --nemesis"
+            self.expect(VALID, f"--target {self.SQLITE}/sqlite.toml {flags} kill,pause,power-loss,disk")
+            self.expect(VALID, f"--target {self.SQLITE}/sqlite-off.toml {flags} kill")
+            self.expect(INVALID, f"--target {self.SQLITE}/sqlite-off.toml {flags} power-loss")
 
 
 class DamagedFiles(Run):
