@@ -49,10 +49,13 @@ class RealHosts : public Hosts {
   std::vector<ProcessEnd> reap() override;
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds grace) override;
+  // Chooses what the faulty disks keep at a power cut (faults/unsynced.h). Call it before prepare().
+  void set_disk_rules(const std::string& rules) { disk_rules_ = rules; }
 
   // ---- For the faults. A `process` is the name of a node or of a storage server.
 
   const std::vector<Site>& sites() const { return sites_; }
+  const std::string& disk_rules() const { return disk_rules_; }
   // Returns the machine and firewall of a process. The name must be valid; apply() has already checked the names in a
   // fault event.
   const Site& site_of(const std::string& process) const;
@@ -82,6 +85,7 @@ class RealHosts : public Hosts {
 
   const std::vector<Site> sites_;
   const std::string description_;
+  std::string disk_rules_ = "linux";
   std::vector<Host> hosts_;
   std::map<std::string, size_t> site_by_process_;
   std::map<std::string, std::vector<std::string>> commands_;  // the command that starts each process

@@ -71,6 +71,7 @@ tl::expected<std::unique_ptr<RealTestbed>, RunError> RealTestbed::create(
   }
   if (!hosts)
     return tl::unexpected(RunError{settings.ssh.hosts.empty() ? kHarnessFailed : kBadArguments, hosts.error()});
+  if (!settings.disk_rules.empty()) (*hosts)->set_disk_rules(settings.disk_rules);
   return std::make_unique<RealTestbed>(std::move(*hosts), settings, system, std::move(on_exit));
 }
 

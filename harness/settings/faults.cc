@@ -117,6 +117,16 @@ Checked check_nemeses(const RunSettings& s, const System& system) {
   return {};
 }
 
+Checked check_disk_rules(const RunSettings& s, const System& system) {
+  if (s.disk_rules.empty()) return {};
+  const bool may_cut = s.all_nemeses || s.schedule || has_nemesis(s, "power-loss") || has_nemesis(s, "disk");
+  if (!may_cut || &hosts_kind(s, system) != &kRealHosts) {
+    return tl::unexpected(
+        fmt::format("--disk-rules {} has no effect without power-loss or disk on real nodes", s.disk_rules));
+  }
+  return check_word("disk rules", s.disk_rules, {"linux", "strict", "mild"});
+}
+
 // Old schedules may list operations up to 1 s after the end of the main phase. Those are not sent.
 constexpr Millis kLate{1000};
 constexpr Millis kShortestFault{10};
@@ -152,11 +162,13 @@ std::vector<RunFlag> fault_flags() {
       rows::text(
           {"custom", "LIST", kLoadFlags, "which faults of the target file the nemesis custom uses (default: all)"},
           &RunSettings::custom),
+      rows::text({"disk-rules", "NAME", kLoadFlags, "what survives a power cut: linux, strict or mild (default linux)"},
+                 &RunSettings::disk_rules),
   };
 }
 
 Checked check_faults(const RunSettings& s, const System& system) {
-  return first_error({check_aims(s, system), check_nemeses(s, system),
+  return first_error({check_aims(s, system), check_nemeses(s, system), check_disk_rules(s, system),
                       check_time("nemesis-interval", s.nemesis_interval, Millis(100)),
                       check_time("fault-length", s.fault_length.value_or(kShortestFault), kShortestFault)});
 }

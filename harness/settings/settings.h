@@ -68,6 +68,7 @@ struct RunSettings {
   std::string kill_targets;                         // "one", "minority", "all"; empty: random for each kill
   std::string aim;                                  // one of nemesis::all_aims(); empty: random for each fault
   std::optional<Millis> fault_length;               // a fault's mean length; unset: a fraction of nemesis_interval
+  std::string disk_rules;                           // what a real node's disk keeps at a power cut; empty: "linux"
   std::string custom;                               // a comma list of the store's custom faults; empty: all
   std::vector<nemesis::CustomFault> custom_faults;  // the store's own faults, copied from its Traits
   Millis elects_within{0};                          // the time to elect a leader, copied from the store's Traits

@@ -37,7 +37,8 @@ Status start_injectors(RealHosts& hosts) {
     // The seed comes from the clock. A fixed seed would not make faults repeatable, since files and packets differ from
     // run to run.
     const std::string seed = std::to_string(std::chrono::steady_clock::now().time_since_epoch().count());
-    Status started = hosts.start_helper(*site.machine, name, injector_command(site, "serve", {seed}));
+    Status started =
+        hosts.start_helper(*site.machine, name, injector_command(site, "serve", {seed, hosts.disk_rules()}));
     if (!started) return started;
   }
   return {};

@@ -140,6 +140,13 @@ class PowerLoss(Run):
         self.expect(VALID, f"--target redis-everysec {self.FLAGS} kill")
         self.expect(INVALID, f"--target redis-everysec {self.FLAGS} power-loss")
 
+    def test_only_the_strict_rules_lose_a_synced_file_in_an_unsynced_folder(self) -> None:
+        flags = f"{self.target()} {Syncing.FLAGS}"
+        self.expect(VALID, flags, Syncing.SCHEDULE)
+        self.expect(INVALID, f"{flags} --disk-rules strict", Syncing.SCHEDULE)
+        for wrong in "ext9 --nemesis power-loss", "mild --nemesis kill", "mild --nemesis power-loss --sim":
+            self.assertIn("rules", self.expect(BAD_INPUT, f"--disk-rules {wrong}"))
+
     def test_redis_always_loses_none(self) -> None:
         self.expect(VALID, f"--target redis {self.FLAGS} power-loss")
         self.assertGreater(self.measured("killed_processes"), 0)
