@@ -8,7 +8,7 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
 install(TARGETS harness harness-agent harness-faults dynamo-node RUNTIME COMPONENT programs)
 # The target files that go by name (harness/systems/all.cc).
-foreach(target etcd galera mongodb nats nats-log postgresql redis-cluster redis-everysec redis-sentinel zookeeper)
+foreach(target etcd galera mongodb nats nats-log postgresql redis-cluster redis-everysec redis-sentinel sqlite zookeeper)
   install(DIRECTORY docs/examples/${target} DESTINATION share/dynamocs/targets USE_SOURCE_PERMISSIONS COMPONENT programs
     PATTERN __pycache__ EXCLUDE)
 endforeach()
