@@ -2,7 +2,12 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/rtnetlink.h>
 #include <sched.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <cstdint>
 
 #include "harness/hosts/command.h"
 
@@ -26,6 +31,35 @@ void tune_namespace(bool hub) {
   // The hub has the same address on all links, so reverse path filtering would drop good packets.
   set("ipv4/conf/all/rp_filter", "0");
   set("ipv4/conf/default/rp_filter", "0");
+}
+
+std::string hub_link(size_t host) { return fmt::format("v{}", host + 1); }
+
+// Lets the hub forward what arrives on a link. It asks by netlink, because containers have a read-only /proc/sys, and
+// `ip` has no command for it.
+Status forward_from(const std::string& link) {
+  constexpr uint16_t kForwarding = 1;  // IPV4_DEVCONF_FORWARDING, whose header clashes with the C library's
+  struct {
+    nlmsghdr header = {0, RTM_SETLINK, NLM_F_REQUEST | NLM_F_ACK, 0, 0};
+    ifinfomsg link = {};
+    rtattr name_follows = {20, IFLA_IFNAME};
+    char name[16] = {};
+    rtattr nested[4] = {{20, IFLA_AF_SPEC}, {16, AF_INET}, {12, IFLA_INET_CONF}, {8, kForwarding}};  // length, type
+    uint32_t value = 1;
+  } request;
+  request.header.nlmsg_len = sizeof request;
+  link.copy(request.name, sizeof request.name - 1);
+  struct {
+    nlmsghdr header;
+    nlmsgerr result;
+  } answer = {};
+  const Fd kernel(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+  if (kernel && send(kernel.get(), &request, sizeof request, 0) > 0 &&
+      recv(kernel.get(), &answer, sizeof answer, 0) > 0) {
+    if (answer.result.error == 0) return {};
+    errno = -answer.result.error;
+  }
+  return errno_error("switching on the forwarding of packets");
 }
 
 tl::expected<Fd, std::string> this_namespace() {
@@ -52,7 +86,7 @@ tl::expected<std::vector<Fd>, std::string> make_namespaces(size_t count) {
 std::string hub_side(const std::vector<std::string>& addresses, const std::vector<Fd>& namespaces) {
   std::string batch = "link set lo up\n";
   for (size_t i = 0; i < addresses.size(); ++i) {
-    const std::string link = fmt::format("v{}", i + 1);
+    const std::string link = hub_link(i);
     // `ip` takes a netns argument that contains a slash as a path.
     batch += fmt::format("link add {} type veth peer name eth0 netns /proc/self/fd/{}\n", link, namespaces[i].get());
     batch += fmt::format("address add {}/32 dev {}\nlink set {} up\n", kGateway, link, link);
@@ -74,14 +108,15 @@ tl::expected<std::vector<Fd>, std::string> build_star(const std::vector<std::str
   const std::string ip = find_program("ip");
   if (ip.empty()) return tl::make_unexpected("the program ip is not installed (package iproute2)");
   tune_namespace(true);
-  if (const Status forwarding = write_proc("/proc/sys/net/ipv4/ip_forward", "1"); !forwarding)
-    return tl::make_unexpected(forwarding.error());
   auto namespaces = make_namespaces(addresses.size());
   if (!namespaces) return namespaces;
 
   Command::Options hub{.argv = {ip, "-batch", "-"}, .input = hub_side(addresses, *namespaces)};
   for (const Fd& fd : *namespaces) hub.inherited_fds.push_back(fd.get());
   if (const auto done = run_command(hub); !done) return tl::make_unexpected(done.error());
+  for (size_t i = 0; i < addresses.size(); ++i) {
+    if (const Status forwards = forward_from(hub_link(i)); !forwards) return tl::make_unexpected(forwards.error());
+  }
 
   std::vector<Command> running;
   std::string failure;

@@ -220,6 +220,16 @@ class Network(Run):
         for name in "disturbed_messages", "delayed_messages", "throttled_packets", "reset_connections":
             self.assertGreater(self.measured(name), 0, name)
 
+    def test_nodes_reach_each_other_where_the_settings_of_the_kernel_are_read_only(self) -> None:
+        self.needs("cuts")
+        as_in_podman = 'mount --bind /proc/sys /proc/sys && mount -o remount,bind,ro /proc/sys && exec "$@"'
+        container = ["unshare", "-rm", "sh", "-c", as_in_podman, "sh", "setpriv", "--bounding-set", "-sys_admin"]
+        if subprocess.run([*container, "true"]).returncode != 0:
+            self.skipTest("needs user namespaces")
+        flags = "--nodes 3 --workload counter --rate 50 --nemesis partition --time-limit 2s --nemesis-interval 1s"
+        subprocess.run(container + self.command(flags, ""), cwd=self.folder, check=True)
+        self.assertGreater(self.measured("dropped_packets"), 0)
+
     def test_a_partition_flaps(self) -> None:
         self.needs("cuts")
         flags = "--nemesis partition --partition halves --nemesis-interval 300ms --fault-length 150ms --time-limit 2s"
