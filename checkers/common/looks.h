@@ -12,11 +12,12 @@ inline constexpr std::string_view kWriteProbeRecord = "write-probe";
 // The record that holds a fault's measured effect, such as a count of evictions, if no other record ends that fault.
 inline constexpr std::string_view kMeasurementRecord = "measurement";
 inline constexpr std::string_view kMessagesRecord = "messages";  // how many messages Maelstrom's nodes have sent
+inline constexpr std::string_view kSkippedRecord = "skipped";    // a fault that could not be carried out
 
 // True if a nemesis record with this `f` is an observation of the nodes, not a fault.
 constexpr bool is_look(std::string_view f) {
   return f == kTableRecord || f == kProbeRecord || f == kWriteProbeRecord || f == kMeasurementRecord ||
-         f == kMessagesRecord;
+         f == kMessagesRecord || f == kSkippedRecord;
 }
 
 }  // namespace checkers

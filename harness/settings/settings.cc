@@ -43,7 +43,7 @@ RunSettings default_settings(const System& system, const std::string& workload) 
   settings.memory_mb = traits.memory_mb;
   settings.custom_faults = traits.custom_faults;
   settings.elects_within = traits.elects_within;
-  if (system.can(Capability::kStandardStreams)) settings.convergence_limit = traits.settles_within;
+  if (!system.can(Capability::kDump)) settings.convergence_limit = traits.settles_within;
   settings.concurrency = kClientsPerNode * settings.nodes;
   return settings;
 }

@@ -46,9 +46,10 @@ std::vector<RunFlag> verdict_flags() {
   rows::append(
       table,
       {
-          rows::duration({"convergence-limit", "TIME", kVerdictFlags,
-                          "replicas must be equal this long after the last fault (default 30s; Maelstrom's nodes 5s)"},
-                         &RunSettings::convergence_limit),
+          rows::duration(
+              {"convergence-limit", "TIME", kVerdictFlags,
+               "time for replicas to agree at the end (default 30s; Maelstrom's nodes 5s; or settle_seconds)"},
+              &RunSettings::convergence_limit),
           {.name = "require-availability",
            .argument = "SHARE",
            .group = kVerdictFlags,
@@ -81,7 +82,9 @@ Checked check_verdict(const RunSettings& s, const System& system) {
   if (s.require_availability && (*s.require_availability < 0 || *s.require_availability > 1)) {
     return tl::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
   }
-  return first_error({check_time("convergence-limit", s.convergence_limit, Millis(100)), check_isolation(s, system)});
+  return first_error(
+      {check_time("convergence-limit", s.convergence_limit, Millis(system.can(Capability::kBlackBox) ? 0 : 100)),
+       check_isolation(s, system)});
 }
 
 }  // namespace harness
