@@ -37,7 +37,7 @@ Value zeros_as_unwritten(const Value& answer) {
 
 template <bool (*fits)(const Value&)>
 bool is_map_of(const Value& value) {
-  return value.is_map() &&
+  return (value.is_map() || value.is_null()) &&
          std::all_of(value.map().begin(), value.map().end(), [](const auto& each) { return fits(each.second); });
 }
 
@@ -135,22 +135,29 @@ Value Dialect::body_of(const Value& operation) const {
 
 Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
   if (const std::string flaw = flaw_of(body, asked); !flaw.empty()) {
-    return Map{{"type", "info"}, {"error", "malformed answer: " + flaw}};
+    Value outcome(Map{{"type", "info"}, {"error", "malformed answer: " + flaw}});
+    // An answer whose only flaw is a further field still fits a value.
+    Dialect lenient = *this;
+    lenient.strict_ = false;
+    if (!lenient.flaw_of(body, asked).empty()) outcome.set("malformed", to_json(body));
+    return outcome;
   }
   if (body["type"].string() != "error") {
     const Field field = field_of_answer(asked);
     const Value value = strict_ && asked == "txn" ? zeros_as_unwritten(body["txn"]) : body[field.name];
-    const bool empty_list = value.is_null() && field.fits == is_sequence;
-    return Map{{"type", "ok"}, {"value", empty_list ? Value(checkers::List{}) : for_client(value)}};
+    if (!value.is_null() || field.fits == nullptr) return Map{{"type", "ok"}, {"value", for_client(value)}};
+    return Map{{"type", "ok"}, {"value", field.fits == is_sequence ? Value(checkers::List{}) : Value(Map{})}};
   }
-  constexpr int64_t kKeyDoesNotExist = 20;
+  constexpr int64_t kKeyDoesNotExist = 20, kPreconditionFailed = 22;
   // These error codes say that the operation did not happen. After any other code, the operation may have happened.
-  constexpr int64_t kDefinite[] = {1, 10, 11, 12, 14, kKeyDoesNotExist, 21, 22, 30};
+  constexpr int64_t kDefinite[] = {1, 10, 11, 12, 14, kKeyDoesNotExist, 21, kPreconditionFailed, 30};
   const int64_t code = body["code"].integer();
   if (code == kKeyDoesNotExist && asked == "read" && keyed_) return Map{{"type", "ok"}, {"value", Value()}};
   const bool definite = std::find(std::begin(kDefinite), std::end(kDefinite), code) != std::end(kDefinite);
   const std::string text = body["text"].is_string() ? body["text"].string() : fmt::format("error {}", code);
-  return Map{{"type", definite ? "fail" : "info"}, {"error", text}, {"refused", true}};
+  return Map{{"type", definite ? "fail" : "info"},
+             {"error", text},
+             {"refused", code == kKeyDoesNotExist || code == kPreconditionFailed}};
 }
 
 }  // namespace harness::maelstrom

@@ -23,6 +23,7 @@ struct OpenOperation {
   bool sent = false;              // true once any attempt has been sent
   bool answered = false;          // the current attempt got an answer
   List attempts;
+  std::string stray;  // the first line of the client program that was no answer
   size_t node() const { return asked.back(); }
 };
 
@@ -233,12 +234,21 @@ void Clients::send(Worker& worker) {
   auto timeout = std::clamp(left, std::chrono::milliseconds(1), options_.request_timeout + kReplyGrace);
   Request request = open.script->request();
   if (open.epoch) request = routing_->with_table(std::move(request), *open.epoch);
-  const auto done = [this, &worker](const Connection::Outcome& outcome) { answered(worker, outcome); };
+  const auto done = [this, &worker](const Connection::Outcome& outcome) {
+    if (worker.open->stray.empty()) worker.open->stray = outcome.stray;
+    if (!may_be_cut(worker, outcome.reply)) return answered(worker, outcome);
+    answered(worker, {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it answered"});
+  };
   if (std::exchange(worker.under_way, false)) return connection->await_behind(timeout, done);
   if (worker.behind && open.attempts.empty()) {
     worker.behind->ahead = connection->send_behind(system_.script(*worker.behind)->request());
   }
   connection->send(request, timeout, done);
+}
+
+bool Clients::may_be_cut(const Worker& worker, const Reply& reply) const {
+  return reply.ends_with_connection && options_.killed_since &&
+         options_.killed_since(hosts_[worker.open->node()].name, worker.open->began);
 }
 
 void Clients::answered(Worker& worker, const Connection::Outcome& outcome) {
@@ -327,6 +337,7 @@ void Clients::finish(Worker& worker, const Completion& completion) {
   Map fields = operation_fields(open.operation, open.operation.final ? open.asked.front() : open.node(),
                                 completion.fields.map().size());
   fields.insert(fields.end(), completion.fields.map().begin(), completion.fields.map().end());
+  if (!open.stray.empty()) fields.emplace_back("stray", std::move(open.stray));
   if (open.attempts.size() > 1) fields.emplace_back("attempts", std::move(open.attempts));
   event.fields = std::move(fields);
   const int64_t index = recorder_.add(std::move(event));

@@ -39,6 +39,8 @@ class Clients {
     // Called for every acknowledged write. `nodes` are the nodes that acknowledged it, according to the reply. `event`
     // is the index of the acknowledgement in the history.
     std::function<void(const checkers::List& nodes, int64_t event)> acknowledged = nullptr;
+    // True if a fault may have ended the node's process since that time.
+    std::function<bool(const std::string& node, SteadyClock::time_point)> killed_since = nullptr;
   };
   struct Counts {
     int64_t sent = 0;  // how many operations were invoked
@@ -94,6 +96,7 @@ class Clients {
   // the routing table that chose the node.
   void begin(Worker& worker, workloads::Operation operation, size_t node, std::optional<uint64_t> epoch = {});
   void send(Worker& worker);
+  bool may_be_cut(const Worker& worker, const Reply& reply) const;
   void answered(Worker& worker, const Connection::Outcome& outcome);
   void follow(Worker& worker, const std::string& redirect);
   void another_attempt(Worker& worker);

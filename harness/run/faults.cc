@@ -144,21 +144,37 @@ void Faults::apply(const FaultEvent& fault, const Value& more) {
 
 void Faults::announce(const FaultEvent& fault) const { note_(to_text(fault)); }
 
-void Faults::record_begin(const FaultEvent& fault, const Value& more) { recorder_.add(record_of(fault, more)); }
+void Faults::record_begin(const FaultEvent& fault, const Value& more) {
+  count_kills(fault, 1);
+  recorder_.add(record_of(fault, more));
+}
 
 void Faults::record_end(const FaultEvent& fault, const Value& more, const std::string& error) {
   checkers::Event event = record_of(fault, more);
   event.fields.set("done", true);
-  if (!error.empty()) {
-    report_failure(fault, error);
-    event.fields.set("error", error);
-  }
+  if (!error.empty()) event.fields.set("error", error);
   recorder_.add(std::move(event));
+  count_kills(fault, -1);
+  if (!error.empty()) report_failure(fault, error);
 }
 
 void Faults::report_failure(const FaultEvent& fault, const std::string& why) {
   failures_.push_back(fmt::format("{}: {}", to_text(fault), why));
   note_(failures_.back());
+  if (nemesis::changes_members(fault.action)) return;  // the store was asked, and may still make the change
+  checkers::Event event = nemesis_record(checkers::kSkippedRecord);
+  event.value = checkers::Map{{"action", to_text(fault)}, {"why", why}};
+  recorder_.add(std::move(event));
+}
+
+void Faults::count_kills(const FaultEvent& fault, int change) {
+  if (nemesis::info(fault.action).undo != Action::kRestart && fault.action != Action::kUpgrade) return;
+  for (const std::string& node : fault.nodes) kills_[node] = {kills_[node].under_way + change, loop_.now()};
+}
+
+bool Faults::killed_since(const std::string& node, SteadyClock::time_point time) const {
+  const auto kills = kills_.find(node);
+  return kills != kills_.end() && (kills->second.under_way > 0 || kills->second.last_done >= time);
 }
 
 void Faults::remember(const FaultEvent& fault) {

@@ -61,6 +61,8 @@ class Faults {
   // Returns the names of the actions that would undo the active faults on this node, such as "restart" or "resume".
   std::vector<std::string> undone_by(const std::string& node) const;
   bool changing(const std::string& node) const;  // true while the node joins, leaves or is being removed
+  // True if a fault may have ended the node's process between `time` and now.
+  bool killed_since(const std::string& node, SteadyClock::time_point time) const;
   // Returns the groups into which the current partition splits the nodes. Empty if there is no partition, or if it does
   // not split the nodes into groups.
   std::vector<std::vector<std::string>> sides() const;
@@ -77,12 +79,13 @@ class Faults {
   void announce(const nemesis::FaultEvent& fault) const;
   void record_begin(const nemesis::FaultEvent& fault, const checkers::Value& more);
   void record_end(const nemesis::FaultEvent& fault, const checkers::Value& more, const std::string& error);
-  void report_failure(const nemesis::FaultEvent& fault, const std::string& why);  // adds to failures()
+  void report_failure(const nemesis::FaultEvent& fault, const std::string& why);  // to failures() and the history
   void remember(const nemesis::FaultEvent& fault);                                // updates the set of active faults
   bool is_away(const std::string& node) const;  // dead, paused, or without its storage
 
  private:
   void next();
+  void count_kills(const nemesis::FaultEvent& fault, int change);
   void record_late_measurements();
 
   Loop& loop_;
@@ -105,6 +108,11 @@ class Faults {
   std::map<nemesis::FaultEvent::Action, InForce> in_force_;
   std::chrono::milliseconds longest_delay_{0};  // the longest delay of any link so far
   SteadyClock::time_point links_drained_{};
+  struct Kills {
+    int under_way = 0;
+    SteadyClock::time_point last_done;
+  };
+  std::map<std::string, Kills> kills_;  // by node
   std::vector<std::string> failures_;
 };
 

@@ -110,7 +110,10 @@ void LeaderAim::pass_on(FaultEvent fault) {
 
 void LeaderAim::stop() {
   stopped_ = true;
-  held_.clear();
+  for (const FaultEvent& fault : std::exchange(held_, {})) {
+    if (!only_ends_a_fault(fault.action))
+      faults_.report_failure(fault, "the command [leader] succeeded for no node before the run ended");
+  }
 }
 
 }  // namespace harness

@@ -1,5 +1,7 @@
 #include "harness/run/node_log.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <deque>
 #include <fstream>
@@ -12,38 +14,45 @@ namespace harness {
 
 namespace {
 
-// Texts that start a crash report in a log. The bare word "Assertion" is not among them, because some databases use it
-// for every error that they return.
-constexpr std::string_view kLastWords[] = {"ERROR: AddressSanitizer",
-                                           "ERROR: LeakSanitizer",
-                                           "WARNING: ThreadSanitizer",
-                                           "runtime error:",
-                                           "Assertion `",
-                                           "Assertion '",
-                                           "Assertion failed",
-                                           "Assertion failure",
-                                           "AssertionError",
-                                           "terminate called",
-                                           "=== REDIS BUG REPORT START"};
+// The first lines of crash reports, as patterns of fnmatch(3) for the whole line. Their words alone are not enough:
+// stores also log the errors of their users' requests. `word` spares most lines the slow comparison.
+constexpr struct {
+  std::string_view word;
+  const char* line;
+} kLastWords[] = {
+    {"Sanitizer", "?(==+([0-9])==)@(ERROR|WARNING): +([A-Za-z])Sanitizer: *"},
+    {"runtime error", "+([! ])@(.[ch]?([ch]|pp|xx)|.tcc|.inc|/+([a-z_])):+([0-9:]) runtime error: *"},  // UBSan
+    {"Assertion", "?(+([! ]): )+([! ]):+([0-9]): *Assertion [`']*' failed."},  // glibc, libstdc++
+    {"Assertion", "Assertion failed: *@(: +([0-9])[)]|, line +([0-9])?(.))"},  // musl, BSD
+    {"Assertion", "*InnoDB: Assertion failure in file * line +([0-9])"},
+    {"Assertion", "?(Exception in thread * )java.lang.AssertionError?(: *)"},
+    {"Assertion", "AssertionError ?ERR_ASSERTION?: *"},  // Node.js
+    {"terminate called", "terminate called @(after throwing|without an active exception|recursively)*"},
+    {"REDIS BUG", "=== REDIS BUG REPORT START*"},
+};
 
 // Enough for the stack of a sanitizer's report.
 constexpr int kReportLines = 25;
 
-bool has_last_words(const std::string& line) {
-  for (std::string_view words : kLastWords) {
-    if (line.find(words) != std::string::npos) return true;
-  }
-  return false;
+bool has_last_words(const std::string& line, const std::string& before) {
+  constexpr size_t kLongestReportLine = 2'000;  // fnmatch recurses for each character
+  // Python's report is the line that ends an indented traceback.
+  if (before.starts_with("  ") && (line == "AssertionError" || line.starts_with("AssertionError: "))) return true;
+  return line.size() <= kLongestReportLine &&
+         std::any_of(std::begin(kLastWords), std::end(kLastWords), [&line](const auto& each) {
+           return line.find(each.word) != std::string::npos && fnmatch(each.line, line.c_str(), FNM_EXTMATCH) == 0;
+         });
 }
 
 }  // namespace
 
 std::string crash_report(const std::filesystem::path& log, const std::vector<std::string>& findings) {
   std::ifstream in(log);
-  std::string line;
+  std::string line, before;
   const auto is_in_line = [&line](const std::string& text) { return line.find(text) != std::string::npos; };
-  while (std::getline(in, line) && !has_last_words(line) &&
+  while (std::getline(in, line) && !has_last_words(line, before) &&
          std::none_of(findings.begin(), findings.end(), is_in_line)) {
+    before.swap(line);
   }
   if (!in) return "";
   std::string report = line;

@@ -137,20 +137,22 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
     tables_ = std::make_unique<Tables>(environment.loop, environment.connector, system, hosts, recorder,
                                        [this](const std::string& node) { return faults_->changing(node); });
   }
-  clients_ =
-      std::make_unique<Clients>(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(),
-                                *workload_, *operations_, recorder_,
-                                Clients::Options{.concurrency = settings_.concurrency,
-                                                 .request_timeout = cluster.request_timeout,
-                                                 .read_quorum = cluster.read_quorum,
-                                                 .write_quorum = cluster.write_quorum,
-                                                 .mode = cluster.mode,
-                                                 .roster = &roster_,
-                                                 .client_driven = client_driven(settings_),
-                                                 .acknowledged = [this](const checkers::List& nodes, int64_t event) {
-                                                   anything_acknowledged_ = true;
-                                                   faults_->acknowledged(nodes, event);
-                                                 }});
+  clients_ = std::make_unique<Clients>(
+      environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), *workload_, *operations_,
+      recorder_,
+      Clients::Options{.concurrency = settings_.concurrency,
+                       .request_timeout = cluster.request_timeout,
+                       .read_quorum = cluster.read_quorum,
+                       .write_quorum = cluster.write_quorum,
+                       .mode = cluster.mode,
+                       .roster = &roster_,
+                       .client_driven = client_driven(settings_),
+                       .acknowledged =
+                           [this](const checkers::List& nodes, int64_t event) {
+                             anything_acknowledged_ = true;
+                             faults_->acknowledged(nodes, event);
+                           },
+                       .killed_since = std::bind_front(&Faults::killed_since, faults_.get())});
 }
 
 // A black-box store is pinged with an ordinary operation, so its ping gets at least the request timeout.
@@ -328,24 +330,21 @@ void Phases::report_stalled_changes() {
 void Phases::look_and_read() {
   if (ended() || stopped_early_ || !has_final_reads(settings_)) return;
   const std::vector<std::string> keys = workload_->written_keys();
-  const Millis settling =
-      system_.can(Capability::kStandardStreams) ? settings_.convergence_limit : system_.traits().settles_within;
   if (system_.can(Capability::kDump)) {
     show("converging");
     // If a node is dead, the replicas cannot converge: do not wait.
     const auto limit = silent_.empty() ? settings_.convergence_limit : Millis(0);
     dump_stage("before-reads", environment_.loop.now() + limit, true);
-  } else if (settling > Millis(0) && !keys.empty()) {
-    show("converging");
-    environment_.loop.run_until([this] { return ended(); }, healed_ + settling);
   }
   if (ended()) return;
   // Wait until the nodes see each other as up again. Otherwise a sloppy-quorum read could skip healthy replicas and
-  // return stale data.
-  //
-  // A store that cannot dump its data is "ready" as soon as it answers pings, and heal() has already waited for that.
-  // If that wait timed out, do not repeat it.
+  // return stale data. If a store without dumps has not even answered in heal(), do not wait a second time.
   if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
+  // Without dumps nothing shows when the replicas agree. They get the whole time, from when they can use it.
+  if (!system_.can(Capability::kDump) && !keys.empty()) {
+    show("converging");
+    environment_.loop.run_until([this] { return ended(); }, environment_.loop.now() + settings_.convergence_limit);
+  }
   if (ended()) return;
   show("final reads");
   recorder_.phase("final-reads");

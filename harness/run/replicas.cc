@@ -83,18 +83,21 @@ std::vector<std::string> Replicas::awaited() const {
 void Replicas::ping(Look& look) {
   const auto calm = std::chrono::floor<std::chrono::milliseconds>(loop_.now() - calm_since_);
   const Question question = need_ == Need::kReady ? system_.ready(calm) : system_.ping();
-  look.client->send(question.request, ping_timeout_,
-                    [this, is_yes = question.is_yes, &look](const Connection::Outcome& outcome) {
-                      if (!outcome.answered || !is_yes(outcome.reply)) {
-                        const std::string status =
-                            // For a reply over HTTP, `integer` holds the status.
-                            outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";
-                        look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
-                        return ping_again(look);
-                      }
-                      if (need_ == Need::kReady && system_.traits().membership != nullptr) return ask_for_epoch(look);
-                      look.done = true;
-                    });
+  look.client->send(question.request, ping_timeout_, [this, question, &look](const Connection::Outcome& outcome) {
+    const bool yes = outcome.answered && question.is_yes(outcome.reply);
+    const bool refuses = yes && question.is_served && !question.is_served(outcome.reply);
+    // If no node refused before the faults, as followers do, then a node that refuses now is still starting.
+    if (refuses && calm_since_ == SteadyClock::time_point()) some_refuse_ = true;
+    if (!yes || (refuses && need_ == Need::kReady && !some_refuse_)) {
+      const std::string status =
+          // For a reply over HTTP, `integer` holds the status.
+          outcome.reply.integer == 0 ? "" : std::to_string(outcome.reply.integer) + " ";
+      look.why = outcome.answered ? "its answer was " + status + outcome.reply.text : outcome.why;
+      return ping_again(look);
+    }
+    if (need_ == Need::kReady && system_.traits().membership != nullptr) return ask_for_epoch(look);
+    look.done = true;
+  });
 }
 
 void Replicas::ping_again(Look& look) {

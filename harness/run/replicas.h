@@ -57,6 +57,7 @@ class Replicas {
   const Roster& roster_;
   const std::chrono::milliseconds ping_timeout_;
   const bool segregated_carts_;  // true if each cart item has its own key; dumps then reassemble the carts
+  bool some_refuse_ = false;     // a node refused the ping at the start of the run
   Need need_ = Need::kAnswering;
   SteadyClock::time_point calm_since_{};
   SteadyClock::time_point began_{};  // when wait_for() began

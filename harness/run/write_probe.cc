@@ -51,6 +51,7 @@ bool WriteProbe::run(const std::function<bool()>& stop) {
   for (const Host& host : environment_.hosts.hosts()) {
     if (!roster_.has(host.name) || stop()) continue;
     const Completion completion = carry_out(write, host, stop);
+    if (completion.fields["malformed"].is_string()) malformed_ = completion.fields;
     if (completion.outcome == checkers::EventType::kOk) {
       outcome_.set("node", host.name);
       return true;
@@ -67,6 +68,7 @@ checkers::Event WriteProbe::record() const {
   event.process = checkers::kNemesisProcess;
   event.f = checkers::kWriteProbeRecord;
   event.value = outcome_;
+  event.fields = malformed_;
   return event;
 }
 

@@ -50,6 +50,7 @@ class WriteProbe {
   const std::unique_ptr<workloads::Workload> unused_;
   const std::chrono::milliseconds timeout_;
   workloads::Random random_{1};
+  checkers::Value malformed_;  // the fields of a completion with a malformed answer, which no later try takes back
   checkers::Value outcome_;
 };
 

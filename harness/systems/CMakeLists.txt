@@ -10,6 +10,7 @@ add_library(harness_systems STATIC
   dynamo/dynamo_script.cc
   http_wire.cc
   program/maelstrom.cc
+  program/client_channel.cc
   program/json_script.cc
   program/program_client.cc
   program/redirects.cc

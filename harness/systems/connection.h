@@ -17,6 +17,7 @@ class Connection {
     Reply reply;                                 // valid only if the request was answered
     Script::Loss loss = Script::Loss::kNotSent;  // valid only if the request was not answered
     std::string why;
+    std::string stray = {};  // the first line of a client program since its last outcome that was no answer
   };
   using Done = std::function<void(Outcome)>;
 

@@ -35,7 +35,9 @@ class HttpReader : public WireReader {
   }
   std::optional<Reply> at_end() override {
     if (body_ == 0 || length_) return std::nullopt;
-    return reply(text_.size() - body_);
+    Reply last = reply(text_.size() - body_);
+    last.ends_with_connection = true;
+    return last;
   }
   bool has_rest() const override { return true; }
 

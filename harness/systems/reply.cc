@@ -32,6 +32,11 @@ std::string describe(const Reply& reply) {
   return "nothing";
 }
 
+std::string beginning_of(std::string_view text) {
+  constexpr size_t kKept = 200;
+  return text.empty() ? "(empty)" : std::string(text.substr(0, kKept));
+}
+
 Parsed<int64_t> parse_integer(const Reply& reply) {
   if (reply.kind == Reply::Kind::kInteger) return reply.integer;
   if (is_text(reply)) {

@@ -17,6 +17,7 @@ struct Reply {
   std::string text;  // the text of a status, an error or a string
   int64_t integer = 0;
   std::vector<Reply> elements;
+  bool ends_with_connection = false;  // nothing else marks its end, so a node that died may have sent only a part
 };
 
 // The result of parsing a reply. The error says what was expected and what came.
@@ -30,5 +31,8 @@ Parsed<int64_t> parse_integer(const Reply& reply);
 
 // Describes a reply for error messages: "integer 3", "error \"TIMEOUT …\"", "array of 2". Long texts are cut.
 std::string describe(const Reply& reply);
+
+// The first 200 bytes of what a store or a client program wrote, as a history keeps them.
+std::string beginning_of(std::string_view text);
 
 }  // namespace harness

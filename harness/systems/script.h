@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "checkers/history.h"
 #include "harness/systems/reply.h"
@@ -16,6 +17,12 @@ struct Completion {
   checkers::Value value;
   checkers::Value fields;  // coordinator, acks, hints, parents, error …
 };
+
+// Ends an operation whose answer claims success, but fits no value. The checker `answers` makes a violation of it, so
+// the operation is never tried again. `sent` is the value of the invocation.
+inline Completion malformed_answer(const checkers::Value& sent, const std::string& error, std::string_view answer) {
+  return {checkers::EventType::kInfo, sent, checkers::Map{{"error", error}, {"malformed", beginning_of(answer)}}};
+}
 
 // The runner sends request() to a node, and then calls on_reply() or on_loss(). If that call returns no Completion, the
 // runner sends the next request(). It goes to the same node after on_reply(), and to another node after on_loss(). When

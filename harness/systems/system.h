@@ -96,6 +96,7 @@ struct Launch {
 struct Question {
   Request request;
   std::function<bool(const Reply&)> is_yes;
+  std::function<bool(const Reply&)> is_served = nullptr;  // if a refusal is a yes, too: true if the reply is none
 };
 
 class System {

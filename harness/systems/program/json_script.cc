@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <utility>
 
 #include "checkers/formats/json.h"
 #include "harness/systems/attempts.h"
+#include "workloads/common.h"
 #include "workloads/writes.h"
 
 namespace harness {
@@ -21,7 +23,7 @@ using workloads::Operation;
 using Kind = Operation::Kind;
 
 tl::unexpected<std::string> expected(std::string_view what, const Value& got) {
-  return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, to_json(got)));
+  return tl::unexpected(fmt::format("\"value\": expected {}, got {}", what, beginning_of(to_json(got))));
 }
 
 constexpr int kAttempts = 3;  // the most attempts at an increment; it carries a request id, so it can be retried
@@ -34,6 +36,34 @@ bool asks(const Operation& operation) {
 
 bool all_numbers(const List& values) {
   return std::all_of(values.begin(), values.end(), [](const Value& value) { return value.is_int(); });
+}
+
+// Drivers spell the number 5 also as 5.0 or "5". Returns `value` with integers for these, also inside of lists.
+Value with_integers(const Value& value) {
+  constexpr double kExact = 0x1p53;
+  if (value.is_list()) {
+    if (all_numbers(value.list())) return value;
+    List all;
+    for (const Value& each : value.list()) all.push_back(with_integers(each));
+    return all;
+  }
+  const Value number = value.is_string() ? checkers::parse_json(value.string()).value_or(Value()) : value;
+  if (number.is_double() && std::abs(number.number()) < kExact && std::trunc(number.number()) == number.number())
+    return static_cast<int64_t>(number.number());
+  return number.is_int() ? number : value;
+}
+
+// A store may return the text "5" as the number 5.
+Value as_text(const Value& value) { return value.is_int() ? Value(std::to_string(value.integer())) : value; }
+
+Parsed<Value> read_balances(const Value& answer) {
+  Map balances;
+  for (int64_t account = 1; account <= workloads::kAccounts; ++account) {
+    balances.emplace_back(std::to_string(account), with_integers(answer[std::to_string(account)]));
+    if (!balances.back().second.is_int()) return expected(fmt::format("a balance of account {}", account), answer);
+  }
+  if (answer.map().size() > balances.size()) return expected(fmt::format("{} accounts", balances.size()), answer);
+  return Value(std::move(balances));
 }
 
 // Checks that the answer to a transaction lists the same steps as the request did. Returns the steps, with the results
@@ -68,6 +98,7 @@ Parsed<Value> read_log(const Value& answer) {
   for (const Value& entry : answer.list()) {
     const bool bare = answer.list().front().is_string();
     List pair = bare ? List{static_cast<int64_t>(log.size()) + 1, entry} : entry.list();
+    if (pair.size() == 2) pair = List{with_integers(pair[0]), pair[1]};
     if (pair.size() != 2 || !pair[0].is_int() || !pair[1].is_string()) return expected(kForm, entry);
     log.emplace_back(std::move(pair));
   }
@@ -79,26 +110,24 @@ Parsed<Value> read_value(const Operation& operation, const Value& value) {
   switch (operation.kind) {
     case Kind::kAppend:
     case Kind::kTxnRegister:
-      return read_steps(operation, value);
-    case Kind::kBank: {
-      const checkers::Map& accounts = value.map();
-      const bool fits =
-          std::all_of(accounts.begin(), accounts.end(), [](const auto& each) { return each.second.is_int(); });
-      return fits && !accounts.empty() ? Parsed<Value>(value) : expected("the balance of each account", value);
+      return read_steps(operation, with_integers(value));
+    case Kind::kBank:
+      return read_balances(value);
+    case Kind::kCounter: {
+      const Value sum = value.is_null() ? Value(0) : with_integers(value);
+      return sum.is_int() ? Parsed<Value>(sum) : expected("a whole number", value);
     }
-    case Kind::kCounter:
-      if (value.is_null()) return Value(int64_t{0});
-      return value.is_int() ? Parsed<Value>(value) : expected("a whole number", value);
     case Kind::kRegister:
       if (value.is_null()) return Value(List{});
-      return value.is_string() ? Parsed<Value>(Value(List{value})) : expected("a text or null", value);
+      return as_text(value).is_string() ? Parsed<Value>(Value(List{as_text(value)}))
+                                        : expected("a text or null", value);
     case Kind::kSet:
     case Kind::kCart: {
-      if (!value.is_list()) return expected("a list of texts", value);
+      if (!value.is_list() && !value.is_null()) return expected("a list of texts", value);
       List members;
       for (const Value& member : value.list()) {
-        if (!member.is_string()) return expected("a list of texts", value);
-        members.emplace_back(Map{{"member", member}});
+        if (!as_text(member).is_string()) return expected("a list of texts", value);
+        members.emplace_back(Map{{"member", as_text(member)}});
       }
       return Value(std::move(members));
     }
@@ -148,20 +177,21 @@ class JsonScript : public Script {
     under_way_ = false;
     redirect_.clear();
     const Value answer = checkers::parse_json(reply.text).value_or(Value());
-    if (!answer.is_map())
-      return closed(attempts_.unanswered("the client program did not answer with a line of JSON: " + shown(reply)));
     const std::string& type = answer["type"].string();
     const std::string& error = answer["error"].string();
     if (type == "fail") redirect_ = answer["redirect"].string();
     if (!redirect_.empty()) return closed(attempts_.redirected(error.empty() ? "redirected to " + redirect_ : error));
-    if (type == "fail") return closed(attempts_.refused(error.empty() ? "refused" : error, true));
-    if (type == "info") return closed(attempts_.unanswered(error.empty() ? "unknown outcome" : error));
-    if (type != "ok") return closed(attempts_.unanswered("\"type\" is none of ok, fail, info: " + shown(reply)));
-    if (operation_.kind == Kind::kLog && operation_.f == "append") return appended(answer["value"]);
-    if (!asks(operation_)) return Completion{EventType::kOk, operation_.value, Value()};
-    Parsed<Value> value = read_value(operation_, answer["value"]);
-    if (!value) return closed(attempts_.unanswered("the client program answered with " + value.error()));
-    return Completion{EventType::kOk, std::move(*value), Value()};
+    if (type == "fail") {
+      auto completion = closed(attempts_.refused(error.empty() ? "refused" : error, true));
+      if (completion && completion->outcome == EventType::kFail && answer["refused"].boolean())
+        completion->fields.set("refused", true);
+      return completion;
+    }
+    if (answer["malformed"].is_string()) return malformed_answer(operation_.value, error, answer["malformed"].string());
+    if (type != "ok") return closed(attempts_.unanswered(error.empty() ? "unknown outcome" : error));
+    Parsed<Completion> done = succeeded(answer["value"]);
+    if (done) return std::move(*done);
+    return malformed_answer(operation_.value, done.error(), to_json(answer["value"]));
   }
 
   std::optional<Completion> on_loss(Loss loss, const std::string& why) override {
@@ -172,16 +202,17 @@ class JsonScript : public Script {
   Completion give_up(const std::string& why) override { return *closed(attempts_.given_up(why, under_way_)); }
 
  private:
-  static std::string shown(const Reply& reply) {
-    constexpr size_t kShown = 160;
-    return reply.text.substr(0, kShown);
-  }
-  // Completes an append to a log. `offset` may be null, because a store need not say where it put the record.
-  std::optional<Completion> appended(const Value& offset) {
-    if (offset.is_int()) return Completion{EventType::kOk, operation_.value, Map{{"offset", offset}}};
-    if (offset.is_null()) return Completion{EventType::kOk, operation_.value, Value()};
-    return closed(
-        attempts_.unanswered("the client program answered with " + expected("a whole number or null", offset).value()));
+  Parsed<Completion> succeeded(const Value& value) const {
+    // A store need not say where in a log it put the record.
+    if (operation_.kind == Kind::kLog && operation_.f == "append" && !value.is_null()) {
+      const Value offset = with_integers(value);
+      if (!offset.is_int()) return expected("a whole number or null", value);
+      return Completion{EventType::kOk, operation_.value, Map{{"offset", offset}}};
+    }
+    if (!asks(operation_)) return Completion{EventType::kOk, operation_.value, Value()};
+    return read_value(operation_, value).map([](Value read) {
+      return Completion{EventType::kOk, std::move(read), {}};
+    });
   }
   std::optional<Completion> closed(std::optional<EventType> outcome) const {
     if (!outcome) return std::nullopt;
@@ -214,6 +245,21 @@ Request json_ping(std::string_view data) {
 bool is_alive(const Reply& reply) {
   const Value answer = checkers::parse_json(reply.text).value_or(Value());
   return answer["type"].string() == "ok" || answer["refused"].boolean() || !answer["redirect"].string().empty();
+}
+
+bool is_success(const Reply& reply) {
+  return checkers::parse_json(reply.text).value_or(Value())["type"].string() == "ok";
+}
+
+bool is_answer_line(const std::string& line) {
+  const Value answer = checkers::parse_json(line).value_or(Value());
+  const std::string& type = answer["type"].string();
+  if (type != "info") return type == "ok" || type == "fail";
+  // Loggers write lines such as {"type":"info","message":"connected"}. If one was meant as an answer, its operation
+  // times out, which has the same outcome.
+  return answer.map().size() == 1 || std::any_of(answer.map().begin(), answer.map().end(), [](const auto& field) {
+           return field.first == "error" || field.first == "value" || field.first == "malformed";
+         });
 }
 
 }  // namespace harness

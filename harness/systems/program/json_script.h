@@ -14,5 +14,9 @@ std::unique_ptr<Script> json_script(const workloads::Operation& operation);
 // reply: a success, a redirect, or a refusal (as from a follower) shows that the node is running.
 Request json_ping(std::string_view data);
 bool is_alive(const Reply& reply);
+bool is_success(const Reply& reply);
+
+// True if a line of a client program has the form of an answer.
+bool is_answer_line(const std::string& line);
 
 }  // namespace harness

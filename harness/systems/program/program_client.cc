@@ -1,16 +1,21 @@
 #include "harness/systems/program/program_client.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <optional>
 #include <utility>
 
 #include "harness/base/event_ptr.h"
-#include "harness/base/line_reader.h"
 #include "harness/base/subprocess.h"
+#include "harness/systems/program/client_channel.h"
+#include "harness/systems/program/json_script.h"
 
 namespace harness {
 namespace {
@@ -34,6 +39,7 @@ class ProgramConnector::Process {
   ~Process() { end(); }
 
   void send(const Host& host, const Request& request, std::chrono::milliseconds timeout, Connection::Done done) {
+    if (program_) on_readable();
     done_ = std::move(done);
     result_ = {};
     timeout_ = timeout;
@@ -43,12 +49,13 @@ class ProgramConnector::Process {
     // The request is one line: the operation, and the node to send it to.
     const std::string line = fmt::format("{{\"node\":\"{}\",\"address\":\"{}:{}\",{}\n", host.name, host.ip, host.port,
                                          request.front().substr(1));
-    const ssize_t sent = ::send(channel_.fd(), line.data(), line.size(), MSG_NOSIGNAL);
+    const ssize_t sent = channel_.send(line);
     if (sent != static_cast<ssize_t>(line.size())) {
       const std::string why = sent < 0 ? std::strerror(errno) : "it does not read its standard input";
       end();
       return lose("client program: " + why, sent <= 0 ? Script::Loss::kNotSent : Script::Loss::kNoAnswer);
     }
+    awaits_answer_ = true;
     const timeval tv{timeout.count() / 1000, timeout.count() % 1000 * 1000};
     event_add(deadline_.get(), &tv);
   }
@@ -61,6 +68,7 @@ class ProgramConnector::Process {
   void cancel() {
     event_del(deadline_.get());
     event_del(deferred_.get());
+    awaits_answer_ = false;
     if (std::exchange(done_, nullptr)) end();
   }
 
@@ -69,9 +77,10 @@ class ProgramConnector::Process {
   std::string start(const Host& host) {
     int ends[2];
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) return errno_text("client program");
-    channel_ = LineReader(Fd(ends[0]));
+    channel_ = ClientChannel(Fd(ends[0]));
     const Fd theirs(ends[1]);
-    const Fd errors = open_to_append((host.log.parent_path() / "clients.log").c_str());
+    log_ = host.log.parent_path() / "clients.log";
+    const Fd errors = open_to_append(log_.c_str());
     auto program = Subprocess::start(
         command_, {.input = theirs.get(), .output = theirs.get(), .errors = errors.get(), .search_path = true});
     if (!program) return "client program: " + program.error();
@@ -80,7 +89,7 @@ class ProgramConnector::Process {
     has_answered_ = false;
     to_drop_ = 0;
     readable_.reset(event_new(
-        base_, channel_.fd(), EV_READ | EV_PERSIST,
+        base_, channel_.reader().fd(), EV_READ | EV_PERSIST,
         [](evutil_socket_t, short, void* self) { static_cast<Process*>(self)->on_readable(); }, this));
     event_add(readable_.get(), nullptr);
     return "";
@@ -97,27 +106,42 @@ class ProgramConnector::Process {
     return end.killed ? "it closed its standard output" : fmt::format("it ended by signal {}", end.signal);
   }
 
+  // Reads what the program has written, and returns the answer to the open operation if it is there.
+  std::optional<std::string> read_answer() {
+    std::optional<std::string> answer;
+    std::string strays;
+    for (ClientChannel::Line& line : channel_.read()) {
+      const bool answers = is_answer_line(line.text);
+      const bool fits = answers && awaits_answer_ && !line.early;
+      if (answers && to_drop_ > 0) {
+        --to_drop_;
+        has_answered_ = true;
+      } else if (fits && !answer) {
+        answer = std::move(line.text);
+        has_answered_ = true;
+      } else {
+        if (fits && *answer != line.text) answer = R"({"type":"info","error":"the client program gave two answers"})";
+        if (stray_.empty()) stray_ = beginning_of(line.text);
+        strays += line.text + "\n";
+      }
+    }
+    if (!strays.empty()) (void)!::write(open_to_append(log_.c_str()).get(), strays.data(), strays.size());
+    return answer;
+  }
+
   void on_readable() {
-    std::vector<std::string> lines;
-    has_answered_ |= channel_.read(lines);
-    if (channel_.closed() || channel_.unfinished() > kLongestLine) {
-      const std::string how = channel_.closed() ? end() : "its line is longer than 16 MiB";
-      end();
-      if (done_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
-      return;
+    if (std::optional<std::string> answer = read_answer()) {
+      awaits_answer_ = false;
+      result_.answered = true;
+      result_.reply.kind = Reply::Kind::kString;
+      result_.reply.text = std::move(*answer);
+      event_del(deadline_.get());
+      return deliver();
     }
-    for (; !lines.empty() && to_drop_ > 0; --to_drop_) lines.erase(lines.begin());
-    if (lines.empty()) return;
-    if (!done_ || lines.size() > 1 || channel_.unfinished() > 0) {
-      end();
-      if (done_) lose("the client program wrote more than one line");
-      return;
-    }
-    result_.answered = true;
-    result_.reply.kind = Reply::Kind::kString;
-    result_.reply.text = std::move(lines.front());
-    event_del(deadline_.get());
-    deliver();
+    if (!channel_.reader().closed() && channel_.reader().unfinished() <= kLongestLine) return;
+    const std::string how = channel_.reader().closed() ? end() : "its line is longer than 16 MiB";
+    end();
+    if (awaits_answer_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
   }
 
   // Handles a time-out by killing the client program. A program that started less than kLongestStart ago is spared if
@@ -128,12 +152,14 @@ class ProgramConnector::Process {
     } else {
       end();
     }
-    lose(fmt::format("no answer of the client program within {} ms (does it flush its output?)", timeout_.count()));
+    lose(fmt::format("no answer of the client program within {} ms ({})", timeout_.count(),
+                     stray_.empty() ? "does it flush its output?" : "this line is none: " + stray_));
   }
 
   // Reports the lost request from the event loop, so that the callback never runs inside send().
   void lose(std::string why, Script::Loss loss = Script::Loss::kNoAnswer) {
     event_del(deadline_.get());
+    awaits_answer_ = false;
     result_.answered = false;
     result_.loss = loss;
     result_.why = std::move(why);
@@ -143,6 +169,7 @@ class ProgramConnector::Process {
   // The callback `done` may send the next request or destroy this object, so no member is used after calling it.
   void deliver() {
     const Connection::Done done = std::exchange(done_, nullptr);
+    result_.stray = std::exchange(stray_, {});
     if (done) done(std::move(result_));
   }
 
@@ -150,7 +177,10 @@ class ProgramConnector::Process {
   const bool waits_;
   event_base* base_;
   std::optional<Subprocess> program_;
-  LineReader channel_;  // the socket that carries both the program's answers and the requests
+  ClientChannel channel_;
+  std::filesystem::path log_;
+  std::string stray_;  // for the next outcome
+  bool awaits_answer_ = false;
   EventPtr readable_;
   EventPtr deadline_;
   EventPtr deferred_;
@@ -182,7 +212,14 @@ class ProgramConnection : public Connection {
 }  // namespace
 
 ProgramConnector::ProgramConnector(event_base* base, std::vector<std::string> command)
-    : base_(base), command_(std::move(command)) {}
+    : base_(base), command_(std::move(command)) {
+  // Each program takes several descriptors, so the usual limit of 1,024 is too low for hundreds of clients.
+  constexpr rlim_t kDescriptors = 8'192;
+  rlimit files{};
+  getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = std::clamp(kDescriptors, files.rlim_cur, files.rlim_max);
+  setrlimit(RLIMIT_NOFILE, &files);
+}
 
 ProgramConnector::~ProgramConnector() = default;
 

@@ -1,6 +1,7 @@
 // Runs the client program of a target file, one process per client. The process gets an operation as a line of JSON on
 // its standard input, and answers with another line. A process that does not answer in time is killed with its
 // descendants, because a late answer would be mistaken for the next answer. The next operation starts a new process.
+// A line that is no answer to the open operation goes to clients.log.
 #pragma once
 
 #include <map>

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 #include <sstream>
@@ -123,6 +124,12 @@ Value success_line(std::string_view data, std::string_view f, const Value& found
   return Map{{"type", "ok"}, {"value", f == "append" ? offset_of(found) : Value()}};
 }
 
+// True if `text` begins as JSON, and ends inside of a text, a list or an object.
+bool breaks_off(const std::string& text) {
+  const auto times = [&text](char c) { return std::count(text.begin(), text.end(), c); };
+  return text.find_first_of("\"[{") == 0 && (times('"') % 2 == 1 || times('[') + times('{') > times(']') + times('}'));
+}
+
 // Translates the store's answer to the operation `f` into the JSON answer format of client programs (docs/targets.md).
 Value answer_line(const Requests& requests, std::string_view data, std::string_view f, const Reply& answer) {
   constexpr size_t kShown = 200;
@@ -138,11 +145,14 @@ Value answer_line(const Requests& requests, std::string_view data, std::string_v
     return error_line(names_http_error(requests.definite_errors, answer.integer, answer.text),
                       fmt::format("HTTP status {}: {}", answer.integer, answer.text.substr(0, kShown)));
   }
-  const std::optional<Value> json = answer.text.empty() ? Value() : checkers::parse_json(answer.text);
+  const bool is_blank = answer.text.find_first_not_of(" \r\n") == std::string::npos;
+  const std::optional<Value> json = is_blank ? Value() : checkers::parse_json(answer.text);
+  if (!json && answer.ends_with_connection && breaks_off(answer.text))
+    return error_line(false, "the connection ended in the middle of the answer: " + beginning_of(answer.text));
   if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(answer.text), path);
-  return Map{{"type", "fail"},
-             {"error", fmt::format("the answer is no JSON, in which {} could be looked for: {}", path,
-                                   answer.text.substr(0, kShown))}};
+  return Map{{"type", "info"},
+             {"error", fmt::format("the answer is no JSON, in which {} could be looked for", path)},
+             {"malformed", beginning_of(answer.text)}};
 }
 
 class TemplateScript : public Script {

@@ -67,7 +67,7 @@ class RedisCommand : public Script {
       return closed(definite ? attempts_.refused(reply.text, false) : attempts_.unanswered(reply.text));
     }
     Parsed<Value> value = read_(reply);
-    if (!value) return closed(attempts_.unanswered("unexpected reply: " + value.error()));
+    if (!value) return malformed_answer(operation_.value, "unexpected reply: " + value.error(), describe(reply));
     return Completion{EventType::kOk, writes_ ? operation_.value : std::move(*value), Value()};
   }
 

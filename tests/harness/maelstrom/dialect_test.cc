@@ -72,6 +72,7 @@ TEST(Dialect, AMalformedAnswerLeavesTheOutcomeOpen) {
   for (const auto& answer : answers) {
     const checkers::Value outcome = Dialect(answer.workload).outcome_of(from_json(answer.body), answer.asked);
     EXPECT_EQ(outcome["type"].string(), "info") << answer.body;
+    EXPECT_EQ(outcome["malformed"].string(), answer.body);
     EXPECT_NE(outcome["error"].string().find(answer.flaw), std::string::npos) << to_json(outcome);
   }
 }

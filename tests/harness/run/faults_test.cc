@@ -202,7 +202,10 @@ TEST_F(FaultsTest, AFaultThatFailsIsSaidAndRecorded) {
 
   ASSERT_EQ(failures_.size(), 1u);
   EXPECT_EQ(failures_[0], "pause n1: no such process");
-  EXPECT_EQ(events().back().fields["error"].string(), "no such process");
+  ASSERT_EQ(events().size(), 3u);
+  EXPECT_EQ(events()[1].fields["error"].string(), "no such process");
+  EXPECT_EQ(events()[2].f, "skipped");
+  EXPECT_EQ(to_json(events()[2].value), R"({"action":"pause n1","why":"no such process"})");
 }
 
 }  // namespace

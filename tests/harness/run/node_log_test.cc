@@ -16,10 +16,24 @@ TEST(NodeLog, TheReportOfASanitizerIsFoundWithTheLinesThatFollow) {
             "==7==ERROR: AddressSanitizer: heap-use-after-free\n    #0 0x1 in merge");
 }
 
-TEST(NodeLog, AnAssertionIsFound) {
+TEST(NodeLog, AReportIsFoundButNotALineThatQuotesIt) {
   fake::Scratch scratch;
-  ASSERT_TRUE(write_file(scratch.path() / "n1.log", "dynamo-node: ring.cc:7: void f(): Assertion `n > 0' failed.\n"));
-  EXPECT_NE(crash_report(scratch.path() / "n1.log"), "");
+  const auto is_found = [log = scratch.path() / "n1.log"](const std::string& line) {
+    return write_file(log, "Traceback\n  File\n" + line + "\n") && !crash_report(log).empty();
+  };
+  for (const std::string line :
+       {"dynamo-node: ring.cc:7: void f(): Assertion `n > 0' failed.",
+        "/usr/include/c++/12/array:7: T& at(): Assertion 'n < size()' failed.",
+        "Assertion failed: n > 0 (ring.c: f: 7)", "../ring.cc:7:12: runtime error: signed integer overflow",
+        "WARNING: ThreadSanitizer: data race (pid=7)", "==7==ERROR: LeakSanitizer: detected memory leaks",
+        "AssertionError: n > 0", "Exception in thread \"main\" java.lang.AssertionError",
+        "terminate called after throwing an instance of 'int'"}) {
+    EXPECT_TRUE(is_found(line)) << line;
+    EXPECT_FALSE(is_found("INFO a user sent: " + line)) << line;
+  }
+  for (const char* line :
+       {"runtime error: no x", "user.lua:1:2: runtime error: no x", "Assertion failed: no such user"})
+    EXPECT_FALSE(is_found(line)) << line;
 }
 
 TEST(NodeLog, AnOrdinaryLogHasNoReport) {

@@ -5,6 +5,7 @@ add_executable(systems_test
   dynamo/dynamo_script_test.cc
   redis/redis_script_test.cc
   replies.cc
+  program/answers_test.cc
   program/requests_test.cc
   resp_test.cc
   segregated_cart_test.cc

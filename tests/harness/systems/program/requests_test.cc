@@ -145,8 +145,18 @@ TEST(Requests, AReadFindsItsValueInTheAnswer) {
 TEST(Requests, AnAnswerWithoutTheFormThatItMustHaveIsNoValue) {
   const Completion read =
       Asked(http_requests(), asking(Operation::Kind::kRegister, "read")).answered(http_answer(200, "hello"));
-  EXPECT_EQ(read.outcome, EventType::kFail);
+  EXPECT_EQ(read.fields["malformed"].string(), "hello");
   EXPECT_NE(to_json(read.fields).find("the answer is no JSON"), std::string::npos) << to_json(read.fields);
+}
+
+TEST(Requests, HalfAnAnswerIsMalformedOnlyIfItsLengthSaysThatItIsWhole) {
+  for (const bool cut : {false, true}) {
+    Reply half = http_answer(200, R"({"node":{"val)");
+    half.ends_with_connection = cut;
+    const Completion read = Asked(http_requests(), asking(Operation::Kind::kRegister, "read")).answered(half);
+    EXPECT_NE(read.outcome, EventType::kOk);
+    EXPECT_EQ(read.fields["malformed"].is_null(), cut);
+  }
 }
 
 TEST(Requests, RedisIsAskedInItsOwnWords) {
@@ -209,7 +219,7 @@ TEST(Requests, ALogIsAStreamOrAListOfRedis) {
   EXPECT_EQ(to_json(answered("read", "*1\r\n*2\r\n+0-7\r\n*2\r\n+record\r\n+r\r\n").value), R"([[7,"r"]])");
   EXPECT_EQ(to_json(answered("read", "*2\r\n+a\r\n+b\r\n").value), R"([[1,"a"],[2,"b"]])");
   EXPECT_EQ(to_json(answered("read", "*0\r\n").value), "[]");
-  EXPECT_EQ(answered("read", "*1\r\n*2\r\n+first\r\n+r\r\n").outcome, EventType::kFail);
+  EXPECT_EQ(answered("read", "*1\r\n*2\r\n+first\r\n+r\r\n").outcome, EventType::kInfo);
 }
 
 TEST(Requests, ATemplateMustSayWhatIsAsked) {

@@ -271,7 +271,7 @@ TEST(JsonScript, ATransactionIsAnsweredStepByStep) {
   EXPECT_EQ(to_json(done.value), R"([["r",1,[3,4]],["append",2,5]])");
   for (const char* other : {"null", "7", R"([["r",1,[3]]])", R"([["r",2,[3]],["append",2,5]])",
                             R"([["r",1,[3]],["append",2,6]])", R"([["r",1,3],["append",2,5]])",
-                            R"([["r",1,["3"]],["append",2,5]])", R"([["r",1],["append",2,5]])", R"([1,2])"}) {
+                            R"([["r",1,["x"]],["append",2,5]])", R"([["r",1],["append",2,5]])", R"([1,2])"}) {
     const Completion unknown = answered(other);
     EXPECT_EQ(unknown.outcome, EventType::kInfo) << other;
     EXPECT_EQ(to_json(unknown.value), to_json(operation.value)) << "a call's steps count";
@@ -332,9 +332,9 @@ TEST(JsonScript, AReadThatShowsAnotherKindOfValueHasToldNothing) {
   };
   EXPECT_EQ(to_json(answered(R"({"type":"ok","value":"a"})").value), R"(["a"])");
   EXPECT_EQ(to_json(answered(R"({"type":"ok"})").value), "[]");
-  const Completion wrong = answered(R"({"type":"ok","value":7})");
+  const Completion wrong = answered(R"({"type":"ok","value":[7]})");
   EXPECT_NE(wrong.outcome, checkers::EventType::kOk);
-  EXPECT_NE(wrong.fields["error"].string().find("expected a text or null, got 7"), std::string::npos);
+  EXPECT_NE(wrong.fields["error"].string().find("expected a text or null, got [7]"), std::string::npos);
 }
 
 }  // namespace

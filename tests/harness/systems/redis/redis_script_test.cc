@@ -51,7 +51,7 @@ TEST(RedisScript, ACounterIsIncrementedAndGot) {
   const Operation read = operation(Operation::Kind::kCounter, "read", Value());
   EXPECT_EQ(redis_script(read)->on_reply(text("-17"))->value, Value(-17));
   EXPECT_EQ(redis_script(read)->on_reply(null())->value, Value(0));
-  EXPECT_EQ(redis_script(read)->on_reply(text("ten"))->outcome, EventType::kFail);
+  EXPECT_EQ(redis_script(read)->on_reply(text("ten"))->fields["malformed"].string(), "string \"ten\"");
 }
 
 TEST(RedisScript, MembersAreAddedRemovedAndRead) {
@@ -66,7 +66,7 @@ TEST(RedisScript, MembersAreAddedRemovedAndRead) {
   EXPECT_EQ(redis_script(read)->request(), (Request{"SMEMBERS", "k"}));
   EXPECT_EQ(redis_script(read)->on_reply(array({text("ann"), text("bob")}))->value,
             Value(List{Value(Map{{"member", "ann"}}), Value(Map{{"member", "bob"}})}));
-  EXPECT_EQ(redis_script(read)->on_reply(text("ann"))->outcome, EventType::kFail);
+  EXPECT_EQ(redis_script(read)->on_reply(text("ann"))->outcome, EventType::kInfo);
 }
 
 TEST(RedisScript, NothingIsRepeatedOnceItMayHaveHappened) {

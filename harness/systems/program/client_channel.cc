@@ -1,0 +1,54 @@
+#include "harness/systems/program/client_channel.h"
+
+#include <fcntl.h>
+#include <linux/sockios.h>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include <utility>
+
+namespace harness {
+
+ClientChannel::ClientChannel(Fd socket)
+    : reader_(std::move(socket)),
+      same_socket_(fcntl(reader_.fd(), F_DUPFD_CLOEXEC, 0)),
+      order_(epoll_create1(EPOLL_CLOEXEC)) {
+  epoll_event writes{EPOLLIN | EPOLLET, {}}, reads{EPOLLOUT | EPOLLET, {}};
+  epoll_ctl(order_.get(), EPOLL_CTL_ADD, reader_.fd(), &writes);
+  epoll_ctl(order_.get(), EPOLL_CTL_ADD, same_socket_.get(), &reads);
+}
+
+// True if the program has written something since the last call, and before it read the request.
+bool ClientChannel::wrote_before_reading() {
+  epoll_event events[2];
+  const int count = epoll_wait(order_.get(), events, 2, 0);
+  const bool wrote = count > 0 && (events[0].events & EPOLLIN) != 0;
+  const bool early = unread_ && wrote;
+  if (count > (wrote ? 1 : 0)) unread_ = false;
+  return early;
+}
+
+std::vector<ClientChannel::Line> ClientChannel::read() {
+  constexpr int kMostReads = 16;  // more than the socket holds; a program that never stops writing must not hold us up
+  std::vector<Line> lines;
+  bool early = wrote_before_reading();
+  for (int i = 0; i < kMostReads; ++i) {
+    std::vector<std::string> texts;
+    reader_.read(texts);
+    int waiting = 0;
+    unread_ = unread_ && ioctl(reader_.fd(), SIOCOUTQ, &waiting) == 0 && waiting > 0;
+    // If the program has read the request by now, only the first line is known to be early.
+    for (std::string& text : texts) lines.push_back({std::move(text), std::exchange(early, false) || unread_});
+    early = wrote_before_reading();
+    if (ioctl(reader_.fd(), SIOCINQ, &waiting) != 0 || waiting == 0) break;
+  }
+  return lines;
+}
+
+ssize_t ClientChannel::send(const std::string& request) {
+  unread_ = true;
+  return ::send(reader_.fd(), request.data(), request.size(), MSG_NOSIGNAL);
+}
+
+}  // namespace harness
