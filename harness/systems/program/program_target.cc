@@ -144,7 +144,7 @@ class ProgramTarget : public System {
   // If the harness talks to the node directly, without a client program, any answer shows that the node is running.
   Question ping() const override {
     const Request request = json_ping(first_data());
-    if (target_.requests.protocol == Protocol::kNone) return {request, is_alive};
+    if (target_.requests.protocol == Protocol::kNone) return {request, is_alive, is_success};
     return {filled_request(target_.requests, first_data(), request), [](const Reply&) { return true; }};
   }
   Question ready(std::chrono::milliseconds /*calm*/) const override {
