@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "checkers/cluster/checks.h"
 #include "checkers/common/effects.h"
@@ -93,6 +94,37 @@ class Faults {
   Value partition_;
 };
 
+// Tells which completions are answers. A refusal is one if the data may be its reason: another value, a lock that is
+// held, too little money. That is not believed if no operation of its kind ever succeeded, or if the node gives the
+// same reason for operations without a condition, as with "no quorum".
+class AnswerRule {
+ public:
+  explicit AnswerRule(const History& history) {
+    for (const Event& event : history.events) {
+      if (event.type == EventType::kOk && has_condition(event)) succeeded_.insert(event.f);
+      if (is_refusal(event) && !has_condition(event)) outages_.insert(reason(event));
+    }
+  }
+
+  bool is_answer(const Event& completion) const {
+    return completion.type == EventType::kOk ||
+           (is_refusal(completion) && succeeded_.contains(completion.f) && !outages_.contains(reason(completion)));
+  }
+
+ private:
+  using Reason = std::pair<std::string, std::string>;
+  static Reason reason(const Event& event) { return {event.fields["node"].string(), event.fields["error"].string()}; }
+  static bool is_refusal(const Event& event) {
+    return event.type == EventType::kFail && event.fields["refused"].boolean();
+  }
+  static bool has_condition(const Event& event) {
+    return event.f == "cas" || event.f == "acquire" || event.f == "release" || event.f == "transfer";
+  }
+
+  std::set<std::string> succeeded_;
+  std::set<Reason> outages_;
+};
+
 // Counts operations by the second in which they began, starting at the first operation.
 class Seconds {
  public:
@@ -174,8 +206,9 @@ Result check_availability(const CheckerInput& input) {
   std::map<int64_t, Open> open;
   Share all, to_paused;
   Faults faults(history);
+  const AnswerRule rule(history);
   const auto settle = [&](const Open& operation, const Event* completion) {
-    const bool answered = completion != nullptr && completion->type == EventType::kOk;
+    const bool answered = completion != nullptr && rule.is_answer(*completion);
     if (operation.paused) {
       ++to_paused.all;
       to_paused.answered += answered;

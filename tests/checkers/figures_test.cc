@@ -88,6 +88,22 @@ TEST(Stats, AreThoseOfTheEvents) {
   });
 }
 
+TEST(Availability, ARefusalIsAnAnswerIfTheDataMayBeItsReason) {
+  const auto verdict = [](const char* succeeds, const char* reason, bool by_node) {
+    Scenario s("register");
+    s.history.test.require_availability = 0.6;
+    s.invoke(0, succeeds, "k", List{"1", "2"}).ok(0);
+    s.invoke(0, "read", "k").fail(0).history.events.back().fields = Map{{"error", "no quorum"}, {"refused", true}};
+    s.invoke(0, "cas", "k", List{"1", "3"}).fail(0).history.events.back().fields =
+        Map{{"error", reason}, {"refused", by_node}};
+    return check(s.history, "availability").verdict;
+  };
+  EXPECT_EQ(verdict("cas", "another value", true), Verdict::kValid);
+  EXPECT_EQ(verdict("cas", "no connection", false), Verdict::kInvalid);
+  EXPECT_EQ(verdict("cas", "no quorum", true), Verdict::kInvalid);
+  EXPECT_EQ(verdict("read", "another value", true), Verdict::kInvalid);
+}
+
 TEST(Availability, CountsAllButWhatMetAPausedNode) {
   int64_t valid = 0, invalid = 0;
   for_each_case(10'000, 80, [&](Choices& choices) {
