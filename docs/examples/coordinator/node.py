@@ -31,6 +31,8 @@ class Coordinator:
             except ValueError:
                 pass  # a crash cut this line short, so it was never acknowledged
         self.log.write("\n")
+        os.fsync(self.log.fileno())  # a killed process may have left a line that is not on disk yet
+        os.fsync(os.open(folder, os.O_RDONLY))  # the name of the log is part of its folder
 
     def apply(self, operation: Json) -> Json:
         """Applies the operation in memory, and returns the answer."""

@@ -39,11 +39,19 @@ settings=--defaults-file=$data/my.cnf
 # rsync looks up the name of each peer, and would wait 5 s for a name server. This keeps it from asking one.
 export RES_OPTIONS=attempts:0
 
+# A first node that has lost its disk must join the others, and not found a second cluster.
+cluster_runs() {
+  for peer in $(echo "$all" | tr , ' '); do
+    if mariadb-admin --no-defaults --host "$peer" --port "$port" --connect-timeout 2 --silent ping; then return 0; fi
+  done
+  return 1
+}
+
 if [ -f "$data/database/grastate.dat" ]; then
   # After a crash only InnoDB knows which transaction was the last. The script galera_recovery asks it in the same way.
   position=$(mariadbd "$settings" --wsrep-on --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: //p')
   set -- "$@" ${position:+"--wsrep-start-position=$position"}
-elif [ "$ip" = "${all%%,*}" ]; then
+elif [ "$ip" = "${all%%,*}" ] && [ ! -d "$data/database" ] && ! cluster_runs; then
   mariadb-install-db "$settings" --skip-test-db --extra-file="$data/tables.sql"
   set -- "$@" --wsrep-new-cluster
 fi

@@ -17,6 +17,7 @@ flags = parser.parse_args()
 clients: dict[str, Any] = {}
 
 TIMEOUT_MS = int(flags.timeout * 450)  # the driver tries a commit twice
+NOT_PRIMARY = getattr(pymongo.errors, "NotPrimaryError", None) or getattr(pymongo.errors, "NotMasterError")  # before PyMongo 3.12
 CONCERNS = {"read_concern": pymongo.read_concern.ReadConcern("snapshot"), "write_concern": pymongo.WriteConcern("majority")}
 
 
@@ -48,7 +49,7 @@ def answer_to(operation: Json) -> Json:
             session.commit_transaction()
             return {"type": "ok", "value": value}
     except pymongo.errors.PyMongoError as error:
-        refused = outcome == "fail" and isinstance(error, (pymongo.errors.NotMasterError, pymongo.errors.OperationFailure))
+        refused = outcome == "fail" and isinstance(error, (NOT_PRIMARY, pymongo.errors.OperationFailure))
         return {"type": outcome, "error": str(error)[:200], "refused": refused}
 
 

@@ -47,7 +47,8 @@ class Connection:
         reply_to = f"{self.inbox}.{self.requests}"
         self.socket.settimeout(max(deadline - time.monotonic(), 0.001))
         self.socket.sendall(f"PUB {subject} {reply_to} {len(body.encode())}\r\n{body}\r\n".encode())
-        while words := self.lines.readline().decode().split():
+        while (line := self.lines.readline()).endswith(b"\n"):
+            words = line.decode().split()
             if words[0] == "PING":
                 self.socket.sendall(b"PONG\r\n")
             elif words[0] in ("MSG", "HMSG"):

@@ -39,13 +39,13 @@ class Connection:
         self.requests += 1
         reply_to = f"{self.inbox}.{self.requests}"  # a new one each time: during an election two servers may answer
         self.socket.sendall(f"PUB {subject} {reply_to} {len(body.encode())}\r\n{body}\r\n".encode())
-        while line := self.lines.readline():
+        while (line := self.lines.readline()).endswith(b"\n"):
             if line.startswith(b"PING"):
                 self.socket.sendall(b"PONG\r\n")
             elif line.startswith((b"MSG", b"HMSG")):
                 words = line.decode().split()
                 answer = self.lines.read(int(words[-1]) + 2)
-                if words[1] == reply_to and answer.endswith(b"\r\n"):
+                if words[1] == reply_to and len(answer) == int(words[-1]) + 2:
                     return answer[:-2]
         raise ConnectionError("the node closed the connection")
 

@@ -28,6 +28,8 @@ class Leader:
             except ValueError:
                 pass  # a crash cut this line short, so it was never acknowledged
         self.log.write("\n")
+        os.fsync(self.log.fileno())  # a killed process may have left a line that is not on disk yet
+        os.fsync(os.open(folder, os.O_RDONLY))  # the name of the log is part of its folder
 
     def apply(self, operation: Json) -> None:
         """Applies a write in memory."""

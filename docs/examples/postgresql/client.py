@@ -23,7 +23,7 @@ connections: dict[str, Any] = {}
 APPEND = "insert into lists values (%s, array[%s]) on conflict (key) do update set value = lists.value || excluded.value"
 WRITE = "insert into registers values (%s, %s) on conflict (key) do update set value = excluded.value"
 READ_ONLY = "25006"  # the error with which a replica refuses a write
-ROLLED_BACK = "40"  # the class of errors for conflicts with another transaction
+ROLLED_BACK = ("40001", "40P01")  # conflicts with another transaction. Not their whole class: 40003 means "outcome unknown"
 
 
 def connect(address: str) -> Any:
@@ -104,8 +104,7 @@ def answer_to(operation: Json) -> Json:
         return {"type": "ok", "value": value}
     except psycopg2.Error as error:
         roll_back(connection)
-        surely = (error.pgcode or "").startswith(ROLLED_BACK)
-        return {"type": "fail" if surely else "info", "error": str(error).strip()}
+        return {"type": "fail" if error.pgcode in ROLLED_BACK else "info", "error": str(error).strip()}
 
 
 for line in sys.stdin:

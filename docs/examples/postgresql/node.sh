@@ -1,8 +1,9 @@
 #!/bin/sh
-# node.sh DATA IP:PORT ALL: runs a PostgreSQL server. ALL lists IP:PORT of every node, separated by commas. The first is
-# the primary; the others copy it, and then follow it.
+# node.sh DATA IP:PORT ALL [OPTION]…: runs a PostgreSQL server. ALL lists IP:PORT of every node, separated by commas. The
+# first is the primary; the others copy it, and then follow it. The options go to postgres.
 set -eu
-database=$1/database address=$2 primary=${3%%,*}
+data=$1 database=$1/database address=$2 primary=${3%%,*}
+shift 3
 
 # Debian keeps the server's programs off the PATH. Its newest version is used if the PATH has no other.
 # shellcheck disable=SC2012 # these names have no spaces
@@ -10,8 +11,10 @@ server=$(command -v postgres || ls /usr/lib/postgresql/*/bin/postgres | sort -V 
 bin=$(dirname "${server:?postgres is not on PATH, nor in /usr/lib/postgresql: install the package postgresql}")
 
 # All processes of the server inherit this lock, so a new server waits until the remains of a killed one have exited.
-exec 9>"$1/lock"
+exec 9>"$data/lock"
 flock 9
+# The server's own lock would keep it from starting if a crash has left it empty, or another process has its number by now.
+rm -f "$database/postmaster.pid"
 
 make_database() {
   "$bin/initdb" --pgdata "$1" --username postgres --auth trust --encoding UTF8 --locale C --no-sync
@@ -33,9 +36,11 @@ copy_primary() {
 if [ ! -d "$database" ]; then
   rm -rf "$database.new"
   if [ "$address" = "$primary" ]; then make_database "$database.new"; else copy_primary "$database.new"; fi
+  "$bin/initdb" --sync-only --pgdata "$database.new"
   mv "$database.new" "$database"
 fi
+sync "$data"
 
 # Short timeouts make both ends give up a connection soon after a partition has cut it.
 exec "$bin/postgres" -D "$database" -c "listen_addresses=${address%:*}" -c "port=${address#*:}" \
-  -c unix_socket_directories= -c wal_sender_timeout=2s -c wal_receiver_timeout=2s -c wal_retrieve_retry_interval=500ms
+  -c unix_socket_directories= -c wal_sender_timeout=2s -c wal_receiver_timeout=2s -c wal_retrieve_retry_interval=500ms "$@"

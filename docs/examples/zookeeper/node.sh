@@ -17,7 +17,6 @@ $(echo "$servers" | tr , '\n' | sed 's/^n/server./')
 END
 # ZooKeeper looks up the names of its peers, and would wait 5 s for a name server. This keeps it from asking one.
 export RES_OPTIONS=attempts:0
-# Syncing is off because it is slow. Written data survives a kill anyway; only a machine failure would lose it.
-exec java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dzookeeper.forceSync=no \
+exec java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
   -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar \
   org.apache.zookeeper.server.quorum.QuorumPeerMain "$data/zoo.cfg"
