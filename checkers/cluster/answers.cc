@@ -10,10 +10,9 @@
 namespace checkers {
 
 bool has_odd_answers(const CheckerInput& input) {
-  const std::vector<Operation>& all = input.operations.all();
-  return !input.history.test.workload.empty() && std::any_of(all.begin(), all.end(), [&input](const Operation& each) {
-    return (!each.ok() && !each.field("malformed").is_null()) ||
-           (input.terms.foreign && !each.field("stray").is_null());
+  if (!input.terms.foreign) return false;
+  return std::any_of(input.history.events.begin(), input.history.events.end(), [](const Event& event) {
+    return !event.fields["malformed"].is_null() || !event.fields["stray"].is_null();
   });
 }
 
@@ -33,6 +32,18 @@ Result check_answers(const CheckerInput& input) {
       return make_witness("malformed answer", {&operation},
                           fmt::format("Let A = {}. It was answered as a success, yet the answer fits no value: {}.",
                                       describe(operation), excerpt(operation.field("error").string())));
+    });
+  }
+  for (const Event* probe : input.operations.faults()) {
+    if (probe->fields["malformed"].is_null()) continue;
+    ++answers;
+    findings.add([&] {
+      return Witness{"malformed answer",
+                     "",
+                     {probe->index},
+                     {},
+                     fmt::format("The answer to the write after the final reads fits no value: {}.",
+                                 excerpt(probe->fields["error"].string()))};
     });
   }
   result.evidence = {{"answers", answers}};

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "checkers/common/effects.h"
+#include "checkers/common/looks.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 
@@ -115,7 +116,7 @@ FaultEffects effects_in(const std::vector<const Event*>& records) {
   FaultEffects effects;
   std::vector<const Event*> open;  // faults without a measurement so far
   for (const Event* event : records) {
-    if (event->f == "skipped") {
+    if (event->f == kSkippedRecord) {
       const std::string& action = event->value["action"].string();
       effects.not_begun.push_back(fmt::format("{}: {}", action, excerpt(event->value["why"].string())));
       ++effects.in_vain[action.substr(0, action.find(' '))];

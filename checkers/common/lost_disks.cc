@@ -124,8 +124,12 @@ std::vector<const Operation*> LostDisks::while_kept(const KeyOperations& key) co
 
 int64_t CheckerInput::operations_after(std::optional<Nanos> time) const {
   if (!time) return 0;
-  return std::count_if(operations.all().begin(), operations.all().end(),
-                       [&time](const Operation& each) { return each.end() > *time; });
+  int64_t late = 0;
+  sweep.each("operations", [&](uint32_t /*position*/, const Operation& each) {
+    late += each.end() > *time;
+    return true;
+  });
+  return late;
 }
 
 }  // namespace checkers

@@ -335,8 +335,7 @@ Result CounterChecker::check() {
     const int64_t initial = imported_ && input_.judging.initial ? input_.judging.initial->integer() : 0;
     const CounterHistory counter(key, input_.terms.identified, initial);
     for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
-    for (const Operation* read : counter.reads())
-      numbers_ += read->result().is_int() && counter.adds().size() + counter.failed().size() > 0;
+    for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
     if (imported_ && !finals_marked_) {
       judge_one_object(key, counter);
     } else {
@@ -371,9 +370,9 @@ void CounterChecker::summarize() {
                         {"final reads", final_reads_},
                         {"reads bounded", reads_}};
     const int64_t judged = judged_.by_interval + final_reads_;
-    result_.conclude({"reads of a counter with increments", std::min(judged, numbers_)});
-    result_.summary = numbers_ + findings_.count() == 0 ? "no read returned a number of a counter with increments"
-                      : judged == 0                     ? "no final read succeeded"
+    result_.conclude({"reads", std::min(judged, numbers_)});
+    result_.summary = numbers_ == 0 ? "no read returned a number"
+                      : judged == 0 ? "no final read succeeded"
                       : findings_.count() == 0
                           ? fmt::format("{} consistent with the increments", count(judged, "read"))
                           : fmt::format("{} in {}", count(findings_.count(), "violation"), count(judged, "read"));

@@ -39,7 +39,8 @@ class Translator {
       add(source, end);
       return out_.refused.empty();
     });
-    for (const Use& use : uses_) out_.observations += use.written ? use.observed : 0;
+    const bool imported = input_.history.test.workload.empty();
+    for (const Use& use : uses_) out_.observations += use.written || imported ? use.observed : 0;
     if (!all_seen && out_.refused.empty()) out_.refused = "interrupted before";
     return std::move(out_);
   }

@@ -18,7 +18,7 @@ struct Translation {
   std::vector<uint32_t> sources;
   std::vector<std::string> keys;       // the name of each key, indexed by the key's id
   std::deque<checkers::Value> values;  // the value with id n is values[n - 1]; id 0 means no value
-  int64_t observations = 0;  // the answered operations that report the value of a key which somebody tried to write
+  int64_t observations = 0;  // the answered operations that report a value; in a run, only those of written keys
   // The positions of reads that returned several values, which a register cannot hold. These reads are left out of
   // `history`.
   std::vector<uint32_t> siblings;

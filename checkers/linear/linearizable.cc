@@ -122,7 +122,7 @@ Result check_linearizable(const CheckerInput& input) {
                      {"keys", static_cast<int64_t>(answer.keys)},
                      {"answers that could have contradicted", translation.observations}};
   result.details = details_of(answer, translation);
-  result.conclude({"answers about written keys", translation.observations});
+  result.conclude({"answers that could have contradicted", translation.observations});
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
   const std::string all =
       fmt::format("{} on {}", count(operations, "operation"), count(static_cast<int64_t>(answer.keys), "key"));

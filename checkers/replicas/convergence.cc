@@ -423,7 +423,7 @@ void Convergence::check_black_box() {
   const bool promised =
       input_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
   result_.conclude({"written keys that were asked of several nodes", written});
-  if (!promised) result_.verdict = Verdict::kReported;
+  if (!promised || asked_of_several == 0) result_.verdict = Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, *heal, Nanos::max())));
   result_.summary = asked_of_several == 0

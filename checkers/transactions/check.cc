@@ -86,14 +86,15 @@ void decide_models(const CheckerInput& input, const Steps& steps, const Facts& f
   }
 }
 
-// The final reads of a run do not count: nothing is concurrent with them.
-int64_t reads_of_written_keys(const CheckerInput& input, const Steps& steps) {
+// In a run, only reads of written keys test isolation. Final reads do not, because nothing is concurrent with them.
+// Imported and older histories keep their meaning: every read counts.
+int64_t telling_reads(const CheckerInput& input, const Steps& steps) {
+  if (!input.history.test.guarantees) return steps.reads;
   std::vector<bool> written(steps.keys.size());
   for (const transactions::Version& version : steps.versions) written[version.key] = true;
-  const bool is_run = !input.history.test.workload.empty();
   int64_t reads = 0;
   for (uint32_t each = 0; each < steps.all.size(); ++each) {
-    if (!steps.all[each].ok() || (is_run && steps.all[each].source->final())) continue;
+    if (!steps.all[each].ok() || steps.all[each].source->final()) continue;
     for (const transactions::Step& step : steps.of(each)) reads += !step.write && written[step.key];
   }
   return reads;
@@ -124,7 +125,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
                      {"answered reads", steps.reads}};
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
-  result.conclude({"reads of written keys", reads_of_written_keys(input, steps)});
+  result.conclude({"reads", telling_reads(input, steps)});
   account.move_into(result);
   if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
     result.summary += steps.reads == 0 ? ", but no transaction read anything" : ", but no read met a write";

@@ -202,6 +202,7 @@ TEST_P(GoodHistory, IsUnknownWithoutItsEvidence) {
       if (result.checker == "total-queue") continue;
       const History unread = without(part, [](const Operation& each) { return !only_writes(each); });
       EXPECT_EQ(judge(unread, how).verdict, Verdict::kUnknown) << "without reads";
+      if (whole.test.workload.empty()) continue;  // as in Jepsen, a read of the initial value counts there
       History unwritten = without(part, [](const Operation& each) { return each.f() != "read"; });
       for (Event& event : unwritten.events) event.value = Value();
       EXPECT_EQ(judge(unwritten, how).verdict, Verdict::kUnknown) << "without writes";

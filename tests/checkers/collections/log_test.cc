@@ -136,7 +136,7 @@ TEST(Log, IsUnknownIfNothingCouldHaveShownALoss) {
 
 TEST(Log, IsJudgedUntilTooManyDisksAreLost) {
   EXPECT_EQ(OneLog("lin").reads(kAbc).loses_disks({"n1"}).ends_with("").found(), "lost record");
-  EXPECT_EQ(OneLog("lin").reads(kAbc).loses_disks({"n1", "n2"}).appends("d", 10).ends_with("10d").found(), "valid");
+  EXPECT_EQ(OneLog("lin").reads(kAbc).loses_disks({"n1", "n2"}).appends("d", 10).ends_with("10d").found(), "unknown");
   EXPECT_EQ(OneLog("lin").loses_disks({"n1", "n2"}).ends_with("").found(), "unknown");
   EXPECT_EQ(OneLog("lin").loses_disks({"n1", "n2"}).ends_with("10x").found(), "record from nowhere");
 }

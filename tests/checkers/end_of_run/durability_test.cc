@@ -108,7 +108,7 @@ TEST(Durability, AKillExcusesOnlyAStoreThatPromisedNothing) {
   s.fault("kill", Map{{"nodes", texts({"n1"})}}).final_read(9, "k", "n1", List{});
   EXPECT_EQ(finding_of(s, "durability"), "lost write");
   s.history.test.storage = "memory";
-  EXPECT_EQ(finding_of(s, "durability"), "reported");
+  EXPECT_EQ(finding_of(s, "durability"), "unknown");
 }
 
 TEST(Durability, OfTwoWritesInOneTransactionTheSecondLasts) {

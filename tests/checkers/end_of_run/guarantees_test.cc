@@ -192,6 +192,15 @@ TEST(Faults, ARunIsUnknownUntilOneOfThemHasAnEffect) {
                                                                     "faults that could not be carried out: 1"}));
 }
 
+TEST(Transactions, ThatMeetOnNoKeyBeforeTheEndShowNoIsolation) {
+  const auto step = [](const char* f, int key, Value value) { return List{Value(List{f, key, std::move(value)})}; };
+  Scenario s = declaring("txn-register", kLinearizableStore);
+  s.invoke(0, "txn", "", step("w", 1, 1)).ok(0).invoke(0, "txn", "", step("r", 2, {})).ok(0);
+  s.invoke(0, "txn", "", step("r", 1, {}), finally_through("n1")).ok(0, step("r", 1, 1));
+  EXPECT_EQ(finding_of(s, "rw-register"), "unknown");
+  EXPECT_EQ(finding_of(s.invoke(0, "txn", "", step("r", 1, {})).ok(0, step("r", 1, 1)), "rw-register"), "valid");
+}
+
 TEST(JepsensSet, IsJudgedByItsLastRead) {
   Scenario s = elsewhere();
   s.invoke(0, "add", "", 1).ok(0).invoke(0, "add", "", 2).ok(0).read(0, "", List{Value(1)});

@@ -90,7 +90,7 @@ const std::vector<Foreign>& foreign_histories() {
       {"a counter", [](Scenario& s) { s.invoke(0, "add", "", 1).ok(0).read(0, "", 1); }, {"counter"}},
       {"a set",
        [](Scenario& s) { s.invoke(0, "add", "", 1).ok(0).read(0, "", values({1})); },
-       {"set-full", "strong-set"}},
+       {"set", "set-full", "strong-set"}},
       {"a queue",
        [](Scenario& s) { s.invoke(0, "enqueue", "", 1).ok(0).invoke(0, "dequeue", "").ok(0, 1); },
        {"queue", "total-queue"}},
