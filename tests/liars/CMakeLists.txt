@@ -11,16 +11,28 @@ string(REPLACE "\n" ";" rows "${rows}")
 foreach(row ${rows})
   add_test(NAME Liars.${row} COMMAND ${liars} $<TARGET_FILE:harness> ${row})
   set_tests_properties(Liars.${row} PROPERTIES LABELS system TIMEOUT 300)
+  foreach(side crossed awkward)
+    add_test(NAME Liars.${side}.${row} COMMAND ${liars} $<TARGET_FILE:harness> --${side} ^${row}:)
+    set_tests_properties(Liars.${side}.${row} PROPERTIES LABELS long TIMEOUT 3600)
+  endforeach()
 endforeach()
 # These rows have a sibling with the same workload, which is tried with the other tests.
 set_tests_properties(Liars.txn-register,snapshot-isolation Liars.append,read-committed Liars.register,eventual
   Liars.set,linearizable Liars.counter,linearizable Liars.maelstrom,txn-rw-register PROPERTIES LABELS slow)
 # The default suite tries one lie for each of these workloads, and `bin/test --long` all of them.
-set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual PROPERTIES LABELS long)
-foreach(case log,linearizable:forgets-last lin-kv,linearizable:compares-nothing g-set,eventual:drops-writes)
+set_tests_properties(Liars.log,eventual Liars.log,linearizable Liars.lin-kv,linearizable Liars.g-set,eventual
+  Liars.g-set,linearizable PROPERTIES LABELS long)
+foreach(case log,linearizable:forgets-last lin-kv,linearizable:compares-nothing g-set,eventual:drops-writes
+    g-set,linearizable:shows-dirty)
   string(REPLACE ":" ";" words ${case})
   add_test(NAME Liars.${case} COMMAND ${liars} $<TARGET_FILE:harness> ${words})
   set_tests_properties(Liars.${case} PROPERTIES LABELS system TIMEOUT 300)
 endforeach()
+# CI runs a sample of the liars under other nemeses, a sample of the awkward stores, and each habit once.
+add_test(NAME Liars.crossed.sample COMMAND ${liars} $<TARGET_FILE:harness> --crossed . 8 1)
+add_test(NAME Liars.awkward.sample COMMAND ${liars} $<TARGET_FILE:harness> --awkward . 4 1)
+add_test(NAME Liars.awkward.habits COMMAND ${liars} $<TARGET_FILE:harness> --awkward
+  "^(register,linearizable|g-set,eventual:.*slowly|lin-kv.*says-no).*:none")
+set_tests_properties(Liars.crossed.sample Liars.awkward.sample Liars.awkward.habits PROPERTIES LABELS slow TIMEOUT 300)
 add_test(NAME Liars.EveryWorkloadHasARow COMMAND ${liars} $<TARGET_FILE:harness> --every-workload)
 set_tests_properties(Liars.EveryWorkloadHasARow PROPERTIES LABELS system)

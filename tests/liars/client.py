@@ -1,9 +1,10 @@
-"""The client program for node.py: sends each request line to the node whose address the request names."""
+"""The client program for node.py: client.py HABIT. It sends each request line to the node whose address the request names."""
 
 import json
 import select
 import socket
 import sys
+import time
 
 connections: dict[str, socket.socket] = {}  # a new connection for each request would cost more than all the rest
 
@@ -14,6 +15,8 @@ def connection_to(address: str) -> socket.socket:
         return kept
     ip, port = address.split(":")
     connection = socket.socket()
+    # The kernel must not go on sending a request after its connection was given up.
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, (1).to_bytes(4, sys.byteorder) + bytes(4))
     connection.settimeout(0.9)
     connection.connect((ip, int(port)))
     return connection
@@ -37,6 +40,20 @@ def ask(line: bytes) -> bytes:
     return answer
 
 
-for request in sys.stdin.buffer:
-    sys.stdout.buffer.write(ask(request))
+def say(line: bytes) -> None:
+    sys.stdout.buffer.write(line)
     sys.stdout.buffer.flush()
+
+
+CHATTER = (b"WARN trying again\n", b"\n", b'{"level":"warn"}\n', b'{"type":"info","message":"connected"}\n', b"\xff\n")
+habit = sys.argv[1]
+if habit == "talks":
+    say(b"".join(CHATTER))
+for number, request in enumerate(sys.stdin.buffer):
+    if habit == "talks":
+        say(CHATTER[number % 5])
+        print("panic: only in the client", file=sys.stderr)
+    say(reply := ask(request))
+    if habit in ("talks", "repeats") and number % 3 == 0:
+        time.sleep(number % 2 * 0.02)
+        say(reply if habit == "repeats" else CHATTER[number % 5])

@@ -7,7 +7,7 @@ Node n1 holds the data, and the other nodes forward requests to it.
 import json
 import sys
 
-from store import OK, Json, Store, refusal
+from store import ALARMING, OK, Json, Store, refusal
 
 FIELDS = {"generate": "id", "echo": "echo", "txn": "txn", "send": "offset", "poll": "msgs", "list_committed_offsets": "offsets"}
 
@@ -45,6 +45,8 @@ def answer(body: Json) -> Json:
 
 for message in map(json.loads, sys.stdin):
     body = message["body"]
+    if lie == "talks":
+        print(ALARMING, file=sys.stderr)
     store.name = message["dest"]
     reply = {"type": body["type"] + "_ok"}
     if body["type"] not in ("init", "topology"):
@@ -56,6 +58,6 @@ for message in map(json.loads, sys.stdin):
         if outcome["type"] == "ok":
             reply["messages" if workload == "broadcast" else field] = outcome.get("value")
         else:
-            reply = {"type": "error", "code": 11, "text": outcome["error"]}
+            reply = {"type": "error", "code": 22 if "another value" in outcome["error"] else 11, "text": outcome["error"]}
     reply["in_reply_to"] = body["msg_id"]
     print(json.dumps({"src": store.name, "dest": message["src"], "body": reply}), flush=True)

@@ -1,22 +1,25 @@
-"""A test node that the harness starts from a target file: node.py LIE LAYOUT JOURNAL NAME IP:PORT DATA.
+"""A test node that the harness starts from a target file: node.py LIE LAYOUT JOURNAL NAME IP:PORT [DATA PEERS].
 
-LIE selects a deliberate bug. All nodes share one journal file, which they lock in turn. So the store is linearizable
-and survives every kill without a replication protocol.
-LAYOUT says which nodes answer for a key: all, leader (followers refuse), or shards (other shards redirect).
+LIE selects a deliberate bug or an awkward habit. All nodes share one journal file, which they lock in turn. So the store
+is linearizable and survives every kill without a replication protocol.
+LAYOUT says which nodes answer for a key: all, leader (followers refuse), or shards (other shards redirect). With http and
+redis all answer, in that protocol.
 """
 
 import fcntl
 import json
 import os
+import socket
 import socketserver
 import sys
 import threading
 import time
 
-from store import Json, Store, key_numbers, refusal, writes
+import wires
+from store import ALARMING, Data, Json, Store, key_numbers, refusal, writes
 
-lie, layout, journal_path, name, address, data = sys.argv[1:]
-with open(f"{data}/starts", "ab") as starts:  # gets one byte at each start
+lie, layout, journal_path, name, address, *surroundings = sys.argv[1:]
+with open(f"{journal_path}.{name}", "ab") as starts:  # gets one byte at each start
     restarts = starts.tell()
     starts.write(b".")
 started = time.monotonic()
@@ -24,6 +27,9 @@ journal = open(journal_path, "ab+", buffering=0)
 read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
 turn = threading.Lock()
+SLOW_START = 4  # seconds
+old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "loads-slowly") else None
+loading = lie == "loads-slowly" and restarts > 0
 
 
 def record(entry: Json) -> None:
@@ -52,7 +58,7 @@ def catch_up() -> None:
 def answer(operation: Json) -> Json:
     numbers = key_numbers(operation)
     owner = numbers[0] % 3 + 1 if layout == "shards" and numbers else 2
-    if layout != "all" and name != f"n{owner}":
+    if layout in ("leader", "shards") and name != f"n{owner}":
         return refusal(f"ask n{owner}") | ({"redirect": f"n{owner}"} if layout == "shards" else {})
     if restarts > 0 and lie == "hangs":
         threading.Event().wait()
@@ -60,6 +66,15 @@ def answer(operation: Json) -> Json:
         return refusal("no quorum")
     if restarts > 0 and lie == "turns-read-only" and writes(operation):
         return refusal("read only")
+    if loading:
+        return refusal("loading")
+    if lie == "talks":
+        for stream in (sys.stdout, sys.stderr):
+            print(ALARMING, file=stream, flush=True)
+    return old_copy.apply(operation) if old_copy and not writes(operation) else in_turn(operation)
+
+
+def in_turn(operation: Json) -> Json:
     with turn:
         fcntl.flock(journal, fcntl.LOCK_EX)
         try:
@@ -71,13 +86,51 @@ def answer(operation: Json) -> Json:
             fcntl.flock(journal, fcntl.LOCK_UN)
 
 
+def follow_slowly() -> None:
+    global old_copy, loading
+    time.sleep(SLOW_START * loading)
+    loading = False
+    while True:
+        time.sleep(1)
+        in_turn({"f": "echo"})
+        old_copy = Data(list(store.kept))
+
+
+def keep_busy(data: str, peers: str) -> None:
+    """Uses the network and the disk, so that their faults have something to strike."""
+    beats = socket.socket(type=socket.SOCK_DGRAM)
+    while True:
+        try:
+            for peer in peers.split(","):
+                beats.sendto(bytes(1000), (peer, int(port)))
+            with open(f"{data}/beats", "ab", buffering=0) as file:
+                os.fsync(file)
+                file.write(b"beat\n")
+        except OSError:
+            pass
+        time.sleep(0.2)
+
+
 class Connection(socketserver.StreamRequestHandler):
+    disable_nagle_algorithm = True
+
     def handle(self) -> None:
-        for line in self.rfile:
-            self.wfile.write(json.dumps(answer(json.loads(line))).encode() + b"\n")
+        for first, second in {"http": wires.http, "redis": wires.redis}.get(layout, wires.lines)(self.rfile, answer):
+            if lie == "halves":
+                self.wfile.write(first)
+                time.sleep(0.05)
+            self.wfile.write(second if lie == "halves" else first + second)
 
 
 socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True
 socketserver.ThreadingTCPServer.request_queue_size = 64
 ip, port = address.split(":")
+if lie == "panics" and restarts == 0:
+    print("panic: the index is broken", flush=True)
+if lie == "starts-slowly" and restarts > 0:
+    time.sleep(SLOW_START)
+if old_copy:
+    threading.Thread(target=follow_slowly).start()
+if surroundings:
+    threading.Thread(target=keep_busy, args=surroundings).start()
 socketserver.ThreadingTCPServer((ip, int(port)), Connection).serve_forever()

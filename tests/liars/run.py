@@ -1,79 +1,32 @@
 """Tests the checkers against stores with deliberate bugs ("lies"), which table.py lists with one row per kind of
 data. The correct store must be judged valid. Each lying store must be judged invalid, with an explanation that names
-the lie.
+the lie, and stay so under every nemesis. A correct store with an awkward habit must never be judged invalid.
 
     run.py --list                          prints the names of the rows
     run.py HARNESS ROW [LIE]...            runs one row, or some of its lies
-    run.py HARNESS --every-workload        fails if the harness has a workload without a row
+    run.py HARNESS --crossed PATTERN [COUNT SEED]
+    run.py HARNESS --awkward PATTERN [COUNT SEED]
+                                           runs the liars, or the awkward stores, under each nemesis: the cases whose name
+                                           ROW:HABIT:LAYOUT:NEMESIS matches the regular expression, or a sample of them
+    run.py HARNESS --every-workload        fails if the harness has a workload or a nemesis that table.py lacks
+
+The folder of a run with a wrong verdict is kept.
 """
 
 import json
+import random
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
-from table import BUILT_IN, MAELSTROM, NEED_A_KILL, TARGET_FILES, Proofs, Row
+from case import INVALID, UNKNOWN, VALID, Case, Run, run
+from table import AWKWARD, BUILT_IN, MAELSTROM, NEMESES, TARGET_FILES, Proofs, Row
 
-HERE = Path(__file__).resolve().parent
 ROWS: dict[str, Row] = TARGET_FILES | {f"maelstrom,{workload}": row for workload, row in MAELSTROM.items()}
-VALID, INVALID, UNKNOWN = 0, 1, 2
-
-
-@dataclass
-class Run:
-    exit_code: int
-    output: str
-    results: dict[str, Any]  # keyed by checker name
-    promised: set[str]  # the names of the checkers for the guarantees that the store claims
-
-
-def target_flags(folder: Path, row: str, lie: str, layout: str) -> list[str]:
-    workload, promises = row.split(",")
-    python = [sys.executable, "-BS"]
-    node = [*python, str(HERE / "node.py"), lie, layout, str(folder / "journal"), "{name}", "{ip}:{port}", "{data}"]
-    waits_in_vain = lie in ("never-recovers", "hangs", "turns-read-only") or "refuses" in lie or workload == "lock"
-    (folder / "store.toml").write_text(
-        f'workloads = ["{workload}"]\npromises = "{promises}"\nsettle_seconds = 0\nstop_seconds = 0\n'
-        f"start_seconds = {5 if waits_in_vain else 30}\n"
-        f"[node]\ncommand = {json.dumps(node)}\n"
-        f"[client]\ncommand = {json.dumps([*python, str(HERE / 'client.py')])}\n"
-    )
-    flags = ["--target", "store.toml", "--workload", workload, "--nodes", "3", "--concurrency", "3"]
-    if lie in (*NEED_A_KILL, "honest", "recovers-slowly"):
-        flags += ["--nemesis", "kill", "--kill", "all", "--nemesis-interval", "1500ms"]
-    return flags + ["--time-limit", "1500ms"]
-
-
-def maelstrom_flags(workload: str, lie: str) -> list[str]:
-    program = f"'{HERE / 'maelstrom_node.py'}' {lie} {workload}"
-    flags = ["--sim", "--target", "maelstrom", "--bin", program, "--workload", workload, "--nodes", "3"]
-    # Transactions are checked only for read committed, except with the bug "stale-replica". That bug violates only
-    # real-time order, so it takes the stricter default model to detect it.
-    weak = workload.startswith("txn") and lie != "stale-replica"
-    return flags + ["--time-limit", "2s"] + (["--model", "read-committed"] if weak else [])
-
-
-def run(harness: str, row: str, lie: str, layout: str) -> Run:
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
-        kind, _, workload = row.partition(",")
-        flags = maelstrom_flags(workload, lie) if kind == "maelstrom" else target_flags(folder, row, lie, layout)
-        command = [harness, "run", *flags, "--seed", "1", "--json"]
-        done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
-        if done.returncode > UNKNOWN:
-            return Run(done.returncode, done.stderr, {}, set())
-        with open(folder / "store/latest/history.jsonl") as history:
-            table = json.loads(history.readline())["promises"]
-        results = {result["checker"]: result for result in json.loads(done.stdout)["results"]}
-        again = subprocess.run([harness, "check", "store/latest"], cwd=folder, capture_output=True, text=True)
-        assert again.returncode == done.returncode, f"{row} {lie}: check exits {again.returncode}\n{again.stdout}"
-        promised = {each["checker"] for each in table if each["status"] == "promised"}
-        return Run(done.returncode, done.stderr, results, promised)
 
 
 def faults_of_honest(ran: Run, row: Row) -> list[str]:
@@ -84,26 +37,56 @@ def faults_of_honest(ran: Run, row: Row) -> list[str]:
     return faults + [f"{checker} is promised, but not valid" for checker in unproven]
 
 
-def faults_of_liar(ran: Run, proofs: Proofs) -> list[str]:
-    faults = [] if ran.exit_code == INVALID else [f"exit code {ran.exit_code}, not invalid"]
+def faults_of_liar(ran: Run, proofs: Proofs, one_is_enough: bool) -> list[str]:
+    faults = []
     for checker, pattern in proofs.items():
         witnesses = [each for name in checker.split("|") for each in ran.results.get(name, {}).get("witnesses", [])]
         if not any(re.search(pattern, f"{each['anomaly']}: {each['explanation']}") for each in witnesses):
             faults.append(f"no proof of {checker} matches {pattern!r}")
-    return faults
+    if ran.exit_code != INVALID:
+        return [f"exit code {ran.exit_code}, not invalid", *faults]
+    return [] if one_is_enough and len(faults) < len(proofs) else faults
 
 
-def try_case(harness: str, name: str, lie: str, layout: str) -> bool:
-    ran = run(harness, name, lie, layout)
-    row = ROWS[name]
-    if lie in row:
-        faults = faults_of_liar(ran, row[lie])
-    elif lie == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
-        faults = [] if ran.exit_code in (INVALID, UNKNOWN) else [f"exit code {ran.exit_code}"]
+def faults_of(case: Case, ran: Run) -> list[str]:
+    row = ROWS[case.row]
+    if case.habit in row and (case.wipes_memory() or case.nemesis == "lose-many-disks"):
+        accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
+    elif case.habit in row:
+        return faults_of_liar(ran, row[case.habit], one_is_enough=bool(case.nemesis))
+    elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
+        accepted = [INVALID, UNKNOWN]
+    elif case.nemesis:  # a fault may have no effect, or leave too few answers
+        accepted = [VALID] if case.nemesis == "none" else [VALID, UNKNOWN]
     else:
-        faults = faults_of_honest(ran, row)
-    print(f"{name} {lie} ({layout}): " + ("; ".join(faults) + "\n" + ran.output if faults else "right"), flush=True)
+        return faults_of_honest(ran, row)
+    return [] if ran.exit_code in accepted else [f"exit code {ran.exit_code}"]
+
+
+def try_case(harness: str, case: Case) -> bool:
+    folder = Path(tempfile.mkdtemp(prefix="liar-"))
+    ran = run(harness, case, folder)
+    if faults := faults_of(case, ran):
+        print(f"{case} WRONG: {'; '.join(faults)}; see {folder}\n{ran.output}", flush=True)
+    else:
+        print(f"{case} right: exit code {ran.exit_code}", flush=True)
+        shutil.rmtree(folder)
     return not faults
+
+
+def try_cases(harness: str, cases: list[Case]) -> bool:
+    assert cases, "no such case"
+    with ThreadPoolExecutor(2) as pool:  # runs spend most of their time waiting
+        return all(list(pool.map(lambda case: try_case(str(Path(harness).resolve()), case), cases)))
+
+
+def under_each_nemesis(awkward: bool) -> list[Case]:
+    if awkward:
+        stores = [(row, habit, layout) for habit, layout, rows in AWKWARD for row in ROWS if re.search(rows, row)]
+    else:
+        stores = [(row, lie, "all") for row in ROWS for lie in ROWS[row]]
+    cases = [Case(*store, nemesis) for store in stores for nemesis, rows in NEMESES.items() if re.search(rows, store[0])]
+    return [case for case in cases if not (case.wipes_memory() if awkward else case.nemesis == "none")]
 
 
 def try_row(harness: str, name: str, only: list[str]) -> bool:
@@ -113,16 +96,15 @@ def try_row(harness: str, name: str, only: list[str]) -> bool:
     if name in TARGET_FILES:  # also try the layouts in which only one node answers for a key
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
-    with ThreadPoolExecutor(2) as pool:  # runs spend most of their time waiting
-        tried = [pool.submit(try_case, harness, name, *case) for case in cases if not only or case[0] in only]
-    return all([each.result() for each in tried])
+    if name == "counter,eventual":
+        cases += [("answers-garbage", "http"), ("answers-garbage", "redis")]
+    return try_cases(harness, [Case(name, *case) for case in cases if not only or case[0] in only])
 
 
-def has_every_workload(harness: str) -> bool:
-    listed = json.loads(subprocess.run([harness, "list", "workloads", "--json"], capture_output=True, check=True).stdout)
-    known = {name.split(",")[0] for name in TARGET_FILES} | set(MAELSTROM) | set(BUILT_IN)
-    missing = [workload["name"] for workload in listed if workload["name"] not in known]
-    print("workloads without a row in tests/liars/table.py:", missing)
+def has_every(harness: str, what: str, known: set[str]) -> bool:
+    listed = json.loads(subprocess.run([harness, "list", what, "--json"], capture_output=True, check=True).stdout)
+    missing = [each["name"] for each in listed if each["name"] not in known]
+    print(f"{what} without a row in tests/liars/table.py:", missing)
     return not missing
 
 
@@ -130,8 +112,12 @@ match sys.argv[1:]:
     case ["--list"]:
         print(*ROWS, sep="\n")
     case [program, "--every-workload"]:
-        sys.exit(not has_every_workload(program))
+        workloads = {name.split(",")[0] for name in TARGET_FILES} | set(MAELSTROM) | set(BUILT_IN)
+        sys.exit(not (has_every(program, "workloads", workloads) and has_every(program, "nemeses", set(NEMESES))))
+    case [program, "--crossed" | "--awkward" as side, wanted, *sample]:
+        chosen = [each for each in under_each_nemesis(side == "--awkward") if re.search(wanted, str(each))]
+        sys.exit(not try_cases(program, random.Random(sample[1]).sample(chosen, int(sample[0])) if sample else chosen))
     case [program, row_name, *lies]:
-        sys.exit(not try_row(str(Path(program).resolve()), row_name, lies))
+        sys.exit(not try_row(program, row_name, lies))
     case _:
         sys.exit(__doc__)

@@ -10,6 +10,7 @@ if TYPE_CHECKING:
 
 Json = dict[str, "Any"]
 OK: Json = {"type": "ok"}
+ALARMING = "INFO rejected a script: runtime error: Assertion failed, AssertionError; terminate called by its user"
 
 
 def refusal(why: str) -> Json:
@@ -116,7 +117,8 @@ class Store:
         self.lie, self.name, self.record = lie, name, record
         self.kept: list[Json] = []
         self.data = Data([])
-        self.requests = self.written = 0
+        self.requests = self.written = self.values = 0
+        self.dirty: dict[str, list[str]] = {}  # members that the next read of a set shows, and no later one
 
     def hear(self, entry: Json) -> None:
         if "forget" in entry:
@@ -144,6 +146,13 @@ class Store:
         }.get(self.lie, log)
 
     def answer(self, operation: Json) -> Json:
+        answer = self.carry_out(operation)
+        self.values += "value" in answer
+        if self.lie == "answers-garbage" and "value" in answer and self.values % 5 == 0:
+            return OK | {"value": None if operation["f"] == "generate" else {"1": "#?"}}
+        return answer
+
+    def carry_out(self, operation: Json) -> Json:
         self.requests += 1
         if self.lie == "crashes" and self.requests == 30:
             raise SystemExit(3)
@@ -157,7 +166,12 @@ class Store:
             return Data(self.kept[:5]).apply(operation)
         if self.lie == "compares-nothing" and operation["f"] == "cas":
             operation = operation | {"f": "write", "value": operation["value"][1]}
+        if self.lie == "shows-dirty" and operation["f"] == "add" and self.requests % 3 == 0:
+            self.dirty.setdefault(operation["key"], []).append(operation["value"])
+            return {"type": "info", "error": "no quorum in time"}
         answer = self.data.apply(operation)
+        if operation["f"] == "read" and operation.get("key") in self.dirty:
+            return OK | {"value": sorted({*answer["value"], *self.dirty.pop(operation["key"])})}
         if operation["f"] == "read" and operation.get("key", "").startswith("log:"):
             return answer | {"value": self.distorted(answer["value"])}
         if not writes(operation) or answer["type"] != "ok":

@@ -9,10 +9,11 @@ Row = dict[str, Proofs]
 
 # These bugs show only after a restart. Maelstrom nodes have no disk and are never killed, so these bugs are not tried
 # on them, except for a variant of "never-recovers".
-NEED_A_KILL = ("forgets-all", "forgets-last", "never-recovers", "hangs", "turns-read-only")
+NEED_A_KILL = ("forgets-all", "forgets-last", "never-recovers", "hangs", "turns-read-only", "panics")
 
 ANY: Row = {"never-recovers": {"recovery": "^no recovery"}, "crashes": {"crashes": "^crash"}}
-KEYS: Row = ANY | {"refuses-keys": {"recovery": "^key is refused"}}
+GARBAGE: Row = {"answers-garbage": {"answers": "^malformed answer"}}
+KEYS: Row = ANY | GARBAGE | {"refuses-keys": {"recovery": "^key is refused"}}
 READ_ONLY: Row = {"turns-read-only": {"recovery": "^writes are refused"}}
 
 
@@ -38,7 +39,7 @@ COUNTER = KEYS | READ_ONLY | losses("counter", "^lost|acknowledged .*crement was
     "applies-twice": {"counter": "twice"},
     "stale-replica": DIFFER,
 }
-GROWING_SET = ANY | losses("set", "^lost addition") | {
+GROWING_SET = ANY | GARBAGE | losses("set", "^lost addition") | {
     "applies-refused": {"set": "^failed addition"},
     "stale-replica": DIFFER | {"set": "^lost addition.* through n3 do not"},
 }
@@ -54,7 +55,7 @@ APPEND = TXN_REGISTER | {
     "applies-refused": FAILED | {"list-append": "^G1a"},
     "applies-twice": {"durability": "^applied twice"},
 }
-BANK = ANY | READ_ONLY | losses("durability", "^lost transfer|had no effect|transfers were lost") | {
+BANK = ANY | GARBAGE | READ_ONLY | losses("durability", "^lost transfer|had no effect|transfers were lost") | {
     "applies-refused": {"durability": "took effect"},
     "applies-twice": {"durability": "twice"},
     "stale-replica": STALE,
@@ -68,14 +69,15 @@ TWO_HOLDERS = {"linearizable": "acquire"}
 # What the checkers must report for bugs that can leave a lock held for ever. A lock stays held if the store loses a
 # release, or applies an acquire that it reported as refused.
 STUCK_OR_TWO_HOLDERS = {"linearizable|recovery": "acquire"}
-LOCK = KEYS | {
+LOCK = ANY | {
+    "refuses-keys": KEYS["refuses-keys"],
     "keeps-nothing": TWO_HOLDERS,
     "forgets-all": TWO_HOLDERS,
     "forgets-last": STUCK_OR_TWO_HOLDERS,
     "drops-writes": STUCK_OR_TWO_HOLDERS,
     "applies-refused": STUCK_OR_TWO_HOLDERS,
 }
-IDS = ANY | losses("unique-ids", "^duplicate id")
+IDS = ANY | GARBAGE | losses("unique-ids", "^duplicate id")
 KAFKA = KEYS | losses("kafka", "^(lost message|two messages at one offset)") | {
     "applies-refused": {"kafka": "^failed send"},
     "applies-twice": {"kafka": "^duplicate message"},
@@ -92,6 +94,7 @@ LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
 }
 ECHO = ANY | {"garbles": {"echo": "^another answer"}}
 
+DIRTY: Row = {"shows-dirty": {"linearizable|set|quorum-reads": "."}}
 OLD_READS = {"quorum-reads": "stale|below|above|miss"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
@@ -99,12 +102,12 @@ LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "ses
 # The test cases for stores that are described by a target file. Each is keyed by its workload and by the guarantees
 # that the target file declares.
 TARGET_FILES: dict[str, Row] = {
-    "register,eventual": REGISTER,
+    "register,eventual": REGISTER | {"panics": {"crashes": "^error report.*panic:"}},
     "register,linearizable": LINEARIZABLE,
     "counter,eventual": COUNTER,
     "counter,linearizable": also(COUNTER, "stale-replica", OLD_READS),
     "set,eventual": SET,
-    "set,linearizable": also(SET, "stale-replica", OLD_READS),
+    "set,linearizable": also(SET, "stale-replica", OLD_READS) | DIRTY,
     "append,read-committed": APPEND,
     "append,serializable": APPEND,
     "txn-register,read-committed": TXN_REGISTER,
@@ -115,6 +118,7 @@ TARGET_FILES: dict[str, Row] = {
     "log,linearizable": LOG | {"lags": {"log": "^stale read"}},
     "lin-kv,linearizable": LINEARIZABLE | {"compares-nothing": {"linearizable": "cas"}},
     "g-set,eventual": GROWING_SET | KEYS | READ_ONLY,
+    "g-set,linearizable": also(GROWING_SET, "stale-replica", OLD_READS) | DIRTY,
     "lock,linearizable": LOCK,
     "unique-ids,eventual": IDS,
     "echo,eventual": ECHO,
@@ -144,3 +148,27 @@ MAELSTROM: dict[str, Row] = {
 # The data types that need no test cases in this table. Only the built-in store has carts, and tests/system/bugs_test.cc
 # tests the cart checkers with planted bugs.
 BUILT_IN = ("cart",)
+
+# Each nemesis, with a regular expression for the rows whose stores can take it.
+EVERY_ROW, FILES, NO_ROW = "", "^(?!maelstrom)", "^$"
+NEMESES = {
+    **dict.fromkeys(("none", "all", "partition", "kill", "pause", "drop-acks", "bad-network", "slow-links", "clock"), EVERY_ROW),
+    **dict.fromkeys(("cut-clients", "strobe-clock", "lose-many-disks"), EVERY_ROW),
+    **dict.fromkeys(("narrow-links", "reset-connections"), FILES),
+    **dict.fromkeys(("disk", "full-disk", "power-loss", "damaged-files", "lose-disk", "old-disk", "custom"), FILES),
+    **dict.fromkeys(("membership", "change-at-ack", "kill-ackers", "kill-storage", "bad-storage", "upgrade"), NO_ROW),
+}
+
+# Correct stores and clients with an awkward habit: the habit, the layout, and a regular expression for the rows.
+LAGGING, PLAIN = "^(register|counter|set|g-set|log),eventual", "^(register|counter),linearizable"
+AWKWARD = (
+    ("catches-up-slowly", "all", LAGGING),  # reads are a second behind
+    ("starts-slowly", "all", LAGGING),  # the same, and a restart takes longer than the time to settle
+    ("loads-slowly", "all", LAGGING),  # the same, and it refuses requests meanwhile
+    ("talks", "all", EVERY_ROW),  # nodes and clients log alarming words on every stream that they may use
+    ("repeats", "all", PLAIN),  # the client gives some answers twice
+    ("halves", "all", PLAIN),  # it rests in the middle of each answer, so that a kill cuts some
+    ("halves", "http", PLAIN),
+    ("halves", "redis", PLAIN),
+    ("says-no", "all", "lin-kv|^lock|^bank"),  # it refuses what the data forbids; without faults it must be available
+)

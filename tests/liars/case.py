@@ -1,0 +1,103 @@
+"""Runs the harness once on the test store."""
+
+import json
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from table import NEED_A_KILL
+
+HERE = Path(__file__).resolve().parent
+VALID, INVALID, UNKNOWN = 0, 1, 2
+
+
+@dataclass(frozen=True)
+class Case:
+    row: str
+    habit: str  # a lie, an awkward habit, or "honest"
+    layout: str = "all"  # see node.py
+    nemesis: str = ""  # beside the kill that the habit may need
+
+    def __str__(self) -> str:
+        return f"{self.row}:{self.habit}:{self.layout}:{self.nemesis}"
+
+    def wipes_memory(self) -> bool:
+        """A Maelstrom node has no disk, so the test store really loses its data when it is killed."""
+        return self.row.startswith("maelstrom") and self.nemesis in ("kill", "lose-many-disks", "all")
+
+
+@dataclass
+class Run:
+    exit_code: int
+    output: str
+    results: dict[str, Any]  # keyed by checker name
+    promised: set[str]  # the names of the checkers for the guarantees that the store claims
+
+
+def target_file(folder: Path, case: Case) -> str:
+    workload, promises = case.row.split(",")
+    habit, python = case.habit, [sys.executable, "-BS"]
+    node = [*python, str(HERE / "node.py"), habit, case.layout, str(folder / "journal"), "{name}", "{ip}:{port}"]
+    node += ["{data}", "{peers:IP}"] if case.nemesis else []
+    waits_in_vain = habit in ("never-recovers", "hangs", "turns-read-only", "refuses-keys", "refuses-writes") or workload == "lock"
+    client = f"command = {json.dumps([*python, str(HERE / 'client.py'), habit])}"
+    if case.layout in ("http", "redis"):
+        write = "add" if workload == "counter" else "write"
+        start, gap = ("POST /", "/") if case.layout == "http" else ("", " ")
+        client = f'protocol = "{case.layout}"\n[client.{workload}]\nread = "{start}read{gap}{{key}}"\n'
+        client += f'{write} = "{start}{write}{gap}{{key}}{gap}{{value}}"'
+    # After a pause, requests that have timed out are still under way.
+    settle = 3 if habit in ("starts-slowly", "loads-slowly") else 1 if case.nemesis and habit != "catches-up-slowly" else 0
+    # The journal is on no node's disk. But lose-many-disks always takes more than is declared, which would excuse a liar.
+    disks = "" if case.nemesis == "lose-many-disks" else "survives_lost_disks = 2\n"
+    return (
+        f'workloads = ["{workload}"]\npromises = "{promises}"\nsettle_seconds = {settle}\nstop_seconds = 0\n'
+        f'start_seconds = {5 if waits_in_vain else 30}\nlog_findings = ["panic:"]\n{disks}'
+        f'[node]\ncommand = {json.dumps(node)}\n[fault.idle]\nbegin = ["true"]\n[client]\n{client}\n'
+    )
+
+
+def store_flags(folder: Path, case: Case) -> list[str]:
+    kind, workload = case.row.split(",")
+    if kind != "maelstrom":
+        (folder / "store.toml").write_text(target_file(folder, case))
+        flags = ["--target", "store.toml", "--workload", kind, "--concurrency", "3"] + (["--rate", "100"] if case.nemesis else [])
+        return flags + (["--convergence-limit", "3s"] if case.habit == "catches-up-slowly" else [])
+    program = f"'{HERE / 'maelstrom_node.py'}' {case.habit} {workload}"
+    # Transactions are checked only for read committed, except with the bug "stale-replica". That bug violates only
+    # real-time order, so it takes the stricter default model to detect it.
+    weak = workload.startswith("txn") and case.habit != "stale-replica"
+    return ["--sim", "--target", "maelstrom", "--bin", program, "--workload", workload] + ["--model", "read-committed"] * weak
+
+
+def fault_flags(case: Case) -> list[str]:
+    simulated = case.row.startswith("maelstrom")
+    nemeses, flags = {case.nemesis} - {"", "none"}, []
+    if not simulated and case.habit in (*NEED_A_KILL, "honest", "recovers-slowly", "starts-slowly", "loads-slowly", "halves"):
+        nemeses |= set() if case.nemesis == "all" else {"kill"}
+        flags += ["--kill", "all"]
+    if nemeses:
+        flags += ["--nemesis", ",".join(sorted(nemeses)), "--nemesis-interval", "1500ms"]
+    elif case.habit == "says-no":
+        flags += ["--require-availability", "0.95"]
+    return flags
+
+
+def run(harness: str, case: Case, folder: Path) -> Run:
+    command = [harness, "run", *store_flags(folder, case), *fault_flags(case), "--nodes", "3", "--seed", "1", "--json"]
+    shortest = 8000 if case.nemesis == "all" else 3000 if case.nemesis else 2000 if "--sim" in command else 1500
+    for limit in (shortest, 2 * shortest, 4 * shortest):  # some nemeses keep away from each other
+        done = subprocess.run([*command, "--time-limit", f"{limit}ms"], cwd=folder, capture_output=True, text=True)
+        if done.returncode <= UNKNOWN or "leaves no time" not in done.stderr:
+            break
+    if done.returncode > UNKNOWN:
+        return Run(done.returncode, done.stderr, {}, set())
+    with open(folder / "store/latest/history.jsonl") as history:
+        table = json.loads(history.readline())["promises"]
+    results = {result["checker"]: result for result in json.loads(done.stdout)["results"]}
+    again = subprocess.run([harness, "check", "store/latest"], cwd=folder, capture_output=True, text=True)
+    assert again.returncode == done.returncode, f"{case}: check exits {again.returncode}\n{again.stdout}"
+    promised = {each["checker"] for each in table if each["status"] == "promised"}
+    return Run(done.returncode, done.stderr, results, promised)
