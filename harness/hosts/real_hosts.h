@@ -49,13 +49,18 @@ class RealHosts : public Hosts {
   std::vector<ProcessEnd> reap() override;
   Status cut_power() override;
   void stop_all(std::chrono::milliseconds grace) override;
+  // Chooses what the faulty disks keep at a power cut (faults/unsynced.h). Call it before prepare().
+  void set_disk_rules(const std::string& rules) { disk_rules_ = rules; }
 
   // ---- For the faults. A `process` is the name of a node or of a storage server.
 
   const std::vector<Site>& sites() const { return sites_; }
+  const std::string& disk_rules() const { return disk_rules_; }
   // Returns the machine and firewall of a process. The name must be valid; apply() has already checked the names in a
   // fault event.
   const Site& site_of(const std::string& process) const;
+  // Runs a shell script with the node's directory as $1.
+  Machine::Result<std::string> run_on_disk(const std::string& node, const std::string& script);
   pid_t pid(const std::string& process) const;  // 0 if it does not run
 
   // Kills the processes, signalling all of them before waiting for any. Returns how many died, descendants included.
@@ -82,6 +87,7 @@ class RealHosts : public Hosts {
 
   const std::vector<Site> sites_;
   const std::string description_;
+  std::string disk_rules_ = "linux";
   std::vector<Host> hosts_;
   std::map<std::string, size_t> site_by_process_;
   std::map<std::string, std::vector<std::string>> commands_;  // the command that starts each process
