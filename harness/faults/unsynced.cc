@@ -236,7 +236,8 @@ void Unsynced::draw_early_pages(const OpenFile& file, const Write& write, sim::R
   const off_t first = write.offset - write.offset % kPage;
   // What was written after a truncation lies in new blocks, which the file does not have if the truncation is lost.
   if (write.truncates) return (void)early.erase(early.lower_bound(first), early.end());
-  for (off_t page = first; page < write.offset + write.length; page += kPage) {
+  constexpr off_t kLargestWrite = 1 << 20;  // of FUSE; only fallocate changes more at once
+  for (off_t page = first; page < write.offset + std::min(write.length, kLargestWrite); page += kPage) {
     if (early.contains(page) || random.chance(50)) continue;
     std::string& bytes = early[page] = std::string(kPage, '\0');
     bytes.resize(static_cast<size_t>(std::max<ssize_t>(0, pread(file.fd.get(), bytes.data(), bytes.size(), page))));

@@ -193,8 +193,9 @@ class AllSyncing(Syncing):
 
     def test_sqlite(self) -> None:
         for workload in "register", "counter", "g-set":
-            flags = f"--workload {workload} --time-limit 10s --rate 50 --nemesis"
-            self.expect(VALID, f"--target {self.SQLITE}/sqlite.toml {flags} kill,pause,power-loss,disk")
+            flags = f"--workload {workload} --time-limit 10s --rate 50 --nemesis-interval 2s --nemesis"
+            for nemeses in "kill,pause,power-loss", "disk":
+                self.expect(VALID, f"--target {self.SQLITE}/sqlite.toml {flags} {nemeses}")
             self.expect(VALID, f"--target {self.SQLITE}/sqlite-off.toml {flags} kill")
             self.expect(INVALID, f"--target {self.SQLITE}/sqlite-off.toml {flags} power-loss")
 
