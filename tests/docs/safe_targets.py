@@ -77,7 +77,7 @@ def command_for(row: Row, fault: str) -> Command:
         fault += " --aim leader"
     path = f"PATH=$PWD/{row.conda}/bin:$PATH " if row.conda else ""
     return Command(f"{path}bin/harness run --target {target} --workload {row.workload} --nemesis {fault} "
-                   "--rate 30 --concurrency 6 --nemesis-interval 10s --fault-length 5s --time-limit 20s")
+                   "--rate 30 --concurrency 6 --nemesis-interval 6s --fault-length 5s --time-limit 20s")
 
 
 def prepare(row: Row) -> None:

@@ -11,7 +11,7 @@ cat >"$data/my.cnf" <<END
 [mariadbd]
 datadir = $data/database
 tmpdir = $data
-socket = $data/socket
+socket = ../socket # relative, because the path of a socket has at most 107 bytes
 bind-address = $ip
 port = $port
 skip-name-resolve

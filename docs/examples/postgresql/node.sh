@@ -8,7 +8,8 @@ shift 3
 # Debian keeps the server's programs off the PATH. Its newest version is used if the PATH has no other.
 # shellcheck disable=SC2012 # these names have no spaces
 server=$(command -v postgres || ls /usr/lib/postgresql/*/bin/postgres | sort -V | tail -n 1)
-bin=$(dirname "${server:?postgres is not on PATH, nor in /usr/lib/postgresql: install the package postgresql}")
+server=$(realpath "${server:?postgres is not on PATH, nor in /usr/lib/postgresql: install the package postgresql}")
+bin=$(dirname "$server")
 
 # All processes of the server inherit this lock, so a new server waits until the remains of a killed one have exited.
 exec 9>"$data/lock"
