@@ -19,13 +19,14 @@ bool names_node(const Event& fault, const std::string& node) {
 bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults) {
   // A node and its storage server (named NODE-storage) share one disk.
   const std::string node = exit.node.substr(0, exit.node.rfind("-storage"));
-  bool failing = false;
+  bool failing = false, damaged = false;
   // The number of disk faults that were requested but not yet confirmed. Confirmation can be slow on a busy machine.
   int commanded = 0;
   for (const Event* fault : faults) {
     if (fault->time > exit.time) break;
     if (!names_node(*fault, node)) continue;
-    if (fault->f == "flip-bit" || fault->f == "truncate-file") return true;
+    if (damaged && fault->f == "restart") return true;
+    damaged = damaged || fault->f == "flip-bit" || fault->f == "truncate-file";
     const bool done = fault->fields["done"].boolean();
     if (fault->f == "fail-disk" || fault->f == "fill-disk") {
       failing = true;

@@ -8,8 +8,8 @@
 
 namespace checkers {
 
-// True if the node's disk was failing or full at the exit or shortly before, or if its files were damaged at any
-// earlier time. `faults` are the events of the nemesis, in order.
+// True if the node's disk was failing or full at the exit or shortly before, or if it was ever restarted on
+// damaged files. `faults` are the events of the nemesis, in order.
 bool is_explained_by_disk(const NodeExit& exit, const std::vector<const Event*>& faults);
 
 }  // namespace checkers

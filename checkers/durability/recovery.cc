@@ -119,6 +119,15 @@ const Event* refused_write(const CheckerInput& input) {
   return probe != records.rend() && (*probe)->value["node"].is_null() ? *probe : nullptr;
 }
 
+// The phase "heal" is recorded only after the harness has waited for the nodes, which may be much later.
+Nanos end_of_faults(const CheckerInput& input) {
+  const Nanos heal = input.history.phase_time("heal").value_or(Nanos(0));
+  const std::vector<const Event*>& records = input.operations.faults();
+  const auto last = std::find_if(records.rbegin(), records.rend(),
+                                 [heal](const Event* record) { return record->time <= heal && !is_look(record->f); });
+  return last == records.rend() ? heal : (*last)->time;
+}
+
 // The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
 std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
   if (input.starved())
@@ -164,7 +173,7 @@ Result check_recovery(const CheckerInput& input) {
   }
 
   const std::vector<std::string> nodes = members_at_end(input.history);
-  const Nanos heal = input.history.phase_time("heal").value_or(Nanos(0));
+  const Nanos heal = end_of_faults(input);
   const Nanos limit = input.history.phase_time(kRecoveryLimit).value_or(Nanos::max());
   const std::string excuse = excuse_for_silence(input, limit);
   const int64_t answered =
