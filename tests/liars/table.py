@@ -94,7 +94,7 @@ LOG = KEYS | READ_ONLY | losses("log", "^lost record") | {
 }
 ECHO = ANY | {"garbles": {"echo": "^another answer"}}
 
-DIRTY: Row = {"shows-dirty": {"linearizable|set|quorum-reads": "."}}
+DIRTY: Row = {"shows-dirty": {"strong-set": "."}}
 OLD_READS = {"quorum-reads": "stale|below|above|miss"}
 QUORUM_REGISTER = also(REGISTER, "stale-replica", OLD_READS) | {"drops-writes": OLD_READS}
 LINEARIZABLE = also(QUORUM_REGISTER, "stale-replica", {"linearizable": ".", "sessions": "."})
