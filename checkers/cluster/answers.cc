@@ -30,7 +30,7 @@ Result check_answers(const CheckerInput& input) {
     if (malformed.is_null()) continue;
     findings.add([&] {
       return make_witness("malformed answer", {&operation},
-                          fmt::format("Let A = {}. It was answered as a success, yet the answer fits no value: {}.",
+                          fmt::format("Let A = {}. Its answer is neither an error nor a value: {}.",
                                       describe(operation), excerpt(operation.field("error").string())));
     });
   }

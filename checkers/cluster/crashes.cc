@@ -53,7 +53,7 @@ Result check_crashes(const CheckerInput& input) {
     const bool excused = !breaks_rule(exit) && is_explained_by_disk(exit, input.operations.faults());
     const bool disk = excused || (!history.test.guarantees && exit.signal == 0 && exit.code == kDiskFailed);
     killed += exit.expected && !breaks_rule(exit);
-    failed_disks += !exit.expected && disk;
+    failed_disks += (!exit.expected && disk) || (excused && !exit.report.empty());
     const bool crashed = !exit.expected && !disk;
     if (excused || (!crashed && exit.report.empty())) continue;
     findings.add([&] {
@@ -68,7 +68,7 @@ Result check_crashes(const CheckerInput& input) {
   result.evidence = {{"nodes watched", nodes}, {"kills by the harness", killed}};
   if (failed_disks > 0) result.evidence.push_back({"exits for a failing disk", failed_disks});
   result.conclude({"nodes", nodes});
-  result.leave_out("exits of nodes that a failing or damaged disk explains", failed_disks);
+  result.leave_out("exits and error reports that a failing or damaged disk explains", failed_disks);
   findings.move_into(result);
   result.summary = findings.count() > 0
                        ? fmt::format("a node ended by itself or reported an error, {}", count(findings.count(), "time"))

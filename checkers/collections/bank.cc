@@ -2,6 +2,8 @@
 // neither create nor destroy money, so every read must show the same total.
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "checkers/collections/checks.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -100,7 +102,7 @@ bool Banks::judge(const KeyOperations& key) {
     } else if (operation->ok() && !operation->result().is_null()) {
       const Accounts accounts(operation->result());
       unfit_ = accounts.unfit();
-      if (!unfit_.empty()) return false;
+      if (!unfit_.empty() && input_.history.test.workload != "bank") return false;
       ++reads_;
       compared_ += moved && total_.has_value();
       judge_read(*operation, accounts);
@@ -115,6 +117,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
       return make_witness(std::move(anomaly), {&read}, fmt::format("Let A = {}. {}", describe_with_end(read), why));
     });
   };
+  if (!unfit_.empty()) return found("impossible balance", "In it, " + std::exchange(unfit_, {}) + ".");
   if (!accounts.empty().empty())
     return found("account without balance", fmt::format("Account {} has no balance.", accounts.empty()));
   if (!total_) {
@@ -141,6 +144,8 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
   result_.conclude({"reads after a transfer", compared_});
+  if (input_.terms.guarantees.linearizable())
+    result_.leave_out("whether reads of the bank are up to date; reads", reads_);
   result_.summary = compared_ == 0 ? "no two reads with a transfer between them"
                     : findings_.count() == 0
                         ? fmt::format("{} showed the same total", count(reads_, "read"))

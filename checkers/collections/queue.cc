@@ -214,6 +214,7 @@ void Queues::summarize() {
                           : Evidence{"elements taken out", taken_});
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
   result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
+  if (input_.terms.guarantees.linearizable()) result_.leave_out("whether queues are linearizable; elements", put_in_);
   const bool imported = input_.history.test.workload.empty();
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;

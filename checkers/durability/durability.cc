@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "checkers/common/effects.h"
 #include "checkers/durability/tally.h"
@@ -56,12 +57,20 @@ int64_t excused_writes(const CheckerInput& input) {
 
 }  // namespace
 
-bool DurabilityTally::clocks_were_wrong(const Operation& write) const {
+bool DurabilityTally::clocks_may_swap(const Operation& earlier, const Operation& later) const {
   if (!input.history.test.guarantees) return expects(input.history.test, Effect::kClockOff);
-  const std::vector<const Event*>& faults = input.operations.faults();
-  return std::any_of(faults.begin(), faults.end(), [&write](const Event* fault) {
-    return fault->index < write.returned && effect_of(*fault) == Effect::kClockOff;
-  });
+  // The errors of all faults so far are added up, because a hybrid clock passes an error on, and keeps it.
+  using Time = std::chrono::duration<double, std::milli>;
+  Time error{0};
+  for (const Event* fault : input.operations.faults()) {
+    if (fault->index > later.returned) break;
+    if (effect_of(*fault) != Effect::kClockOff || fault->fields["done"].boolean()) continue;
+    const auto size = [fault](const char* field) {
+      return std::abs(static_cast<double>(fault->value[field].integer()));
+    };
+    error += Time(size("milliseconds")) + Time(later.end() - fault->time) * size("millionths") / 1e6;
+  }
+  return error > Time(0) && later.start() - earlier.end() <= error + Time(1);
 }
 
 bool DurabilityTally::is_certain(size_t wrong, size_t reads) {

@@ -133,6 +133,22 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   return result;
 }
 
+// No lost disk explains a read of what nobody wrote, or of what was rolled back.
+Result judge_origins(const CheckerInput& input, bool on_lists, const Result& kept) {
+  using enum transactions::Anomaly;
+  const Steps steps = transactions::read_steps(input, on_lists);
+  if (!steps.refused.empty()) return kept;
+  const Facts facts = transactions::facts_of(steps);
+  Account account(steps, asked_for(input));
+  for (const Oddity& oddity : facts.oddities) {
+    if (oddity.anomaly == kGarbageRead || oddity.anomaly == kG1a) account.add(oddity);
+  }
+  Result result = result_of(kept.checker, kept.promise);
+  result.summary = "reads after disks were lost";
+  account.move_into(result);
+  return result.verdict == Verdict::kInvalid ? result : kept;
+}
+
 // Judges the history only up to the moment when more disks were lost than the store can tolerate. After that moment,
 // acknowledged writes may legally be gone.
 Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
@@ -146,7 +162,7 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   Result result = judge_transactions(CheckerInput(before, input.judging), on_lists);
   result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
-  return result;
+  return result.verdict == Verdict::kInvalid ? result : judge_origins(input, on_lists, result);
 }
 
 }  // namespace

@@ -236,6 +236,8 @@ void Clients::send(Worker& worker) {
   if (open.epoch) request = routing_->with_table(std::move(request), *open.epoch);
   const auto done = [this, &worker](const Connection::Outcome& outcome) {
     if (worker.open->stray.empty()) worker.open->stray = outcome.stray;
+    if (outcome.garbled && system_.can(Capability::kBlackBox))
+      return finish(worker, malformed_answer(worker.open->operation.value, outcome.why, outcome.why));
     if (!may_be_cut(worker, outcome.reply)) return answered(worker, outcome);
     answered(worker, {.reply = {}, .loss = Script::Loss::kNoAnswer, .why = "the node was killed while it answered"});
   };

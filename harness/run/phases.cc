@@ -348,11 +348,7 @@ void Phases::look_and_read() {
   // Wait until the nodes see each other as up again. Otherwise a sloppy-quorum read could skip healthy replicas and
   // return stale data. If a store without dumps has not even answered in heal(), do not wait a second time.
   if (system_.can(Capability::kDump) || silent_.empty()) silent_ = wait_for(Replicas::Need::kReady);
-  // Without dumps nothing shows when the replicas agree. They get the whole time, from when they can use it.
-  if (!system_.can(Capability::kDump) && !keys.empty()) {
-    show("converging");
-    environment_.loop.run_until([this] { return ended(); }, environment_.loop.now() + settings_.convergence_limit);
-  }
+  if (!system_.can(Capability::kDump) && !keys.empty()) let_settle();
   if (ended()) return;
   show("final reads");
   recorder_.phase("final-reads");
@@ -362,6 +358,26 @@ void Phases::look_and_read() {
   Probe(environment_.loop, environment_.connector, system_, environment_.hosts.hosts(), roster_, recorder_).run([this] {
     return ended();
   });
+}
+
+// Without dumps nothing shows when the replicas agree. They get the whole time, from when they can use it: so it begins
+// again if a node has come back meanwhile.
+void Phases::let_settle() {
+  Loop& loop = environment_.loop;
+  show("converging");
+  // A store of locks is pinged with a release, which every node may refuse.
+  const bool can_serve = workloads::data_of(system_.traits().data.front()) != "lock";
+  for (bool again = true; again && !ended();) {
+    const int refusing = replicas_->refusing();
+    const size_t revived = revived_.size();
+    const bool waits_for_one =
+        can_serve && refusing == settings_.nodes && loop.now() < healed_ + system_.traits().starts_within;
+    const Millis time = waits_for_one ? Millis(kFirstRecoveryPause) : settings_.convergence_limit;
+    loop.run_until([this] { return ended(); }, loop.now() + time);
+    if (revived == revived_.size() && (refusing == 0 || !silent_.empty())) return;
+    silent_ = wait_for(Replicas::Need::kReady);
+    again = waits_for_one || revived < revived_.size() || replicas_->refusing() < refusing;
+  }
 }
 
 // Waits for the store to recover. Repeats the final reads until every key has been read through at least one node. Then
@@ -389,11 +405,11 @@ void Phases::await_recovery(std::vector<std::string> keys) {
 // recover in time.
 bool Phases::retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt) {
   Loop& loop = environment_.loop;
-  const auto limit = healed_ + system_.traits().starts_within;
   auto pause = kFirstRecoveryPause;
   for (bool last = false; !attempt(); pause *= 2) {
     // Do not wait for a store that has never acknowledged a write: it did not work before the faults either.
     if (last || ended() || !anything_acknowledged_) return false;
+    const auto limit = healed_ + system_.traits().starts_within;
     detail_ = fmt::format("{}; the store has {} to recover", trouble, to_flag(system_.traits().starts_within));
     show(shown_phase_);
     if (loop.run_until([this] { return ended(); }, std::min(loop.now() + pause, limit))) return false;
@@ -456,6 +472,12 @@ void Phases::node_ended(const ProcessEnd& end, std::string report) {
       note(end.why.empty() ? fmt::format("node {} ended by itself: {}", end.host, how)
                            : fmt::format("{}: {}", end.host, end.why));
       faults_->ended_by_itself(end.host);
+      // A node may take some seconds to shut down after its disk has failed.
+      if (healed_ != SteadyClock::time_point() && system_.can(Capability::kBlackBox) &&
+          revived_.insert(end.host).second) {
+        healed_ = environment_.loop.now();
+        faults_->undo_all();
+      }
     } else if (start_failure_.empty()) {  // keep only the first failure, which may have caused the later ones
       start_failure_ = fmt::format("node {} ended while it started, {}", end.host, how);
       if (!exit.report.empty()) start_failure_ += ". Its last words:\n" + exit.report;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <tl/expected.hpp>
 #include <vector>
@@ -82,6 +83,7 @@ class Phases {
   std::vector<std::string> first_command(size_t node);
   Status await_ready();
   Status repeat_until_success(const std::vector<std::string>& argv, const std::string& purpose);
+  void let_settle();
   void await_recovery(std::vector<std::string> keys);
   bool retry_until_recovery_limit(const std::string& trouble, const std::function<bool()>& attempt);
   void dump_stage(const std::string& stage, SteadyClock::time_point deadline, bool record_polls);
@@ -121,6 +123,7 @@ class Phases {
   SteadyClock::time_point healed_{};  // when the last fault ended; zero until then
   int64_t main_operations_ = 0;
   std::vector<std::string> silent_;
+  std::set<std::string> revived_;  // nodes that ended by themselves after the heal, and were started once more
 };
 
 }  // namespace harness

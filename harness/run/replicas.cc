@@ -27,6 +27,7 @@ struct Replicas::Look {
   std::unique_ptr<Connection> client;
   Timer again;
   bool done = false;
+  bool refuses = false;
   std::string why;     // why the node is not ready yet
   uint64_t epoch = 0;  // the epoch of the node's routing table
   checkers::Dump dump;
@@ -80,12 +81,17 @@ std::vector<std::string> Replicas::awaited() const {
   return names;
 }
 
+int Replicas::refusing() const {
+  return static_cast<int>(
+      std::count_if(looks_.begin(), looks_.end(), [](const auto& look) { return look->done && look->refuses; }));
+}
+
 void Replicas::ping(Look& look) {
   const auto calm = std::chrono::floor<std::chrono::milliseconds>(loop_.now() - calm_since_);
   const Question question = need_ == Need::kReady ? system_.ready(calm) : system_.ping();
   look.client->send(question.request, ping_timeout_, [this, question, &look](const Connection::Outcome& outcome) {
     const bool yes = outcome.answered && question.is_yes(outcome.reply);
-    const bool refuses = yes && question.is_served && !question.is_served(outcome.reply);
+    const bool refuses = look.refuses = yes && question.is_served && !question.is_served(outcome.reply);
     // If no node refused before the faults, as followers do, then a node that refuses now is still starting.
     if (refuses && calm_since_ == SteadyClock::time_point()) some_refuse_ = true;
     if (!yes || (refuses && need_ == Need::kReady && !some_refuse_)) {

@@ -36,6 +36,8 @@ class Replicas {
   std::string why_silent(const std::string& node) const;
   // Returns the nodes that wait_for() is still waiting for.
   std::vector<std::string> awaited() const;
+  // How many nodes the last wait_for() took for ready although they refused its request, as followers do.
+  int refusing() const;
 
   // Runs the event loop until the data of every node is dumped. Returns nothing if `stop` becomes true first. If a node
   // takes longer than kPageTimeout to send one page of its data, its Dump::error is set.

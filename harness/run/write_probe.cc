@@ -10,18 +10,24 @@ namespace harness {
 
 bool WriteProbe::is_needed(workloads::Operation::Kind data) {
   using Kind = workloads::Operation::Kind;
-  return data != Kind::kQueue && data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho;
+  return data != Kind::kLock && data != Kind::kUniqueIds && data != Kind::kEcho;
 }
 
 workloads::Operation WriteProbe::draw_write() {
   // No client has this process id, so the probe's write has a session of its own.
   constexpr int64_t kProcess = 1'000'000'000;
   for (;;) {
-    workloads::Operation operation = workload_.bind(kProcess, unused_->next(kProcess, random_));
+    workloads::Operation drawn = unused_->next(kProcess, random_);
+    // A table with a primary key refuses a member that the run has added.
+    if (drawn.kind == workloads::Operation::Kind::kSet && system_.can(Capability::kBlackBox)) {
+      if (drawn.f != "add") continue;
+      drawn.value.set("member", std::to_string(kProcess + random_.below(kProcess)));
+    }
+    workloads::Operation operation = workload_.bind(kProcess, std::move(drawn));
     // Do not probe a black-box store with a compare-and-set, because even a healthy store may refuse it. Programs that
     // speak Maelstrom's protocol are not covered by this rule, so that their recorded runs replay unchanged.
     const bool may_be_refused = operation.f == "cas" && system_.can(Capability::kBlackBox);
-    if (workloads::writes(operation) && !may_be_refused) return operation;
+    if (workloads::writes(operation) && operation.f != "dequeue" && !may_be_refused) return operation;
   }
 }
 

@@ -30,7 +30,7 @@ class WriteProbe {
         unused_(std::move(unused)),
         timeout_(timeout) {}
 
-  // Whether this kind of data needs the probe. Queues and locks do not, because their final "reads" already write.
+  // Whether this kind of data needs the probe. Locks do not, because their final "reads" already write.
   static bool is_needed(workloads::Operation::Kind data);
 
   // Sends a write to one node after another, until a node acknowledges it or `stop` returns true. Returns true if the

@@ -33,6 +33,9 @@ std::string_view why_idle(std::string_view flag, const RunSettings& s, const Sys
   if (is("sim-latency", "sim-sync", "sim-drawn") && !system.can(Capability::kSimulation)) return "cannot be simulated";
   if (is("storage") && !system.can(Capability::kOneCopy)) return "chooses its own storage";
   if (is("plain") && data_of(s) != "register") return "has no registers in this workload";
+  if (is("write-quorum") &&
+      declared_guarantees(s).value_or(checkers::Guarantees{}).spare_disks(s.nodes) != s.cluster.write_quorum - 1)
+    return "has its own survives_lost_disks";
   const bool idle_quorum = (is("replicas", "read-quorum") && order != Order::kReadAfterWrite) ||
                            (is("strict") && order == Order::kEventual) || (is("sloppy") && s.cluster.mode != "sloppy");
   return idle_quorum ? "chooses its own quorums" : "";

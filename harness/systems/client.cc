@@ -94,6 +94,7 @@ struct Client::Impl {
     Outcome outcome;
     outcome.loss = written ? Script::Loss::kNoAnswer : Script::Loss::kNotSent;
     outcome.why = fmt::format("{}: {}", where, why);
+    outcome.garbled = written && why.starts_with(kBrokenReply);
     finish(std::move(outcome));
   }
   void lose(int error_number) { lose(std::strerror(error_number)); }

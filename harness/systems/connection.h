@@ -18,6 +18,7 @@ class Connection {
     Script::Loss loss = Script::Loss::kNotSent;  // valid only if the request was not answered
     std::string why;
     std::string stray = {};  // the first line of a client program since its last outcome that was no answer
+    bool garbled = false;    // the node answered with bytes that its protocol does not have
   };
   using Done = std::function<void(Outcome)>;
 

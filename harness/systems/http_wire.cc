@@ -56,18 +56,19 @@ class HttpReader : public WireReader {
     constexpr std::string_view kVersion = "HTTP/1.", kEnd = "\r\n\r\n";
     constexpr size_t kStatus = 9;  // the offset of the status, after "HTTP/1.0 "
     constexpr int kNoContent = 204, kNotModified = 304;
-    if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0) return "the answer is no HTTP";
+    if (text_.compare(0, kVersion.size(), kVersion, 0, text_.size()) != 0)
+      return fmt::format("{}: the answer is no HTTP", kBrokenReply);
     const size_t end = text_.find(kEnd);
     if (end == std::string::npos) return "";
     if (std::from_chars(text_.data() + kStatus, text_.data() + end, status_).ec != std::errc()) {
-      return "the answer has no status";
+      return fmt::format("{}: the answer has no status", kBrokenReply);
     }
     if (status_ == kNoContent || status_ == kNotModified) length_ = 0;
     for (size_t line = text_.find("\r\n"); line < end; line = text_.find("\r\n", line + 2)) {
       if (const std::string_view value = value_of("content-length:", line + 2); !value.empty()) {
         size_t length = 0;
         const auto read = std::from_chars(value.data(), value.data() + value.size(), length);
-        if (read.ec != std::errc()) return "Content-Length is no number";
+        if (read.ec != std::errc()) return fmt::format("{}: Content-Length is no number", kBrokenReply);
         length_ = length;
       }
       if (const std::string_view value = value_of("location:", line + 2); !value.empty()) location_ = value;

@@ -11,6 +11,9 @@
 
 namespace harness {
 
+// The beginning of an error of WireReader::next() that is the node's fault, and no limit of the harness.
+inline constexpr std::string_view kBrokenReply = "broken reply";
+
 class WireReader {
  public:
   virtual ~WireReader() = default;

@@ -6,6 +6,7 @@ LAYOUT says which nodes answer for a key: all, leader (followers refuse), or sha
 redis all answer, in that protocol.
 """
 
+import errno
 import fcntl
 import json
 import os
@@ -28,8 +29,8 @@ read_until = 0
 forgotten = 0  # the number of "forget" entries in the journal; the forgets-* bugs add one per restart
 turn = threading.Lock()
 SLOW_START = 4  # seconds
-old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "loads-slowly") else None
-loading = lie == "loads-slowly" and restarts > 0
+old_copy = Data([]) if lie in ("catches-up-slowly", "starts-slowly", "loads-slowly", "always-loads") else None
+loading = lie == "always-loads" or (lie == "loads-slowly" and restarts > 0)
 
 
 def record(entry: Json) -> None:
@@ -64,7 +65,7 @@ def answer(operation: Json) -> Json:
         threading.Event().wait()
     if restarts > 0 and (lie == "never-recovers" or (lie == "recovers-slowly" and time.monotonic() < started + 2)):
         return refusal("no quorum")
-    if restarts > 0 and lie == "turns-read-only" and writes(operation):
+    if restarts > 0 and lie == "turns-read-only" and writes(operation) and operation["f"] != "dequeue":
         return refusal("read only")
     if loading:
         return refusal("loading")
@@ -79,6 +80,9 @@ def in_turn(operation: Json) -> Json:
         fcntl.flock(journal, fcntl.LOCK_EX)
         try:
             catch_up()
+            members = (each.get("value") for each in store.kept)
+            if lie == "has-primary-key" and operation["f"] == "add" and operation["value"] in members:
+                return refusal("duplicate key")
             return store.answer(operation)
         except SystemExit:
             os._exit(3)
@@ -88,7 +92,7 @@ def in_turn(operation: Json) -> Json:
 
 def follow_slowly() -> None:
     global old_copy, loading
-    time.sleep(SLOW_START * loading)
+    time.sleep((SLOW_START if restarts else 0.7) * loading)
     loading = False
     while True:
         time.sleep(1)
@@ -106,8 +110,10 @@ def keep_busy(data: str, peers: str) -> None:
             with open(f"{data}/beats", "ab", buffering=0) as file:
                 os.fsync(file)
                 file.write(b"beat\n")
-        except OSError:
-            pass
+        except OSError as error:
+            if lie == "quits-slowly" and error.errno in (errno.EIO, errno.ENOSPC):
+                time.sleep(2)
+                os._exit(1)
         time.sleep(0.2)
 
 
@@ -116,6 +122,8 @@ class Connection(socketserver.StreamRequestHandler):
 
     def handle(self) -> None:
         for first, second in {"http": wires.http, "redis": wires.redis}.get(layout, wires.lines)(self.rfile, answer):
+            if lie == "breaks-protocol" and store.requests % 5 == 0:
+                first = b"#?\r\n"
             if lie == "halves":
                 self.wfile.write(first)
                 time.sleep(0.05)

@@ -54,6 +54,8 @@ def faults_of(case: Case, ran: Run) -> list[str]:
         accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
     elif case.habit in row:
         return faults_of_liar(ran, row[case.habit], one_is_enough=bool(case.nemesis))
+    elif case.habit == "breaks-protocol":
+        return faults_of_liar(ran, row["answers-garbage"], one_is_enough=False)
     elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         accepted = [INVALID, UNKNOWN]
     elif case.nemesis:  # a fault may have no effect, or leave too few answers
@@ -97,7 +99,7 @@ def try_row(harness: str, name: str, only: list[str]) -> bool:
         cases += [("recovers-slowly", "leader"), ("honest", "shards")]
         cases += [(lie, "shards") for lie in ROWS[name] if lie == "keeps-nothing"]
     if name == "counter,eventual":
-        cases += [("answers-garbage", "http"), ("answers-garbage", "redis")]
+        cases += [(lie, wire) for lie in ("answers-garbage", "breaks-protocol") for wire in ("http", "redis")]
     return try_cases(harness, [Case(name, *case) for case in cases if not only or case[0] in only])
 
 

@@ -61,7 +61,7 @@ BANK = ANY | GARBAGE | READ_ONLY | losses("durability", "^lost transfer|had no e
     "stale-replica": STALE,
     "makes-money": {"bank": "^wrong total"},
 }
-QUEUE = KEYS | losses("total-queue", "^lost element") | {
+QUEUE = KEYS | READ_ONLY | losses("total-queue", "^lost element") | {
     "applies-refused": {"queue": "^failed element"},
     "applies-twice": {"queue": "^duplicate element"},
 }
@@ -165,6 +165,9 @@ AWKWARD = (
     ("catches-up-slowly", "all", LAGGING),  # reads are a second behind
     ("starts-slowly", "all", LAGGING),  # the same, and a restart takes longer than the time to settle
     ("loads-slowly", "all", LAGGING),  # the same, and it refuses requests meanwhile
+    ("always-loads", "all", "^register,eventual"),  # the same, also for a moment at its first start
+    ("has-primary-key", "all", "^g-set"),  # it refuses a member that any set has
+    ("quits-slowly", "leader", "^register,linearizable"),  # it ends 2 s after its disk has failed
     ("talks", "all", EVERY_ROW),  # nodes and clients log alarming words on every stream that they may use
     ("repeats", "all", PLAIN),  # the client gives some answers twice
     ("halves", "all", PLAIN),  # it rests in the middle of each answer, so that a kill cuts some

@@ -53,6 +53,14 @@ Value with_integers(const Value& value) {
   return number.is_int() ? number : value;
 }
 
+// For a line that is no JSON: true if it is one answer `ok` all the same, whose value the client has passed on, such as
+// NaN.
+bool claims_success(std::string line) {
+  std::erase_if(line, [](char c) { return c == ' ' || c == '\r'; });
+  return line.starts_with('{') && line.ends_with('}') && line.find("\"type\":\"ok\"") != std::string::npos &&
+         line.find("\"value\":") != std::string::npos && line.find("\"type\"") == line.rfind("\"type\"");
+}
+
 // A store may return the text "5" as the number 5.
 Value as_text(const Value& value) { return value.is_int() ? Value(std::to_string(value.integer())) : value; }
 
@@ -179,6 +187,8 @@ class JsonScript : public Script {
     const Value answer = checkers::parse_json(reply.text).value_or(Value());
     const std::string& type = answer["type"].string();
     const std::string& error = answer["error"].string();
+    if (answer.is_null() && claims_success(reply.text))
+      return malformed_answer(operation_.value, "its value is no JSON: " + beginning_of(reply.text), reply.text);
     if (type == "fail") redirect_ = answer["redirect"].string();
     if (!redirect_.empty()) return closed(attempts_.redirected(error.empty() ? "redirected to " + redirect_ : error));
     if (type == "fail") {
@@ -254,6 +264,7 @@ bool is_success(const Reply& reply) {
 bool is_answer_line(const std::string& line) {
   const Value answer = checkers::parse_json(line).value_or(Value());
   const std::string& type = answer["type"].string();
+  if (answer.is_null()) return claims_success(line);
   if (type != "info") return type == "ok" || type == "fail";
   // Loggers write lines such as {"type":"info","message":"connected"}. If one was meant as an answer, its operation
   // times out, which has the same outcome.

@@ -151,7 +151,8 @@ class ProgramTarget : public System {
   Question ready(std::chrono::milliseconds /*calm*/) const override {
     if (target_.requests.protocol == Protocol::kNone) return ping();
     return {ping().request,
-            [this](const Reply& reply) { return is_ready_answer(target_.requests, first_data(), reply); }};
+            [this](const Reply& reply) { return is_ready_answer(target_.requests, first_data(), reply); },
+            [this](const Reply& reply) { return is_served_read(target_.requests, first_data(), reply); }};
   }
 
  private:

@@ -254,6 +254,10 @@ bool is_ready_answer(const Requests& requests, std::string_view data, const Repl
     return answer.kind != Reply::Kind::kError || !names_redis_error({"LOADING"}, answer.text);
   }
   if (answer.integer >= kElsewhere) return answer.integer < kBroken;
+  return is_served_read(requests, data, answer);
+}
+
+bool is_served_read(const Requests& requests, std::string_view data, const Reply& answer) {
   return answer_line(requests, data, "read", answer)["type"].string() == "ok";
 }
 

@@ -45,6 +45,8 @@ Request filled_request(const Requests& requests, std::string_view data, const Re
 // True if this answer to a read shows that the node has finished starting. An error also shows that, unless it is
 // Redis' LOADING or an HTTP 5xx.
 bool is_ready_answer(const Requests& requests, std::string_view data, const Reply& answer);
+// True if `answer`, to a read, is no error or refusal.
+bool is_served_read(const Requests& requests, std::string_view data, const Reply& answer);
 
 // Adapts a script that speaks the JSON format of client programs, by translating its requests and replies to and from
 // the store's own protocol. `requests` must outlive the returned script.

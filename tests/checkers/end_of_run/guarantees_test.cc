@@ -20,8 +20,10 @@ Scenario declaring(const std::string& workload, const Guarantees& guarantees) {
   return s;
 }
 
-void strike(Scenario& s, const std::string& effect, const std::vector<std::string>& nodes) {
-  s.fault("a-fault", Map{{"nodes", texts(nodes)}}).history.events.back().fields.set("effect", effect);
+void strike(Scenario& s, const std::string& effect, const std::vector<std::string>& nodes, int milliseconds = 0) {
+  s.fault("a-fault", Map{{"nodes", texts(nodes)}, {"milliseconds", milliseconds}})
+      .history.events.back()
+      .fields.set("effect", effect);
   s.history.test.effects.push_back(effect);
 }
 
@@ -42,19 +44,19 @@ Scenario set_after_lost_disks(const Guarantees& guarantees, const std::vector<st
   return s;
 }
 
-TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyOnceTheyWereWrong) {
-  const auto finding = [](std::optional<Guarantees> guarantees, bool early) {
+TEST(Guarantees, WrongClocksExcuseOnlyWhereDeclaredAndOnlyByHowWrongTheyWere) {
+  const auto finding = [](std::optional<Guarantees> guarantees, int skew) {
     Scenario s = foreign_run("register");
     s.history.test.guarantees = guarantees;
-    if (early) strike(s, "clock-off", {"n1"});
+    strike(s, "clock-off", {"n1"}, skew);
     s.invoke(0, "write", "k", "a").ok(0).invoke(0, "write", "k", "b").ok(0);
-    strike(s, "clock-off", {"n1"});
+    strike(s, "clock-off", {"n1"}, 1000);
     return finding_of(s.final_read(9, "k", "n1", texts({"a"})), "durability");
   };
-  EXPECT_EQ(finding(Guarantees{}, true), "lost write");
-  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, true), "valid");
-  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, false), "lost write");
-  EXPECT_EQ(finding(std::nullopt, true), "valid") << "an older history keeps its meaning";
+  EXPECT_EQ(finding(Guarantees{}, -50), "lost write");
+  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, -50), "valid");
+  EXPECT_EQ(finding(Guarantees{.last_write_wins = true}, 5), "lost write");
+  EXPECT_EQ(finding(std::nullopt, 5), "valid") << "an older history keeps its meaning";
 }
 
 TEST(Guarantees, LostDisksExcuseOnlyBeyondTheDeclaredNumber) {
@@ -199,6 +201,28 @@ TEST(Transactions, ThatMeetOnNoKeyBeforeTheEndShowNoIsolation) {
   s.invoke(0, "txn", "", step("r", 1, {}), finally_through("n1")).ok(0, step("r", 1, 1));
   EXPECT_EQ(finding_of(s, "rw-register"), "unknown");
   EXPECT_EQ(finding_of(s.invoke(0, "txn", "", step("r", 1, {})).ok(0, step("r", 1, 1)), "rw-register"), "valid");
+}
+
+TEST(Transactions, ReadNoGarbageEvenAfterLostDisks) {
+  Scenario s = declaring("txn-register", {.survives_lost_disks = 0});
+  strike(s, "disk-lost", {"n1"});
+  s.invoke(0, "txn", "", List{Value(List{"w", 1, 1})}).ok(0).invoke(0, "txn", "", List{Value(List{"r", 1, 987})}).ok(0);
+  EXPECT_EQ(check(s.history, "rw-register").verdict, Verdict::kInvalid);
+}
+
+TEST(Banks, WhoseTotalOverflowsAreInvalid) {
+  Scenario s = declaring("bank", {});
+  EXPECT_EQ(finding_of(s.read(0, "", Map{{"1", INT64_MAX}, {"2", 100}}), "bank"), "impossible balance");
+}
+
+TEST(DamagedFiles, ExcuseOnlyAReportAfterTheRestartAndSaySo) {
+  Scenario s = declaring("register", {});
+  s.fault("flip-bit", Map{{"nodes", texts({"n1"})}});
+  s.history.exits.push_back({std::chrono::seconds(1), "n1", 0, 9, true, "panic"});
+  EXPECT_EQ(finding_of(s, "crashes"), "error report");
+  const Result excused = check(s.fault("restart", Map{{"nodes", texts({"n1"})}}).history, "crashes");
+  EXPECT_EQ(excused.verdict, Verdict::kValid);
+  EXPECT_EQ(excused.left_out.size(), 1u);
 }
 
 TEST(JepsensSet, IsJudgedByItsLastRead) {

@@ -44,6 +44,13 @@ TEST(Answers, ASuccessThatFitsNoValueIsMalformedAndNotTriedAgain) {
   }
 }
 
+TEST(Answers, AValueThatIsNoJsonIsMalformedAndNoStrayLine) {
+  const std::string line = R"({"type": "ok", "value": NaN})";
+  EXPECT_TRUE(is_answer_line(line));
+  EXPECT_FALSE(is_answer_line("DEBUG " + line));
+  EXPECT_EQ(after_line(Data::kCounter, line).fields["malformed"].string(), line);
+}
+
 TEST(Answers, OtherSpellingsOfAValueAreThatValue) {
   EXPECT_EQ(to_json(after_value(Data::kCounter, "5.0").value), "5");
   EXPECT_EQ(to_json(after_value(Data::kCounter, R"("-5")").value), "-5");
