@@ -51,7 +51,8 @@ Result check_answers(const CheckerInput& input) {
   findings.move_into(result);
   // Answers of the right kind may still be wrong, so they make no run valid.
   result.conclude({"answers", answers}, false);
-  result.leave_out(fmt::format("lines of the client program that are no answer, such as {}", first_stray), strays);
+  result.leave_out(fmt::format("output of a client program or node that is no answer, such as {}", first_stray),
+                   strays);
   return result;
 }
 

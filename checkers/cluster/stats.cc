@@ -81,6 +81,8 @@ Result check_stats(const CheckerInput& input) {
                                     duration(Nanos(latency["p99"].integer())));
     }
   }
+  if (input.terms.foreign && by_f.contains("cas"))
+    result.leave_out("whether a failed cas had to fail; operations", by_f["cas"].fail);
   if (ok > 0) result.summary += never;
   if (!never.empty() && !input.history.test.workload.empty()) result.verdict = Verdict::kUnknown;
   findings.move_into(result);

@@ -75,7 +75,7 @@ class Banks {
   // The first read of the current key. It sets the expected total, unless --initial gives the total.
   const Operation* first_ = nullptr;
   std::optional<int64_t> total_;
-  int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0;
+  int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0, open_ = 0, empty_reads_ = 0;
 };
 
 // The total that `--initial` gives, either directly or as accounts with their balances.
@@ -97,9 +97,12 @@ bool Banks::judge(const KeyOperations& key) {
     if (operation->f() == "transfer") {
       moved = moved || !operation->failed();
       transfers_ += operation->ok();
+      open_ += operation->outcome == Outcome::kInfo;
     } else if (operation->f() != "read") {
       unfit_ = fmt::format("operations \"{}\": only read and transfer are judged", operation->f());
-    } else if (operation->ok() && !operation->result().is_null()) {
+    } else if (operation->result().is_null()) {
+      empty_reads_ += operation->ok();
+    } else {
       const Accounts accounts(operation->result());
       unfit_ = accounts.unfit();
       if (!unfit_.empty() && input_.history.test.workload != "bank") return false;
@@ -144,6 +147,8 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
   result_.conclude({"reads after a transfer", compared_});
+  result_.leave_out("reads that show no accounts", empty_reads_);
+  if (input_.terms.foreign) result_.leave_out("transfers of unknown outcome, which may make up for lost ones", open_);
   if (input_.terms.guarantees.linearizable())
     result_.leave_out("whether reads of the bank are up to date; reads", reads_);
   result_.summary = compared_ == 0 ? "no two reads with a transfer between them"

@@ -26,6 +26,7 @@ constexpr LogWords kKafkaWords = {.record = "message",
 // commits and the answered `assign` operations.
 struct KafkaLog : LogHistory {
   std::vector<const Operation*> commits, assignments;
+  std::vector<Read> other_polls;  // after a kill, or not of this log; they must only not invent messages
 };
 
 class KafkaJudge {
@@ -36,6 +37,7 @@ class KafkaJudge {
   void judge() {
     offsets_.judge_append_order(false);
     for (const LogHistory::Read& poll : log_.reads) offsets_.judge_read_order(poll);
+    for (const LogHistory::Read& poll : log_.other_polls) offsets_.judge_origins(poll);
     for (const LogHistory::Append& send : log_.appends) judge_survival(send);
     for (const Operation* assignment : log_.assignments) judge_committed(*assignment);
   }
@@ -104,18 +106,20 @@ LogHistory::Read poll_of(const Operation& poll, const std::string& key, int64_t 
   return {&poll, log_entries(poll.result()[key]), from > 0 ? std::optional(from - 1) : std::nullopt};
 }
 
-// Groups operations by log, ignoring those that began at or after `until`. A send or commit that returned after `until`
-// is treated as having an unknown outcome.
+// Groups operations by log. A send or commit that returned after `until` is treated as having an unknown outcome.
 std::map<std::string, KafkaLog> logs_in(const CheckerInput& input, Nanos until) {
   std::map<std::string, KafkaLog> logs;
   for (const Operation& operation : input.operations.all()) {
-    if (operation.start() >= until) break;
     const bool answered = operation.ok() && operation.end() < until;
     if (operation.f() == "send") {
       const auto offset = answered ? std::optional(operation.result()["offset"].integer()) : std::nullopt;
       logs[operation.argument()["key"].string()].appends.push_back(
           {&operation, to_json(operation.argument()["msg"]), answered, offset});
       continue;
+    }
+    for (const auto& [key, messages] : operation.result().map()) {
+      if (operation.f() == "poll" && (!answered || operation.argument()[key].is_null()))
+        logs[key].other_polls.push_back(poll_of(operation, key, 0));
     }
     for (const auto& [key, offset] : operation.argument().map()) {
       if (operation.f() == "commit") logs[key].commits.push_back(&operation);

@@ -42,6 +42,7 @@ class Queues {
  private:
   void check(const KeyOperations& key);
   void judge(Element& element);
+  bool may_be_at_its_node(const Element& element, const KeyOperations& key) const;
   void report_early(const Element& element, size_t k, size_t before);
   void judge_lost(const std::vector<const Element*>& lost, int64_t open, bool emptied);
   void summarize();
@@ -54,7 +55,7 @@ class Queues {
   Result result_;
   Findings findings_;
   int64_t put_in_ = 0, acknowledged_ = 0, taken_ = 0, lost_ = 0, left_ = 0, excused_ = 0, unexpected_ = 0,
-          duplicated_ = 0, recovered_ = 0, undone_ = 0;
+          duplicated_ = 0, recovered_ = 0, undone_ = 0, unreached_ = 0;
   List lost_values_, unexpected_values_, duplicated_values_, recovered_values_;
 };
 
@@ -106,9 +107,23 @@ void Queues::check(const KeyOperations& key) {
     judge(element);
     const auto out = static_cast<int64_t>(element.out.size());
     taken_ += out;
-    if (element.acknowledged > out) lost.push_back(&element);
+    if (element.acknowledged <= out) continue;
+    if (last != nullptr && may_be_at_its_node(element, key)) {
+      ++unreached_;
+    } else {
+      lost.push_back(&element);
+    }
   }
   judge_lost(lost, open, emptied || (last != nullptr && last->result().is_null()));
+}
+
+// A node may keep to itself what it was given. True if that node did not say at the end that the queue is empty.
+bool Queues::may_be_at_its_node(const Element& element, const KeyOperations& key) const {
+  if (!input_.history.test.guarantees || input_.terms.strict) return false;
+  const std::string node = element.in.front()->node();
+  return std::none_of(key.operations.rbegin(), key.operations.rend(), [&node](const Operation* each) {
+    return each->ok() && each->final() && each->result().is_null() && each->node() == node;
+  });
 }
 
 // Checks that the element never came out too early: when its k-th dequeue returns, at least k of its enqueues must have
@@ -215,6 +230,8 @@ void Queues::summarize() {
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
   result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
   if (input_.terms.guarantees.linearizable()) result_.leave_out("whether queues are linearizable; elements", put_in_);
+  result_.leave_out("missing elements whose node was not emptied", unreached_);
+  if (total_ && unreached_ > 0) result_.doubt();
   const bool imported = input_.history.test.workload.empty();
   if (total_ && emptied_ == 0 && !input_.operations.all().empty())
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;

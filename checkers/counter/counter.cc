@@ -193,6 +193,10 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   // Final reads must agree with each other. Imported histories are exempt: a third-party store may have applied an
   // increment of unknown outcome on only some of its nodes.
   if (differing == nullptr || imported_ || !input_.terms.mended) return;
+  // A store without stale reads may apply such an increment between the two reads.
+  const auto is_open = [](const Operation* add) { return !add->ok(); };
+  if (input_.terms.foreign && input_.terms.strict && std::any_of(counter.adds().begin(), counter.adds().end(), is_open))
+    return;
   if (input_.starved()) {
     ++in_doubt_;
   } else {
@@ -385,6 +389,8 @@ void CounterChecker::summarize() {
   }
   result_.conclude({"increments that final reads were compared with", must_count_});
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
+  if (input_.terms.foreign)
+    result_.leave_out("increments of unknown outcome, which may make up for lost ones", indeterminate_);
   result_.leave_out("counters without a final read", unread_keys_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);
   if (in_doubt_ > 0) result_.doubt();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -128,6 +129,11 @@ Nanos end_of_faults(const CheckerInput& input) {
   return last == records.rend() ? heal : (*last)->time;
 }
 
+bool is_cut_short(const History& history) {
+  return history.phase_time(kCutShort) ||
+         (history.test.guarantees && history.phase_time("main") && !history.phase_time("end"));
+}
+
 // The reason why unanswered keys are not a violation in this run, or an empty string if there is none.
 std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
   if (input.starved())
@@ -135,6 +141,18 @@ std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
   const std::optional<Guarantees>& declared = input.history.test.guarantees;
   const std::optional<Nanos> lost = input.lost_disks.beyond(declared ? declared->survives_lost_disks.value_or(0) : 0);
   return lost && *lost < limit ? "nodes have lost their data, and may need it to recover" : "";
+}
+
+// Names what the final reads have not reached, although the store has recovered.
+void note_unread(const CheckerInput& input, const std::set<std::string>& answering, int64_t other_keys,
+                 Result& result) {
+  // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
+  if (input.history.test.workload == "lock")
+    return result.leave_out("locks that may still be held at the end", other_keys);
+  std::vector<std::string> idle = members_at_end(input.history);
+  std::erase_if(idle, [&answering](const std::string& node) { return answering.contains(node); });
+  if (!idle.empty()) result.summary += ", none of them by " + join(idle);
+  result.leave_out(fmt::format("nodes that answered no final read ({})", join(idle)), std::ssize(idle));
 }
 
 }  // namespace
@@ -205,14 +223,12 @@ Result check_recovery(const CheckerInput& input) {
     if (excuse.empty() && probe->time >= limit) findings.add([&] { return read_only_witness(*probe, heal); });
   } else if (answered == 0) {
     result.summary = "no final read succeeded";
+  } else if (is_cut_short(input.history)) {
+    result.summary = "the run did not reach its end";
   } else {
     result.conclude({"keys answered at the end", answered});
     result.summary = fmt::format("{} answered after the last fault", count(answered, "key"));
-    std::vector<std::string> idle;
-    std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(idle),
-                 [&answering](const std::string& node) { return !answering.contains(node); });
-    // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
-    if (!idle.empty() && input.history.test.workload != "lock") result.summary += ", none of them by " + join(idle);
+    note_unread(input, answering, std::ssize(keys) - answered, result);
   }
   result.details.set("unanswered", std::move(named));
   findings.move_into(result);

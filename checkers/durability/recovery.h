@@ -11,6 +11,9 @@ namespace checkers {
 // were answered in time.
 inline constexpr std::string_view kRecoveryLimit = "recovery-limit";
 
+// The name of the phase that marks a run which was ended early, as by a signal.
+inline constexpr std::string_view kCutShort = "cut-short";
+
 struct CheckerInput;
 
 Promise recovery_promise();

@@ -59,6 +59,23 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   return result;
 }
 
+// What a store promises for the time after the faults does not hold if the harness could not end one of them.
+void doubt_the_end(const CheckerInput& input, std::vector<Result>& results) {
+  const std::vector<const Event*>& faults = input.operations.faults();
+  const bool in_force = std::any_of(faults.begin(), faults.end(), [](const Event* fault) {
+    return (fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
+  });
+  if (!in_force || input.history.test.workload.empty()) return;
+  const std::vector<std::string_view> of_the_end = {"recovery", "convergence", "durability", "cart",
+                                                    "set",      "counter",     "log",        "total-queue"};
+  for (Result& result : results) {
+    if (result.verdict != Verdict::kInvalid || !contains(of_the_end, result.checker)) continue;
+    result.verdict = Verdict::kUnknown;
+    result.violations = 0;
+    result.summary += "; but a fault could not be ended";
+  }
+}
+
 Judgement run_checkers(const CheckerInput& input) {
   std::optional<CheckerInput> unexcused;
   if (has_undeclared_excuse(input)) {
@@ -78,6 +95,7 @@ Judgement run_checkers(const CheckerInput& input) {
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     if (input.judging.stopped()) cut_short(judgement.results.back());
   }
+  doubt_the_end(input, judgement.results);
   const TestInfo& test = input.history.test;
   if (input.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   judgement.verdict = overall(judgement.results);

@@ -350,11 +350,12 @@ void Convergence::describe_time(const Stage& stage) {
   }
 }
 
-// True if read `a` or read `b` returns the value of a write whose outcome is unknown. A linearizable or quorum store
+// True if read `a` or read `b` may show a write whose outcome is unknown. A linearizable or quorum store
 // may apply that write between the two reads, so the reads may legally differ. This does not apply to an eventually
 // consistent store, which has had time to converge.
 bool may_come_between(const KeyOperations& key, const Operation& a, const Operation& b) {
   return std::any_of(key.operations.begin(), key.operations.end(), [&](const Operation* write) {
+    if (write->f() == "add" || write->f() == "remove") return write->outcome == Outcome::kInfo;
     const List value{new_value(*write)};
     return writes_register(*write) && write->outcome == Outcome::kInfo &&
            (a.values_read() == value || b.values_read() == value);

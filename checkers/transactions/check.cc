@@ -126,6 +126,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   result.summary = fmt::format("{} on {}", count(static_cast<int64_t>(steps.all.size()), "transaction"),
                                count(static_cast<int64_t>(steps.keys.size()), "key"));
   result.conclude({"reads", telling_reads(input, steps)});
+  result.leave_out("committed transactions whose answers lack steps", steps.incomplete);
   account.move_into(result);
   if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
     result.summary += steps.reads == 0 ? ", but no transaction read anything" : ", but no read met a write";

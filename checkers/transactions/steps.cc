@@ -129,6 +129,7 @@ class StepReader {
     const Value& told = told_by(operation);
     const bool answered = operation.ok() && operation.completion->value.is_list();
     if (!told.is_list()) return refuse(fmt::format("{} is not a list of steps [f key value]", excerpt(to_json(told))));
+    out_.incomplete += operation.ok() && operation.result().list().size() < operation.argument().list().size();
     const auto transaction = static_cast<uint32_t>(out_.all.size());
     out_.all.push_back({&operation, static_cast<uint32_t>(out_.steps.size())});
     for (const Value& step : told.list()) {

@@ -73,6 +73,7 @@ struct Steps {
   std::vector<Version> versions;   // in order of the steps
   std::vector<const Value*> keys;  // each key in the form that the history gives it
   int64_t reads = 0;               // the number of answered reads
+  int64_t incomplete = 0;          // committed transactions whose answers lack steps
   std::vector<Ambiguous> ambiguous;
 
   // These two fields are used only for lists.

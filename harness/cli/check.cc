@@ -121,6 +121,24 @@ std::string why_no_report(const std::string& file, const std::string& history) {
   return "";
 }
 
+// Names a flag that played no part in the judgement, or returns "".
+std::string why_flags_are_idle(const checkers::Judging& how, const checkers::TestInfo& test,
+                               const checkers::Judgement& judgement) {
+  const std::string& subject = judgement.subject.name;
+  const bool transactions = subject == "list-append" || subject == "multi-register";
+  if (!how.isolation.empty() && !transactions)
+    return fmt::format("--model {} is about transactions, and this history has none that are known here: {}",
+                       how.isolation, judgement.subject.why);
+  if (test.workload.empty()) return "";
+  if (how.quorums) return "--quorums has no effect: the history of a run says what was promised";
+  if (how.negative_balances && test.workload != "bank")
+    return "--negative-balances has no effect: the workload is " + test.workload;
+  const bool searched = std::any_of(judgement.results.begin(), judgement.results.end(),
+                                    [](const checkers::Result& result) { return result.checker == "linearizable"; });
+  if (how.model.empty() || !how.only.empty() || searched || transactions) return "";
+  return fmt::format("--model {} has no effect on the checkers of this run: add --checker linearizable", how.model);
+}
+
 int check_command(const CheckFlags& flags, const std::string& junit) {
   if (const std::string why = why_no_junit(junit); !why.empty()) return complain(kBadArguments, why);
   if (std::error_code ignored; std::filesystem::equivalent(junit, flags.history, ignored))
@@ -156,11 +174,8 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   const auto judged = SteadyClock::now();
   progress.clear();
 
-  const std::string& subject = judgement.subject.name;
-  if (!how->isolation.empty() && subject != "list-append" && subject != "multi-register")
-    return complain(kBadArguments,
-                    fmt::format("--model {} is about transactions, and this history has none that are known here: {}",
-                                how->isolation, judgement.subject.why));
+  if (const std::string why = why_flags_are_idle(*how, history.test, judgement); !why.empty())
+    return complain(kBadArguments, why);
 
   std::vector<std::string> notes = history.notes;
   int exit_code = checkers::exit_code(judgement.verdict);

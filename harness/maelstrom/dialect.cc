@@ -139,7 +139,7 @@ Value Dialect::outcome_of(const Value& body, const std::string& asked) const {
     // An answer whose only flaw is a further field still fits a value.
     Dialect lenient = *this;
     lenient.strict_ = false;
-    if (!lenient.flaw_of(body, asked).empty()) outcome.set("malformed", to_json(body));
+    outcome.set(lenient.flaw_of(body, asked).empty() ? "stray" : "malformed", to_json(body));
     return outcome;
   }
   if (body["type"].string() != "error") {

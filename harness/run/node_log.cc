@@ -20,7 +20,8 @@ constexpr struct {
   std::string_view word;
   const char* line;
 } kLastWords[] = {
-    {"Sanitizer", "?(==+([0-9])==)@(ERROR|WARNING): +([A-Za-z])Sanitizer: *"},
+    {"Sanitizer", "?(==+([0-9])==)@(ERROR|WARNING): +([A-Za-z])Sanitizer: !(memory layout*)"},
+    {"DATA RACE", "WARNING: DATA RACE"},                                                                // Go
     {"runtime error", "+([! ])@(.[ch]?([ch]|pp|xx)|.tcc|.inc|/+([a-z_])):+([0-9:]) runtime error: *"},  // UBSan
     {"Assertion", "?(+([! ]): )+([! ]):+([0-9]): *Assertion [`']*' failed."},  // glibc, libstdc++
     {"Assertion", "Assertion failed: *@(: +([0-9])[)]|, line +([0-9])?(.))"},  // musl, BSD

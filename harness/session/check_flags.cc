@@ -150,6 +150,7 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
   }
   how.log_patterns = flags.log_patterns;
   if (!flags.log_patterns.empty()) {
+    if (!how.only.empty()) how.only.emplace_back("logs");
     const std::filesystem::path history = flags.history;
     std::error_code ignored;
     how.logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "checkers/durability/recovery.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
 #include "harness/run/node_log.h"
@@ -143,6 +144,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   for (checkers::NodeExit& broken : testbed_->broken_rules()) recorder_->add(std::move(broken));
   record_late_crash_reports();
   for (checkers::Event& event : testbed_->closing_events()) recorder_->add(std::move(event));
+  if (phases_->ended() && !complete_) recorder_->phase(std::string(checkers::kCutShort));
   recorder_->phase("end");
   recorder_->lateness(environment_->loop.lateness());
   finished_ = true;

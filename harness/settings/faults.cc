@@ -39,6 +39,9 @@ Checked check_needs(const nemesis::Nemesis& nemesis, const RunSettings& s, const
     return tl::unexpected(fmt::format("nemesis {} needs a storage server under each node, and storage {} has none",
                                       nemesis.name, storage));
   }
+  if (nemesis.spoils_clocks && system.can(Capability::kStandardStreams) && !s.sim && !s.schedule)
+    return tl::unexpected(
+        fmt::format("nemesis {} needs --sim: only there do nodes of {} read wrong clocks", nemesis.name, s.target));
   if (nemesis.needs_old_program && s.upgrade_from.empty()) {
     return tl::unexpected(
         fmt::format("nemesis {} needs --upgrade-from PROGRAM: what the nodes run before", nemesis.name));

@@ -198,7 +198,12 @@ class JsonScript : public Script {
       return completion;
     }
     if (answer["malformed"].is_string()) return malformed_answer(operation_.value, error, answer["malformed"].string());
-    if (type != "ok") return closed(attempts_.unanswered(error.empty() ? "unknown outcome" : error));
+    if (type != "ok") {
+      auto completion = closed(attempts_.unanswered(error.empty() ? "unknown outcome" : error));
+      if (completion && answer["stray"].is_string())
+        completion->fields.set("stray", beginning_of(answer["stray"].string()));
+      return completion;
+    }
     Parsed<Completion> done = succeeded(answer["value"]);
     if (done) return std::move(*done);
     return malformed_answer(operation_.value, done.error(), to_json(answer["value"]));

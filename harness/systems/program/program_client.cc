@@ -141,6 +141,7 @@ class ProgramConnector::Process {
     if (!channel_.reader().closed() && channel_.reader().unfinished() <= kLongestLine) return;
     const std::string how = channel_.reader().closed() ? end() : "its line is longer than 16 MiB";
     end();
+    if (awaits_answer_ && stray_.empty()) stray_ = "(" + how + "; see clients.log)";
     if (awaits_answer_) lose(fmt::format("client program {}: {}; see clients.log", command_.front(), how));
   }
 

@@ -53,6 +53,8 @@ Value found_at(Value value, const std::string& path) {
     const bool number = std::from_chars(step.data(), step.data() + step.size(), place).ec == std::errc();
     if (value.is_list() && number) {
       value = place < value.list().size() ? Value(value.list()[place]) : Value();
+    } else if (value.is_int() || !value.list().empty()) {
+      return Map{{"in place of an object", value}};  // which fits no value
     } else {
       value = Value(value[step]);
     }
@@ -148,8 +150,11 @@ Value answer_line(const Requests& requests, std::string_view data, std::string_v
   const bool is_blank = answer.text.find_first_not_of(" \r\n") == std::string::npos;
   const std::optional<Value> json = is_blank ? Value() : checkers::parse_json(answer.text);
   if (!json && answer.ends_with_connection && breaks_off(answer.text))
-    return error_line(false, "the connection ended in the middle of the answer: " + beginning_of(answer.text));
-  if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(answer.text), path);
+    return Map{{"type", "info"},
+               {"error", "the connection ended in the middle of the answer: " + beginning_of(answer.text)},
+               {"stray", beginning_of(answer.text)}};
+  const std::string text = answer.text.substr(0, answer.text.find_last_not_of("\r\n") + 1);
+  if (json || f != "read" || path.empty()) return success_line(data, f, json.value_or(text), path);
   return Map{{"type", "info"},
              {"error", fmt::format("the answer is no JSON, in which {} could be looked for", path)},
              {"malformed", beginning_of(answer.text)}};

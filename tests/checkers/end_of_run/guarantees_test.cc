@@ -225,6 +225,43 @@ TEST(DamagedFiles, ExcuseOnlyAReportAfterTheRestartAndSaySo) {
   EXPECT_EQ(excused.left_out.size(), 1u);
 }
 
+TEST(FinalReads, OfALinearizableCounterMayDifferByAnOpenIncrement) {
+  Scenario s = declaring("counter", kLinearizableStore);
+  s.invoke(0, "add", "k", 1).ok(0).invoke(0, "add", "k", 2).info(0);
+  EXPECT_EQ(judge(s.final_read(9, "k", "n1", 1).final_read(9, "k", "n2", 3).history).verdict, Verdict::kValid);
+  EXPECT_EQ(judge(s.final_read(9, "k", "n3", 1).history).verdict, Verdict::kInvalid);
+}
+
+TEST(FinalReads, ProveNoLossWhileAFaultIsInForce) {
+  Scenario s = declaring("counter", {});
+  s.invoke(0, "add", "k", 1).ok(0).fault("end", {}, true).final_read(9, "k", "n1", 0);
+  EXPECT_EQ(judge(s.history).verdict, Verdict::kInvalid);
+  s.history.events[2].fields.set("error", "its command failed");
+  EXPECT_EQ(judge(s.history).verdict, Verdict::kUnknown);
+}
+
+TEST(FinalReads, ProveNoRecoveryInARunThatWasCutShort) {
+  Scenario s = declaring("counter", {});
+  s.phase("main").invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1);
+  EXPECT_EQ(finding_of(s, "recovery"), "unknown");
+  EXPECT_EQ(finding_of(s.phase("end"), "recovery"), "valid");
+  EXPECT_EQ(not_tested(judge(s.history)), std::vector<std::string>{"nodes that answered no final read (n2, n3): 2"});
+  EXPECT_EQ(finding_of(s.phase("cut-short"), "recovery"), "unknown");
+}
+
+TEST(FinalReads, OfAQueueMustReachTheNodeThatTookAnElement) {
+  Scenario s = declaring("queue", {});
+  s.invoke(0, "enqueue", "k", "e", through("n2")).ok(0);
+  EXPECT_EQ(finding_of(s.invoke(9, "dequeue", "k", {}, finally_through("n1")).ok(9), "total-queue"), "unknown");
+  EXPECT_EQ(finding_of(s.invoke(9, "dequeue", "k", {}, finally_through("n2")).ok(9), "total-queue"), "lost element");
+}
+
+TEST(Polls, InventNothingInALogThatTheyDidNotAskFor) {
+  Scenario s = declaring("kafka", {});
+  s.invoke(0, "poll", "", Map{{"1", 0}}).ok(0, Map{{"9", List{Value(List{5, 987})}}});
+  EXPECT_EQ(finding_of(s, "kafka"), "message from nowhere");
+}
+
 TEST(JepsensSet, IsJudgedByItsLastRead) {
   Scenario s = elsewhere();
   s.invoke(0, "add", "", 1).ok(0).invoke(0, "add", "", 2).ok(0).read(0, "", List{Value(1)});

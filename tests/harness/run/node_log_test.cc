@@ -26,13 +26,13 @@ TEST(NodeLog, AReportIsFoundButNotALineThatQuotesIt) {
         "/usr/include/c++/12/array:7: T& at(): Assertion 'n < size()' failed.",
         "Assertion failed: n > 0 (ring.c: f: 7)", "../ring.cc:7:12: runtime error: signed integer overflow",
         "WARNING: ThreadSanitizer: data race (pid=7)", "==7==ERROR: LeakSanitizer: detected memory leaks",
-        "AssertionError: n > 0", "Exception in thread \"main\" java.lang.AssertionError",
+        "WARNING: DATA RACE", "AssertionError: n > 0", "Exception in thread \"main\" java.lang.AssertionError",
         "terminate called after throwing an instance of 'int'"}) {
     EXPECT_TRUE(is_found(line)) << line;
     EXPECT_FALSE(is_found("INFO a user sent: " + line)) << line;
   }
-  for (const char* line :
-       {"runtime error: no x", "user.lua:1:2: runtime error: no x", "Assertion failed: no such user"})
+  for (const char* line : {"WARNING: ThreadSanitizer: memory layout is incompatible", "runtime error: no x",
+                           "user.lua:1:2: runtime error: no x", "Assertion failed: no such user"})
     EXPECT_FALSE(is_found(line)) << line;
 }
 

@@ -87,6 +87,14 @@ TEST(Requests, AStatusTellsWhetherAWriteMayHaveHappened) {
   for (const int open : {302, 303, 408, 409, 499, 500, 503, 504}) EXPECT_EQ(outcome(open), EventType::kInfo) << open;
 }
 
+TEST(Requests, ALineEndIsNoPartOfAValueAndAListIsNoObject) {
+  Requests plain = http_requests();
+  plain.data["register"].value = "";
+  const Operation read = asking(Operation::Kind::kRegister, "read");
+  EXPECT_EQ(to_json(Asked(plain, read).answered(http_answer(200, "v1\r\n")).value), R"(["v1"])");
+  EXPECT_TRUE(Asked(http_requests(), read).answered(http_answer(200, "[7]")).fields["malformed"].is_string());
+}
+
 Reply redis_error(std::string text) {
   Reply reply;
   reply.kind = Reply::Kind::kError;
