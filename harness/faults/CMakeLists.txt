@@ -8,7 +8,8 @@ add_executable(harness-faults control.cc damage.cc disk.cc main.cc mount.cc netw
 # The kernel's network headers clash with the C library's unless they come last.
 set_source_files_properties(packet_queue.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(harness-faults PRIVATE FUSE_USE_VERSION=35)
-target_link_libraries(harness-faults PRIVATE harness_base PkgConfig::fuse3 PkgConfig::netfilter_queue PkgConfig::libseccomp fmt::fmt)
+target_link_libraries(harness-faults PRIVATE harness_base PkgConfig::fuse3 PkgConfig::netfilter_queue PkgConfig::libseccomp
+  fmt::fmt)
 
 # Wrong clocks need the tracing of harness/vtime, which exists only for x86-64.
 if(COMMAND add_vdso_image)

@@ -165,7 +165,7 @@ class Syncing(Run):
     """Stores that sync in an unusual way are valid under power loss. Stores that only seem to sync are not."""
 
     SQLITE = Path(__file__).parents[3] / "docs/examples/sqlite"
-    FLAGS = "--time-limit 1s --request-timeout 5s"
+    FLAGS = "--workload register --time-limit 1s --request-timeout 5s"
     SCHEDULE = "@0s p0 register.write register:1 blind; @0s p0 register.read register:1; @0.9s cut-power n1; @1s restart n1"
 
     def setUp(self) -> None:
