@@ -14,6 +14,7 @@ FIELDS = {"generate": "id", "echo": "echo", "txn": "txn", "send": "offset", "pol
 lie, workload = sys.argv[1:]
 store = Store(lie, "")
 counted: set[str] = set()  # the ids of requests that were already applied
+heard: set[tuple[str, int]] = set()  # a bad network delivers some messages twice
 
 
 def operation_of(body: Json) -> Json:
@@ -53,6 +54,9 @@ for message in map(json.loads, sys.stdin):
         if store.name != "n1" and not store.serves_old_copy(operation_of(body)):
             print(json.dumps(message | {"dest": "n1"}), flush=True)
             continue
+        if (message["src"], body["msg_id"]) in heard:
+            continue
+        heard.add((message["src"], body["msg_id"]))
         outcome = answer(body)
         field = FIELDS.get(body["type"], "value")
         if outcome["type"] == "ok":

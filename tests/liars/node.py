@@ -99,6 +99,7 @@ def follow_slowly() -> None:
 def keep_busy(data: str, peers: str) -> None:
     """Uses the network and the disk, so that their faults have something to strike."""
     beats = socket.socket(type=socket.SOCK_DGRAM)
+    links: dict[str, socket.socket] = {}
     while True:
         try:
             for peer in peers.split(","):
@@ -106,6 +107,8 @@ def keep_busy(data: str, peers: str) -> None:
             with open(f"{data}/beats", "ab", buffering=0) as file:
                 os.fsync(file)
                 file.write(b"beat\n")
+            for peer in set(peers.split(",")) - {ip, *links}:
+                links[peer] = socket.create_connection((peer, int(port)), timeout=0.2)
         except OSError:
             pass
         time.sleep(0.2)

@@ -37,23 +37,21 @@ def faults_of_honest(ran: Run, row: Row) -> list[str]:
     return faults + [f"{checker} is promised, but not valid" for checker in unproven]
 
 
-def faults_of_liar(ran: Run, proofs: Proofs, one_is_enough: bool) -> list[str]:
-    faults = []
+def faults_of_liar(ran: Run, proofs: Proofs) -> list[str]:
+    faults = [] if ran.exit_code == INVALID else [f"exit code {ran.exit_code}, not invalid"]
     for checker, pattern in proofs.items():
         witnesses = [each for name in checker.split("|") for each in ran.results.get(name, {}).get("witnesses", [])]
         if not any(re.search(pattern, f"{each['anomaly']}: {each['explanation']}") for each in witnesses):
             faults.append(f"no proof of {checker} matches {pattern!r}")
-    if ran.exit_code != INVALID:
-        return [f"exit code {ran.exit_code}, not invalid", *faults]
-    return [] if one_is_enough and len(faults) < len(proofs) else faults
+    return faults
 
 
 def faults_of(case: Case, ran: Run) -> list[str]:
     row = ROWS[case.row]
     if case.habit in row and (case.wipes_memory() or case.nemesis == "lose-many-disks"):
         accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
-    elif case.habit in row:
-        return faults_of_liar(ran, row[case.habit], one_is_enough=bool(case.nemesis))
+    elif case.habit in row:  # another fault may change how the lie shows, but not which checkers can see it
+        return faults_of_liar(ran, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
     elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         accepted = [INVALID, UNKNOWN]
     elif case.nemesis:  # a fault may have no effect, or leave too few answers
