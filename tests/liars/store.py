@@ -179,8 +179,10 @@ class Store:
         self.written += 1
         if self.lie == "makes-money":
             self.data.accounts["1"] += 1
+        # Lost increments and lost decrements would cancel each other.
+        lowers = operation.get("key", "").startswith("counter") and operation["value"] < 0
         times = {
-            "drops-writes": int(self.written % 10 != 0),
+            "drops-writes": int(self.written % 10 != 0 or lowers),
             "drops-removals": int(operation["f"] != "remove"),
             "keeps-nothing": 0,
             "applies-twice": 1 if operation["f"] == "dequeue" else 2,
