@@ -41,7 +41,7 @@ def target_file(folder: Path, case: Case) -> str:
     habit, python = case.habit, [sys.executable, "-BS"]
     node = [*python, str(HERE / "node.py"), habit, case.layout, str(folder / "journal"), "{name}", "{ip}:{port}"]
     node += ["{data}", "{peers:IP}"] if case.nemesis else []
-    waits_in_vain = habit in ("never-recovers", "hangs", "turns-read-only", "refuses-keys", "refuses-writes") or workload == "lock"
+    waits_in_vain = habit in ("never-recovers", "hangs", "turns-read-only") or "refuses" in habit or workload == "lock"
     client = f"command = {json.dumps([*python, str(HERE / 'client.py'), habit])}"
     if case.layout in ("http", "redis"):
         write = "add" if workload == "counter" else "write"

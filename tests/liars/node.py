@@ -111,17 +111,12 @@ def keep_busy(data: str, peers: str) -> None:
             with open(f"{data}/beats", "ab", buffering=0) as file:
                 os.fsync(file)
                 file.write(b"beat\n")
-<<<<<<< HEAD
             for peer in set(peers.split(",")) - {ip, *links}:
                 links[peer] = socket.create_connection((peer, int(port)), timeout=0.2)
-        except OSError:
-            pass
-=======
         except OSError as error:
             if lie == "quits-slowly" and error.errno in (errno.EIO, errno.ENOSPC):
                 time.sleep(2)
                 os._exit(1)
->>>>>>> main
         time.sleep(0.2)
 
 

@@ -50,15 +50,10 @@ def faults_of(case: Case, ran: Run) -> list[str]:
     row = ROWS[case.row]
     if case.habit in row and (case.wipes_memory() or case.nemesis == "lose-many-disks"):
         accepted = [INVALID, UNKNOWN]  # the fault may explain what the liar did
-<<<<<<< HEAD
     elif case.habit in row:  # another fault may change how the lie shows, but not which checkers can see it
         return faults_of_liar(ran, {"|".join(row[case.habit]): "."} if case.nemesis else row[case.habit])
-=======
-    elif case.habit in row:
-        return faults_of_liar(ran, row[case.habit], one_is_enough=bool(case.nemesis))
     elif case.habit == "breaks-protocol":
-        return faults_of_liar(ran, row["answers-garbage"], one_is_enough=False)
->>>>>>> main
+        return faults_of_liar(ran, row["answers-garbage"])
     elif case.habit == "refuses-writes":  # a store that refuses writes loses nothing, so "unknown" is accepted too
         accepted = [INVALID, UNKNOWN]
     elif case.nemesis:  # a fault may have no effect, or leave too few answers

@@ -31,7 +31,7 @@ def lines(requests: Any, answer: Answer) -> Halves:
 
 def http(requests: Any, answer: Answer) -> Halves:
     """Sends bare values without Content-Length, so that half an answer looks like a whole one."""
-    head = list(iter(lambda: requests.readline().strip(), b""))
+    head = list(iter(lambda: bytes(requests.readline()).strip(), b""))
     if head:
         value = answer(operation(*head[0].decode().split()[1].split("/")[1:])).get("value")
         yield halves("HTTP/1.0 200 OK\r\n\r\n", "" if value is None else str(value))
