@@ -25,7 +25,8 @@ class Case:
 
     def wipes_memory(self) -> bool:
         """A Maelstrom node has no disk, so the test store really loses its data when it is killed."""
-        return self.row.startswith("maelstrom") and self.nemesis in ("kill", "lose-many-disks")
+        kills = self.nemesis in ("kill", "lose-many-disks") or (self.nemesis == "all" and self.row.endswith("-kv"))
+        return kills and self.row.startswith("maelstrom")
 
 
 @dataclass
