@@ -25,7 +25,8 @@ class Case:
 
     def wipes_memory(self) -> bool:
         """A Maelstrom node has no disk, so the test store really loses its data when it is killed."""
-        return self.row.startswith("maelstrom") and self.nemesis in ("kill", "lose-many-disks", "all")
+        kills = self.nemesis in ("kill", "lose-many-disks") or (self.nemesis == "all" and self.row.endswith("-kv"))
+        return kills and self.row.startswith("maelstrom")
 
 
 @dataclass
@@ -41,7 +42,7 @@ def target_file(folder: Path, case: Case) -> str:
     habit, python = case.habit, [sys.executable, "-BS"]
     node = [*python, str(HERE / "node.py"), habit, case.layout, str(folder / "journal"), "{name}", "{ip}:{port}"]
     node += ["{data}", "{peers:IP}"] if case.nemesis else []
-    waits_in_vain = habit in ("never-recovers", "hangs", "turns-read-only", "refuses-keys", "refuses-writes") or workload == "lock"
+    waits_in_vain = habit in ("never-recovers", "hangs", "turns-read-only") or "refuses" in habit or workload == "lock"
     client = f"command = {json.dumps([*python, str(HERE / 'client.py'), habit])}"
     if case.layout in ("http", "redis"):
         write = "add" if workload == "counter" else "write"
