@@ -94,4 +94,17 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
     set_tests_properties("Findings.ShowAndTheirControlsPass/${packages} (long)"
       PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 3 SKIP_RETURN_CODE 77)
   endforeach()
+
+  # The targets of docs/examples are fair to their stores.
+  set(targets_test Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/targets_test.py $<TARGET_FILE:harness>)
+  add_test(NAME ShippedTargets.ClientsClassifyErrors COMMAND ${targets_test} Short)
+  add_test(NAME "ShippedTargets.RedisKeepsItsRoles (long)" COMMAND ${targets_test} Long)
+  set_tests_properties("ShippedTargets.RedisKeepsItsRoles (long)" PROPERTIES LABELS long TIMEOUT 600)
+  foreach(fault kill pause partition power-loss)
+    add_test(NAME "ShippedTargets.AreValidWithSafeSettings/${fault} (long)"
+      COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/safe_targets.py --harness $<TARGET_FILE:harness>
+              --only ${fault} --store ${out}/safe-targets)
+    set_tests_properties("ShippedTargets.AreValidWithSafeSettings/${fault} (long)"
+      PROPERTIES LABELS long TIMEOUT 3600 PROCESSORS 2 SKIP_RETURN_CODE 77)
+  endforeach()
 endif()

@@ -49,6 +49,7 @@ TABLE = [
     Row("redis", "g-set"),
     Row("redis-cluster/wait", "g-set"),
     Row("redis-sentinel/wait", "g-set"),
+    Row("sqlite/sqlite", "register"),
     Row("transactions/transactions", "append", NO_DISK),
     Row("zookeeper/zookeeper", "register"),
 ]
@@ -64,6 +65,7 @@ UNSAFE = {
     "redis-cluster/redis-cluster": "no setting makes a primary wait for its replicas, so any failover may lose writes",
     "redis-everysec/redis-everysec": "it syncs once a second",
     "redis-sentinel/redis-sentinel": "no setting makes a primary wait for its replicas, so any failover may lose writes",
+    "sqlite/sqlite-off": "it never syncs",
     "zookeeper/sync": "a leader that was replaced answers reads",
 }
 

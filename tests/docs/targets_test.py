@@ -1,0 +1,97 @@
+"""Tests the targets of docs/examples: targets_test.py HARNESS [CLASS]. safe_targets.py runs them under faults."""
+
+import json
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+from safe_targets import EXAMPLES, TABLE, UNSAFE
+
+HARNESS = str(Path(sys.argv.pop(1)).resolve())
+READ = {"f": "read", "key": "k"}
+WRITE = {"f": "write", "key": "k", "value": "v"}
+ADD, APPEND = WRITE | {"f": "add"}, WRITE | {"f": "append"}
+TRANSACTION = {"f": "txn", "on": "lists", "value": [["append", 1, 1]]}
+WAIT = "redis-cluster/wait.py --replicas 1"
+NO_SERVER = None
+
+# A client, an operation, what the server sends before it hangs up, and a part of the right outcome.
+OUTCOMES: list[tuple[str, Any, bytes | None, dict[str, Any]]] = [
+    ("etcd/client.py", WRITE, NO_SERVER, {"type": "fail"}),
+    ("etcd/client.py", WRITE, b'HTTP/1.1 503 \r\n\r\n{"error": "etcdserver: request timed out"}', {"type": "info"}),
+    ("galera/client.py", TRANSACTION, NO_SERVER, {"type": "fail"}),
+    ("mongodb/client.py --timeout 0.1", TRANSACTION, NO_SERVER, {"type": "fail", "refused": False}),
+    ("nats/client.py", WRITE, NO_SERVER, {"type": "fail"}),
+    ("nats/client.py", WRITE, b"MSG INBOX", {"type": "info"}),
+    ("nats/client.py --direct", READ, b"HMSG INBOX 1 12 13\r\nNATS/1.0\r\n\r\nv\r\n", {"type": "ok", "value": "v"}),
+    ("nats/client.py --direct", READ, b"HMSG INBOX 1 12 13\r\nNATS/1.0\r\n\r\n", {"type": "info"}),
+    ("nats-log/client.py", APPEND, NO_SERVER, {"type": "fail"}),
+    ("nats-log/client.py", APPEND, b"MSG INBOX", {"type": "info"}),
+    ("postgresql/client.py", TRANSACTION, NO_SERVER, {"type": "fail"}),
+    (WAIT, ADD, NO_SERVER, {"type": "fail"}),
+    (WAIT, ADD, b"-MOVED 7 127.0.0.2:7000\r\n", {"type": "fail", "redirect": "127.0.0.2:7000"}),
+    (WAIT, ADD, b"-LOADING the dataset\r\n", {"type": "fail", "refused": False}),
+    (WAIT, ADD, b":1\r\n:1\r\n", {"type": "ok"}),
+    (WAIT, ADD, b":1\r\n:0\r\n", {"type": "info"}),
+    (WAIT, ADD, b":1\r\n-UNBLOCKED no longer a primary\r\n", {"type": "info"}),
+    (WAIT, READ, b"*1\r\n$2\r\n1", {"type": "info"}),
+    ("zookeeper/client.py", WRITE, b"", {"type": "fail"}),  # there was no session yet
+    ("zookeeper/client.py", WRITE, b"\0\0\0\x24" + bytes(36), {"type": "info"}),
+]
+
+
+class Short(unittest.TestCase):
+    def answer(self, server: socket.socket, reply: bytes) -> None:
+        connection = self.enterContext(server.accept()[0])
+        if b"INBOX" in reply:  # stands for the subject at which a client of NATS expects the answer
+            request = next(line for line in connection.makefile("rb") if line.startswith(b"PUB"))
+            reply = reply.replace(b"INBOX", request.split()[2])
+        connection.sendall(reply)
+        connection.shutdown(socket.SHUT_WR)
+
+    def test_clients_say_fail_only_where_nothing_can_have_happened(self) -> None:
+        for command, operation, reply, expected in OUTCOMES:
+            with self.subTest(command, reply=reply), socket.socket() as server, tempfile.TemporaryFile("w+") as line:
+                server.bind(("127.0.0.1", 0))
+                server.settimeout(60)
+                print(json.dumps(operation | {"address": f"127.0.0.1:{server.getsockname()[1]}"}), file=line)
+                line.seek(0)
+                program, *flags = command.split()
+                if reply is not None:
+                    server.listen()
+                client = subprocess.Popen(["/usr/bin/python3", program, "--timeout", "60", *flags], cwd=EXAMPLES, text=True,
+                                          stdin=line, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+                if reply is not None:
+                    self.answer(server, reply)
+                output, errors = client.communicate()
+                if driver := re.search("No module named '(pymysql|pymongo|psycopg2)'", errors):
+                    self.skipTest(driver[0])
+                self.assertEqual(client.returncode, 0, errors)
+                self.assertLessEqual(expected.items(), json.loads(output).items())
+
+    def test_each_target_file_is_tested_as_safe_or_has_a_reason(self) -> None:
+        files = [str(file.relative_to(EXAMPLES).with_suffix("")) for file in EXAMPLES.glob("*/*.toml")]
+        self.assertCountEqual([*files, "redis"], [*UNSAFE, *(row.target for row in TABLE)])
+
+
+class Long(unittest.TestCase):
+    def assert_sentinel_keeps_all(self, *lines: str) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            header = ["# target=redis-sentinel workload=g-set concurrency=1 time-limit=14s", "# version=1"]
+            Path(folder, "schedule.txt").write_text("\n".join([*header, "@0.100s p0 set.add set:1 1 via n1", *lines, ""]))
+            done = subprocess.run([HARNESS, "run", "--schedule", "schedule.txt"], cwd=folder, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_a_restarted_replica_of_redis_takes_no_writes(self) -> None:
+        self.assert_sentinel_keeps_all("@1.000s kill n2", "@2.000s restart n2", "@4.000s p0 set.add set:1 2 via n2")
+
+    def test_a_primary_of_redis_that_was_replaced_takes_no_writes(self) -> None:
+        self.assert_sentinel_keeps_all("@2.000s kill n1", "@11.000s restart n1", "@13.000s p0 set.add set:1 2 via n1")
+
+
+unittest.main()
