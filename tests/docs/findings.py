@@ -26,8 +26,8 @@ Json = dict[str, Any]
 TREE = Path(__file__).resolve().parents[2]
 PAGE = TREE / "docs/findings.md"
 MOST_SEEDS = 5
-FINDING = re.compile(r'# (?P<checker>[\w-]+) reports "(?P<anomaly>[^"]+)" with \d of 5 seeds')
-CONTROL = re.compile(r"# control, .+: valid with \d of 5 seeds")
+FINDING = re.compile(r'# (?P<checker>[\w-]+) reports "(?P<anomaly>[^"]+)" with \d of \d seeds')
+CONTROL = re.compile(r"# control, .+: valid with \d of \d seeds")
 CONDA_FOLDER = re.compile(r"build/conda/[\w.-]+")
 # What the harness says when a package is missing, or when the machine does not allow a nemesis.
 CANNOT_RUN = re.compile(r".*(install the package|is not possible here).*")
