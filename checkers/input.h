@@ -38,12 +38,18 @@ class LostDisks {
   // The operations of one key, without the reads that ended after lost disks may have taken a write of it.
   std::vector<const Operation*> while_kept(const KeyOperations& key) const;
 
+  // True if the nodes of a target file may differ on what was written since `first`: it promises no repair of a loss.
+  bool excuse_difference(const Operation& first, const Operation& read) const {
+    return of_target_file_ && excuse(first, read.end());
+  }
+
   // Words for Result::leave_out().
   static constexpr const char* kExcusedWrites = "acknowledged writes that nodes may have lost with their data";
   static constexpr const char* kLateOperations = "operations after too many nodes had lost their data";
 
  private:
   int replicas_ = 0;
+  bool of_target_file_ = false;
   std::optional<int> spare_;                           // set if the store declares its guarantees
   std::vector<std::pair<Nanos, std::string>> losses_;  // (time, node), sorted
 };

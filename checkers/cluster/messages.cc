@@ -49,7 +49,9 @@ Result check_messages(const CheckerInput& input) {
   result.details.set("servers_msgs_per_op", per_operation);
   result.details.set("all_msgs_per_op", static_cast<double>(servers + clients) / static_cast<double>(operations));
   result.summary = fmt::format("{:.2f} messages between servers per operation", per_operation);
-  const Value stable = input.history.test.workload == "set" ? stable_latencies(input) : Value();
+  const bool sampled = std::any_of(
+      all.begin(), all.end(), [](const Operation& each) { return each.f() == "read" && each.ok() && !each.final(); });
+  const Value stable = input.history.test.workload == "set" && sampled ? stable_latencies(input) : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
     result.summary += fmt::format("; stable latencies: median {}, max {}", duration(Nanos(stable["p50"].integer())),

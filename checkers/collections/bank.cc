@@ -75,7 +75,7 @@ class Banks {
   // The first read of the current key. It sets the expected total, unless --initial gives the total.
   const Operation* first_ = nullptr;
   std::optional<int64_t> total_;
-  int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0, open_ = 0, empty_reads_ = 0;
+  int64_t transfers_ = 0, reads_ = 0, compared_ = 0, overdrawn_ = 0, open_ = 0, late_reads_ = 0, empty_reads_ = 0;
 };
 
 // The total that `--initial` gives, either directly or as accounts with their balances.
@@ -123,7 +123,11 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
   if (!unfit_.empty()) return found("impossible balance", "In it, " + std::exchange(unfit_, {}) + ".");
   if (!accounts.empty().empty())
     return found("account without balance", fmt::format("Account {} has no balance.", accounts.empty()));
-  if (!total_) {
+  // The accounts may lie on different nodes.
+  if (input_.history.test.nodes.size() > 1 &&
+      input_.lost_disks.excuse_difference(input_.operations.all().front(), read)) {
+    ++late_reads_;
+  } else if (!total_) {
     total_ = accounts.total();
     first_ = &read;
   } else if (accounts.total() != *total_ && first_ == nullptr) {
@@ -146,7 +150,8 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
 
 void Banks::summarize() {
   result_.evidence = {{"transfers acknowledged", transfers_}, {"reads", reads_}, {"reads compared", compared_}};
-  result_.conclude({"reads after a transfer", compared_});
+  result_.conclude({"reads after a transfer", std::max<int64_t>(0, compared_ - late_reads_)});
+  result_.leave_out("reads after too many nodes had lost their data", late_reads_);
   result_.leave_out("reads that show no accounts", empty_reads_);
   if (input_.terms.foreign) result_.leave_out("transfers of unknown outcome, which may make up for lost ones", open_);
   if (input_.terms.guarantees.linearizable())

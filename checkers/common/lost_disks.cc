@@ -45,7 +45,7 @@ Nanos done_after(const NodeFaults& faults, Nanos since, Effect effect, Nanos tak
 
 LostDisks::LostDisks(const History& history, const std::vector<const Event*>& faults, int replicas,
                      bool kill_loses_disk)
-    : replicas_(replicas) {
+    : replicas_(replicas), of_target_file_(history.test.guarantees && history.test.has("black-box")) {
   if (const auto& declared = history.test.guarantees)
     spare_ = declared->spare_disks(static_cast<int>(history.test.nodes.size()));
   std::map<std::string, std::vector<Nanos>> ends;  // per node, the times at which the node's process exited

@@ -193,6 +193,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   // Final reads must agree with each other. Imported histories are exempt: a third-party store may have applied an
   // increment of unknown outcome on only some of its nodes.
   if (differing == nullptr || imported_ || !input_.terms.mended) return;
+  if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), *differing)) return;
   // A store without stale reads may apply such an increment between the two reads.
   const auto is_open = [](const Operation* add) { return !add->ok(); };
   if (input_.terms.foreign && input_.terms.strict && std::any_of(counter.adds().begin(), counter.adds().end(), is_open))

@@ -43,6 +43,29 @@ std::string durability_summary(const DurabilityTally& tally) {
   return summary;
 }
 
+// For transactions, which the checker `convergence` does not know. Strict serializability demands as much by itself.
+void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
+  const CheckerInput& input = tally.input;
+  if (!input.history.test.guarantees || !input.terms.guarantees.converges || input.terms.strict || end.writes.empty())
+    return;
+  const KeyEnd::Access& first = end.reads.front();
+  const auto shown = [](const KeyEnd::Access& read) { return read.value->is_null() ? Value(List{}) : *read.value; };
+  const auto other = std::find_if(end.reads.begin(), end.reads.end(),
+                                  [&](const auto& read) { return !(shown(read) == shown(first)); });
+  if (other == end.reads.end() ||
+      input.lost_disks.excuse_difference(*end.writes.front().operation, *other->operation) ||
+      !tally.is_certain(1, end.reads.size()))
+    return;
+  tally.findings.add([&] {
+    Witness witness =
+        make_witness("final reads differ", {first.operation, other->operation},
+                     fmt::format("Let A = {}, B = {}. Both came after the time to settle, yet they differ.",
+                                 describe_with_end(*first.operation), describe_with_end(*other->operation)));
+    witness.key = key;
+    return witness;
+  });
+}
+
 int64_t excused_writes(const CheckerInput& input) {
   if (!input.lost_disks.any()) return 0;
   const std::vector<Operation>& all = input.operations.all();
@@ -179,7 +202,9 @@ Result check_durability(const CheckerInput& input) {
       tally.acknowledged += std::count_if(end.writes.begin(), end.writes.end(),
                                           [](const KeyEnd::Access& write) { return write.operation->ok(); });
       if (end.reads.empty()) continue;  // keys without a final read are reported by the checker `recovery`
+      const int64_t known = tally.findings.count();
       workload == "append" ? judge_list_end(key, end, tally) : judge_register_end(key, end, tally);
+      if (workload != "register" && tally.findings.count() == known) judge_agreement(key, end, tally);
     }
   }
 

@@ -146,6 +146,13 @@ std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
 // Names what the final reads have not reached, although the store has recovered.
 void note_unread(const CheckerInput& input, const std::set<std::string>& answering, int64_t other_keys,
                  Result& result) {
+  if (input.terms.foreign) {
+    std::set<std::string> unused(input.history.test.nodes.begin(), input.history.test.nodes.end());
+    for (auto each = input.operations.all().begin(); each != input.operations.all().end() && !unused.empty(); ++each) {
+      if (!each->final()) unused.erase(each->invocation->fields["node"].string());
+    }
+    result.leave_out("nodes without a client before the final reads (see --concurrency)", std::ssize(unused));
+  }
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
   if (input.history.test.workload == "lock")
     return result.leave_out("locks that may still be held at the end", other_keys);

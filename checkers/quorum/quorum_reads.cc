@@ -86,6 +86,8 @@ Result check_quorum_reads(const CheckerInput& input) {
   Value versions = quantiles(tally.versions_behind);
   Value nanos = quantiles(tally.nanos_behind);
   result.conclude({"reads that had to reflect a write", tally.judged});
+  if (input.terms.foreign && tally.reads == 0)
+    result.leave_out("whether reads are up to date; final reads alone", tally.judged);
   if (tally.judged > 0) {
     result.summary = fmt::format("{} judged", count(tally.judged, "read"));
   } else if (imported && tally.reads == 0) {

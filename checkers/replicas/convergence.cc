@@ -400,6 +400,7 @@ void Convergence::check_black_box() {
       };
       const Value &a = first->result(), &b = read->result();
       if (a == b || (a.is_list() && b.is_list() && as_set(a) == as_set(b))) continue;
+      if (input_.lost_disks.excuse_difference(*key.operations.front(), *read)) continue;
       if (reads_are_judged && may_come_between(key, *first, *read)) continue;
       broken_.add([&] {
         std::vector<const Operation*> cast = {first, read};

@@ -96,6 +96,12 @@ void print_findings(Terminal& terminal, const CampaignState& state, const std::v
     terminal.print_line(
         fmt::format("  {} of them without evidence for some promise", with_commas(state.unknown_seeds.size())));
   }
+  for (const auto& [what, seeds] : state.not_tested) {
+    // What few seeds have left out, others have tested.
+    if (state.found.empty() && 4 * seeds >= state.seeds)
+      terminal.print_line(
+          "  " + wrap(fmt::format("not tested in {} of them: {}", with_commas(seeds), what), 4, terminal.width()));
+  }
   for (const FoundClass& found : state.found) print_class(terminal, found, state, arguments);
   if (state.difference.empty()) return;
   terminal.print_line("");

@@ -159,6 +159,7 @@ void Unsynced::write_back_names_of(ino_t synced) {
     for (const Name* name : {&move.from, &move.to}) {
       if (!name->folder) continue;
       entries.emplace(name->folder->inode, name->name);
+      if (!is_strict && name->folder != trash_) folders.insert(name->folder->inode);  // a journal keeps their order
       if (!is_strict || changes_folder) files.insert(name->folder->inode);
     }
   };

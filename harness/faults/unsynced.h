@@ -37,7 +37,8 @@ struct Name {
 enum class DiskRules : uint8_t {
   // Nothing. Unsynced appends may leave holes.
   kStrict,
-  // A synced file or folder keeps its own name, and the new folders above it, as on ext4 and XFS.
+  // A synced file or folder keeps its own name, the earlier names beside it and the new folders above it, as on ext4
+  // and XFS.
   kLinux,
   // Any sync makes all names durable. A file that is renamed over another keeps its contents. A file's writes reach
   // the disk in order.

@@ -30,8 +30,8 @@ struct OpenOperation {
 // Among timers that are due at the same moment, faults come first, then the clients in order.
 constexpr int kFirstRank = 1;
 
-// Returns the index of the host that a redirect points to. `name` is a host name or an address. The port need not
-// match, because a node may know only its leader's peer port and not the client port.
+}  // namespace
+
 std::optional<size_t> host_named(const std::vector<Host>& hosts, const std::string& name) {
   std::vector<size_t> with_ip;
   for (size_t i = 0; i < hosts.size(); ++i) {
@@ -40,8 +40,6 @@ std::optional<size_t> host_named(const std::vector<Host>& hosts, const std::stri
   }
   return with_ip.size() == 1 ? std::optional(with_ip.front()) : std::nullopt;
 }
-
-}  // namespace
 
 struct Clients::Worker {
   Worker(Clients& clients, int number)

@@ -134,4 +134,8 @@ class Clients {
   SteadyClock::time_point first_sent_;
 };
 
+// Returns the index of the host that a redirect points to. `name` is a host name or an address. The port need not
+// match, because a node may know only its leader's peer port and not the client port.
+std::optional<size_t> host_named(const std::vector<Host>& hosts, const std::string& name);
+
 }  // namespace harness

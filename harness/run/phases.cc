@@ -386,9 +386,14 @@ void Phases::let_settle() {
 void Phases::await_recovery(std::vector<std::string> keys) {
   const auto stop = [this] { return ended(); };
   const bool readable = retry_until_recovery_limit("no node answers for some keys", [&] {
-    clients_->final_reads(keys);
-    environment_.loop.run_until([this] { return clients_->idle() || ended(); });
-    keys = clients_->unanswered();
+    // A store that limits its rate answers some more keys in each round.
+    for (size_t before = keys.size() + 1; keys.size() < before && !ended();) {
+      before = keys.size();
+      clients_->final_reads(keys);
+      environment_.loop.run_until([this] { return clients_->idle() || ended(); });
+      keys = clients_->unanswered();
+      if (keys.empty() || !system_.can(Capability::kBlackBox)) break;
+    }
     return keys.empty();
   });
   if (!readable || ended() || system_.can(Capability::kDump) ||

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/common/looks.h"
+#include "harness/run/clients.h"
 #include "workloads/writes.h"
 
 namespace harness {
@@ -33,7 +34,7 @@ workloads::Operation WriteProbe::draw_write() {
 
 Completion WriteProbe::carry_out(const workloads::Operation& write, const Host& host,
                                  const std::function<bool()>& stop) {
-  const std::unique_ptr<Connection> connection = environment_.connector.connect(host, system_.traits().greeting, 1);
+  std::unique_ptr<Connection> connection = environment_.connector.connect(host, system_.traits().greeting, 1);
   const std::unique_ptr<Script> script = system_.script(write);
   for (;;) {
     std::optional<Connection::Outcome> outcome;
@@ -46,6 +47,12 @@ Completion WriteProbe::carry_out(const workloads::Operation& write, const Host& 
     auto completion =
         outcome->answered ? script->on_reply(outcome->reply) : script->on_loss(outcome->loss, outcome->why);
     if (completion) return *completion;
+    const std::vector<Host>& hosts = environment_.hosts.hosts();
+    if (const auto node =
+            outcome->answered && !script->redirect().empty() ? host_named(hosts, script->redirect()) : std::nullopt) {
+      connection = environment_.connector.connect(hosts[*node], system_.traits().greeting, 1);
+      continue;
+    }
     if (!outcome->answered || script->new_attempt()) return script->give_up("the node did not answer");
   }
 }

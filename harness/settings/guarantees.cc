@@ -64,6 +64,8 @@ std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& s) {
 Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const System& system) {
   for (const auto& [flag, value] : typed) {
     if (is_in_header(flag, value, s)) continue;
+    if (flag == "key-life" && s.shape.key_life == 1 && s.derived_quorums && order_of(s.cluster) != Order::kEventual)
+      return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
     if (flag == "conflicts") {
       if (auto known = check_word("way to resolve conflicts", value, {"last-write-wins"}); !known) return known;
       const bool registers = data_of(s) == "register" || data_of(s) == "txn-register";

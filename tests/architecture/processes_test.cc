@@ -29,7 +29,8 @@ TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrToIsolateThem) {
     }
   }
   EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "faults/clock_tracer.cc",
-                                          "hosts/local/warden.cc", "lab/sandbox.cc", "mend/part_process.cc"));
+                                          "faults/sync_calls.cc", "hosts/local/warden.cc", "lab/sandbox.cc",
+                                          "mend/part_process.cc"));
 }
 
 }  // namespace

@@ -72,6 +72,16 @@ std::string lacking_evidence(const checkers::Judgement& judgement) {
   return "nothing was judged";
 }
 
+// The kinds of what was not tested, without the examples and units of this one run.
+std::set<std::string> left_out_of(const checkers::Judgement& judgement) {
+  std::set<std::string> kinds;
+  for (const checkers::Result& result : judgement.results) {
+    for (const auto& [what, count] : result.left_out)
+      kinds.insert(what.substr(0, std::min({what.find(';'), what.find(" ("), what.find(", such as")})));
+  }
+  return kinds;
+}
+
 // The work of one worker process: every `settings.jobs`th seed from `first` on.
 void search_seeds(const CampaignSettings& settings, const System& system, uint64_t first, const ParentPipe& parent) {
   const auto step = static_cast<uint64_t>(settings.jobs), runs = static_cast<uint64_t>(settings.runs);
@@ -88,6 +98,7 @@ void search_seeds(const CampaignSettings& settings, const System& system, uint64
     if (!difference.empty()) report("differs", in_one_field(difference));
     if (const std::string lack = lacking_evidence(played->judgement); !lack.empty())
       report("unknown", in_one_field(lack));
+    for (const std::string& what : left_out_of(played->judgement)) report("untested", in_one_field(what));
     std::string results = fmt::format("{}{}{}", played->virtual_time.count(), kField, played->events);
     for (const FailureClass& failure : played->failures) {
       results += fmt::format("{}{}={}", kField, failure.checker, failure.anomaly);
@@ -152,12 +163,14 @@ class SeedSearch {
     const std::string& kind = fields[0];
     const std::string text = fields.size() > 2 ? text_in(fields[2]) : "";
     job.seed = std::stoull(fields[1]);
-    job.playing = kind == "begin" || kind == "differs" || kind == "unknown";
+    job.playing = kind == "begin" || kind == "differs" || kind == "unknown" || kind == "untested";
     if (kind == "differs") {
       if (state_.difference.empty()) state_.difference = fmt::format("seed {}: {}", job.seed, text);
     } else if (kind == "unknown") {
       if (state_.unknown_seeds.empty()) state_.why_unknown = fmt::format("seed {}, {}", job.seed, text);
       state_.unknown_seeds.add(job.seed);
+    } else if (kind == "untested") {
+      ++state_.not_tested[text];
     } else if (kind == "interrupted") {
       state_.interrupted = true;
     } else if (kind == "error") {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <tl/expected.hpp>
@@ -48,8 +49,9 @@ struct CampaignState {
   // finished.
   int64_t consecutive_seeds = 0;
   int64_t failed_seeds = 0;
-  SeedSet unknown_seeds;    // the seeds whose verdict is "unknown"
-  std::string why_unknown;  // why the verdict is unknown, for one of those seeds
+  SeedSet unknown_seeds;                      // the seeds whose verdict is "unknown"
+  std::string why_unknown;                    // why the verdict is unknown, for one of those seeds
+  std::map<std::string, int64_t> not_tested;  // in how many seeds each thing was left out; not kept in search.json
   std::chrono::nanoseconds virtual_time{0};
   uint64_t events = 0;
   std::chrono::nanoseconds search_time{0};

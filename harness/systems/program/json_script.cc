@@ -57,8 +57,9 @@ Value with_integers(const Value& value) {
 // NaN.
 bool claims_success(std::string line) {
   std::erase_if(line, [](char c) { return c == ' ' || c == '\r'; });
-  return line.starts_with('{') && line.ends_with('}') && line.find("\"type\":\"ok\"") != std::string::npos &&
-         line.find("\"value\":") != std::string::npos && line.find("\"type\"") == line.rfind("\"type\"");
+  return line.starts_with('{') && line.ends_with('}') && line.find("}{") == std::string::npos &&
+         line.find("\"type\":\"ok\"") != std::string::npos && line.find("\"value\":") != std::string::npos &&
+         line.find("\"type\"") == line.rfind("\"type\"");
 }
 
 // A store may return the text "5" as the number 5.

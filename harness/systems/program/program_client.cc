@@ -51,8 +51,9 @@ class ProgramConnector::Process {
                                          request.front().substr(1));
     const ssize_t sent = channel_.send(line);
     if (sent != static_cast<ssize_t>(line.size())) {
-      const std::string why = sent < 0 ? std::strerror(errno) : "it does not read its standard input";
-      end();
+      std::string why = sent < 0 ? std::strerror(errno) : "it does not read its standard input";
+      const bool has_gone = sent < 0 && errno == EPIPE;
+      if (std::string how = end(); has_gone) why = std::move(how);
       return lose("client program: " + why, sent <= 0 ? Script::Loss::kNotSent : Script::Loss::kNoAnswer);
     }
     awaits_answer_ = true;

@@ -245,7 +245,7 @@ TEST(FinalReads, ProveNoRecoveryInARunThatWasCutShort) {
   s.phase("main").invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1);
   EXPECT_EQ(finding_of(s, "recovery"), "unknown");
   EXPECT_EQ(finding_of(s.phase("end"), "recovery"), "valid");
-  EXPECT_EQ(not_tested(judge(s.history)), std::vector<std::string>{"nodes that answered no final read (n2, n3): 2"});
+  EXPECT_EQ(not_tested(judge(s.history)).back(), "nodes that answered no final read (n2, n3): 2");
   EXPECT_EQ(finding_of(s.phase("cut-short"), "recovery"), "unknown");
 }
 
@@ -260,6 +260,27 @@ TEST(Polls, InventNothingInALogThatTheyDidNotAskFor) {
   Scenario s = declaring("kafka", {});
   s.invoke(0, "poll", "", Map{{"1", 0}}).ok(0, Map{{"9", List{Value(List{5, 987})}}});
   EXPECT_EQ(finding_of(s, "kafka"), "message from nowhere");
+}
+
+TEST(FinalReads, OfTransactionsMustAgreeUnlessLostDisksExplainIt) {
+  const auto step = [](const char* f, int value) { return List{Value(List{f, 1, value})}; };
+  for (const bool wiped : {false, true}) {
+    Scenario s = declaring("txn-register", {.survives_lost_disks = 0});
+    s.invoke(0, "txn", "", step("w", 1)).invoke(1, "txn", "", step("w", 2)).ok(0).ok(1);
+    if (wiped) strike(s, "disk-lost", {"n1"});
+    s.invoke(9, "txn", "", step("r", 1), finally_through("n1"))
+        .ok(9)
+        .invoke(9, "txn", "", step("r", 2), finally_through("n2"))
+        .ok(9);
+    EXPECT_EQ(finding_of(s, "durability"), wiped ? "unknown" : "final reads differ");
+  }
+}
+
+TEST(FinalReads, MayDifferByWhatAKilledNodeWasAllowedToLose) {
+  Scenario s = declaring("counter", {.survives_kill = false, .survives_lost_disks = 0});
+  strike(s.invoke(0, "add", "k", 1).ok(0), "down", {"n1"});
+  s.invoke(0, "add", "k", 2).ok(0).final_read(9, "k", "n1", 2).final_read(9, "k", "n2", 3);
+  EXPECT_EQ(judge(s.history).verdict, Verdict::kValid);
 }
 
 TEST(JepsensSet, IsJudgedByItsLastRead) {

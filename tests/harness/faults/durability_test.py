@@ -30,6 +30,7 @@ CASES = (
     ("os.rename('d/a', 'd/b')", "d/b", b"a", ""),
     ("os.rename('d/a', 'd/b'); sync('d')", "d/b", b"a", ALL),
     ("os.rename('d/a', 'd/b'); sync('d/b')", "d/b", b"a", "linux mild ext4 xfs"),
+    ("os.rename('d/a', 'd/b'); put('d/new', b'n'); sync('d/new')", "d/b", b"a", "linux mild ext4 xfs"),
     ("os.rename('d/a', 'd/b'); os.system('sync -f .')", "d/b", b"a", ALL),
     ("os.rename('d/a', 'e/a'); sync('d')", "e/a", b"a", ALL),
     ("os.rename('d/a', 'e/a'); sync('e')", "d/a", None, ALL),

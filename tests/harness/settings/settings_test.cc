@@ -82,7 +82,7 @@ TEST(PossibleNemeses, AreAllThatFitTogether) {
         more.push_back(name);
         const bool always = info.in_all == nemesis::Nemesis::InAll::kAlways;
         EXPECT_TRUE(!in || always || (!settings.sim && info.in_all != nemesis::Nemesis::InAll::kNever)) << name;
-        EXPECT_TRUE(in || !always || !fits(more)) << target << " could have " << name << " too";
+        EXPECT_TRUE(in || !always || info.loses_too_many || !fits(more)) << target << " could have " << name << " too";
         EXPECT_TRUE(in || (name != "kill" && name != "pause" && name != "clock")) << target << ' ' << name;
       }
     }

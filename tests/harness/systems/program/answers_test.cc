@@ -48,6 +48,7 @@ TEST(Answers, AValueThatIsNoJsonIsMalformedAndNoStrayLine) {
   const std::string line = R"({"type": "ok", "value": NaN})";
   EXPECT_TRUE(is_answer_line(line));
   EXPECT_FALSE(is_answer_line("DEBUG " + line));
+  EXPECT_FALSE(is_answer_line(R"({"type":"ok","value":1}{"level":"debug"})"));
   EXPECT_EQ(after_line(Data::kCounter, line).fields["malformed"].string(), line);
 }
 
