@@ -43,6 +43,7 @@ class KafkaJudge {
   }
 
   int64_t had_to_be_polled() const { return had_to_be_polled_; }
+  int64_t dropped() const { return dropped_; }
   int64_t lost() const { return lost_; }
   int64_t unjudged() const { return unjudged_; }
 
@@ -61,6 +62,8 @@ class KafkaJudge {
       return;
     }
     ++had_to_be_polled_;
+    dropped_ +=
+        polled && passes != log_.reads.end() && (passes->entries.empty() || passes->entries.front().first > offset);
     if (polled) return;
     ++lost_;
     findings_.add([&] {
@@ -96,7 +99,7 @@ class KafkaJudge {
   const KafkaLog& log_;
   Findings& findings_;
   LogOffsets offsets_;
-  int64_t had_to_be_polled_ = 0, lost_ = 0, unjudged_ = 0;
+  int64_t had_to_be_polled_ = 0, lost_ = 0, unjudged_ = 0, dropped_ = 0;
 };
 
 // Converts a poll of the log `key` to a LogHistory::Read. `from` is the offset that the poll asked for, and the poll
@@ -138,7 +141,7 @@ Result check_kafka(const CheckerInput& input) {
   const Nanos until = killed.value_or(Nanos::max());
   const std::map<std::string, KafkaLog> logs = logs_in(input, until);
   Findings findings;
-  int64_t judged = 0, lost = 0, unjudged = 0, polls = 0;
+  int64_t judged = 0, lost = 0, unjudged = 0, polls = 0, dropped = 0;
   ProgressMeter progress(input.judging, "kafka", logs.size());
   for (const auto& [key, operations] : logs) {
     if (!progress.advance()) break;
@@ -146,6 +149,7 @@ Result check_kafka(const CheckerInput& input) {
     log.judge();
     judged += log.had_to_be_polled();
     lost += log.lost();
+    dropped += log.dropped();
     unjudged += log.unjudged();
     polls += static_cast<int64_t>(operations.reads.size());
   }
@@ -160,6 +164,7 @@ Result check_kafka(const CheckerInput& input) {
     result.summary += "; " + count(others, "contradiction") + " about offsets";
   result.conclude({"messages that had to be polled", judged});
   result.leave_out(LostDisks::kLateOperations, input.operations_after(killed));
+  result.leave_out("messages that were polled once, and are gone at the end", dropped);
   if (!killed && unjudged > 0) result.doubt();
   findings.move_into(result);
   return result;

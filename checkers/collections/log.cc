@@ -37,6 +37,7 @@ struct LogTally {
   int64_t on_some_nodes = 0;  // records that had to be shown, but that only some final reads show
   int64_t reads = 0;          // reads that had to show some record
   int64_t stale_reads = 0;
+  int64_t late = 0;          // records of unknown outcome that the first final read does not show, but a later one
   int64_t unread_logs = 0;   // logs with acknowledged records and without a final read
   int64_t excused_logs = 0;  // logs whose check ends early, because lost disks may have erased them
 };
@@ -118,6 +119,7 @@ class WholeLogJudge {
 
   void note_final_read(const LogHistory::Read& read) {
     const auto shown = records_of(read);
+    if (first_final_ == nullptr || read.operation->returned < first_final_->returned) first_final_ = read.operation;
     final_records_.insert(shown.begin(), shown.end());
     for (Known& known : known_) {
       if (known.by->returned > read.operation->invoked) break;
@@ -131,6 +133,7 @@ class WholeLogJudge {
     int64_t judged = 0;
     for (const Known& known : known_) {
       judged += known.final_reads > 0;
+      tally_.late += !linearizable_ && known.by->final() && known.by != first_final_;
       if (known.missed_by.empty()) continue;
       gone_.insert(known.append->record);
       (final_records_.contains(known.append->record) ? on_some_nodes : lost).push_back(&known);
@@ -215,6 +218,7 @@ class WholeLogJudge {
   const JudgedPart log_;
   LogTally& tally_;
   LogOffsets offsets_;
+  const Operation* first_final_ = nullptr;              // the final read that returned first
   std::vector<Known> known_;                            // in the order in which the records became known
   std::unordered_set<std::string_view> final_records_;  // the records that some final read shows
   std::set<std::string> gone_;                          // the known records that some final read misses
@@ -268,6 +272,7 @@ Result check_log(const CheckerInput& input) {
         fmt::format("; the harness was starved: its timers were {} late", duration(input.history.lateness));
   result.conclude({"records that had to be there at the end", tally.judged});
   result.leave_out("logs that nodes may have lost with their data", tally.excused_logs);
+  result.leave_out("records of unknown outcome that only some final reads show", tally.late);
   if (tally.unread_logs > 0 || in_doubt) result.doubt();
   tally.losses.move_into(result);
   tally.contradictions.move_into(result);

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/common/effects.h"
 #include "checkers/common/looks.h"
 #include "checkers/common/members.h"
 #include "checkers/durability/key_ends.h"
@@ -151,7 +152,18 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
     for (auto each = input.operations.all().begin(); each != input.operations.all().end() && !unused.empty(); ++each) {
       if (!each->final()) unused.erase(each->invocation->fields["node"].string());
     }
-    result.leave_out("nodes without a client before the final reads (see --concurrency)", std::ssize(unused));
+    result.leave_out(
+        fmt::format("nodes without a client ({}; see --concurrency)", join(std::vector(unused.begin(), unused.end()))),
+        std::ssize(unused));
+    const std::vector<const Event*>& faults = input.operations.faults();
+    const auto restart =
+        std::find_if(faults.begin(), faults.end(), [](const Event* fault) { return effect_of(*fault) == Effect::kUp; });
+    const auto follows = [&restart](const Operation& each) {
+      return each.ok() && !each.final() && each.invoked > (*restart)->index;
+    };
+    if (restart != faults.end() && std::none_of(input.operations.all().begin(), input.operations.all().end(), follows))
+      result.leave_out("what nodes do with writes after a restart; nodes",
+                       std::ssize((*restart)->value["nodes"].list()));
   }
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
   if (input.history.test.workload == "lock")

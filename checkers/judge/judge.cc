@@ -5,6 +5,7 @@
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
 #include "checkers/judge/overall.h"
+#include "checkers/judge/unsettled.h"
 
 namespace checkers {
 namespace {
@@ -57,23 +58,6 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
                    std::exchange(result.violations, 0));
   result.summary += "; lost disks may explain it, but the target file has no survives_lost_disks";
   return result;
-}
-
-// What a store promises for the time after the faults does not hold if the harness could not end one of them.
-void doubt_the_end(const CheckerInput& input, std::vector<Result>& results) {
-  const std::vector<const Event*>& faults = input.operations.faults();
-  const bool in_force = std::any_of(faults.begin(), faults.end(), [](const Event* fault) {
-    return (fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
-  });
-  if (!in_force || input.history.test.workload.empty()) return;
-  const std::vector<std::string_view> of_the_end = {"recovery", "convergence", "durability", "cart",
-                                                    "set",      "counter",     "log",        "total-queue"};
-  for (Result& result : results) {
-    if (result.verdict != Verdict::kInvalid || !contains(of_the_end, result.checker)) continue;
-    result.verdict = Verdict::kUnknown;
-    result.violations = 0;
-    result.summary += "; but a fault could not be ended";
-  }
 }
 
 Judgement run_checkers(const CheckerInput& input) {

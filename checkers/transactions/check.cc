@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
+#include "checkers/durability/key_ends.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
 #include "checkers/linear/checks.h"
@@ -135,19 +137,34 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
 }
 
 // No lost disk explains a read of what nobody wrote, or of what was rolled back.
-Result judge_origins(const CheckerInput& input, bool on_lists, const Result& kept) {
-  using enum transactions::Anomaly;
-  const Steps steps = transactions::read_steps(input, on_lists);
-  if (!steps.refused.empty()) return kept;
-  const Facts facts = transactions::facts_of(steps);
-  Account account(steps, asked_for(input));
-  for (const Oddity& oddity : facts.oddities) {
-    if (oddity.anomaly == kGarbageRead || oddity.anomaly == kG1a) account.add(oddity);
+void judge_origins(const CheckerInput& input, Result& result) {
+  if (input.history.test.workload.empty()) return;  // its keys may have had values at first
+  const bool dirty_reads = name_of(asked_for(input)).ends_with("uncommitted");
+  std::set<std::pair<std::string, std::string>> written;
+  for (const Operation& transaction : input.operations.all()) {
+    for (const KeyStep& step : steps_of(transaction)) {
+      if (step.writes && (dirty_reads || !transaction.failed())) written.emplace(step.key, to_json(*step.value));
+    }
   }
-  Result result = result_of(kept.checker, kept.promise);
-  result.summary = "reads after disks were lost";
-  account.move_into(result);
-  return result.verdict == Verdict::kInvalid ? result : kept;
+  Findings findings;
+  for (const Operation& transaction : input.operations.all()) {
+    for (const KeyStep& step : steps_of(transaction)) {
+      if (step.writes || !transaction.ok() || step.value->is_null()) continue;
+      const List shown = step.value->is_list() ? step.value->list() : List(1, *step.value);
+      const auto odd = std::find_if(shown.begin(), shown.end(), [&](const Value& each) {
+        return !written.contains({step.key, to_json(each)});
+      });
+      if (odd == shown.end()) continue;
+      findings.add([&] {
+        return make_witness(
+            "value from nowhere", {&transaction},
+            fmt::format("Let A = {}. It shows {} in key {}, which no transaction wrote that may have committed.",
+                        describe_with_end(transaction), excerpt(to_json(*odd)), step.key));
+      });
+    }
+  }
+  if (findings.count() > 0) result.summary = count(findings.count(), "read") + " showed what no lost disk explains";
+  findings.move_into(result);
 }
 
 // Judges the history only up to the moment when more disks were lost than the store can tolerate. After that moment,
@@ -163,7 +180,8 @@ Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
   Result result = judge_transactions(CheckerInput(before, input.judging), on_lists);
   result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
-  return result.verdict == Verdict::kInvalid ? result : judge_origins(input, on_lists, result);
+  if (result.verdict != Verdict::kInvalid && !input.judging.stopped()) judge_origins(input, result);
+  return result;
 }
 
 }  // namespace

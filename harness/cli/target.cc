@@ -116,6 +116,11 @@ class TargetCheck {
     for (const auto& trial : trials) {
       if (auto kept = trial->read_and_judge(terminal); !kept) return kept;
     }
+    for (const auto& [node, log] : session_.testbed().logs()) {
+      const std::string report = crash_report(log, system_.traits().log_findings);
+      if (!report.empty() && session_.first_crashed().empty())
+        return trouble(kBadArguments, fmt::format("without any fault the log of {} says: {}", node, report));
+    }
     if (session_.first_crashed().empty()) return {};
     return trouble(kHarnessFailed,
                    fmt::format("node {} ended by itself: it must run until it is stopped", session_.first_crashed()));

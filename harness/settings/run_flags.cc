@@ -142,6 +142,12 @@ tl::expected<RunSettings, std::string> settings_of(const TypedFlags& typed, cons
   s.live = s.live || s.fail_fast;
   s.all_nemeses = s.nemeses == std::vector<std::string>{"all"};
   if (s.all_nemeses) s.nemeses = possible_nemeses(s, system, &s.nemeses_left_out);
+  if (s.schedule && is_typed("nemesis")) {
+    for (const std::string& word : words_of(s.schedule->header)) {
+      if (word.starts_with("nemesis=") && word != "nemesis=" + typed.at("nemesis"))
+        s.nemeses_left_out = {typed.at("nemesis") + " (the schedule has faults of its own)"};
+    }
+  }
   s.cluster.spares = spares_needed(s);
   if (system.can(Capability::kStandardStreams) && s.cluster.program.empty()) {
     return tl::unexpected(fmt::format("--target {} needs --bin PROGRAM: the node, as ./node.py", s.target));

@@ -283,6 +283,15 @@ TEST(FinalReads, MayDifferByWhatAKilledNodeWasAllowedToLose) {
   EXPECT_EQ(judge(s.history).verdict, Verdict::kValid);
 }
 
+TEST(FinalReads, ProveNoLossOfAKeyThatHasOnlyJustComeBack) {
+  for (const int waited : {1, 11}) {
+    Scenario s = declaring("counter", {});
+    s.invoke(0, "add", "k", 1).ok(0).invoke(9, "read", "k", {}, finally_through("n1")).fail(9);
+    s.wait(std::chrono::seconds(waited)).final_read(9, "k", "n1", 0);
+    EXPECT_EQ(check(s.history, "counter").verdict, waited == 1 ? Verdict::kUnknown : Verdict::kInvalid);
+  }
+}
+
 TEST(JepsensSet, IsJudgedByItsLastRead) {
   Scenario s = elsewhere();
   s.invoke(0, "add", "", 1).ok(0).invoke(0, "add", "", 2).ok(0).read(0, "", List{Value(1)});
