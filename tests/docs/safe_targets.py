@@ -31,7 +31,10 @@ class Row:
     conda: str = ""  # the folder of its server, if Debian has no package
 
 
-NO_SYNC = {"power-loss": "NATS 2.9 cannot sync before it acknowledges"}
+OLD_NATS = {
+    "partition": "a leader of NATS 2.9 that was cut off may keep other messages than its successor (docs/findings.md)",
+    "power-loss": "NATS 2.9 cannot sync before it acknowledges",
+}
 NO_DISK = dict.fromkeys(("kill", "power-loss"), "it has no disk")
 
 TABLE = [
@@ -39,9 +42,9 @@ TABLE = [
     Row("etcd/etcd", "lin-kv"),
     Row("galera/safe", "append"),
     Row("mongodb/majority", "append", conda="build/conda/mongodb-4.2.6"),
-    Row("nats/nats", "register", NO_SYNC),
+    Row("nats/nats", "register", OLD_NATS),
     Row("nats/sync-always", "register"),
-    Row("nats-log/nats-log", "log", NO_SYNC),
+    Row("nats-log/nats-log", "log", OLD_NATS),
     Row("one-leader/one-leader", "register"),
     Row("postgresql/postgresql", "bank"),
     Row("postgresql/replica", "append"),
