@@ -9,6 +9,8 @@ chmod a+rx "$scratch"
 mkdir lab handed-in
 cp -r "$lab/02-unique-names" lab
 sed -i 's/^runs = .*/runs = 2/' lab/*/exercise.toml
+# Partitions do nothing to nodes that never talk, so that step needs enough runs to draw a pause.
+sed -i '/^points = 3/{n;s/.*/runs = 6/}' lab/*/exercise.toml
 reference=$scratch/lab/02-unique-names/solutions/python
 grade=("$harness" lab grade 2 --lab "$scratch/lab")
 cd handed-in

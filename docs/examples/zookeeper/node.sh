@@ -15,10 +15,6 @@ maxClientCnxns=0
 admin.enableServer=false
 $(echo "$servers" | tr , '\n' | sed 's/^n/server./')
 END
-# ZooKeeper renames its files of epochs without a sync of their folder, and does not start if a power cut undoes that for
-# acceptedEpoch alone. This completes the rename, as ZooKeeper itself does for currentEpoch.
-epoch=$data/version-2/acceptedEpoch
-if [ -s "$epoch.tmp" ] && [ "$(cat "$epoch.tmp")" -gt "$(cat "$epoch")" ]; then mv "$epoch.tmp" "$epoch"; fi
 # ZooKeeper looks up the names of its peers, and would wait 5 s for a name server. This keeps it from asking one.
 export RES_OPTIONS=attempts:0
 exec java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \

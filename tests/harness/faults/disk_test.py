@@ -83,7 +83,7 @@ class Disk(NodeTest):
     def test_a_sync_covers_its_own_file_only(self) -> None:
         self.do("put('other', b'lost'); put('log', b'synced', sync=True)")
         self.cut_power()
-        self.assertEqual(self.files(), {"log": b"synced"})
+        self.assertEqual(self.files(), {"log": b"synced", "other": b""})
 
     def test_a_power_cut_undoes_changes_of_folders(self) -> None:
         self.do("os.mkdir('d'); put('d/a', b'a', sync=True); put('b', b'b', sync=True); put('c', b'c', sync=True)")
