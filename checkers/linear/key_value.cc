@@ -17,7 +17,7 @@ using KeyValueCalls = std::vector<KeyValueCall>;
 
 // Stores differ in these things, and a history shows them only by example.
 struct Conventions {
-  enum class Append { kNothing, kOldValue, kNewValue } append_returns = Append::kNothing;
+  enum class Append { kNothing, kOldValue, kNewValue, kLength } append_returns = Append::kNothing;
   bool versions = false;      // each write adds 1 to the key's version
   bool delete_tells = false;  // "true" means that the key existed, and not only that it is gone
 };
@@ -33,8 +33,9 @@ class KeyValueModel : public StepModel {
       const List& state = each.list().front().list();
       const KeyValueCall& call = calls_[static_cast<size_t>(each.list().back().integer())];
       if (function == "step") {
-        results.push_back(allows(call, state[0], state[1].integer()) ? after(call, state[0], state[1].integer())
-                                                                     : List());
+        List next = allows(call, state[0], state[1].integer()) ? after(call, state[0], state[1].integer()) : List();
+        if (call.maybe) next.push_back(state);
+        results.push_back(std::move(next));
       } else if (function == "describe_state") {
         results.push_back((state[0].is_null() ? "nothing" : to_json(state[0])) +
                           (conventions_.versions ? " at version " + to_json(state[1]) : ""));
@@ -60,8 +61,11 @@ class KeyValueModel : public StepModel {
   }
 
   bool allows_append(const KeyValueCall& call, const std::string& old) const {
-    if (call.answer.is_int()) return call.answer.integer() == std::ssize(old) + std::ssize(call.value.string());
+    const int64_t length = std::ssize(old) + std::ssize(call.value.string());
+    if (call.answer.is_int()) return call.answer.integer() == length;
     if (call.unknown || conventions_.append_returns == Conventions::Append::kNothing) return true;
+    if (conventions_.append_returns == Conventions::Append::kLength)
+      return call.answer.string() == std::to_string(length);
     return call.answer.string() ==
            (conventions_.append_returns == Conventions::Append::kOldValue ? old : old + call.value.string());
   }
@@ -72,6 +76,7 @@ class KeyValueModel : public StepModel {
       case kGet:
         return shows(held, call.value) && right_version;
       case kPut:
+        if (call.no_key && !held.is_null()) return false;
         return right_version != call.refused && (call.answer.is_null() || call.answer.integer() == version + 1);
       case kDelete:
         return !conventions_.delete_tells || !(call.answer.is_bool() || call.answer.is_int()) ||
@@ -99,18 +104,31 @@ class KeyValueModel : public StepModel {
 
 Conventions conventions_of(const KeyValueCalls& calls) {
   Conventions found;
-  int64_t new_values = 0, old_values = 0;
   for (const KeyValueCall& call : calls) {
     found.versions |= call.version.has_value();
     found.delete_tells |= call.verb == KeyValueVerb::kDelete && (call.refused || call.answer.is_int());
+  }
+  return found;
+}
+
+// What the answers of appends may be, the most likely first. If the same text is appended again, the old value ends
+// with it too. In CSV, a length cannot be told from a text of digits.
+std::vector<Conventions::Append> meanings_of_appends(const KeyValueCalls& calls) {
+  using enum Conventions::Append;
+  int64_t answers = 0, new_values = 0, numbers = 0;
+  for (const KeyValueCall& call : calls) {
     if (call.verb != KeyValueVerb::kAppend || linear::only_acknowledges(call.value, call.answer) ||
         call.answer.is_int())
       continue;
-    ++(call.answer.string().ends_with(call.value.string()) ? new_values : old_values);
+    ++answers;
+    new_values += call.answer.string().ends_with(call.value.string());
+    numbers += call.answer.string().find_first_not_of("0123456789") == std::string::npos;
   }
-  if (new_values + old_values > 0)
-    found.append_returns = new_values > old_values ? Conventions::Append::kNewValue : Conventions::Append::kOldValue;
-  return found;
+  if (answers == 0) return {kNothing};
+  std::vector meanings{kOldValue};
+  if (numbers == answers) meanings.insert(meanings.begin(), kLength);
+  if (2 * new_values > answers) meanings.insert(meanings.begin(), kNewValue);
+  return meanings;
 }
 
 enum class Versions { kCountWrites, kPartOfValue, kUnclear };
@@ -118,12 +136,13 @@ enum class Versions { kCountWrites, kPartOfValue, kUnclear };
 // Compares the versions of puts with those that gets show for the same values.
 Versions meaning_of_versions(const KeyValueCalls& calls) {
   std::map<std::string, std::set<int64_t>> by_value, by_key;
-  bool from_zero = false;
+  bool from_zero = false, only_zero = true;
   for (const KeyValueCall& put : calls) {
     if (put.verb != KeyValueVerb::kPut || !put.version || put.refused) continue;
     by_value[to_json(List{put.key, put.value})].insert(*put.version);
     by_key[put.key.string()].insert(*put.version);
     from_zero |= put.version == 0;
+    only_zero &= put.version == 0;
   }
   int64_t counted = 0, same = 0, other = 0;
   bool leaps = false;  // a put expects a version that a get has shown, but that counting cannot have made
@@ -136,7 +155,8 @@ Versions meaning_of_versions(const KeyValueCalls& calls) {
     const std::set<int64_t>& expected = by_key[get.key.string()];
     leaps |= *get.version > 0 && expected.contains(*get.version) && !expected.contains(*get.version - 1);
   }
-  if (same > counted) return Versions::kPartOfValue;
+  // A store that forgets to count also shows the versions that were put: its clients never get beyond 0.
+  if (same > counted) return only_zero ? Versions::kUnclear : Versions::kPartOfValue;
   return from_zero && !leaps && counted >= other ? Versions::kCountWrites : Versions::kUnclear;
 }
 
@@ -197,22 +217,20 @@ Result check_key_value(const CheckerInput& input, linear::StepHistory history) {
   for (linear::Item& item : history.items) {
     if ((*calls)[static_cast<size_t>(item.needs)].unknown) item.returned = linear::kOpen;
   }
-  using Append = Conventions::Append;
-  const auto check = [&](const Conventions& conventions) {
+  constexpr const char* kAppendWords[] = {"", "; append returns the old value", "; append returns the new value",
+                                          "; append returns the length"};
+  Conventions conventions = conventions_of(*calls);
+  std::vector<Result> refuted;
+  for (const Conventions::Append meaning : meanings_of_appends(*calls)) {
+    conventions.append_returns = meaning;
     KeyValueModel model(*calls, conventions);
     Result result = check_by_steps(input, history, model, List{input.judging.initial.value_or(Value()), 0});
-    if (conventions.append_returns != Append::kNothing)
-      result.summary +=
-          fmt::format("; append returns the {} value", conventions.append_returns == Append::kOldValue ? "old" : "new");
+    result.summary += kAppendWords[static_cast<size_t>(meaning)];
     if (conventions.versions) result.summary += "; a put needs the version that it names, and adds 1";
-    return result;
-  };
-  Conventions conventions = conventions_of(*calls);
-  Result result = check(conventions);
-  if (result.verdict != Verdict::kInvalid || conventions.append_returns != Append::kNewValue) return result;
-  conventions.append_returns = Append::kOldValue;  // if the same text is appended again, the old value ends with it too
-  Result other = check(conventions);
-  return other.verdict == Verdict::kInvalid ? result : other;
+    if (result.verdict != Verdict::kInvalid) return result;
+    refuted.push_back(std::move(result));
+  }
+  return refuted.front();
 }
 
 }  // namespace checkers

@@ -36,11 +36,13 @@ bool read_answer(const Value& input, const Value& output, KeyValueCall& call) {
   }
   if (call.verb == kPut) {
     if (!call.version || acknowledges) return acknowledges;
-    call.unknown = is_word_of(word, " errmaybe maybe ");
+    call.unknown = word == "maybe";
+    call.maybe = word == "errmaybe";
+    call.no_key = word == "errnokey";
     call.refused = output.is_bool() || is_word_of(word, " errversion errnokey conflict ");
     const Value* version = has_version(output) || output.map().size() == 1 ? part_named(output, " version ") : &output;
     if (version != nullptr && version->is_int()) call.answer = *version;
-    return call.unknown || call.refused || call.answer.is_int();
+    return call.unknown || call.maybe || call.refused || call.answer.is_int();
   }
   // Where values are numbers, 0 and 1 might be the value that was found.
   const bool says_whether = output.is_bool() || (!call.value.is_int() && (output == Value(0) || output == Value(1)));

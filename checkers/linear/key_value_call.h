@@ -18,6 +18,8 @@ struct KeyValueCall {
   std::optional<int64_t> version = {};  // which a put expects, or a get returned
   bool unknown = false;                 // its outcome
   bool refused = false;                 // its condition did not hold; of a delete: there was nothing
+  bool no_key = false;                  // it was refused because the key is absent
+  bool maybe = false;                   // it has returned, but does not say whether it was refused
   Value answer = {};                    // what it returned beyond that
 };
 

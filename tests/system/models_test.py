@@ -75,6 +75,10 @@ class KeyValue(InFolder):
             ([("putIfAbsent", "a", None)], "putIfAbsent", "a", "a", None),
             ([], "cas", [None, "a"], True, False),
             ([PUT], "append", "bc", 3, 2),
+            ([PUT], "append", "bc", "3", "2"),
+            ([("put", "7", None)], "append", "8", "7", "9"),
+            (versions, "put", at("b", 5), "ErrVersion", "ErrNoKey"),
+            ([*versions, ("put", at("b", 1), "ErrMaybe"), versions[1]], "get", None, at("a", 1), at("b", 2)),
             ([PUT], "cas", ["a", "b"], True, False),
             ([("write", 1, 1)], "cas", [2, 3], False, True),
             ([("put", 1, None)], "CompareAndSwap", {"from": 2, "to": 3}, False, True),
@@ -98,7 +102,8 @@ class KeyValue(InFolder):
         for field, value in (("error", "timeout"), ("mode", "NX"), ("version", 0)):
             self.assertIn(field, self.check(UNKNOWN, [PUT, ("put", "b", None, {field: value}), GET]))
         self.assertIn("answer", self.check(UNKNOWN, [("put", "a", "before"), GET]))
-        self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", 17))]))
+        for version in (0, 17):
+            self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", version))]))
         self.assertIn("returns false", self.check(UNKNOWN, [("acquire", None, True), ("acquire", None, False)], "--model=mutex"))
         self.assertIn('not tested the field "table"', self.check(VALID, [(*PUT, {"table": 1}), GET], "--model=kv"))
         self.check(VALID, [(*PUT, {"node": "n1", "latencyMs": 3, "request_id": 7}), GET])
