@@ -1,4 +1,5 @@
-# Runs .ci/run on every change. A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
+# Runs .ci/run on every change, and each week all long tests and a build file by file.
+# A tag such as v0.2 also publishes the Debian packages and the tarball as a release.
 name: CI
 
 on:
@@ -6,6 +7,8 @@ on:
     branches: [main]
     tags: ['v*']
   pull_request:
+  schedule:
+    - cron: '17 2 * * 6'
 
 permissions:
   contents: read
@@ -13,7 +16,11 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    strategy:
+      fail-fast: false
+      matrix: # the long tests take more time than one job gets
+        part: ${{ fromJSON(github.event_name == 'schedule' && '[1, 2, 3, 4]' || '[0]') }}
     container:
       image: debian:12
       options: --privileged --init # the tests make namespaces, firewall rules and mounts
@@ -33,7 +40,12 @@ jobs:
           path: ~/.cache/ccache
           key: ccache-${{ github.sha }}
           restore-keys: ccache-
-      - run: .ci/run
+      - if: matrix.part == 0
+        run: .ci/run
+        env:
+          CI_TURN: ${{ github.run_number }}
+      - if: matrix.part > 0
+        run: .ci/weekly ${{ matrix.part }} 4
       - if: startsWith(github.ref, 'refs/tags/')
         run: cmake/release.sh build/packages
       - if: startsWith(github.ref, 'refs/tags/')

@@ -8,6 +8,7 @@ Exit codes: 0 all runs are valid; 1 one is not; 77 all runs are valid, but some 
 
 import argparse
 import itertools
+import os
 import re
 import shutil
 import subprocess
@@ -116,7 +117,8 @@ def main() -> int:
     parser.add_argument("--only", default="", metavar="REGEX", help='only the cells that match, as in "etcd/etcd pause"')
     parser.add_argument("--store", type=Path, default=TREE / "store/safe-targets", help="folder for the runs")
     flags, codes = parser.parse_args(), []
-    for seed, row, fault in itertools.product(flags.seed, TABLE, FAULTS):
+    rows = TABLE[int(os.environ["TEST_SAMPLE"]) % 5 :: 5] if "TEST_SAMPLE" in os.environ else TABLE
+    for seed, row, fault in itertools.product(flags.seed, rows, FAULTS):
         if re.search(flags.only, f"{row.target} {fault}"):
             code, outcome = check(row, fault, seed, flags)
             print(f"{row.target} {fault}, seed {seed}: {outcome}", flush=True)

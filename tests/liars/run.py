@@ -14,6 +14,7 @@ The folder of a run with a wrong verdict is kept.
 """
 
 import json
+import os
 import random
 import re
 import shutil
@@ -118,6 +119,8 @@ match sys.argv[1:]:
         sys.exit(not (has_every(program, "workloads", workloads) and has_every(program, "nemeses", set(NEMESES))))
     case [program, "--crossed" | "--awkward" as side, wanted, *sample]:
         chosen = [each for each in under_each_nemesis(side == "--awkward") if re.search(wanted, str(each))]
+        if wanted[1:-1] in ROWS and "TEST_SAMPLE" in os.environ:  # a whole row takes too long for CI
+            sample = ["4", os.environ["TEST_SAMPLE"]]
         sys.exit(not try_cases(program, random.Random(sample[1]).sample(chosen, int(sample[0])) if sample else chosen))
     case [program, row_name, *lies]:
         sys.exit(not try_row(program, row_name, lies))

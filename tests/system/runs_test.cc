@@ -50,8 +50,16 @@ class Runs : public testing::TestWithParam<Case> {};
 TEST_P(Runs, OfTheCorrectNodeAreValid) { expect_valid(GetParam(), 1, "6s"); }
 
 class LongRuns : public testing::TestWithParam<Case> {};
+// CI tries one of the seeds (.ci/tests.py).
+void expect_valid_for_seeds(const Case& run, int seeds, const char* time) {
+  const char* sample = std::getenv("TEST_SAMPLE");
+  for (int seed = 1; seed <= seeds; ++seed) {
+    if (sample == nullptr || seed == 1 + std::stoi(sample) % seeds) expect_valid(run, seed, time);
+  }
+}
+
 TEST_P(LongRuns, OfTheCorrectNodeAreValidForFiveSeeds) {
-  for (int seed = 1; seed <= 5; ++seed) expect_valid(GetParam(), seed, "20s");
+  expect_valid_for_seeds(GetParam(), 5, "20s");
 }
 
 std::string name_of(const testing::TestParamInfo<Case>& tested) { return tested.param.name; }
@@ -121,7 +129,7 @@ class LongMatrix : public testing::TestWithParam<Combination> {};
 TEST_P(LongMatrix, OfTheCorrectNodeIsValidForTenSeeds) {
   const Combination& c = GetParam();
   const Case run{"", {"--workload", c.workload, "--nemesis", c.nemesis, "--storage", c.storage}};
-  for (int seed = 1; seed <= 10; ++seed) expect_valid(run, seed, "8s");
+  expect_valid_for_seeds(run, 10, "8s");
 }
 INSTANTIATE_TEST_SUITE_P(Real, LongMatrix, testing::ValuesIn(all_combinations()),
                          [](const testing::TestParamInfo<Combination>& tested) {

@@ -6,6 +6,7 @@ The workloads take turns. The folder of a run that fails is kept.
 """
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -17,6 +18,8 @@ from pathlib import Path
 WORKLOADS = ("cart", "counter", "register", "set")
 SIDE_BY_SIDE = 4
 harness, storage, mode, *seeds = sys.argv[1:]
+if "TEST_SAMPLE" in os.environ:
+    seeds = [str(1 + int(os.environ["TEST_SAMPLE"]) % 10)]
 
 
 def passes(seed: int) -> bool:

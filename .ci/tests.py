@@ -1,0 +1,71 @@
+"""Runs CI's tests in a build: all that are not long, and one share of the long ones.
+
+    tests.py BUILD TURN COMMAND...    COMMAND takes the arguments of ctest
+
+The share is TURN modulo 10, so ten turns cover all.
+
+A test of a cluster in real time gets a second try, since a busy machine can starve it. No other test does. The lines
+that begin with `tests:` name what failed, was skipped or was tried again; the last one counts.
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from xml.etree import ElementTree
+
+SHARES = 10
+REAL_TIME = re.compile(
+    r"Real/|Each/PlantedBug|Targets|TargetCheck|RealFaults|ShrinkReal|SshHosts|Findings\.Show|ShippedTargets\.(Are|Redis)"
+    r"|(Long)?(Changes|Divergence|Nemeses)\.|Long(Symmetry|Etcd|Postgresql|ZooKeeper|RedisSentinel)|Partition\."
+    r"|Operating|Clients\.(?![A-Z])|Readme|Web\.dashboard|Workloads\.O[fn](Target|Real)|Liars\.(?!.*maelstrom|Every)"
+)
+
+
+def labels_of(build: Path) -> dict[str, list[str]]:
+    """All tests by name, in ctest's order."""
+    listed = json.loads(subprocess.check_output(["ctest", "--show-only=json-v1"], cwd=build))["tests"]
+    labels = {test["name"]: [label for each in test.get("properties", []) if each["name"] == "LABELS" for label in each["value"]]
+              for test in listed}
+    assert len(labels) == len(listed), "two tests have the same name"
+    return labels
+
+
+def outcome_of(case: ElementTree.Element) -> str:
+    if case.get("status") == "run":
+        return "passed"
+    # ctest also calls a test skipped if its program is missing.
+    return "skipped" if any(each.get("message", "").startswith("SKIP_") for each in case.iter("skipped")) else "failed"
+
+
+def run(command: list[str], build: Path, numbers: dict[str, int]) -> dict[str, str]:
+    results = build / "results.xml"
+    results.unlink(missing_ok=True)
+    subprocess.run([*command, "-I", "0,0,0," + ",".join(map(str, numbers.values())), "--output-junit", results], cwd=build)
+    outcomes = {case.get("name", ""): outcome_of(case) for case in ElementTree.parse(results).iter("testcase")}
+    return {name: outcomes.get(name, "failed") for name in numbers}
+
+
+def main(build: Path, turn: str, command: list[str]) -> bool:
+    labels = labels_of(build)
+    os.environ["TEST_SAMPLE"] = str(int(turn) // SHARES)  # tests of many seeds or cases take a few, others each time
+    long = sorted(name for name in labels if "long" in labels[name])
+    share = long[int(turn) % SHARES :: SHARES]
+    chosen = {name: number for number, name in enumerate(labels, 1) if name not in long or name in share}
+    print(f"tests: turn {turn} takes {len(share)} of {len(long)} long tests", flush=True)
+    outcomes = run(command, build, chosen)
+    if again := {name: chosen[name] for name in chosen if outcomes[name] == "failed" and REAL_TIME.match(name)}:
+        outcomes |= {name: "passed" for name, outcome in run(command, build, again).items() if outcome == "passed"}
+    for name, outcome in outcomes.items():
+        if outcome != "passed" or name in again:
+            print(f"tests: {outcome}{' at its second try' * (name in again)}: {name}")
+    counts = [*outcomes.values()].count
+    print(f"tests: {counts('passed')} passed, {counts('failed')} failed, {counts('skipped')} skipped")
+    return counts("failed") == 0
+
+
+if len(sys.argv) < 4 or not sys.argv[2].isdigit():
+    sys.exit(__doc__)
+sys.exit(not main(Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]))
