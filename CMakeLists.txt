@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(dynamocs VERSION 0.1 LANGUAGES CXX)
+project(dynamocs VERSION 0.4.0 LANGUAGES CXX)
 
 include(cmake/Optimisation.cmake)
 if(NOT PROJECT_IS_TOP_LEVEL)
@@ -17,6 +17,8 @@ add_subdirectory(checkers)
 add_subdirectory(workloads)
 add_subdirectory(nemesis)
 add_subdirectory(harness)
+add_subdirectory(lab/program)
+add_subdirectory(tests/bench)
 link_first(node_core node_runtime history_formats checkers workloads nemesis harness_base harness_world harness_systems
   harness_lib harness_search harness_reconcile harness_bench)
 

@@ -1,12 +1,14 @@
-# The rules of `cmake --install`, in two components: the programs with their manual, and the library of checkers. Only
-# targets that `harness` depends on are installed, so that `bin/harness version` builds all of them.
+# The rules of `cmake --install`, in two components: the programs with their manual, and the library of checkers. The
+# target `programs`, which `bin/harness version` builds, has all that is installed.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
 set(scripts ${PROJECT_SOURCE_DIR}/cmake)
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
-install(TARGETS harness harness-agent harness-faults dynamo-node RUNTIME COMPONENT programs)
+set(programs harness harness-agent harness-faults harness-lab harness-bench dynamo-node)
+add_custom_target(programs DEPENDS ${programs})
+install(TARGETS ${programs} RUNTIME COMPONENT programs)
 install(DIRECTORY docs/examples/models DESTINATION share/dynamocs USE_SOURCE_PERMISSIONS COMPONENT programs)
 # The target files that go by name (harness/systems/all.cc).
 foreach(target etcd galera mongodb nats nats-log postgresql redis-cluster redis-everysec redis-sentinel sqlite zookeeper)
@@ -26,7 +28,7 @@ install(TARGETS checkers history_formats EXPORT dynamocs
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/dynamocs COMPONENT library
   INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/dynamocs)
 install(EXPORT dynamocs NAMESPACE dynamocs:: FILE dynamocs-targets.cmake DESTINATION ${package_folder} COMPONENT library)
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/dynamocs-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/dynamocs-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${scripts}/dynamocs-config.cmake ${PROJECT_BINARY_DIR}/dynamocs-config-version.cmake
   DESTINATION ${package_folder} COMPONENT library)
 install(CODE "

@@ -1,4 +1,5 @@
 # Spends the compiler's time where the programs spend theirs.
+option(DYNAMOCS_BUILD_SOONER "Leave cold code unoptimised; the presets do, but not that of packages" OFF)
 
 # For hot code made of tiny functions, which both compilers inline too little by default. With more
 # inlining g++ warns of impossible overflows inside fmt and the standard library, so those warnings are turned off.
@@ -18,7 +19,9 @@ else()
   set(LIGHT_OPTIMISATION -O0)
 endif()
 function(optimise_lightly target)
-  target_compile_options(${target} PRIVATE ${LIGHT_OPTIMISATION})
+  if(DYNAMOCS_BUILD_SOONER)
+    target_compile_options(${target} PRIVATE ${LIGHT_OPTIMISATION})
+  endif()
 endfunction()
 
 # cold_sources(LIBRARY FILE…): like target_sources(), for the cold files of a library whose other files are hot.
@@ -38,6 +41,9 @@ endfunction()
 # copy that it meets. So every program that uses such a library gets its hot files as link options, which precede even
 # the program's own files. all.cc is left out, because a program may bring its own table instead.
 function(link_first)
+  if(NOT DYNAMOCS_BUILD_SOONER)
+    return()
+  endif()
   foreach(library IN LISTS ARGN)
     target_link_options(${library} INTERFACE "$<BUILD_INTERFACE:$<FILTER:$<TARGET_OBJECTS:${library}>,EXCLUDE,/all.cc>>")
   endforeach()

@@ -1,6 +1,6 @@
-# Precompiles the libraries' headers that nearly every source includes. Only clang's unity builds do that, so the other
-# builds notice a missing #include. A target stays out by the property DISABLE_PRECOMPILE_HEADERS.
-if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang OR NOT CMAKE_UNITY_BUILD)
+# Precompiles the libraries' headers that nearly every source includes. Only clang's builds do that, so those of
+# g++ notice a missing #include. A target stays out by the property DISABLE_PRECOMPILE_HEADERS.
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang)
   return()
 endif()
 

@@ -42,4 +42,4 @@ cmake --preset release -B "$build" -D DYNAMOCS_TESTS=OFF -D CMAKE_SYSTEM_NAME=Li
   -D CMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER "$@"
 remove_stale_precompiled
 one_job_per_processor
-cmake --build "$build" --target harness dynamo-node -- -k 0
+cmake --build "$build" --target programs -- -k 0

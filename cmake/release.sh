@@ -8,12 +8,12 @@ self=$(readlink -f "${BASH_SOURCE[0]}")
 mkdir -p "$1"
 folder=$(readlink -f "$1")
 
-build_release harness dynamo-node
-install_packages deb
-(cd "$release" && cpack -G DEB -D "CPACK_OUTPUT_FILE_PREFIX=$folder") >&2
+install_packages run deb
+build_preset package programs || die "the build failed, see above"
+(cd "$root/build/package" && cpack -G DEB -D "CPACK_OUTPUT_FILE_PREFIX=$folder") >&2
 read -r _ glibc < <(getconf GNU_LIBC_VERSION)
 if dpkg --compare-versions "$glibc" le 2.36; then # Debian 12
-  "$root/cmake/tarball.sh" "$release" "$folder"
+  "$root/cmake/tarball.sh" "$root/build/package" "$folder"
 else
   say "no tarball: programs built with glibc $glibc do not run on Ubuntu 22.04. Make it on Debian 12"
 fi

@@ -22,16 +22,17 @@ die() {
 
 [[ $OSTYPE == linux* ]] || die "this needs Linux. With Docker: docker compose run --rm dynamocs (see docs/laptops.md)"
 
-# The time of a program's stamp is the start of its last successful build.
+# The time of a target's stamp is the start of its last successful build.
 stamp_of() { printf '%s/.%s-built' "$release" "$1"; }
 
-# up_to_date PROGRAM: true if it and the node are at least as new as all their sources. This runs at every start, so it
+# up_to_date TARGET: true if it and the node are at least as new as all their sources. This runs at every start, so it
 # is only one `find`. That also looks at directories, whose times show that files were added or removed.
 up_to_date() {
   local newer stamp
   stamp=$(stamp_of "$1")
-  [[ -x $release/bin/$1 && -x $release/bin/dynamo-node && -e $stamp ]] || return 1
-  newer=$(cd "$root" && find node checkers workloads nemesis harness cmake CMakeLists.txt CMakePresets.json \
+  [[ -x $release/bin/harness && -x $release/bin/dynamo-node && -e $stamp ]] || return 1
+  [[ ! $root/.git/logs/HEAD -nt $stamp ]] || return 1 # the programs know their commit
+  newer=$(cd "$root" && find node checkers workloads nemesis harness lab/program tests/bench cmake CMakeLists.txt CMakePresets.json \
     -newer "$stamp" -print -quit) && [[ -z $newer ]]
 }
 
@@ -79,11 +80,22 @@ install_packages() {
   } >&2 || die "apt-get failed; to see why: ${install[*]}"
 }
 
+# clang builds the tree sooner than g++. CMake reads CXX only the first time.
+usual_compiler() { type -P clang++-19 || type -P clang++; }
+
+# build_preset PRESET TARGET…: builds in build/PRESET.
+build_preset() (
+  cd "$root" || return
+  remove_stale_precompiled
+  one_job_per_processor
+  [[ build/$1/build.ninja -nt CMakePresets.json ]] || CXX=${CXX:-$(usual_compiler)} cmake --preset "$1" || return
+  cmake --build "build/$1" --target "${@:2}"
+) >&2
+
 # configure TARGET…: the tests are left out until they are first wanted, and so are the packages that they need.
 configure() {
   local cache=$release/CMakeCache.txt had=OFF tests
-  # clang builds the tree sooner than g++. CMake reads CXX only the first time.
-  local -x CXX=${CXX:-$(type -P clang++-19 || type -P clang++)}
+  local -x CXX=${CXX:-$(usual_compiler)}
   cd "$root" || return
   ! grep -qsx "DYNAMOCS_TESTS:BOOL=ON" "$cache" || had=ON
   [[ $1 == all ]] && tests=ON || tests=$had
@@ -117,10 +129,10 @@ release_is_writable() {
 }
 
 # Installs, configures and builds the given targets in build/release; one caller at a time, the others wait. The first
-# target is harness, harness-basic, harness-agent or all.
+# target is harness, programs or all.
 build_release() {
   local stamp
-  stamp=$(stamp_of "${1/#all/harness}")
+  stamp=$(stamp_of "${1/#all/programs}")
   release_is_writable || die "cannot build: $(id -un) may not write $release"
   mkdir -p "$release"
   (
@@ -131,8 +143,8 @@ build_release() {
     if [[ $1 != all ]] && up_to_date "$1"; then exit; fi # another caller built them while we waited
     # 9>&-: a daemon that a package starts would otherwise hold the lock for ever.
     case $1 in
-      harness-basic | harness-agent) install_packages run ;;
-      harness) install_packages run lab ;;
+      harness) install_packages run ;;
+      programs) install_packages run lab ;;
       all) install_packages run lab test ;;
     esac 9>&-
     # The stamp is made before the build, so that a file that changes during the build counts as newer.

@@ -35,8 +35,10 @@ constexpr int kUnknown = 2;
 constexpr const char* kCheckExamples = R"(Examples
   harness check store/latest
       The verdict of a run again, from its history alone.
-  harness check history.edn --checker linearizable --model cas-register --initial 0
-      A history of Jepsen's. Without --checker, the checkers that fit its operations run.
+  harness check history.edn --checker linearizable --model cas-register \
+    --initial 0
+      A history of Jepsen's. Without --checker, the checkers that fit its
+      operations run.
   zcat big.jsonl.gz | harness check - --threads 4 --time-budget 5m
   harness check history.edn --explain
       Each violation with the lines of the history that contradict each other.
@@ -48,12 +50,15 @@ constexpr const char* kCheckExamples = R"(Examples
   harness check history.jsonl --model snapshot-isolation
       Transactions, and what their store promises: docs/transactions.md.
 
-Models of keys: register, cas-register, multi-register, list-append, mutex, reentrant-mutex, kv. Of transactions:
-strict-serializable, serializable, snapshot-isolation, repeatable-read, consistent-view, read-committed,
-read-uncommitted; strong-session- and strong- before some of them; and Elle's other names: docs/transactions.md.
+Models of keys: register, cas-register, multi-register, list-append, mutex,
+reentrant-mutex, kv. Of transactions: strict-serializable, serializable,
+snapshot-isolation, repeatable-read, consistent-view, read-committed,
+read-uncommitted; strong-session- and strong- before some of them; and Elle's
+other names: docs/transactions.md.
 
-What a file may be: docs/jepsen-formats.md. A line that is not understood ends it with FILE:LINE:COLUMN: REASON and
-exit code 254. Ctrl-C ends a long check with what is known by then.
+What a file may be: docs/jepsen-formats.md. A line that is not understood ends
+it with FILE:LINE:COLUMN: REASON and exit code 254. Ctrl-C ends a long check
+with what is known by then.
 )";
 
 std::string extent_of(const Source& source) {
@@ -203,7 +208,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
     if (!written) exit_code = complain(kHarnessFailed, "--report: " + written.error());
     print_facts(terminal, {{"report", written ? *flags.report : ""}});
   }
-  if (flags.json) print_json(checkers::to_value(judgement));
+  if (flags.json) print_results(checkers::to_value(judgement));
   if (!junit.empty()) {
     const auto written = write_file(junit, junit_xml({{name, checkers::to_value(judgement), history.test}}));
     if (!written) exit_code = complain(kHarnessFailed, "--junit: " + written.error());

@@ -1,5 +1,11 @@
 // The commands of `harness`. Each command has an entry in the table in command_line.cc, and a file of its own with its
-// flags, its help and its code.
+// flags, its help and its code:
+//
+//   CarryOut add_greet(CLI::App& app) {
+//     auto name = std::make_shared<std::string>();
+//     app.add_option("NAME", *name, "whom to greet");
+//     return [name] { return std::puts(name->c_str()) < 0 ? kHarnessFailed : 0; };
+//   }
 #pragma once
 
 #include <functional>
@@ -33,17 +39,12 @@ CarryOut add_list(CLI::App& app);
 CarryOut add_up(CLI::App& app);
 CarryOut add_target(CLI::App& app);
 CarryOut add_serve(CLI::App& app);
-
-// The following functions are weak symbols. They are null in harness-basic, an executable that is linked without these
-// commands.
-[[gnu::weak]] CarryOut add_fuzz(CLI::App& app);
-[[gnu::weak]] CarryOut add_matrix(CLI::App& app);
-[[gnu::weak]] CarryOut add_explore(CLI::App& app);
-[[gnu::weak]] CarryOut add_shrink(CLI::App& app);
-[[gnu::weak]] CarryOut add_lab(CLI::App& app);
-[[gnu::weak]] CarryOut add_version(CLI::App& app);
-[[gnu::weak]] CarryOut add_text(CLI::App& app);
-[[gnu::weak]] CarryOut add_bench(CLI::App& app);
+CarryOut add_fuzz(CLI::App& app);
+CarryOut add_matrix(CLI::App& app);
+CarryOut add_explore(CLI::App& app);
+CarryOut add_shrink(CLI::App& app);
+CarryOut add_version(CLI::App& app);
+CarryOut add_text(CLI::App& app);
 CarryOut add_reconcile(CLI::App& app);  // a subcommand of `harness fuzz`
 CarryOut add_placement(CLI::App& app);  // a subcommand of `harness fuzz`
 
@@ -65,8 +66,18 @@ int run_command(const TypedFlags& flags, SteadyClock::time_point began, std::str
 // Parses the arguments that follow `harness run` on a command line.
 tl::expected<TypedFlags, std::string> parse_run_flags(std::vector<std::string> arguments);
 
+// A command that has a program of its own, harness-NAME, which `harness NAME` starts. That program is a harness with
+// one command more: `return harness_main(argc, argv, began, {"lab", add_lab});`.
+struct OwnCommand {
+  std::string name;
+  CarryOut (*add)(CLI::App&) = nullptr;
+};
+
+// Replaces this process by harness-NAME. Returns an exit code if it cannot.
+int hand_over(const std::string& name, std::vector<std::string> arguments);
+
 // Parses the command line and carries out the command that it names. Exit codes: 0 valid (or done), 1 invalid, 2
 // unknown, 254 bad arguments, 255 the harness itself failed.
-int harness_main(int argc, const char* const* argv, SteadyClock::time_point began);
+int harness_main(int argc, const char* const* argv, SteadyClock::time_point began, const OwnCommand& own = {});
 
 }  // namespace harness

@@ -117,7 +117,7 @@ int explore_command(const ExploreFlags& flags) {
         fmt::format("unknown bug \"{}\"; harness list bugs shows them, and --bug all tries each", flags.bug));
   }
   const Explored explored = explore(settings);
-  if (flags.json) print_json(to_value(explored));
+  if (flags.json) print_results(to_value(explored));
   const std::string states = counted(explored.states);
   if (explored.violation.empty()) {
     terminal.print_line(explored.complete
@@ -142,14 +142,20 @@ CarryOut add_explore(CLI::App& app) {
   auto flags = std::make_shared<ExploreFlags>();
   ExploreFlags& f = *flags;
   app.footer(R"(Examples
-  harness explore                                      two increments, the second a retry, and a crash
-  harness explore --workload set --script "w1 r3" --fault none --bug repair-with-first-reply
-  harness explore --bug all                            which planted bugs can be found, and in how few steps?
+  harness explore
+      two increments, the second a retry, and a crash
+  harness explore --workload set --script "w1 r3" --fault none \
+    --bug repair-with-first-reply
+  harness explore --bug all
+      which planted bugs can be found, and in how few steps?
 
-Tries operations, message deliveries, disk syncs and one fault in every order, fewest steps first. There is one key,
-which every node keeps, with strict quorums and W = R = 2. A script has one to four operations, which begin in that
-order: w (a write), = (a retry of that write), r (a read). A digit after each names its node; by default the nodes take
-turns. Time stands still, so nothing that needs a timer is explored: hints, timeouts, anti-entropy, membership changes.
+Tries operations, message deliveries, disk syncs and one fault in every order,
+fewest steps first. There is one key, which every node keeps, with strict
+quorums and W = R = 2. A script has one to four operations, which begin in that
+order: w (a write), = (a retry of that write), r (a read). A digit after each
+names its node; by default the nodes take turns. Time stands still, so nothing
+that needs a timer is explored: hints, timeouts, anti-entropy, membership
+changes.
 )");
   app.add_option("--bug", f.bug, "plant a bug in every node; see harness list bugs. all: a table of all bugs")
       ->type_name("NAME");

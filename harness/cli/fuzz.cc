@@ -299,7 +299,7 @@ int fuzz_command(const FuzzFlags& flags) {
   auto directory = create_other_directory(flags.store, "fuzz");
   if (!directory) return complain(kBadArguments, "--store: " + directory.error());
   settings.directory = *directory;
-  const SearchTask task{DYNAMOCS_VERSION, seed_arguments(flags), settings.first_seed, settings.runs};
+  const SearchTask task{program_version(), seed_arguments(flags), settings.first_seed, settings.runs};
   settings.save = [&](const CampaignState& now) { return write_search_file(*directory / kSearchFileName, task, now); };
   // Saves the result file before the first seed runs, so that `fuzz merge` finds the range of seeds in it even if the
   // search is killed at once.
@@ -321,7 +321,7 @@ int fuzz_command(const FuzzFlags& flags) {
   print_needed_kills(terminal, state, *setup);
   if (!state.error.empty()) return complain(kHarnessFailed, state.error);
   const checkers::Verdict verdict = verdict_of_search(state, !state.interrupted);
-  if (flags.json) print_json(to_value(state, settings.first_seed, verdict));
+  if (flags.json) print_results(to_value(state, settings.first_seed, verdict));
   if (no_seed_has_evidence(state)) {
     return complain(checkers::exit_code(verdict),
                     "unknown: no seed had evidence for every promise; " + state.why_unknown);
@@ -351,19 +351,24 @@ CarryOut add_fuzz(CLI::App& app) {
   auto flags = std::make_shared<FuzzFlags>();
   FuzzFlags& f = *flags;
   app.footer(R"(Examples
-  harness fuzz --time 10m                            every workload, every nemesis, one process per processor
-  harness matrix                                     every mode under every fault: what each costs
+  harness fuzz --time 10m
+      every workload, every nemesis, one process per processor
+  harness matrix
+      every mode under every fault: what each costs
   harness fuzz --workload cart --nemesis partition,kill --runs 1000
-  harness fuzz --bug forget-hints --first-only       how soon is a planted bug found, and how small does it get?
+  harness fuzz --bug forget-hints --first-only
+      how soon is a planted bug found, and how small does it get?
   harness fuzz -w broadcast --bin ./node.py --node-count 5 --nemesis partition
-                                                     a program of your own that speaks Maelstrom's protocol
+      a program of your own that speaks Maelstrom's protocol
 
-Each seed is a cluster, a load and a selection of faults of its own, run in the simulated world. Failures are grouped by
-checker and anomaly; one of each is shrunk and kept in a folder: schedule.txt runs again with
+Each seed is a cluster, a load and a selection of faults of its own, run in the
+simulated world. Failures are grouped by checker and anomaly; one of each is
+shrunk and kept in a folder: schedule.txt runs again with
   harness run --sim --schedule FOLDER/schedule.txt
 and, without --sim, against real processes.
 
-To search on several machines, give each its own --seed and --runs, and join the results with harness fuzz merge.
+To search on several machines, give each its own --seed and --runs, and join the
+results with harness fuzz merge.
 )");
   add_seed_flags(app, f);
   app.add_option("--runs", f.runs, "number of seeds to try")->type_name("COUNT")->check(CLI::PositiveNumber);

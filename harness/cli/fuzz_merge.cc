@@ -37,9 +37,9 @@ struct MergeFlags {
 // execute, and its paths may be those of another machine.
 tl::expected<std::vector<std::string>, std::string> arguments_to_shrink(const SearchTask& task,
                                                                         const MergeFlags& flags) {
-  if (task.harness_version != DYNAMOCS_VERSION) {
+  if (task.harness_version != program_version()) {
     return tl::unexpected(fmt::format("version {} of the harness searched, and this is version {}",
-                                      task.harness_version, DYNAMOCS_VERSION));
+                                      task.harness_version, program_version()));
   }
   std::vector<std::string> arguments = task.arguments;
   for (size_t i = 0; i < arguments.size(); ++i) {
@@ -152,7 +152,7 @@ int merge_command(const MergeFlags& flags) {
 
   const bool complete = merged->missing.empty() && merged->errors.empty();
   const checkers::Verdict verdict = verdict_of_search(state, complete);
-  if (flags.json) print_json(to_value(*merged, searches->size(), verdict));
+  if (flags.json) print_results(to_value(*merged, searches->size(), verdict));
   if (no_seed_has_evidence(state)) {
     return complain(checkers::exit_code(verdict),
                     "unknown: no seed had evidence for every promise; " + state.why_unknown);
@@ -170,16 +170,22 @@ CarryOut add_fuzz_merge(CLI::App& app) {
   auto flags = std::make_shared<MergeFlags>();
   MergeFlags& f = *flags;
   app.footer(R"(Examples
-  harness fuzz --seed 1    --runs 1000 --shrink-time 0s --store a      on one machine
-  harness fuzz --seed 1001 --runs 1000 --shrink-time 0s --store b      on another
+  harness fuzz --seed 1    --runs 1000 --shrink-time 0s --store a
+      on one machine
+  harness fuzz --seed 1001 --runs 1000 --shrink-time 0s --store b
+      on another
   harness fuzz merge a b --runs 2000
 
-Every harness fuzz leaves a file search.json, which says what it searched and which seeds failed. merge reads all such
-files, groups the failures, shrinks one of each group, and prints the commands that search the missing seeds. The
-searches must have the same flags for workload, faults and nodes, and the same version of the harness.
+Every harness fuzz leaves a file search.json, which says what it searched and
+which seeds failed. merge reads all such files, groups the failures, shrinks one
+of each group, and prints the commands that search the missing seeds. The
+searches must have the same flags for workload, faults and nodes, and the same
+version of the harness.
 
 Exit codes
-  0 no seed failed and none is missing    1 a seed failed    2 no seed failed, but some are missing
+  0 no seed failed and none is missing
+  1 a seed failed
+  2 no seed failed, but some are missing
 )");
   app.add_option("DIR", f.folders, "folders with the results of searches, at any depth")->required()->type_name("");
   CLI::Option* runs =

@@ -27,7 +27,9 @@ std::string value_name(const CLI::Option& option) {
 std::string range_of(const CLI::Option& option) {
   const std::string name = option.get_type_name();
   const size_t begin = name.find(" in [");
-  return begin == std::string::npos ? "" : name.substr(begin + 5, name.find(']', begin) - begin - 5);
+  if (begin == std::string::npos) return "";
+  std::string range = name.substr(begin + 5, name.find(']', begin) - begin - 5);
+  return range.replace(range.find(" - "), 3, " to ");
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Extracts from CLI11 the commands and options that --help shows. Used for manual pages, completion and suggestions.
+// Extracts commands and options from CLI11, for --help, manual pages, completion and suggestions.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -17,7 +17,7 @@ bool takes_value(const CLI::Option& option);
 
 // The placeholder for an option's value in the help: "FILE", "on|off". For a positional argument, returns its name.
 std::string value_name(const CLI::Option& option);
-// The range of numbers that an option accepts, such as "1 - 100"; empty if it has none.
+// The range of numbers that an option accepts, such as "1 to 100"; empty if it has none.
 std::string range_of(const CLI::Option& option);
 
 }  // namespace harness

@@ -208,12 +208,14 @@ CarryOut add_matrix(CLI::App& app) {
   auto flags = std::make_shared<MatrixFlags>();
   MatrixFlags& f = *flags;
   app.footer(R"(Examples
-  harness matrix                                     every mode under no fault, partitions, kills, pauses, lost disks
+  harness matrix
+      every mode under no fault, partitions, kills, pauses, lost disks
   harness matrix --workload register --nemesis partition,clock --seeds 20
 
-What each way of running the store costs: the share of operations that met an anomaly, promised or not, beside the share
-that was not answered. A cell is empty if the workload cannot have that anomaly. The exit code is 1 if a mode broke a
-promise.
+What each way of running the store costs: the share of operations that met an
+anomaly, promised or not, beside the share that was not answered. A cell is
+empty if the workload cannot have that anomaly. The exit code is 1 if a mode
+broke a promise.
 )");
   app.add_option("--workload", f.workload, "cart, counter, register or all")->type_name("NAME")->capture_default_str();
   app.add_option("--nemesis", f.nemesis, "a comma list; see harness list nemeses")

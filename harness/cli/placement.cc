@@ -91,9 +91,10 @@ CarryOut add_placement(CLI::App& app) {
   harness fuzz placement --program ./homes.py
   harness fuzz placement --program ./homes.py --fullest 1.1 --keys 20000
 
-Clusters grow from three members on, one by one, and the program is asked which three of them keep each key. Every node must
-find the same three, and when a node joins, almost all copies that move must move to it. The smallest cluster that breaks
-a rule is printed. Writing such a program: docs/fuzzing.md
+Clusters grow from three members on, one by one, and the program is asked which
+three of them keep each key. Every node must find the same three, and when a
+node joins, almost all copies that move must move to it. The smallest cluster
+that breaks a rule is printed. Writing such a program: docs/fuzzing.md
 )");
   app.add_option("--program", flags->program, "a program that speaks JSON on its standard input and output")
       ->type_name("PROGRAM")

@@ -260,21 +260,23 @@ class ReconcileCommand {
 
 std::string reconcile_footer() {
   std::string text = R"(Examples
-  harness fuzz reconcile                                       the node's own code
-  harness fuzz reconcile --reconciler "python3 counter.py"     all kinds that this program has
+  harness fuzz reconcile
+      the node's own code
+  harness fuzz reconcile --reconciler "python3 counter.py"
+      all kinds that this program has
   harness fuzz reconcile --kind cart --local --reconciler ./my-set
 
-Random histories of updates, merges, deltas and crashes on several replicas of one key. After every step, what a replica
-shows must be what a model computes from the updates that it knows. The smallest history that fails is printed and saved.
-Writing such a program takes some 15 lines: docs/reconcile.md
+Random histories of updates, merges, deltas and crashes on several replicas of
+one key. After every step, what a replica shows must be what a model computes
+from the updates that it knows. The smallest history that fails is printed and
+saved. Writing such a program takes some 15 lines: docs/reconcile.md
 
 Kinds
 )";
   for (const reconcile::KindInfo& kind : reconcile::kinds())
-    text += fmt::format("  {:<19}{}\n", kind.name, kind.summary);
-  return text +
-         fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold any of these but values, cart and laws; also maps") +
-         "\nExit codes: 0 right, 1 wrong, 2 unknown (stopped early, or no update had an effect), 254 bad arguments.\n";
+    text += fmt::format("  {:<19}{}\n", kind.name, wrap(kind.summary, 21, 80));
+  return text + fmt::format("  {:<19}{}\n", "map:KIND", "keys that hold maps, or any kind but values, cart and laws") +
+         "\nExit codes: 0 right, 1 wrong, 2 unknown (stopped early, or no update had an\neffect), 254 bad arguments.\n";
 }
 
 }  // namespace

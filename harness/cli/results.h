@@ -3,12 +3,19 @@
 
 #include <iostream>
 
+#include "harness/base/program.h"
 #include "harness/search/fuzz/campaign.h"
 #include "harness/session/artifacts.h"
 
 namespace harness {
 
 inline void print_json(const checkers::Value& results) { std::cout << pretty_json(results) << std::flush; }
+
+// Prints an object, with the version of the harness in it.
+inline void print_results(checkers::Value results) {
+  results.set("harness", program_version());
+  print_json(results);
+}
 
 inline checkers::Value to_value(const Smallest& smallest) {
   checkers::Value value;

@@ -19,30 +19,40 @@ namespace {
 
 constexpr const char* kRunExamples = R"(Examples
   harness run --workload cart --nemesis partition
-      Five nodes, three copies of each key, writes and reads answered by two. The network is cut
-      and healed in shapes drawn from the seed; at the end every copy of every cart is compared.
+      Five nodes, three copies of each key, writes and reads answered by two.
+      The network is cut and healed in shapes drawn from the seed; at the end
+      every copy of every cart is compared.
   harness run --workload counter --nemesis partition,kill
-      A client that gets no answer retries its increment at another node. Each must count once.
-  harness run --workload register --strict --nemesis pause --read-quorum 2 --write-quorum 2
-      R + W > N and no fallbacks: a read must see every write acknowledged before it began.
+      A client that gets no answer retries its increment at another node. Each
+      must count once.
+  harness run --workload register --strict --nemesis pause --read-quorum 2 \
+    --write-quorum 2
+      R + W > N and no fallbacks: a read must see every write acknowledged
+      before it began.
   harness run --workload register --lin --nemesis partition,kill
       Linearizable registers: each operation seems to happen at one instant.
-  harness run --workload register --strict --plain --nemesis pause,partition --rate 1000
+  harness run --workload register --strict --plain --nemesis pause,partition \
+    --rate 1000
       Without --lin: R + W > N alone lets a read see what the next one misses.
   harness run --merge last-write-wins --nemesis partition
       Counts the items that last-write-wins loses.
   harness run --sim --nemesis partition,kill --time-limit 10m --seed 7
-      Ten minutes of a simulated cluster, in some seconds. The same seed gives the same run.
-  harness run --sim --nemesis partition --nemesis kill --test-count 20 --junit results.xml
+      Ten minutes of a simulated cluster, in some seconds. The same seed gives
+      the same run.
+  harness run --sim --nemesis partition --nemesis kill --test-count 20 \
+    --junit results.xml
       Twenty seeds in a row, a summary, and a file for a CI system.
   harness run --schedule store/latest/schedule.txt
-      Repeats the operations and faults of that run; with --sim in the simulated world.
+      Repeats the operations and faults of that run; with --sim in the simulated
+      world.
   harness run --nemesis partition,kill --time-limit 5m --dashboard
-      The run in a browser while it goes on: the ring, the failure detectors, the faults in force.
+      The run in a browser while it goes on: the ring, the failure detectors,
+      the faults in force.
   harness run --nemesis none --rate 0 --storage memory --keep-running
       As fast as it goes; then look around with redis-cli -p PORT.
 
-Durations are written 20s, 500ms or 2m. A run prints its seed and the command that repeats it.
+Durations are written 20s, 500ms or 2m. A run prints its seed and the command
+that repeats it.
 )";
 
 }  // namespace

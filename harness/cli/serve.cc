@@ -17,7 +17,8 @@ namespace {
 
 constexpr const char* kServeExamples = R"(Examples
   harness serve
-      The runs in the folder store, newest first, each with its verdict, its report and its files.
+      The runs in the folder store, newest first, each with its verdict, its
+      report and its files.
   harness serve --store /var/lib/runs --listen 127.0.0.1:9000
 )";
 

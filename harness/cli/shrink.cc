@@ -129,7 +129,7 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   if (terminal.interactive()) terminal.print("\r\x1b[K");
   if (!result) return complain(kHarnessFailed, result.error());
   const Smallest& smallest = result->smallest;
-  if (task.flags.json) print_json(to_value(result->failure, smallest, task.out));
+  if (task.flags.json) print_results(to_value(result->failure, smallest, task.out));
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} in {} runs, {}", to_text(result->failure),
                                   smallest.lines_before, smallest.lines_after, smallest.runs, to_text(smallest.time)));
   if (smallest.unfinished) terminal.print_line("  the time was up: with a longer --time it may get smaller");
@@ -285,7 +285,7 @@ int shrink_real(const Task& task, Terminal& terminal) {
     for (const auto& [name, rate_of] : {std::pair("rate_before", before), std::pair("rate_after", after)}) {
       value.set(name, checkers::Map{{"shown", rate_of.shown}, {"plays", rate_of.plays}});
     }
-    print_json(value);
+    print_results(value);
   }
   terminal.print_line(fmt::format("  {}: {} lines shrunk to {} by {} candidates in {} plays, {}", to_text(*failure),
                                   small.lines_before, small.lines_after, small.runs, repeated.plays(),
@@ -356,13 +356,17 @@ CarryOut add_shrink(CLI::App& app) {
   auto flags = std::make_shared<ShrinkFlags>();
   ShrinkFlags& f = *flags;
   app.footer(R"(Examples
-  harness shrink store/latest                                     simulated if the failure shows there, else real
+  harness shrink store/latest
+      simulated if the failure shows there, else real
   harness shrink failing.txt --failure cart:lost-addition
-  harness shrink store/latest --real --repeats 5 --time 30m       against real processes
+  harness shrink store/latest --real --repeats 5 --time 30m
+      against real processes
 
-Lines are taken away and what is left is made simpler, as long as the run still fails in the same class. A run against
-real processes is not the same twice: there each candidate runs up to --repeats times, and counts as failing as
-soon as one run fails in that class. At the end the smallest schedule runs --repeats times, and k/n says how many failed.
+Lines are taken away and what is left is made simpler, as long as the run still
+fails in the same class. A run against real processes is not the same twice:
+there each candidate runs up to --repeats times, and counts as failing as soon
+as one run fails in that class. At the end the smallest schedule runs --repeats
+times, and k/n says how many failed.
 )");
   app.add_option("RUN", f.what, "a schedule, or the directory of a run that left one")->required()->type_name("");
   app.add_option("--failure", f.failure, "CHECKER or CHECKER:ANOMALY to keep (default: the first that is found)")

@@ -18,14 +18,18 @@ namespace harness {
 namespace {
 
 constexpr const char* kStoryExamples = R"(Examples
-  harness story                                      what went wrong in the latest run: its first violation
-  harness story --witness 2                          the second one
+  harness story
+      what went wrong in the latest run: its first violation
+  harness story --witness 2
+      the second one
   harness story store/latest --key cart:17 --item milk
-  harness story --op 1204                            the operation of event 1204 of the history
-  harness story --html story.html                    as a picture: a page for the browser
+  harness story --op 1204
+      the operation of event 1204 of the history
+  harness story --html story.html
+      as a picture: a page for the browser
 
-For the built-in store a story shows each change at each node, for Maelstrom's nodes their messages, and for other
-histories what the clients saw.
+For the built-in store a story shows each change at each node, for Maelstrom's
+nodes their messages, and for other histories what the clients saw.
 )";
 
 struct StoryFlags {

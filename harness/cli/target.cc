@@ -386,7 +386,8 @@ CarryOut add_target(CLI::App& app) {
   CLI::App* check = app.add_subcommand("check", "start the nodes, try every kind of operation, and say what is wrong");
   check->footer(R"(Examples
   harness target check ./mystore.toml
-  harness target check dynamo --hosts hosts.txt     what each host lacks, then the same check there
+  harness target check dynamo --hosts hosts.txt
+      what each host lacks, then the same check there
 
 Exit codes
   0 works    254 the file, a program that it names, or a host    255 the nodes

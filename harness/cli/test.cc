@@ -23,12 +23,16 @@ namespace {
 
 constexpr const char* kTestExamples = R"(Examples
   harness test -w echo --bin ./node --node-count 1 --time-limit 10
-  harness test -w broadcast --bin ./node --node-count 25 --time-limit 20 --rate 100 --latency 100
-  harness test -w kafka --bin ./node --node-count 2 --concurrency 2n --time-limit 20 --rate 1000
-  harness test -w broadcast --bin ./node --node-count 5 --nemesis partition --sim --seed 7
+  harness test -w broadcast --bin ./node --node-count 25 --time-limit 20 \
+    --rate 100 --latency 100
+  harness test -w kafka --bin ./node --node-count 2 --concurrency 2n \
+    --time-limit 20 --rate 1000
+  harness test -w broadcast --bin ./node --node-count 5 --nemesis partition \
+    --sim --seed 7
 
-A line of Maelstrom's runs with only the name of the program changed. Each test prints the `harness run` that repeats
-it, which has more flags. What differs from Maelstrom: docs/maelstrom.md.
+A line of Maelstrom's runs with only the name of the program changed. Each test
+prints the `harness run` that repeats it, which has more flags. What differs
+from Maelstrom: docs/maelstrom.md.
 )";
 
 struct TestFlags {

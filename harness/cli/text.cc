@@ -8,7 +8,6 @@
 #include "harness/cli/command.h"
 #include "harness/cli/completion.h"
 #include "harness/cli/manual.h"
-#include "harness/session/run.h"
 #include "node/runtime/command_line.h"
 
 namespace harness {
@@ -20,8 +19,11 @@ struct TextFlags {
 };
 
 int text_command(const TextFlags& f, const CLI::App& harness) {
+  // Only the lab's program knows the lab's commands too.
+  if (harness.get_subcommand("lab")->get_require_subcommand_min() == 0)
+    return hand_over("lab", {"text", f.kind, f.program});
   const auto write = [&f](const CLI::App& program) {
-    std::cout << (f.kind == "manual" ? manual_page(program, DYNAMOCS_VERSION)
+    std::cout << (f.kind == "manual" ? manual_page(program, program_version())
                   : f.kind == "bash" ? bash_completion(program)
                                      : zsh_completion(program));
   };
@@ -30,14 +32,14 @@ int text_command(const TextFlags& f, const CLI::App& harness) {
   } else {
     node::show_command_line(write);
   }
-  return std::cout.flush() ? 0 : complain(kHarnessFailed, "cannot write to standard output");
+  return 0;
 }
 
 }  // namespace
 
 CarryOut add_version(CLI::App&) {
   return [] {
-    fmt::print("DynamoCS {}\n", DYNAMOCS_VERSION);
+    fmt::print("DynamoCS {}\n", program_version());
     return 0;
   };
 }

@@ -16,10 +16,12 @@ namespace {
 
 constexpr const char* kUpExamples = R"(Examples
   harness up
-      Five nodes. The dashboard shows the ring, what each node holds and which nodes it sees as down.
-      Cut the network there, kill nodes, add some, write to both sides and see what is left.
+      Five nodes. The dashboard shows the ring, what each node holds and which
+      nodes it sees as down. Cut the network there, kill nodes, add some, write
+      to both sides and see what is left.
   harness up --workload counter --rate 500
-      With clients that work from the start. Without these flags, a button starts them.
+      With clients that work from the start. Without these flags, a button
+      starts them.
   harness up --nodes 3 --replicas 2 --strict
   harness up --listen 127.0.0.1:9000
 )";

@@ -9,6 +9,7 @@
 
 #include "checkers/common/conclusions.h"
 #include "harness/base/duration.h"
+#include "harness/base/program.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/browser/dashboard/dashboard.h"
@@ -184,6 +185,7 @@ tl::expected<RunResult, RunError> Run::conclude(const Fallback& fallback) {
   RunResult result;
   result.verdict = judgement.verdict;
   Value json = checkers::to_value(judgement);
+  json.set("harness", program_version());
   json.set("run", to_value(facts(*history)));
   result.json = pretty_json(json);
   auto written = exported.get();

@@ -26,32 +26,20 @@ constexpr const char* kEnd =
     "  peers=n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003\n"
     "  for name in n1 n2 n3; do dynamo-node --name $name --peers $peers & done\n"
     "  redis-cli -p 7001 SET greeting hello; redis-cli -p 7003 GET greeting\n\n"
-    "A setting may also stand in the environment, as DYNAMO_NODE_REQUEST_TIMEOUT=2000; the command line goes before "
-    "that, "
-    "and that before --config.\n\n"
-    "Exit codes: 0 stopped by SIGTERM or SIGINT, 75 storage failed or too little memory, 254 bad arguments, "
-    "255 could not start.\n"
+    "A setting may also stand in the environment: DYNAMO_NODE_REQUEST_TIMEOUT=2000.\n"
+    "The command line goes before that, and that before --config.\n\n"
+    "Exit codes: 0 stopped by SIGTERM or SIGINT, 75 storage failed or too little\n"
+    "memory, 254 bad arguments, 255 could not start.\n"
     "Commands and errors: node/commands.md";
 constexpr const char* kEmptyValue = "the value is empty; give one, or leave the setting out";
 
 using Wrong = tl::unexpected<std::string>;
 
-// Formats an option in --help like this: "--mode sloppy|strict   what it does [sloppy]".
-class HelpFormat : public CLI::Formatter {
- public:
-  HelpFormat() { column_width(36); }
-  std::string make_option_opts(const CLI::Option* option) const override {
-    return option->get_items_expected_max() > 0 ? " " + option->get_type_name() : "";
-  }
-  std::string make_option_desc(const CLI::Option* option) const override {
-    const std::string value = option->get_default_str();
-    return option->get_description() + (value.empty() ? "" : " [" + value + "]");
-  }
-};
+constexpr size_t kHelpColumn = 26;
 
 // Breaks lines at spaces, so that a help text fits beside its option.
 std::string wrapped(std::string text) {
-  constexpr size_t kWidth = 80;
+  constexpr size_t kWidth = 80 - kHelpColumn;
   size_t line = 0, space = std::string::npos;
   for (size_t i = 0; i < text.size(); ++i) {
     if (text[i] == '\n') line = i + 1, space = std::string::npos;
@@ -64,6 +52,19 @@ std::string wrapped(std::string text) {
   }
   return text;
 }
+
+// Formats an option in --help like this: "--mode sloppy|strict   what it does [sloppy]".
+class HelpFormat : public CLI::Formatter {
+ public:
+  HelpFormat() { column_width(kHelpColumn); }
+  std::string make_option_opts(const CLI::Option* option) const override {
+    return option->get_items_expected_max() > 0 ? " " + option->get_type_name() : "";
+  }
+  std::string make_option_desc(const CLI::Option* option) const override {
+    const std::string value = option->get_default_str();
+    return wrapped(option->get_description() + (value.empty() ? "" : " [" + value + "]"));
+  }
+};
 
 // Declares the flag of a setting. Parsing stores its value in `options`.
 CLI::Option* declare(CLI::App& app, const Setting& setting, Options& options) {
@@ -124,7 +125,7 @@ void declare_all(CLI::App& app, Options& options) {
     CLI::Option* option = declare(app, setting, options);
     refuse_empty(*option, setting);
     option->type_name(setting.argument)
-        ->description(wrapped(setting.help))
+        ->description(setting.help)
         ->default_str(setting.form.kind == Form::Kind::kSwitch ? "" : default_of(setting))
         ->group(setting.group)
         ->configurable(setting.in_files);

@@ -4,7 +4,7 @@
     commands.py PROGRAM PAGE           exits with 1 and a diff if the page differs from the help
     commands.py PROGRAM PAGE --renew   rewrites the tables
 
-Exits with 77 (skipped) under CLI11 2.5 or later, which lays out the same help differently.
+It also fails if a line of any help, that of dynamo-node too, is wider than 80 columns.
 In the page each table stands between `<!-- harness COMMAND --help -->` and `<!-- end -->`. Other text is left alone.
 """
 
@@ -16,38 +16,36 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-COLUMN = 36  # where descriptions begin in a help text, in bytes
+COLUMN = 26  # where descriptions begin in a help text
 EXIT_CODES = "exit codes of harness --help"
 
 
 class Entry(NamedTuple):
-    left: str  # "--jobs COUNT:INT in [1 - 256]"
+    left: str  # "--jobs COUNT"
     right: str  # "processes (default: one for each processor)"
 
 
 @functools.cache
 def help_of(program: str, command: str) -> str:
-    return subprocess.run([program, *command.split(), "--help"], check=True, capture_output=True).stdout.decode()
+    text = subprocess.run([program, *command.split(), "--help"], check=True, capture_output=True).stdout.decode()
+    wide = [line for line in text.splitlines() if len(line) > 80]
+    assert not wide, f"{program} {command} --help is wider than 80 columns: {wide}"
+    return text
 
 
 def groups_of(text: str) -> dict[str, list[Entry]]:
     """The entries of a help text by heading ("Options", "Subcommands", "The cluster" …), up to its examples."""
     groups: dict[str, list[Entry]] = {}
     group: list[Entry] = []
-    for line in text.encode().split(b"\n"):
-        if line.startswith((b"Examples", b"Exit codes")):
-            break
-        if re.fullmatch(rb"[A-Z][\w ]*:", line):
-            group = groups.setdefault(line[:-1].decode(), [])
-        elif line.startswith(b" " * COLUMN):
+    for line in text.partition("\nExamples")[0].splitlines():
+        if re.fullmatch(r"[A-Z][\w ]*:", line):
+            group = groups.setdefault(line[:-1], [])
+        elif line.startswith(" " * COLUMN):
             left, right = group.pop()
-            group.append(Entry(left, f"{right} {line.decode().strip()}".strip()))
-        elif line.startswith(b"  "):
-            # Check whether the flag's description starts on this line. A space just before COLUMN does not prove that,
-            # because a long list of flags may happen to have a space there.
-            fits = line[COLUMN - 1 : COLUMN] == b" " and not line[COLUMN:].startswith(b"--")
-            left_bytes, right_bytes = (line[:COLUMN], line[COLUMN:]) if fits else (line, b"")
-            group.append(Entry(left_bytes.decode().strip(), right_bytes.decode().strip()))
+            group.append(Entry(left, f"{right} {line.strip()}".strip()))
+        elif line.startswith("  "):
+            left, _, right = line.strip().partition("  ")
+            group.append(Entry(left, right.strip()))
     return groups
 
 
@@ -59,29 +57,6 @@ def commands_below(program: str, command: str) -> list[str]:
     return found
 
 
-def row(entry: Entry) -> str:
-    """Formats one table row. CLI11 prints ranges, defaults and dependencies beside the flag; the row puts them after
-    the description."""
-    left, what = entry
-    notes = []
-    for word, note in (("Excludes", "not with"), ("Needs", "needs")):
-        if match := re.search(rf" {word}:((?: -[\w-]+)+)", left):
-            notes.append(f"{note} {match[1].strip().replace(' ', ', ')}")
-            left = left.replace(match[0], "")
-    for word in (" ...", " REQUIRED", ":POSITIVE"):
-        left = left.replace(word, "")
-    if match := re.search(r":(?:INT|FLOAT) in \[(\S+) - (\S+)\]", left):
-        notes.append(f"{match[1]} to {match[2]}")
-        left = left.replace(match[0], "")
-    if match := re.fullmatch(r"(\S+ [^ =]+)=(.*)", left):
-        left = match[1]
-        notes.append(f"default {match[2]}")
-    if notes:
-        what = f"{what[:-1]}; " if what.endswith(")") else f"{what} ("
-        what += "; ".join(notes) + ")"
-    return f"| `{left}` | {what} |"
-
-
 def table(head: str, rows: list[str]) -> str:
     return "\n".join([f"| {head} | meaning |", "| --- | --- |", *rows]) + "\n"
 
@@ -90,7 +65,7 @@ def tables(program: str, command: str) -> str:
     heads = {"Options": "flag", "Positionals": "argument", "Subcommands": "command"}
     made = []
     for group, entries in groups_of(help_of(program, command)).items():
-        if rows := [row(entry) for entry in entries if not entry.left.startswith("-h,")]:
+        if rows := [f"| `{left}` | {right} |" for left, right in entries if not left.startswith("-h,")]:
             made.append(table(heads.get(group, group.lower()), rows))
     return "\n".join(made) or "No flags.\n"
 
@@ -105,9 +80,7 @@ def main() -> int:
     program, page = sys.argv[1], Path(sys.argv[2])
     text = page.read_text("utf-8")
     named: list[str] = []
-    if not commands_below(program, ""):
-        print("not compared: the help is laid out by another CLI11 than that of Debian 12")
-        return 77
+    help_of(str(Path(program).with_name("dynamo-node")), "")
 
     def renew(match: re.Match[str]) -> str:
         named.append(match[1])

@@ -8,6 +8,8 @@ foreach(name IN LISTS names)
   add_test(NAME Setup.${name} COMMAND ${setup_test} ${name})
 endforeach()
 
+add_test(NAME Setup.CiTakesTurnsAndCountsRightly COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py)
+
 # These tests run bin/harness, which always uses build/release. In any other build they would test the wrong programs.
 if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Readme.EveryCommandWorks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/readme_test.sh ${CMAKE_SOURCE_DIR})
@@ -15,8 +17,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   add_test(NAME Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lab_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Lab.EveryTechniqueIsMissedWhereItIsSwitchedOff PROPERTIES LABELS slow TIMEOUT 900)
-  add_test(NAME Setup.TheBasicProgramIsTheWholeOneWithoutSomeCommands
-           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/basic_test.sh ${CMAKE_SOURCE_DIR})
+  add_test(NAME Setup.TheVersionTellsBuildsApart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/version_test.sh ${CMAKE_SOURCE_DIR})
+  set_tests_properties(Setup.TheVersionTellsBuildsApart PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME Setup.WhatIsUpToDateIsNotBuiltAgain
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rebuild_test.sh ${CMAKE_SOURCE_DIR})
   set_tests_properties(Setup.WhatIsUpToDateIsNotBuiltAgain PROPERTIES RUN_SERIAL TRUE)

@@ -14,11 +14,10 @@ make_machine() {
   trap 'chmod -R u+w "$machine"; rm -rf "$machine"' EXIT
   chmod 755 "$machine"
   tree=$machine/tree calls=$machine/calls fakes=$machine/fakes
-  mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,cmake} "$fakes" "$machine/home" "$machine/usr/sbin"
+  mkdir -p "$tree"/{node,checkers,workloads,nemesis,harness,lab/program,tests/bench,cmake} "$fakes" "$machine/home" "$machine/usr/sbin"
   cp -r "$source_root/bin" "$tree/"
   cp "$source_root"/cmake/{setup.sh,without_services.sh,debian-packages.txt} "$tree/cmake/"
   touch "$tree"/{CMakeLists.txt,CMakePresets.json} "$tree/node/ring.cc" "$calls"
-  install -m 666 /dev/null "$machine/ran" # the name of the program that ran last
   touch "$machine/missing" # packages that are not installed, one per line
   export machine calls HOME=$machine/home PATH=$fakes:$PATH FAKE_UID=0 FAKE_SUDO=allowed DPKG_ROOT=$machine
 
@@ -53,9 +52,8 @@ case $1 in
     while [[ -e $machine/hold-builds ]]; do sleep 0.01; done
     [[ ! -e $machine/build-fails ]] || exit 1
     mkdir -p "$2/bin"
-    targets=${*:4}
-    for target in ${targets/all/harness harness-basic dynamo-node}; do
-      printf '#!/bin/sh\necho "${0##*/}" >"$machine/ran"\necho program "$@"\nexit 7\n' >"$2/bin/$target"
+    for target in harness dynamo-node; do
+      printf '#!/bin/sh\necho program "$@"\nexit 7\n' >"$2/bin/$target"
       chmod +x "$2/bin/$target"
     done
     ;;
@@ -103,26 +101,30 @@ expect_no_call() { ! grep -q "^$1" "$calls" || fail "called: $1"; }
 TheFirstCallConfiguresBuildsAndRunsTheProgram() {
   run "$tree/bin/harness" run --workload cart
   expect_call "cmake --preset release -D DYNAMOCS_TESTS=OFF"
-  expect_call "cmake --build $tree/build/release --target harness-basic dynamo-node"
+  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
   expect_out "program run --workload cart"
 }
 
-SearchesAreBuiltWhenTheyAreFirstUsed() {
+TheLabIsBuiltWhenItIsFirstUsed() {
   build_once
-  [[ $(<"$machine/ran") == harness-basic ]] || fail "the basic program did not run"
-  run "$tree/bin/harness" help fuzz
-  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
-  [[ $(<"$machine/ran") == harness ]] || fail "the whole program did not run"
-  : >"$calls"
-  run "$tree/bin/harness" run
+  run "$tree/bin/harness" fuzz
   expect_no_call "cmake"
-  [[ $(<"$machine/ran") == harness ]] || fail "the whole program was not kept"
+  run "$tree/bin/harness" help lab
+  expect_call "cmake --build $tree/build/release --target programs dynamo-node"
+}
+
+ANewCommitIsBuiltAgain() {
+  build_once
+  mkdir -p "$tree/.git/logs"
+  edit .git/logs/HEAD
+  run "$tree/bin/harness"
+  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
 }
 
 TheAgentIsBuiltForTheFirstRunOnOtherMachines() {
   build_once
   run "$tree/bin/harness" run --hosts=hosts.txt
-  expect_call "cmake --build $tree/build/release --target harness-agent"
+  expect_call "cmake --build $tree/build/release --target programs dynamo-node"
   : >"$calls"
   run "$tree/bin/harness" run --hosts hosts.txt
   expect_no_call "cmake"
@@ -146,14 +148,13 @@ ClangIsUsedUnlessCxxNamesAnotherCompiler() {
   expect_err "compiler g++"
 }
 
-AfterAnEditAnOlderWholeProgramIsNotRun() {
-  run "$tree/bin/harness" fuzz
+AfterAnEditAnOlderLabIsNotRun() {
+  run "$tree/bin/harness" lab
   edit node/ring.cc
   run "$tree/bin/harness" run
-  [[ $(<"$machine/ran") == harness-basic ]] || fail "a program from older sources ran"
   : >"$calls"
-  run "$tree/bin/harness" fuzz
-  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
+  run "$tree/bin/harness" lab
+  expect_call "cmake --build $tree/build/release --target programs dynamo-node"
 }
 
 TheProgramGetsItsArgumentsAndGivesItsStatus() {
@@ -191,7 +192,7 @@ AnEditedSourceIsBuiltAgain() {
   build_once
   edit node/ring.cc
   run "$tree/bin/harness"
-  expect_call "cmake --build $tree/build/release --target harness-basic dynamo-node"
+  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
 }
 
 ASourceThatIsDeletedOrNewIsBuiltAgain() {
@@ -199,19 +200,19 @@ ASourceThatIsDeletedOrNewIsBuiltAgain() {
   rm "$tree/node/ring.cc"
   edit node
   run "$tree/bin/harness"
-  expect_call "cmake --build $tree/build/release --target harness-basic dynamo-node"
+  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
 }
 
 WhatChangesDuringABuildIsBuiltByTheNextCall() {
   touch "$machine/hold-builds"
   "$tree/bin/harness" >"$machine/out" 2>&1 &
   until grep -q "^cmake --build" "$calls"; do sleep 0.01; done
-  until [[ $tree/node/ring.cc -nt $tree/build/release/.harness-basic-built.new ]]; do touch "$tree/node/ring.cc"; done
+  until [[ $tree/node/ring.cc -nt $tree/build/release/.harness-built.new ]]; do touch "$tree/node/ring.cc"; done
   rm "$machine/hold-builds"
   wait $! || true
   : >"$calls"
   run "$tree/bin/harness"
-  expect_call "cmake --build $tree/build/release --target harness-basic dynamo-node"
+  expect_call "cmake --build $tree/build/release --target harness dynamo-node"
 }
 
 ChangedPresetsAreConfiguredAgain() {
@@ -256,7 +257,7 @@ AFailedBuildRunsNothingAndIsTriedAgain() {
     expect_status 255
     expect_out ""
     expect_err "bin/harness: the build failed, see above"
-    expect_call "cmake --build $tree/build/release --target harness-basic dynamo-node"
+    expect_call "cmake --build $tree/build/release --target harness dynamo-node"
   done
 }
 

@@ -1,0 +1,18 @@
+# The program behind `harness lab`.
+add_harness(harness-lab
+  answers.cc
+  attempt.cc
+  bundle.cc
+  cgroups.cc
+  costs.cc
+  exercise.cc
+  grade_formats.cc
+  grader.cc
+  handout.cc
+  main.cc
+  run_apart.cc
+  sandbox.cc
+  submission.cc
+  work.cc)
+target_link_libraries(harness-lab PRIVATE PkgConfig::tomlplusplus)
+optimise_lightly(harness-lab)

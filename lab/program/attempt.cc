@@ -1,0 +1,397 @@
+#include "lab/program/attempt.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "checkers/verdict.h"
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/mend/isolated_part.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/search/fuzz/shrink.h"
+#include "harness/session/run.h"
+#include "harness/settings/schedule_file.h"
+#include "harness/systems/program/replaced.h"
+#include "lab/program/answers.h"
+#include "lab/program/costs.h"
+
+namespace harness::lab {
+
+namespace fs = std::filesystem;
+using Words = std::vector<std::string>;
+
+namespace {
+
+constexpr size_t kQuoted = 2000;     // how many characters of a program's output are quoted
+constexpr int kPracticeDivisor = 5;  // practice mode does only a fifth of the runs
+
+using Millis = std::chrono::milliseconds;
+
+// The time limit for shrinking a failing schedule. It is long enough for most schedules. That matters because the
+// result is not reproducible if shrinking is cut short.
+constexpr Millis kMostShrinkTime{12'000};
+constexpr Millis kTimeToReport{700};  // reserved before the deadline, for reporting the result
+
+Millis time_left(const StepContext& context) {
+  const auto left = std::chrono::duration_cast<Millis>(context.deadline - std::chrono::steady_clock::now());
+  return std::max(left - kTimeToReport, Millis(2));
+}
+
+Finished run_harness(const StepContext& context, const Words& words) {
+  return run_apart([&] { return context.harness(words); }, context.deadline);
+}
+
+Attempt kept() { return {true, "", "", "", ""}; }
+Attempt not_kept(std::string why) { return {false, std::move(why), "", "", ""}; }
+
+Attempt out_of_time(const std::string& progress = "") {
+  return undecided(fmt::format("It ran out of time{}. The machine may be busy, or the program slow.", progress));
+}
+
+std::string without_last_newline(std::string text) {
+  text.erase(text.find_last_not_of('\n') + 1);
+  return text;
+}
+
+// The harness' last error message, or "". It may have several lines, because it may quote the program.
+std::string last_complaint(const Finished& finished) {
+  const std::string errors = without_last_newline(finished.errors), own = "harness: ";
+  const size_t at = errors.rfind(own);
+  return at == std::string::npos ? "" : errors.substr(at + own.size(), 2 * kQuoted);
+}
+
+// Returns the result for a harness command that ended without a verdict. Such a result earns no points.
+Attempt without_verdict(const Finished& finished) {
+  if (finished.late) return out_of_time();
+  if (finished.exit_code == checkers::exit_code(checkers::Verdict::kUnknown))
+    return undecided(
+        without_last_newline("The runs gave no evidence for it or against it.\n" + last_complaint(finished)));
+  if (std::string why = last_complaint(finished); !why.empty()) return not_kept(why);
+  const std::string errors = without_last_newline(finished.errors);
+  if (!errors.empty()) return not_kept(errors.substr(errors.rfind('\n') + 1, kQuoted));
+  return not_kept(fmt::format("nothing was found out: the harness ended with exit code {}", finished.exit_code));
+}
+
+std::string runs_of(const StepContext& context, const Step& step) {
+  // In practice mode, plug-in exercises get even fewer runs, because compiling the plug-in takes much of the time.
+  const int share = context.exercise.kind == "mend" ? 3 * kPracticeDivisor : kPracticeDivisor;
+  return std::to_string(context.practice ? std::max(1, step.runs / share) : step.runs);
+}
+
+Words with_flags(Words words, const Step& step, const Words& more) {
+  words.insert(words.end(), step.flags.begin(), step.flags.end());
+  words.insert(words.end(), more.begin(), more.end());
+  return words;
+}
+
+void add_story(const StepContext& context, const fs::path& run, Attempt& attempt) {
+  const fs::path picture = run / "story.html";
+  const Finished story = run_harness(context, {"story", run, "--html", picture});
+  if (story.exit_code != 0) return;
+  attempt.story = story.output;
+  attempt.picture = text_of(picture);
+}
+
+// Returns the flags that make the cluster's nodes run the student's program or plug-in.
+Words nodes_of(const StepContext& context) {
+  if (context.exercise.kind == "mend") return {"--mend", context.work.program};
+  return {"--target", "maelstrom", "--bin", shell_quoted(context.work.program)};
+}
+
+Finished fuzz(const StepContext& context, const Step& step, const Words& more) {
+  Words words = nodes_of(context);
+  words.insert(words.begin(), {"fuzz", "--first-only", "--store", context.store, "--json"});
+  return run_harness(context, with_flags(words, step, more));
+}
+
+// Shrinks and explains the first failure of a search, as far as the time allows.
+Attempt shrink_and_explain(const StepContext& context, const Step& step, const checkers::Value& searched) {
+  const checkers::Value& failure = searched["found"].list().front();
+  const std::string& seed = failure["first_seed"].string();
+  constexpr double kOtherRuns = 6;  // how many runs `harness fuzz` makes before and after shrinking
+  const std::chrono::duration<double> other_runs(kOtherRuns * searched["seconds"].number() /
+                                                 static_cast<double>(searched["seeds"].integer() + 1));
+  const auto spare = std::chrono::duration_cast<Millis>((time_left(context) - other_runs) * 0.7);
+  const std::string shrink_time = to_flag(std::clamp(spare, Millis(1), kMostShrinkTime));
+  const Finished finished =
+      fuzz(context, step, {"--seed", seed, "--runs", "1", "--jobs", "1", "--shrink-time", shrink_time});
+  const checkers::Value results = read_json(finished.output);
+  const checkers::Value& found = results["found"].list().empty() ? failure : results["found"].list().front();
+  Attempt attempt;
+  attempt.schedule = found["smallest"]["schedule"].string();
+  if (attempt.schedule.empty()) {
+    const std::string complaint = last_complaint(finished);  // for example, that the student's plug-in crashed
+    const std::string more =
+        finished.late
+            ? fmt::format("It ran out of time to make this failure small. This does it: {} fuzz {} --seed {} --runs 1",
+                          program_name(), command_of(with_flags(nodes_of(context), step, {})), seed)
+            : complaint.substr(0, complaint.find('\n'));
+    return not_kept(
+        fmt::format("{}: {}, with seed {}.\n{}", found["checker"].string(), found["anomaly"].string(), seed, more));
+  }
+  const fs::path folder = found["folder"].string();
+  attempt.why = without_last_newline(text_of(folder / "explanation.txt"));
+  attempt.unfinished = found["smallest"]["unfinished"].boolean();
+  if (found["checker"].string() == "crashes") return attempt;  // for a crash, the message is enough; skip the timeline
+  add_story(context, folder, attempt);
+  return attempt;
+}
+
+// Searches for a failure without shrinking it. A separate command shrinks it afterwards, so that the failure is known
+// even if shrinking takes too long.
+Attempt search(const StepContext& context, const Step& step, bool first_try = true) {
+  const std::string runs = runs_of(context, step);
+  const Finished finished =
+      fuzz(context, step,
+           {"--seed", std::to_string(context.seed), "--runs", runs, "--jobs", std::to_string(context.jobs), "--time",
+            to_flag(time_left(context)), "--shrink-time", "0s"});
+  const checkers::Value results = read_json(finished.output);
+  if (const std::string& difference = results["not_repeatable"].string(); !difference.empty()) {
+    // On an overloaded machine, a stalled program can be mistaken for an idle one, which makes the run look
+    // nondeterministic. That must not cost points, so the search is tried once more.
+    if (first_try) return search(context, step, false);
+    return not_kept(fmt::format("it does not do the same again: {}. {}.", difference, kHowToRepeat));
+  }
+  if (!results["found"].list().empty()) return shrink_and_explain(context, step, results);
+  if (results.is_map() && results["seeds"].integer() < std::stoll(runs)) {
+    return out_of_time(fmt::format(" after {} of {} runs, of which none failed", results["seeds"].integer(), runs));
+  }
+  return finished.exit_code == 0 && results.is_map() ? kept() : without_verdict(finished);
+}
+
+// Turns a schedule's comment "# tries: X" into the sentence "This run tries X." Returns "" if there is no such comment.
+std::string purpose_of(const std::string& schedule) {
+  const std::string mark = "# tries: ";
+  const size_t at = schedule.find(mark);
+  if (at == std::string::npos) return "";
+  return fmt::format("\nThis run tries {}.",
+                     schedule.substr(at + mark.size(), schedule.find('\n', at) - at - mark.size()));
+}
+
+// Runs one of the exercise's fixed schedules. An unknown verdict passes, because such a short schedule seldom gives
+// every checker enough evidence.
+Attempt try_given(const StepContext& context, const Step& step, const std::string& schedule) {
+  const fs::path file = context.store / "given.txt", run = context.store / "latest";
+  std::ofstream(file) << schedule;
+  Words play = nodes_of(context);
+  play.insert(play.begin(), {"run", "--sim", "--schedule", file, "--store", context.store, "--json"});
+  std::vector<Words> commands{play};
+  if (!step.checker.empty()) commands.push_back({"check", run, "--checker", step.checker, "--json"});
+  for (const Words& command : commands) {
+    const Finished finished = run_harness(context, command);
+    const checkers::Value results = read_json(finished.output);
+    if (finished.exit_code >= kBadArguments || results["results"].list().empty()) return without_verdict(finished);
+    for (const checkers::Value& result : results["results"].list()) {
+      if (result["verdict"].string() != "invalid") continue;
+      const checkers::List& witnesses = result["witnesses"].list();
+      Attempt attempt;
+      attempt.why = (witnesses.empty() ? result["summary"] : witnesses.front()["explanation"]).string();
+      attempt.schedule = text_of(run / "schedule.txt");
+      if (result["checker"].string() == "crashes") return attempt;
+      attempt.why += purpose_of(schedule);
+      if (command == play) {
+        add_story(context, run, attempt);
+      } else {
+        attempt.checker = step.checker;
+      }
+      return attempt;
+    }
+  }
+  return kept();
+}
+
+Attempt try_nodes(const StepContext& context, const Step& step) {
+  for (const std::string& schedule : step.schedules) {
+    if (Attempt given = try_given(context, step, schedule); !given.kept) return given;
+  }
+  return search(context, step);
+}
+
+std::string to_sentence(const Cost& cost, const Cost::Count& count, int limit) {
+  return count ? fmt::format("{} {}; the limit is {}.", with_commas(*count), cost.unit, with_commas(limit))
+               : count.error();
+}
+
+// Measures the plug-in's cost (costs.h), such as time or bytes, for this step. The step passes if `is_enough` accepts
+// the measurement, which is then stored in Attempt::cost.
+Attempt count_cost(const StepContext& context, const Step& step,
+                   const std::function<bool(const Cost::Count&, mend::Role)>& is_enough) {
+  const Cost& cost = *find_cost(step.cost);
+  const Finished finished = run_apart(
+      [&] {
+        const mend::Plug* part = load_isolated_part(context.work.program).value();  // build() has checked that it loads
+        const Cost::Count count = cost.count(part);
+        fmt::print("{}", to_sentence(cost, count, step.at_most));
+        return is_enough(count, part->role) ? 0 : 1;
+      },
+      context.deadline);
+  if (finished.exit_code > 1 || finished.output.empty()) return without_verdict(finished);
+  if (finished.exit_code == 1) return not_kept(fmt::format("{}\n{}", cost.scene, finished.output));
+  Attempt attempt = kept();
+  attempt.cost = finished.output;
+  return attempt;
+}
+
+Attempt try_cost(const StepContext& context, const Step& step) {
+  return count_cost(context, step,
+                    [&step](const Cost::Count& count, mend::Role) { return count && *count <= step.at_most; });
+}
+
+// Tests a student's program that implements a pure function, such as a merge. `what` is the name that messages to the
+// student use for one test case: "history" or "cluster".
+Attempt try_function(const StepContext& context, const Step& step, const Words& command, const std::string& what) {
+  const std::string seconds = fmt::format("{:.3f}", std::chrono::duration<double>(time_left(context)).count());
+  const Finished finished = run_harness(
+      context,
+      with_flags(command, step, {"--seed", std::to_string(context.seed), "--pure", "--time-limit", seconds, "--json"}));
+  if (finished.exit_code == 0) return kept();
+  const checkers::Value results = read_json(finished.output);
+  bool late = false;
+  for (const checkers::Value& each : results.list()) {
+    late = late || each["out_of_time"].boolean();
+    if (!each["wrong"].is_string()) continue;
+    // Extracts the program's own standard error, which precedes the harness's report. If it is long, only its end is
+    // kept, because a traceback would be there.
+    std::string said = finished.errors.substr(0, finished.errors.rfind("  ✗ "));
+    if (said.size() > kQuoted)
+      said.erase(0, std::max(said.find('\n', said.size() - kQuoted) + 1, said.size() - kQuoted));
+    return {false, said.empty() ? fmt::format("this {} goes wrong", what) : said, "", each["wrong"].string(), ""};
+  }
+  return late ? out_of_time(fmt::format(", and no {} went wrong until then", what)) : without_verdict(finished);
+}
+
+Attempt try_merge(const StepContext& context, const Step& step) {
+  return try_function(context, step,
+                      {"fuzz", "reconcile", "--reconciler", shell_quoted(context.work.program), "--histories",
+                       runs_of(context, step), "--store", context.store},
+                      "history");
+}
+
+Attempt try_placement(const StepContext& context, const Step& step) {
+  return try_function(
+      context, step,
+      {"fuzz", "placement", "--program", shell_quoted(context.work.program), "--clusters", runs_of(context, step)},
+      "cluster");
+}
+
+// Converts the settings in the header of a student's schedule to flags, and drops the setting `bug`. Returns an error
+// for a setting that would run another program or have effects outside the run.
+tl::expected<std::string, std::string> settings_in(const std::string& header) {
+  Words settings;
+  for (const std::string& word : words_of(header)) {
+    const std::string name = word.substr(0, word.find('='));
+    if (name == "bug" || word == "target=dynamo") continue;
+    for (const char* foreign : {"target", "bin", "mend", "upgrade-from", "trace", "dashboard", "keep-running"}) {
+      if (name == foreign) return tl::unexpected(word);
+    }
+    settings.push_back(word);
+  }
+  const auto is_seed = [](const std::string& word) { return word.starts_with("seed="); };
+  if (std::none_of(settings.begin(), settings.end(), is_seed))
+    settings.emplace_back("seed=1");  // else the seed would be random
+  return command_of(settings);
+}
+
+// Tests a fault schedule that the student wrote. The schedule must cause a violation on nodes with a hidden bug (the
+// exercise's "strange node"), and none on correct nodes.
+Attempt try_schedule(const StepContext& context, size_t number) {
+  constexpr size_t kMostLines = 6;
+  const std::string file = fmt::format("strange-{}.txt", number);
+  std::error_code ignored;
+  if (!fs::exists(file, ignored)) return not_kept(file + " is not there yet");
+  auto schedule = read_schedule(file);
+  if (!schedule) return not_kept(schedule.error());
+  if (lines_of(*schedule) > kMostLines) {
+    return not_kept(fmt::format("{} has {} lines, and {} are enough", file, lines_of(*schedule), kMostLines));
+  }
+  const auto settings = settings_in(schedule->header);
+  if (!settings) return not_kept(fmt::format("{}: {} is no setting for this exercise", file, settings.error()));
+  schedule->header = *settings;
+  const fs::path played = context.store / file;
+  std::ofstream(played) << nemesis::to_text(*schedule);
+  Words play{"run", "--sim", "--schedule", played, "--store", context.store, "--json"};
+  const Finished right = run_harness(context, play);
+  if (right.exit_code >= kBadArguments) return without_verdict(right);
+  if (right.exit_code == 1) return not_kept("the right node fails it, too: it shows no bug");
+  play.insert(play.end(), {"--bug", fmt::format("strange:{}:{}", context.work.student, number)});
+  const Finished strange = run_harness(context, play);
+  if (strange.exit_code >= kBadArguments) return without_verdict(strange);
+  return strange.exit_code == 1 ? kept() : not_kept("your strange node keeps every promise in this run");
+}
+
+// Restores a script's execute bit, which archiving may drop, and removes Windows line ends, which break the "#!" line.
+void make_runnable(const fs::path& program) {
+  std::error_code ignored;
+  fs::permissions(program, fs::perms::owner_exec | fs::perms::owner_write, fs::perm_options::add, ignored);
+  const std::string text = text_of(program);
+  const bool whole = fs::file_size(program, ignored) <= kMostText;
+  if (whole && text.starts_with("#!")) std::ofstream(program) << replaced(text, "\r\n", "\n");
+}
+
+// Checks that the student's plug-in loads, and that its role (the node component that it replaces) is the one that the
+// exercise asks for. Otherwise the exercise would test the node's built-in component instead of the student's.
+std::string check_part(const Exercise& exercise, const Work& work) {
+  if (work.program.empty()) return fmt::format("{} names no program", Work::kFile);
+  const auto part = load_isolated_part(work.program);
+  if (!part) return part.error();
+  const std::string& role = kRoles.at(static_cast<size_t>((*part)->role));
+  if (exercise.role.empty() || role == exercise.role) return "";
+  return fmt::format("its kPlug names Role::{}, and this exercise is about Role::{}", role, exercise.role);
+}
+
+bool mentions_refusal(const std::string& text) {
+  const auto is_in_text = [&text](const char* words) { return text.find(words) != std::string::npos; };
+  constexpr const char* kRefusals[] = {"ermission denied", "ead-only file system", "peration not permitted",
+                                       "unction not implemented"};
+  return std::any_of(std::begin(kRefusals), std::end(kRefusals), is_in_text);
+}
+
+Attempt try_step(const StepContext& context, const Step& step) {
+  const std::string& kind = context.exercise.kind;
+  if (kind == "answers") return check_answer(context, step);
+  if (kind == "schedules") return try_schedule(context, static_cast<size_t>(&step - context.exercise.steps.data()) + 1);
+  if (kind == "merge") return try_merge(context, step);
+  if (kind == "placement") return try_placement(context, step);
+  return step.cost.empty() ? try_nodes(context, step) : try_cost(context, step);
+}
+
+}  // namespace
+
+Attempt attempt(const StepContext& context, const Step& step) {
+  Attempt result = try_step(context, step);
+  if (mentions_refusal(result.why)) {
+    result.why +=
+        "\nIn the lab a program writes no files, opens no sockets and sees no other process: it has its "
+        "memory, and messages.";
+  }
+  return result;
+}
+
+std::string build(const Exercise& exercise, const Work& work) {
+  if (!work.program.empty()) make_runnable(work.program);
+  if (std::string problem = work.build.empty() ? "" : run_in_shell(work.build); !problem.empty()) return problem;
+  return exercise.kind == "mend" ? check_part(exercise, work) : "";
+}
+
+Attempt check_effect(const StepContext& context) {
+  const std::vector<Step>& steps = context.exercise.steps;
+  const auto step = std::find_if(steps.begin(), steps.end(), [](const Step& each) { return !each.cost.empty(); });
+  if (step == steps.end()) return kept();
+  const Cost& cost = *find_cost(step->cost);
+  Attempt attempt = count_cost(context, *step, [&](const Cost::Count& count, mend::Role role) {
+    if (count && *count <= step->at_most) return true;
+    const mend::Plug empty{role, mend::make<mend::Part>};
+    const Cost::Count idle = cost.count(&empty);
+    return count && idle ? *count <= (*idle + step->at_most) / 2 : count != idle;
+  });
+  if (attempt.why.starts_with(cost.scene)) {
+    attempt.why +=
+        "\nAn empty part does about as much. A part that does nothing breaks no promise, and gets no points.";
+  }
+  return attempt;
+}
+
+}  // namespace harness::lab

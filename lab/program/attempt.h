@@ -1,0 +1,64 @@
+// Tests a submission against one step of an exercise, by running commands of the harness on it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "lab/program/exercise.h"
+#include "lab/program/run_apart.h"
+#include "lab/program/work.h"
+
+namespace harness::lab {
+
+// Carries out a command of `harness`; returns its exit code.
+using Harness = std::function<int(const std::vector<std::string>& arguments)>;
+
+// What is needed to test one step.
+struct StepContext {
+  const Exercise& exercise;
+  const Work& work;
+  Harness harness;
+  uint64_t seed = 1;      // the first seed of each step
+  bool practice = false;  // fewer runs, so that the student gets an answer within seconds
+  int jobs = 1;
+  std::filesystem::path store;  // where runs are stored; the submission cannot write there
+  Deadline deadline;            // when the time for this step is up
+};
+
+struct Attempt {
+  bool kept = false;         // true if the submission passes the step
+  std::string why;           // why the step failed: the checker's explanation, or another error
+  std::string schedule;      // the smallest schedule that shows the failure
+  std::string story;         // what happened in the run of `schedule`, as text
+  std::string picture;       // what happened in the run of `schedule`, as an HTML page
+  bool unfinished = false;   // shrinking ran out of time, so a smaller schedule may exist
+  std::string cost = {};     // the measured cost as a sentence, if it is within the limit
+  std::string checker = {};  // the step's extra checker (Step::checker), if it found the failure
+  bool undecided = false;    // the step is not kept, but nothing wrong was found either
+};
+
+inline Attempt undecided(const std::string& why) {
+  Attempt attempt;
+  attempt.why = "Undecided. " + why;
+  attempt.undecided = true;
+  return attempt;
+}
+
+// Tests one step. Call it inside a sandbox (sandbox.h). It returns by the deadline, with the smallest failure found
+// until then.
+Attempt attempt(const StepContext& context, const Step& step);
+
+// Builds the student's work in its folder. Returns "" on success. Otherwise returns the compiler's errors, or the
+// reason why the student's plug-in does not fit the exercise.
+std::string build(const Exercise& exercise, const Work& work);
+
+// Checks that a student's plug-in does real work. A plug-in that does nothing would pass most safety checks, but must
+// not earn points.
+//
+// The plug-in's measured cost (costs.h) must not exceed the midpoint between the exercise's limit and the cost of an
+// empty plug-in. If the exercise measures no cost, the check passes.
+Attempt check_effect(const StepContext& context);
+
+}  // namespace harness::lab

@@ -1,0 +1,366 @@
+#include "lab/program/costs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/sim/world.h"
+#include "node/replica/stored_key.h"
+
+namespace harness::lab {
+
+namespace {
+
+using namespace std::chrono_literals;
+using node::Table;
+using sim::World;
+
+// A small simulated cluster for measuring a cost. Each key has three replicas, a message takes 1 ms, and a sync 5 ms.
+// The nodes first run their built-in code, which prepares the data. restart() then switches to the student's plug-in.
+class Scene {
+ public:
+  Scene(int members, int spares, const node::Options& common)
+      : nodes_(options_of(members, spares, common)), members_(members), world_(steady(), nodes_) {
+    restart(nullptr);
+    world_.run_for(3s);
+  }
+
+  World& world() { return world_; }
+
+  // Restarts all members with the plug-in `part` (null: the built-in code). Spare nodes get it too, but are not
+  // started.
+  void restart(const mend::Plug* part) {
+    for (int node = 0; node < world_.size(); ++node) {
+      node::Options options = nodes_[static_cast<size_t>(node)];
+      options.mended = part;
+      world_.crash(node);
+      world_.configure(node, std::move(options));
+    }
+    for (int node = 0; node < members_; ++node) world_.start(node);
+  }
+
+  // Sends all requests at once to node `via`, each from its own client. Returns true if all succeed within 2 s.
+  bool ask(const std::vector<node::Words>& requests, int via = 0) {
+    good_ = 0;
+    for (const node::Words& words : requests) {
+      world_.submit(via, words, ++clients_,
+                    [this](const std::string* reply) { good_ += reply != nullptr && !reply->starts_with('-'); });
+    }
+    return world_.await([&] { return good_ == requests.size(); }, 2s);
+  }
+
+  bool write(int keys) {
+    std::vector<node::Words> requests;
+    for (int number = 0; number < keys; ++number) requests.push_back({"SET", key(number), "value"});
+    return ask(requests);
+  }
+
+  void write_without(int node, int keys) {
+    world_.crash(node);
+    write(keys);
+    world_.run_for(1s);
+  }
+
+  static std::string key(int number) { return fmt::format("key:{}", number); }
+
+  std::string held(int node, int number) const {
+    const std::string* record = world_.disk(node).find(Table::kRecords, node::StoredKey::of(key(number)).bytes);
+    return record == nullptr ? "" : *record;
+  }
+
+  // Replaces a record on the disk of a node that is down. An empty `record` erases it.
+  void put_on_disk(int node, int number, const std::string& record) {
+    const std::string stored_key = node::StoredKey::of(key(number)).bytes;
+    std::vector<node::StoredItem> image = world_.disk(node).image();
+    std::erase_if(image, [&](const auto& item) { return item.table == Table::kRecords && item.key == stored_key; });
+    if (!record.empty()) image.push_back({Table::kRecords, stored_key, record});
+    world_.replace_disk(node, image, true);
+  }
+
+  void cut_between(int node, std::initializer_list<int> others) {
+    for (const int other : others) {
+      world_.cut(node, other);
+      world_.cut(other, node);
+    }
+  }
+
+  // Returns the indices, from 0 to `keys` - 1, of the keys that the node does not hold.
+  std::vector<int> lacked_by(int node, int keys) const {
+    std::vector<int> lacked;
+    for (int number = 0; number < keys; ++number) {
+      if (held(node, number).empty()) lacked.push_back(number);
+    }
+    return lacked;
+  }
+
+  size_t answered() const { return good_; }  // how many requests of the last ask() succeeded
+
+  // Counts the entries of a table on all disks together.
+  int64_t items(Table table) const {
+    int64_t count = 0;
+    for (int node = 0; node < world_.size(); ++node) {
+      for (const node::StoredItem& item : world_.disk(node).image()) count += item.table == table;
+    }
+    return count;
+  }
+
+ private:
+  static sim::WorldSetup steady() {
+    sim::WorldSetup setup;
+    setup.network.shortest = setup.network.longest = 1ms;
+    setup.shortest_sync = setup.longest_sync = 5ms;
+    return setup;
+  }
+
+  static std::vector<node::Options> options_of(int members, int spares, const node::Options& common) {
+    const auto address = [](int node) { return fmt::format("10.0.0.{}:7000", node + 1); };
+    std::vector<node::Options> all;
+    for (int node = 0; node < members + spares; ++node) {
+      node::Options& options = all.emplace_back(common);
+      options.name = World::name(node);
+      options.address = address(node);
+      if (node >= members) options.join = {address(0)};
+      for (int peer = 0; node < members && peer < members; ++peer)
+        options.peers.push_back({World::name(peer), address(peer)});
+    }
+    return all;
+  }
+
+  const std::vector<node::Options> nodes_;
+  const int members_;
+  World world_;
+  node::ClientId clients_ = 0;
+  size_t good_ = 0;
+};
+
+constexpr int kSceneKeys = 100;
+
+node::Options without_hints(bool anti_entropy) {
+  node::Options options;
+  options.mode = node::Mode::kStrict;
+  options.hints = false;
+  options.anti_entropy = anti_entropy;
+  return options;
+}
+
+// Returns how many milliseconds a read with R=3 through node `reader` takes. It is an error if the replicas' disks
+// still differ when the read is answered.
+Cost::Count repair_time(Scene& scene, int key, int reader) {
+  const auto agree = [&] {
+    return scene.held(0, key) == scene.held(1, key) && scene.held(1, key) == scene.held(2, key);
+  };
+  const auto failed = [reader](const char* how) {
+    return tl::unexpected(fmt::format("The read through {} {}.", World::name(reader), how));
+  };
+  const auto disks = [&] { return scene.held(0, key) + scene.held(1, key) + scene.held(2, key); };
+  const std::string before = disks();
+  const node::Instant began = scene.world().now();
+  if (!scene.ask({{"GET", Scene::key(key), "R", "3"}}, reader)) return failed("is not answered");
+  if (agree()) return (scene.world().now() - began) / 1ms;
+  scene.world().run_for(1s);
+  if (agree()) return failed("is answered before all repairs are on the disks");
+  return failed(disks() == before ? "repairs no replica"
+                                  : "leaves the replicas different: not every home gets all that the answers knew");
+}
+
+Cost::Count read_time(const mend::Plug* part) {
+  constexpr int kNodes = 3;
+  Scene scene(kNodes, 0, without_hints(false));
+  for (const int writer : {0, 1}) {
+    for (int node = 0; node < kNodes; ++node) {
+      if (node != writer) scene.world().crash(node);
+    }
+    for (int key = 0; key < kNodes; ++key) scene.ask({{"SET", Scene::key(key), World::name(writer), "W", "1"}}, writer);
+    scene.world().run_for(1s);
+    scene.restart(writer == 0 ? nullptr : part);
+    scene.world().run_for(1s);
+  }
+  int64_t longest = 0;
+  for (int reader = 0; reader < kNodes; ++reader) {
+    Cost::Count time = repair_time(scene, reader, reader);
+    if (!time) return time;
+    longest = std::max(longest, *time);
+  }
+  return longest;
+}
+
+Cost::Count write_time(const mend::Plug* part) {
+  Scene scene(3, 0, {});
+  scene.restart(part);
+  scene.world().run_for(1s);
+  const node::Instant began = scene.world().now();
+  if (!scene.write(kSceneKeys))
+    return tl::unexpected(fmt::format("Only {} of them are acknowledged.", scene.answered()));
+  return (scene.world().now() - began) / 1ms;
+}
+
+Cost::Count notes_left(const mend::Plug* part) {
+  Scene scene(5, 0, {});
+  scene.write_without(4, kSceneKeys);
+  scene.restart(part);
+  scene.world().run_for(5s);
+  return scene.items(Table::kHints);
+}
+
+// Checks that the plug-in finds differences in every branch of the Merkle tree. sync_bytes() does not show that,
+// because it has only one differing key.
+bool finds_all_differences(const mend::Plug* part) {
+  Scene scene(3, 0, without_hints(true));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.write_without(2, kSceneKeys);
+  scene.restart(part);
+  scene.world().run_for(5s);
+  for (int number = 0; number < kSceneKeys; ++number) {
+    if (scene.held(2, number) != scene.held(0, number)) return false;
+  }
+  return true;
+}
+
+Cost::Count sync_bytes(const mend::Plug* part) {
+  Scene scene(3, 0, without_hints(true));
+  scene.write(4000);
+  scene.world().run_for(1s);
+  scene.write_without(2, 1);
+  int64_t bytes = 0;
+  scene.world().watch([&bytes](int, int, const node::Packet& packet) {
+    if (node::kind_of(packet) == node::PartMessage::kKind) bytes += std::ssize(packet);
+  });
+  scene.restart(part);
+  scene.world().run_for(5s);
+  if (scene.held(2, 0) != scene.held(0, 0)) return tl::unexpected<std::string>("After 5 s n3 still lacks it.");
+  if (!finds_all_differences(part)) {
+    return tl::unexpected<std::string>(
+        "That is found. But where n3 has missed 100 writes, it still lacks some after 5 s.");
+  }
+  return bytes;
+}
+
+Cost::Count tombstones_left(const mend::Plug* part) {
+  Scene scene(3, 0, {});
+  scene.write(kSceneKeys);
+  for (int number = 0; number < kSceneKeys; ++number) scene.ask({{"DEL", Scene::key(number)}});
+  scene.restart(part);
+  scene.world().crash(2);
+  scene.world().run_for(30s);
+  scene.world().start(2);
+  scene.world().run_for(60s);
+  return scene.items(Table::kRecords);
+}
+
+// The next three functions test variants of the scenario for the cost "copies". Each returns what went wrong, or null.
+
+// Scenario: n4 starts to join, but cannot finish. It must fetch data from two old replicas, and can reach only n1.
+const char* join_that_stalls(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.restart(part);
+  scene.cut_between(3, {1, 2});
+  scene.world().start(3);
+  scene.world().run_for(5s);
+  if (scene.lacked_by(0, kSceneKeys).empty()) return nullptr;
+  return "Where the join cannot finish, n1 erases records while the change is under way, and it is still their home.";
+}
+
+const char* join_that_one_misses(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  scene.write(kSceneKeys);
+  scene.world().run_for(1s);
+  scene.restart(part);
+  // Only messages to n3 are cut. If n3 could not send either, the others would notice its silence and send it the
+  // routing table, without any help from the plug-in.
+  for (const int other : {0, 1, 3}) scene.world().cut(other, 2);
+  scene.world().start(3);
+  scene.world().run_for(10s);
+  scene.world().heal();
+  // Keeps n4 from sending the routing table to n3, which does not know n4 and would not answer it.
+  scene.world().cut(3, 2);
+  scene.world().run_for(3s);
+  if (scene.ask({{"GET", Scene::key(0)}}, 2)) return nullptr;
+  return "Where n3 hears nobody during the join, it cannot read afterwards: nobody sends it the new table.";
+}
+
+// Tests the clean-up after a join. n1 still holds two keys for which it is no longer a replica. For one key it has the
+// only copy of a write, and for the other a stale copy.
+const char* records_left_behind(const mend::Plug* part) {
+  Scene scene(3, 1, without_hints(false));
+  World& world = scene.world();
+  scene.write(kSceneKeys);
+  world.start(3);
+  world.run_for(10s);
+  const std::vector<int> moved = scene.lacked_by(0, kSceneKeys);
+  const int only = moved.at(0), old = moved.at(1);
+  const std::string only_copy = scene.held(1, only), old_state = scene.held(1, old);
+  scene.write(kSceneKeys);
+  world.run_for(1s);
+  const std::string new_state = scene.held(1, old);
+  for (int node = 0; node < world.size(); ++node) {
+    world.crash(node);
+    scene.put_on_disk(node, only, node == 0 ? only_copy : "");
+  }
+  scene.put_on_disk(0, old, old_state);
+  const auto restart_all = [&] {
+    scene.restart(part);
+    world.start(3);
+  };
+  scene.cut_between(0, {1, 2, 3});
+  restart_all();
+  world.run_for(1s);
+  world.hold_disk(3);
+  world.heal();
+  world.run_for(3s);
+  restart_all();
+  world.release_disk(3);
+  world.run_for(5s);
+  for (const int home : {1, 2, 3}) {
+    if (scene.held(home, only).empty()) {
+      return "Where n1 holds the only copy of a moved record, it erases that before each home has it on its disk.";
+    }
+    if (scene.held(home, old) != new_state) return "Where n1 hands over an old state, a home loses a newer write.";
+  }
+  return nullptr;
+}
+
+Cost::Count copies_kept(const mend::Plug* part) {
+  Scene scene(3, 1, {});
+  scene.write(kSceneKeys);
+  scene.restart(part);
+  scene.world().start(3);
+  scene.world().run_for(20s);
+  bool moved = false;
+  for (int number = 0; number < kSceneKeys; ++number) moved = moved || !scene.held(3, number).empty();
+  if (!moved) return tl::unexpected<std::string>("After 20 s it holds none of them.");
+  const int64_t copies = scene.items(Table::kRecords);
+  if (copies > int64_t{3} * kSceneKeys) return copies;
+  for (const auto variant : {join_that_stalls, join_that_one_misses, records_left_behind}) {
+    if (const char* wrong = variant(part)) return tl::unexpected(fmt::format("That goes well. {}", wrong));
+  }
+  return copies;
+}
+
+}  // namespace
+
+const std::vector<Cost>& all_costs() {
+  static const std::vector<Cost> kAll = {
+      {"read-time",
+       "n1 and n2 each hold a write that no other node has. A read asks all three; a message takes 1 ms, a sync 5 ms.",
+       "ms until it is answered", read_time},
+      {"write-time", "100 writes come at once; a message takes 1 ms, a sync 5 ms.", "ms until the last is acknowledged",
+       write_time},
+      {"notes", "100 keys are written while n5 is down. Then all nodes restart.", "notes left after 5 s", notes_left},
+      {"sync-bytes", "Three replicas hold 4,000 keys, and n3 has missed one write.", "bytes sent in 5 s", sync_bytes},
+      {"tombstones", "100 keys are deleted at three replicas. Then n3 is down for 30 s.",
+       "tombstones left a minute later", tombstones_left},
+      {"copies", "Three nodes hold three copies of 100 keys, and a fourth joins.", "copies after 20 s", copies_kept},
+  };
+  return kAll;
+}
+
+const Cost* find_cost(std::string_view name) {
+  const std::vector<Cost>& all = all_costs();
+  const auto found = std::find_if(all.begin(), all.end(), [name](const Cost& cost) { return cost.name == name; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+}  // namespace harness::lab

@@ -1,0 +1,125 @@
+#include "lab/program/exercise.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstdlib>
+
+#include "harness/base/shell.h"
+#include "harness/systems/program/toml_fields.h"
+#include "lab/program/costs.h"
+
+namespace harness::lab {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kDescription = "exercise.toml";
+constexpr int kMostPoints = 1000;
+constexpr int kMostRuns = 1'000'000;
+constexpr int kMostCost = 1'000'000'000;
+
+bool is_lab(const fs::path& folder) {
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    if (fs::exists(entry.path() / kDescription, ignored)) return true;
+  }
+  return false;
+}
+
+std::string read(const toml::table& table, Exercise& exercise) {
+  Fields fields(table, "");
+  for (const auto& [name, text] : {std::pair("title", &exercise.title), std::pair("promise", &exercise.promise),
+                                   std::pair("paper", &exercise.paper), std::pair("hours", &exercise.hours),
+                                   std::pair("predict", &exercise.predict)}) {
+    fields.text(name, *text);
+    if (text->empty() && fields.error_so_far().empty()) return fmt::format("{} is missing", name);
+  }
+  fields.one_of("kind", {"node", "merge", "placement", "mend", "schedules", "answers"}, exercise.kind);
+  if (exercise.kind == "mend") fields.one_of("role", kRoles, exercise.role);
+  fields.words("hints", exercise.hints);
+  fields.section("solutions");  // only the project's tests read this section
+  std::vector<std::string> costs;
+  for (const Cost& cost : all_costs()) costs.emplace_back(cost.name);
+  for (const toml::table* each : fields.sections("step")) {
+    Fields of_step(*each, "step.");
+    Step& step = exercise.steps.emplace_back();
+    std::string flags;
+    of_step.text("promise", step.promise);
+    of_step.number("points", 0, kMostPoints, step.points);
+    of_step.number("runs", 1, kMostRuns, step.runs);
+    of_step.text("flags", flags);
+    step.flags = words_of(flags);
+    if (exercise.kind == "mend" || exercise.kind == "node") {
+      of_step.words("schedules", step.schedules);
+      of_step.text("checker", step.checker);
+    }
+    if (exercise.kind == "mend") {
+      of_step.one_of("cost", costs, step.cost);
+      of_step.number("at-most", 0, kMostCost, step.at_most);
+    }
+    if (std::string error = of_step.error(); !error.empty()) return error;
+  }
+  if (std::string error = fields.error(); !error.empty()) return error;
+  if (exercise.kind.empty()) return "kind is missing";
+  return exercise.steps.empty() ? "there is no [[step]]" : "";
+}
+
+}  // namespace
+
+int Exercise::points() const {
+  int all = 1;
+  for (const Step& step : steps) all += step.points;
+  return all;
+}
+
+std::vector<std::string> Exercise::languages() const {
+  std::vector<std::string> names;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder / "start", ignored)) {
+    names.push_back(entry.path().filename().string());
+  }
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+tl::expected<fs::path, std::string> find_lab(const std::string& given) {
+  if (!given.empty()) {
+    if (is_lab(given)) return fs::absolute(given);
+    return tl::unexpected(fmt::format("{}: there is no exercise in it: no NN-name/{}", given, kDescription));
+  }
+  if (const char* named = std::getenv("DYNAMOCS_LAB"); named != nullptr && *named != 0) return find_lab(named);
+  std::error_code ignored;
+  const fs::path program = fs::read_symlink("/proc/self/exe", ignored).parent_path();
+  // The lab is searched for in this order: the working directory, an installed lab, an exported lab, the source tree.
+  for (const fs::path& folder : {fs::path("."), fs::path("lab"), program / "../share/dynamocs/lab", program / "../lab",
+                                 program / "../../../lab"}) {
+    if (is_lab(folder)) return fs::canonical(folder);
+  }
+  return tl::unexpected(std::string("there are no exercises here: go to the folder of the lab, or name it by --lab"));
+}
+
+tl::expected<std::vector<Exercise>, std::string> read_exercises(const fs::path& lab) {
+  std::vector<Exercise> all;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(lab, ignored)) {
+    const fs::path file = entry.path() / kDescription;
+    if (!fs::exists(file, ignored)) continue;
+    Exercise exercise;
+    exercise.folder = entry.path();
+    const std::string name = exercise.name();
+    const auto [rest, error] = std::from_chars(name.data(), name.data() + name.size(), exercise.number);
+    if (error != std::errc() || *rest != '-') {
+      return tl::unexpected(fmt::format("{}: name the folder NN-name, as 02-unique-names", entry.path().string()));
+    }
+    const auto done = read_toml(file, [&exercise](const toml::table& table) { return read(table, exercise); });
+    if (!done) return tl::unexpected(done.error());
+    all.push_back(std::move(exercise));
+  }
+  std::sort(all.begin(), all.end(), [](const Exercise& a, const Exercise& b) { return a.number < b.number; });
+  return all;
+}
+
+}  // namespace harness::lab

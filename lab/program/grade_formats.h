@@ -1,0 +1,27 @@
+// Writes grades in formats that other programs read: Gradescope, and spreadsheets.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/value.h"
+#include "lab/program/grader.h"
+
+namespace harness::lab {
+
+// Says how many points are undecided, and then Grade::problem. Empty if there is nothing to say.
+std::string remark_on(const Grade& grade);
+
+// A grade in the format of Gradescope's results.json. `visibility` says when students see the tests.
+checkers::Value to_value(const Grade& grade, const Exercise& exercise, const std::string& visibility);
+
+// Returns the results.json that Gradescope expects from an autograder. `grade` is the result with the hidden seed, and
+// determines the points. `check` is the result with the public seed, and is shown to students at once. Only the teacher
+// sees the warnings.
+checkers::Value to_autograder_results(const Grade& check, const Grade& grade, const Exercise& exercise,
+                                      const std::string& visibility, const std::vector<std::string>& warnings);
+
+// The grades as CSV: a header line, then a line for each grade.
+std::string to_csv(const std::vector<Grade>& grades, const Exercise& exercise, uint64_t seed);
+
+}  // namespace harness::lab

@@ -1,0 +1,55 @@
+// Grades submissions, several at a time. Each runs in its own sandbox, and all get the same seeds.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <tl/expected.hpp>
+#include <vector>
+
+#include "lab/program/attempt.h"
+
+namespace harness::lab {
+
+struct StepGrade {
+  std::string promise;
+  int points = 0;  // what the step is worth
+  Attempt attempt;
+  int earned() const { return attempt.kept ? points : 0; }
+};
+
+struct Grade {
+  std::string name;     // the name of the folder or archive; the whole path if two submissions share a name
+  std::string problem;  // why not all steps could be tested, for example a compiler error
+  std::string student;  // the student's name in lab.toml, if the exercise gives each student a different task
+  std::string prediction;
+  std::vector<StepGrade> steps;  // the steps that were tried, or ran out of time
+  int earned() const;
+  int undecided() const;  // the points of the undecided steps, which earned() leaves out
+};
+
+constexpr uint64_t kPublicSeed = 1;  // the seed that students practise with
+
+struct GradeSettings {
+  uint64_t seed = kPublicSeed;
+  bool practice = false;              // make few runs, and stop at the first step that fails
+  int jobs = 1;                       // processors to be used
+  std::chrono::milliseconds time{0};  // wall time for each submission
+  Harness harness;
+};
+
+// Called after each step of a submission, and with a null `step` when the submission is finished.
+using GradeProgress = std::function<void(const Grade& grade, const StepGrade* step)>;
+
+// Returns the grades in the order of `submissions` (submission.h), which must exist. A broken submission affects only
+// its own grade. The error says why no sandbox can be made.
+tl::expected<std::vector<Grade>, std::string> grade(const Exercise& exercise,
+                                                    const std::vector<std::filesystem::path>& submissions,
+                                                    const GradeSettings& settings, const GradeProgress& progress);
+
+// Returns a warning for each sandbox protection that is unavailable on this machine. Each warning names the
+// consequence.
+std::vector<std::string> sandbox_warnings();
+
+}  // namespace harness::lab

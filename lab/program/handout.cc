@@ -1,0 +1,140 @@
+#include "lab/program/handout.h"
+
+#include <fmt/format.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+
+#include "harness/systems/program/replaced.h"
+#include "lab/program/bundle.h"
+
+namespace harness::lab {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kForTeachers[] = {"solutions", "teacher.md", "Containerfile"};
+// The pages of docs/ that students get. The exercises need no others.
+constexpr const char* kManuals[] = {"files.md", "fuzzing.md"};
+
+constexpr const char* kTopReadme = R"(# The Dynamo lab
+
+Exercises about the promises of a replicated store, and the program `harness` that checks your answers. There is nothing to
+build or to install: `bin/` has the program, for Linux on {machine}. On Windows use WSL 2, on a Mac a virtual machine or your
+teacher's image. In this folder:
+
+```sh
+chmod +x bin/* program/*                          # some ways of copying a folder lose this
+export PATH="$PWD/bin:$PATH"                      # once in each terminal
+harness lab list
+harness lab start 4
+```
+
+Then read [lab/README.md](lab/README.md). You need the language that you write in: `python3`, `node`, `go`, or `g++` with the
+header `nlohmann/json.hpp`. On Debian and Ubuntu these are the packages python3, nodejs, golang-go, g++ and nlohmann-json3-dev.
+
+`program/lib` and `program/system` hold unchanged libraries of the teacher's machine, each under its own licence.
+)";
+
+constexpr const char* kSetup = R"(#!/usr/bin/env bash
+# Gradescope runs this once, as root, when it builds the image. Add the packages of further languages here.
+set -euo pipefail
+export DEBIAN_FRONTEND=noninteractive
+apt-get update
+apt-get install --yes --no-install-recommends {packages}
+cd /autograder/source
+chmod a+rx bin/* program/*
+chmod go-rwx .  # it holds the hidden seed
+bin/harness lab list --lab lab
+)";
+
+constexpr const char* kRunAutograder = R"(#!/usr/bin/env bash
+# Gradescope runs this for each submission. results.json is valid at every moment, whatever ends this script.
+cd /autograder || exit
+mkdir -p results submission
+chmod go-rwx source submission results
+echo '{{"score": 0, "output": "The grader did not finish. Submit again; if this stays, tell your teacher."}}' >results/results.json
+timeout --kill-after 10 570 source/bin/harness lab autograde {exercise} submission --lab source/lab \
+  --seed-file source/seed --visibility {visibility} >results/new.json && mv results/new.json results/results.json
+exit 0
+)";
+
+// Adds everything in `folder` that students may see to the bundle, under the path `place`.
+tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path& place, const fs::path& folder) {
+  std::error_code error;
+  for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
+       entry.increment(error)) {
+    const fs::path name = entry->path().filename();
+    if (std::find(std::begin(kForTeachers), std::end(kForTeachers), name) != std::end(kForTeachers)) continue;
+    auto added =
+        entry->is_directory() ? add_for_students(bundle, place / name, *entry) : add_file(bundle, place / name, *entry);
+    if (!added) return added;
+  }
+  if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+  return {};
+}
+
+bool has_file_or_folder(const Bundle& bundle, const fs::path& path) {
+  const std::string folder = path / "";
+  const auto inside = bundle.lower_bound(folder);
+  return bundle.contains(path) || (inside != bundle.end() && inside->first.starts_with(folder));
+}
+
+// Turns links to files that are not in the bundle into plain text.
+std::string without_dead_links(std::string page, const fs::path& folder, const Bundle& bundle) {
+  for (size_t middle = page.find("]("); middle != std::string::npos; middle = page.find("](", middle + 1)) {
+    const size_t begin = page.rfind('[', middle), end = page.find(')', middle);
+    if (begin == std::string::npos || end == std::string::npos) continue;
+    const std::string target = page.substr(middle + 2, page.find_first_of("#)", middle) - middle - 2);
+    if (target.empty() || target.find(':') != std::string::npos) continue;
+    if (has_file_or_folder(bundle, (folder / target).lexically_normal())) continue;
+    page.replace(middle, end + 1 - middle, " (in the repository)").erase(begin, 1);
+  }
+  return page;
+}
+
+std::string packages_for(const Exercise& exercise) {
+  if (exercise.personal()) return "unzip";
+  return exercise.kind == "mend" ? "unzip g++" : "unzip g++ nlohmann-json3-dev python3 nodejs golang-go";
+}
+
+}  // namespace
+
+tl::expected<void, std::string> export_lab(const fs::path& lab, const fs::path& folder) {
+  std::error_code error;
+  if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
+    return tl::unexpected(fmt::format("{}: it is not empty", folder.string()));
+  }
+  Bundle bundle;
+  if (auto added = add_for_students(bundle, "lab", lab); !added) return added;
+  std::erase_if(bundle, [](const auto& file) { return file.first.starts_with("lab/program/"); });  // our own sources
+  for (const char* manual : kManuals) {  // a teacher's own lab may come without these manuals
+    (void)add_file(bundle, fs::path("docs") / manual, lab / "../docs" / manual);
+  }
+  for (auto& [name, text] : bundle) {
+    if (!name.ends_with(".md")) continue;
+    text = without_dead_links(text, fs::path(name).parent_path(), bundle);
+    text = replaced(replaced(text, "bin/harness", "harness"), "bin/bench", "harness bench");
+  }
+  utsname system{};
+  ::uname(&system);
+  bundle["README.md"] = fmt::format(fmt::runtime(kTopReadme), fmt::arg("machine", system.machine));
+  return add_this_program(bundle).and_then([&] { return write_folder(bundle, folder); });
+}
+
+tl::expected<void, std::string> write_autograder(const Exercise& exercise, const Autograder& settings,
+                                                 const fs::path& zip) {
+  Bundle bundle{
+      {"setup.sh", fmt::format(fmt::runtime(kSetup), fmt::arg("packages", packages_for(exercise)))},
+      {"run_autograder", fmt::format(fmt::runtime(kRunAutograder), fmt::arg("exercise", exercise.number),
+                                     fmt::arg("visibility", settings.visibility))},
+      {"seed", fmt::format("{}\n", settings.seed)},
+  };
+  return add_for_students(bundle, fs::path("lab") / exercise.name(), exercise.folder)
+      .and_then([&] { return add_this_program(bundle); })
+      .map([&] { bundle.erase("program/harness-bench"); })
+      .and_then([&] { return write_zip(bundle, zip); });
+}
+
+}  // namespace harness::lab

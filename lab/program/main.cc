@@ -1,0 +1,531 @@
+// harness lab: the exercises of the course, for students and for those who grade them.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <map>
+#include <random>
+#include <sstream>
+#include <thread>
+
+#include "harness/base/duration.h"
+#include "harness/base/shell.h"
+#include "harness/base/signals.h"
+#include "harness/cli/command.h"
+#include "harness/cli/manners.h"
+#include "harness/cli/results.h"
+#include "harness/report/terminal.h"
+#include "harness/search/fuzz/repeatable.h"
+#include "harness/session/run.h"
+#include "harness/session/store.h"
+#include "lab/program/grade_formats.h"
+#include "lab/program/grader.h"
+#include "lab/program/handout.h"
+
+namespace harness {
+
+namespace {
+
+namespace fs = std::filesystem;
+using lab::Exercise;
+using lab::Grade;
+using lab::StepGrade;
+using lab::Work;
+
+constexpr int kLabIndent = 4;
+constexpr int kLabWidth = Terminal::kTextColumns + kLabIndent;  // wide enough for text that is wrapped already
+
+constexpr std::chrono::minutes kUsualLabTime{20};  // per submission; enough even on a busy machine
+constexpr std::chrono::seconds kCheckTime{18};     // with the clean-up, a check ends within 20 s
+// Time limits for the autograder's two passes: the check that students see, and the grading. Gradescope allows 10
+// minutes in total, on half a processor.
+constexpr std::chrono::seconds kAutograderCheckTime{60}, kAutograderGradeTime{480};
+
+struct LabFlags {
+  std::string lab;
+  int number = 0;
+  std::string language = "python";
+  std::string student;
+  std::string to = ".";
+  std::string work;
+  std::vector<std::string> submissions;
+  std::string time = to_flag(kUsualLabTime);
+  int hint = 1;
+  uint64_t seed = lab::kPublicSeed;
+  std::optional<uint64_t> hidden_seed;
+  std::string seed_file;
+  std::string visibility = "after_published";
+  int jobs = 0;
+  bool json = false;
+  bool csv = false;
+};
+
+// Reads the exercises of the lab that --lab names. Without that flag, it uses the lab named in the work folder's
+// lab.toml, or else the default lab.
+tl::expected<std::vector<Exercise>, std::string> find_exercises(const LabFlags& flags) {
+  std::string named = flags.lab;
+  const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
+  std::error_code ignored;
+  if (named.empty() && work && fs::exists(work->lab, ignored)) named = work->lab;
+  const auto lab = lab::find_lab(named);
+  if (!lab) return tl::unexpected(lab.error());
+  return lab::read_exercises(*lab);
+}
+
+// The exercise named on the command line, or else the exercise that the work folder belongs to.
+tl::expected<Exercise, std::string> find_exercise(const LabFlags& flags) {
+  const auto all = find_exercises(flags);
+  if (!all) return tl::unexpected(all.error());
+  int number = flags.number;
+  if (number == 0) {
+    const auto work = lab::read_work(flags.work.empty() ? "." : flags.work);
+    if (!work) return tl::unexpected(work.error());
+    number = work->exercise;
+  }
+  for (const Exercise& exercise : *all) {
+    if (exercise.number == number) return exercise;
+  }
+  return tl::unexpected(
+      fmt::format("there is no exercise {}: {} lab list names those that there are", number, program_name()));
+}
+
+int list_exercises(const LabFlags& flags) {
+  const auto all = find_exercises(flags);
+  if (!all) return complain(kBadArguments, all.error());
+  Terminal terminal(flags.json ? stderr : stdout);
+  checkers::List values;
+  for (const Exercise& each : *all) {
+    terminal.print_line(fmt::format("{:>4}  {}  {} points, {} h, Dynamo paper: {}", each.number,
+                                    terminal.paint(Colour::kBold, each.title), each.points(), each.hours, each.paper));
+    terminal.print_line("      " + wrap(each.promise, 6));
+    values.push_back(checkers::Map{{"number", each.number},
+                                   {"title", each.title},
+                                   {"promise", each.promise},
+                                   {"points", each.points()},
+                                   {"hours", each.hours},
+                                   {"paper", each.paper},
+                                   {"folder", each.folder.string()}});
+  }
+  if (flags.json) print_json(std::move(values));
+  return 0;
+}
+
+// Returns the default student name, which is the user's login name. Root gets a random name instead: in containers all
+// students are root, and the same name would give them all the same task.
+std::string usual_student() {
+  const char* user = std::getenv("USER");
+  if (user != nullptr && *user != '\0' && std::string_view(user) != "root") return user;
+  return fmt::format("student-{:06}", std::random_device()() % 1'000'000);
+}
+
+int start_exercise(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  // If the exercise has only one skeleton, --language is ignored.
+  const std::vector<std::string> languages = exercise->languages();
+  const std::string language = languages.size() == 1 ? languages.front() : flags.language;
+  const std::string student = flags.student.empty() ? usual_student() : flags.student;
+  const auto work = lab::start_work(*exercise, language, student, flags.to);
+  if (!work) return complain(kBadArguments, work.error());
+  Terminal terminal(stdout);
+  terminal.print_line(fmt::format("  {}  begin with README.md and prediction.txt there; then",
+                                  terminal.paint(Colour::kBold, shown(*work) + "/")));
+  terminal.print_line(fmt::format("    cd {}\n    {} lab check", shown(*work), program_name()));
+  return 0;
+}
+
+int show_hint(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  const auto count = static_cast<int>(exercise->hints.size());
+  if (flags.hint < 1 || flags.hint > count) {
+    return complain(kBadArguments, fmt::format("exercise {} has {} hints", exercise->number, count));
+  }
+  Terminal terminal(stdout);
+  terminal.print_line("  " + wrap(exercise->hints[static_cast<size_t>(flags.hint - 1)], 2));
+  if (flags.hint < count) {
+    terminal.print_line(
+        fmt::format("  the next one: {} lab hint {} {}", program_name(), exercise->number, flags.hint + 1));
+  }
+  return 0;
+}
+
+// Prints the first lines of a text, indented. Comment lines, such as the header of a schedule, are left out.
+void print_text(Terminal& terminal, const std::string& text) {
+  constexpr int kMostLines = 60;
+  std::istringstream lines(defused(text));
+  int printed = 0;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("#")) continue;
+    if (++printed > kMostLines) return terminal.print_line("    …");
+    terminal.print_line(line.empty() ? "" : std::string(kLabIndent, ' ') + wrap(line, kLabIndent, kLabWidth));
+  }
+}
+
+std::string points_of(const StepGrade& step) {
+  return fmt::format("{}/{}", step.attempt.undecided ? "?" : std::to_string(step.earned()), step.points);
+}
+
+void print_step(Terminal& terminal, const StepGrade& step) {
+  const std::string mark = step.attempt.kept        ? terminal.paint(Colour::kGreen, "✓")
+                           : step.attempt.undecided ? terminal.paint(Colour::kYellow, "?")
+                                                    : terminal.paint(Colour::kRed, "✗");
+  terminal.print_line(fmt::format("  {} {}  {}", mark, points_of(step), step.promise));
+  if (!step.attempt.cost.empty()) print_text(terminal, "     " + step.attempt.cost);
+}
+
+// Prints a failure: its shrunk schedule, a step-by-step account of the run, and the explanation of the failure. If
+// there is no schedule, the explanation comes first.
+void print_failure(Terminal& terminal, const lab::Attempt& attempt) {
+  const bool lines = !attempt.schedule.empty();
+  for (const std::string& text : {lines ? attempt.schedule : attempt.why, attempt.story, lines ? attempt.why : ""}) {
+    if (text.empty()) continue;
+    terminal.print_line("");
+    print_text(terminal, text);
+  }
+}
+
+// Saves the failing schedule and its picture in the work folder, and prints the commands that use them.
+int keep_failure(Terminal& terminal, const Work& work, const lab::Attempt& attempt) {
+  const fs::path schedule = work.folder / "failure.txt", picture = work.folder / "failure.html";
+  for (const auto& [file, text] : {std::pair(&schedule, &attempt.schedule), std::pair(&picture, &attempt.picture)}) {
+    std::error_code ignored;
+    fs::remove(*file, ignored);  // the previous check may have left this file
+    if (text->empty()) continue;
+    if (auto written = write_file(*file, *text); !written) return complain(kHarnessFailed, written.error());
+  }
+  if (attempt.schedule.empty()) return 0;
+  terminal.print_line("");
+  // Builds the prefix of the commands that are printed for the student. It changes to the work folder, because the
+  // schedule names the student's program by a relative path. Then it builds the program, which so far was built only
+  // inside the sandbox.
+  std::string before =
+      fs::equivalent(work.folder, ".") ? "" : "cd " + shell_quoted(fs::proximate(work.folder).string()) + " && ";
+  if (!work.build.empty()) before += work.build + " && ";
+  // These commands write outside the work folder, so that their files are not handed in.
+  terminal.print_line(fmt::format("  again    {}{} run --sim --schedule {} --store ../store", before, program_name(),
+                                  schedule.filename().string()));
+  if (!attempt.checker.empty()) {
+    terminal.print_line(
+        fmt::format("  then     {} check ../store/latest --checker {}", program_name(), attempt.checker));
+  }
+  if (attempt.unfinished) {
+    terminal.print_line(
+        fmt::format("  smaller  {}{} shrink {} --time 5m --out ../smaller   (check had no more time for that)", before,
+                    program_name(), schedule.filename().string()));
+  }
+  if (!attempt.picture.empty()) terminal.print_line(fmt::format("  picture  {}", shown(picture)));
+  return 0;
+}
+
+int processors(const LabFlags& flags) {
+  return flags.jobs > 0 ? flags.jobs : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
+}
+
+lab::Harness this_harness() {
+  return [](const std::vector<std::string>& arguments) {
+    std::vector<const char*> words{"harness"};
+    for (const std::string& word : arguments) words.push_back(word.c_str());
+    return harness_main(static_cast<int>(words.size()), words.data(), SteadyClock::now());
+  };
+}
+
+// Finds the student's work folder. It is the folder given by --work. Without that flag, it is the working directory, or
+// the subfolder that `lab start` created there.
+tl::expected<Work, std::string> find_work(const LabFlags& flags) {
+  if (!flags.work.empty()) return lab::read_work(flags.work);
+  auto here = lab::read_work(".");
+  if (flags.number == 0 || (here && here->exercise == flags.number)) return here;
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return tl::unexpected(exercise.error());
+  return lab::read_work(exercise->name());
+}
+
+int check_work(LabFlags flags) {
+  const auto work = find_work(flags);
+  if (!work) return complain(kBadArguments, work.error());
+  flags.work = work->folder;
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  const Signals signals;
+  Terminal terminal(stdout);
+  if (exercise->kind == "node" && !supervision_warning().empty()) print_text(terminal, supervision_warning());
+  const auto grades =
+      lab::grade(*exercise, {work->folder}, {flags.seed, true, processors(flags), kCheckTime, this_harness()},
+                 [&terminal](const Grade&, const StepGrade* step) {
+                   if (step != nullptr) print_step(terminal, *step);
+                 });
+  if (!grades) return complain(kHarnessFailed, grades.error());
+  if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
+  const Grade& grade = grades->front();
+  if (!grade.problem.empty() && (grade.steps.empty() || grade.steps.back().attempt.kept)) {
+    print_text(terminal, grade.problem);
+    return 1;
+  }
+  const lab::Attempt& last = grade.steps.back().attempt;
+  if (!last.kept) print_failure(terminal, last);
+  if (const int failed = keep_failure(terminal, *work, last); failed != 0) return failed;
+  if (grade.prediction.empty()) terminal.print_line("\n  prediction.txt has no answer yet: a point, right or wrong");
+  if (last.kept) terminal.print_line("\n  All promises kept, in a few runs each. The grade comes from more.");
+  if (last.undecided)
+    terminal.print_line(
+        fmt::format("\n  This promise is undecided, not broken. This has more time: {} lab grade", program_name()));
+  return last.kept ? 0 : last.undecided ? 2 : 1;
+}
+
+// The submissions on the command line, or else the student's own work folder.
+tl::expected<std::vector<fs::path>, std::string> find_submissions(const LabFlags& flags) {
+  if (flags.submissions.empty()) return find_work(flags).map([](const Work& work) { return std::vector{work.folder}; });
+  for (const std::string& each : flags.submissions) {
+    if (std::error_code ignored; !fs::exists(each, ignored))
+      return tl::unexpected(defused(each) + ": there is no such folder or file");
+  }
+  return std::vector<fs::path>(flags.submissions.begin(), flags.submissions.end());
+}
+
+std::string line_of(const Grade& grade, const Exercise& exercise) {
+  std::string steps = fmt::format(" {}/1", grade.prediction.empty() ? 0 : 1);
+  for (const StepGrade& each : grade.steps) steps += " " + points_of(each);
+  if (grade.steps.empty()) steps.clear();
+  if (const std::string remark = lab::remark_on(grade); !remark.empty())
+    steps += " " + clip(remark.substr(0, remark.find('\n')), 70);
+  return defused(fmt::format("{:<24} {:>3}/{}  {}", grade.name, grade.earned(), exercise.points(), steps));
+}
+
+// Reports submissions that have the same student name, which is a sign of copying. Each student's task is derived from
+// the name, so whoever copies answers must copy the name too.
+void print_twins(Terminal& terminal, const std::vector<Grade>& grades) {
+  std::map<std::string, std::string> first;
+  for (const Grade& grade : grades) {
+    const auto [twin, fresh] = first.emplace(grade.student, grade.name);
+    if (fresh || grade.student.empty()) continue;
+    print_text(terminal,
+               fmt::format("{} and {} have both solved the task of {}", twin->second, grade.name, grade.student));
+  }
+}
+
+// Prints the warnings on standard error, and returns them. Adds one more warning if `seed` is the public seed, which
+// students practise with.
+std::vector<std::string> warn(uint64_t seed, std::vector<std::string> warnings) {
+  if (seed == lab::kPublicSeed) {
+    warnings.push_back(fmt::format(
+        "seed {} is the public seed, with which students practise; for grades that count, give a --seed of your own",
+        seed));
+  }
+  Terminal terminal(stderr);
+  for (const std::string& warning : warnings) {
+    terminal.print_line(fmt::format("  {} {}", terminal.paint(Colour::kYellow, "warning:"), wrap(warning, 11)));
+  }
+  return warnings;
+}
+
+int grade_works(LabFlags flags) {
+  // Always takes the exercises from the grader's lab folder. The folder named in a submission's lab.toml is ignored, so
+  // that students cannot choose their own tests.
+  if (const auto usual = lab::find_lab(flags.lab)) flags.lab = *usual;
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  const auto submissions = find_submissions(flags);
+  if (!submissions) return complain(kBadArguments, submissions.error());
+  const auto time = parse_duration(flags.time);
+  if (!time || time->count() == 0)
+    return complain(kBadArguments, "--time: " + (time ? "it must be more than 0" : time.error()));
+  const Signals signals;
+  Terminal terminal(flags.json || flags.csv ? stderr : stdout);
+  warn(flags.seed, lab::sandbox_warnings());
+  size_t done = 0;
+  const auto grades = lab::grade(
+      *exercise, *submissions, {flags.seed, false, processors(flags), *time, this_harness()},
+      [&](const Grade& grade, const StepGrade* step) {
+        if (step != nullptr) return;
+        terminal.print_line(fmt::format("  {:>3} of {}  {}", ++done, submissions->size(), line_of(grade, *exercise)));
+      });
+  if (!grades) return complain(kHarnessFailed, grades.error());
+  if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
+  print_twins(terminal, *grades);
+  if (grades->size() == 1) {
+    for (const StepGrade& step : grades->front().steps) {
+      print_step(terminal, step);
+      if (!step.attempt.kept) print_failure(terminal, step.attempt);
+    }
+    print_text(terminal, grades->front().problem);
+  }
+  if (flags.csv) std::cout << lab::to_csv(*grades, *exercise, flags.seed) << std::flush;
+  if (!flags.json) return 0;
+  const std::string visibility = flags.seed == lab::kPublicSeed ? "visible" : flags.visibility;
+  checkers::List all;
+  for (const Grade& grade : *grades) all.push_back(lab::to_value(grade, *exercise, visibility));
+  print_json(all.size() == 1 ? all.front() : checkers::Value(all));
+  return 0;
+}
+
+// Tests a submission twice for Gradescope: with the public seed for the student to see, then with the hidden seed for
+// the grade. The hidden seed is read only after the first test, so that the submission cannot leak it there.
+//
+// The tests do not run in parallel, because Gradescope's container may use only half a processor.
+int autograde(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  const auto submissions = find_submissions(flags);
+  if (!submissions) return complain(kBadArguments, submissions.error());
+  const auto grade_by = [&](uint64_t seed, bool practice, std::chrono::seconds time) {
+    return lab::grade(*exercise, *submissions, {seed, practice, 1, time, this_harness()},
+                      [](const Grade&, const StepGrade*) {});
+  };
+  const Signals signals;
+  const auto check = grade_by(lab::kPublicSeed, true, kAutograderCheckTime);
+  if (!check) return complain(kHarnessFailed, check.error());
+  uint64_t seed = 0;
+  if (!(std::ifstream(flags.seed_file) >> seed)) {
+    return complain(kBadArguments,
+                    fmt::format("--seed-file {}: it cannot be read, or holds no number", flags.seed_file));
+  }
+  const auto grade = grade_by(seed, false, kAutograderGradeTime);
+  if (!grade) return complain(kHarnessFailed, grade.error());
+  if (Signals::interrupted()) return complain(kHarnessFailed, "interrupted");
+  print_json(lab::to_autograder_results(check->front(), grade->front(), *exercise, flags.visibility,
+                                        warn(seed, lab::sandbox_warnings())));
+  return 0;
+}
+
+int write_autograder(const LabFlags& flags) {
+  const auto exercise = find_exercise(flags);
+  if (!exercise) return complain(kBadArguments, exercise.error());
+  constexpr uint64_t kBeyondPractice = 1'000'000;
+  const uint64_t seed = flags.hidden_seed.value_or(kBeyondPractice + std::random_device()());
+  warn(seed, {});
+  if (auto done = lab::write_autograder(*exercise, {seed, flags.visibility}, flags.to); !done) {
+    return complain(kBadArguments, done.error());
+  }
+  Terminal(stdout).print_line(fmt::format("  {} grades exercise {} with seed {}; upload it under Configure Autograder",
+                                          shown(flags.to), exercise->number, seed));
+  return 0;
+}
+
+int export_lab(const LabFlags& flags) {
+  const auto lab = lab::find_lab(flags.lab);
+  if (!lab) return complain(kBadArguments, lab.error());
+  if (auto done = lab::export_lab(*lab, flags.to); !done) return complain(kBadArguments, done.error());
+  Terminal(stdout).print_line(
+      fmt::format("  {} has the exercises without solutions, and the program", shown(flags.to)));
+  return 0;
+}
+
+CarryOut add_lab(CLI::App& app) {
+  auto flags = std::make_shared<LabFlags>();
+  LabFlags& f = *flags;
+  app.require_subcommand(1);
+  app.footer(R"(Examples
+  harness lab list
+      the exercises
+  harness lab start 2 --language go
+      a folder to work in, with a skeleton and the task
+  harness lab check
+      in that folder: what is wrong, in a few lines and a picture
+  harness lab hint 2
+      a question that helps
+  harness lab grade 2 submissions/* --seed 90417
+      points for each promise that is kept, by your own seeds
+  harness lab gradescope 2 autograder.zip
+      the same on Gradescope
+)");
+  const auto number = [&f](CLI::App* command) {
+    return command->add_option("EXERCISE", f.number, "its number (default: that of the working directory)")
+        ->type_name("")
+        ->check(CLI::Range(1, 99));
+  };
+  std::vector<std::pair<const CLI::App*, int (*)(const LabFlags&)>> commands;
+  const auto add = [&](const char* name, const char* what, int (*carry_out)(const LabFlags&)) {
+    CLI::App* command = app.add_subcommand(name, what);
+    command
+        ->add_option("--lab", f.lab,
+                     "folder with the exercises (default: ./lab, or the one installed with the harness)")
+        ->type_name("DIR");
+    commands.emplace_back(command, carry_out);
+    return command;
+  };
+  const auto add_jobs = [&f](CLI::App* command) {
+    command->add_option("--jobs", f.jobs, "processes (default: one for each processor)")
+        ->type_name("COUNT")
+        ->check(CLI::Range(1, 256));
+  };
+
+  const auto add_visibility = [&f](CLI::App* command) {
+    command->add_option("--visibility", f.visibility, "when Gradescope shows students the results of a hidden seed")
+        ->type_name("WHEN")
+        ->capture_default_str()
+        ->check(CLI::IsMember({"hidden", "after_due_date", "after_published", "visible"}).description(""));
+  };
+
+  CLI::App* list = add("list", "the exercises", list_exercises);
+  list->add_flag("--json", f.json, "the list as JSON on standard output, everything else on standard error");
+
+  CLI::App* start = add("start", "begin an exercise in a new folder", start_exercise);
+  number(start)->required()->description("its number");
+  start->add_option("--language", f.language, "the language of the skeleton: python, javascript, go or c++")
+      ->type_name("NAME")
+      ->capture_default_str();
+  start->add_option("--student", f.student, "who works on it (default: the user's name; for root, a random one)")
+      ->type_name("NAME");
+  start->add_option("--to", f.to, "where the new folder goes")->type_name("DIR")->capture_default_str();
+
+  CLI::App* check = add("check", "try what you have, and show the first promise that it breaks",
+                        [](const LabFlags& typed) { return check_work(typed); });
+  number(check);
+  check->add_option("--work", f.work, "your folder (default: the working directory)")->type_name("DIR");
+  add_jobs(check);
+
+  CLI::App* grade =
+      add("grade", "points for each promise that is kept", [](const LabFlags& typed) { return grade_works(typed); });
+  number(grade);
+  grade
+      ->add_option("SUBMISSION", f.submissions,
+                   "a folder or an archive of each student (default: the working directory)")
+      ->type_name("");
+  grade->add_option("--seed", f.seed, "the first seed: the same for all, and known to you alone")
+      ->type_name("NUMBER")
+      ->capture_default_str();
+  grade->add_option("--time", f.time, "the wall time allowed for each submission")
+      ->type_name("TIME")
+      ->capture_default_str();
+  add_jobs(grade);
+  CLI::Option* json = grade->add_flag("--json", f.json, "results on standard output, as Gradescope reads them");
+  grade->add_flag("--csv", f.csv, "grades on standard output, for a spreadsheet")->excludes(json);
+  add_visibility(grade);
+
+  CLI::App* zip = add("gradescope", "write the zip file of an autograder for Gradescope", write_autograder);
+  number(zip)->required()->description("its number");
+  zip->add_option("ZIP", f.to, "the file to write")->required()->type_name("");
+  zip->add_option("--seed", f.hidden_seed, "the hidden seed (default: a random one)")->type_name("NUMBER");
+  add_visibility(zip);
+
+  CLI::App* inside = add("autograde", "what that autograder runs: results.json on standard output", autograde);
+  number(inside)->required()->description("its number");
+  inside->add_option("SUBMISSION", f.submissions, "a folder or an archive")->required()->expected(1)->type_name("");
+  inside->add_option("--seed-file", f.seed_file, "a file that holds the hidden seed")->required()->type_name("FILE");
+  add_visibility(inside);
+
+  CLI::App* hint = add("hint", "a hint; the last one is nearly the solution", show_hint);
+  number(hint);
+  hint->add_option("HINT", f.hint, "the number of the hint (default: 1)")->type_name("");
+
+  CLI::App* copy = add("export", "write the lab for students: the program, and no solutions", export_lab);
+  copy->add_option("DIR", f.to, "a new folder")->required()->type_name("");
+
+  return [flags, commands] {
+    const auto parsed =
+        std::find_if(commands.begin(), commands.end(), [](const auto& each) { return each.first->parsed(); });
+    return parsed->second(*flags);
+  };
+}
+
+}  // namespace
+
+}  // namespace harness
+
+int main(int argc, char** argv) {
+  using namespace harness;
+  return as_unix_program([&] { return harness_main(argc, argv, SteadyClock::now(), {"lab", add_lab}); });
+}

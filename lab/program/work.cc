@@ -1,0 +1,105 @@
+#include "lab/program/work.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "checkers/value.h"
+#include "harness/report/terminal.h"
+#include "harness/session/store.h"
+#include "harness/systems/program/toml_fields.h"
+#include "lab/program/answers.h"
+#include "lab/program/run_apart.h"
+
+namespace harness::lab {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kPrediction = "prediction.txt";
+
+std::string read(const toml::table& table, Work& work) {
+  Fields fields(table, "");
+  fields.number("exercise", 1, 99, work.exercise);
+  fields.text("build", work.build);
+  fields.text("program", work.program);
+  fields.text("lab", work.lab);
+  fields.text("student", work.student);
+  int seed = 0;
+  // The seed in lab.toml is only there for the student to read. Grading computes the seed from the student's name.
+  fields.number("seed", 0, INT32_MAX, seed);
+  return fields.error();
+}
+
+tl::unexpected<std::string> failed(const fs::path& path, const std::error_code& error) {
+  return tl::unexpected(fmt::format("{}: {}", path.string(), error.message()));
+}
+
+// The text of prediction.txt: the question as comment lines, and room for an answer.
+std::string question(const std::string& predict) {
+  std::string text = "# ";
+  for (const char c : wrap(predict, 0, Terminal::kTextColumns - 2)) text += c == '\n' ? "\n# " : std::string(1, c);
+  return text + "\n# Your answer, below, before you begin: a point for it, right or wrong.\n";
+}
+
+}  // namespace
+
+tl::expected<Work, std::string> read_work(const fs::path& folder) {
+  Work work;
+  std::error_code ignored;
+  work.folder = fs::canonical(folder, ignored);
+  if (!fs::exists(folder / Work::kFile, ignored)) {
+    return tl::unexpected(
+        fmt::format("{}: there is no {}: harness lab start makes a folder with one", folder.string(), Work::kFile));
+  }
+  const auto done = read_toml(folder / Work::kFile, [&work](const toml::table& table) { return read(table, work); });
+  if (!done) return tl::unexpected(done.error());
+  return work;
+}
+
+tl::expected<fs::path, std::string> start_work(const Exercise& exercise, const std::string& language,
+                                               const std::string& student, const fs::path& folder) {
+  const std::vector<std::string> languages = exercise.languages();
+  if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
+    return tl::unexpected(fmt::format("--language {}: exercise {} can be done in {}", language, exercise.number,
+                                      fmt::join(languages, ", ")));
+  }
+  fs::path to = (folder / exercise.name()).lexically_normal();
+  std::error_code error;
+  if (fs::exists(to, error)) {
+    return tl::unexpected(fmt::format("{} is there already: go on in it, or start elsewhere with --to", to.string()));
+  }
+  fs::create_directories(to, error);
+  if (!error) fs::copy(exercise.folder / "start" / language, to, fs::copy_options::recursive, error);
+  if (!error) fs::copy(exercise.folder / "README.md", to, error);
+  if (error) {
+    const std::error_code first = error;
+    fs::remove_all(to, error);
+    return failed(to, first);
+  }
+  std::ofstream work(to / Work::kFile, std::ios::app);
+  work << "lab = " << checkers::to_json(exercise.folder.parent_path().string()) << '\n';
+  work << "student = " << checkers::to_json(student) << '\n';
+  if (exercise.kind == "answers") work << "seed = " << seed_of(student) << '\n';
+  if (auto written = write_file(to / kPrediction, question(exercise.predict)); !written) {
+    return tl::unexpected(written.error());
+  }
+  return to;
+}
+
+std::string read_prediction(const fs::path& folder) {
+  std::istringstream in(text_of(folder / kPrediction));
+  std::string answer;
+  for (std::string line; std::getline(in, line);) {
+    const size_t begin = line.find_first_not_of(" \t\r");
+    if (begin == std::string::npos || line[begin] == '#') continue;
+    answer += (answer.empty() ? "" : " ") + line.substr(begin, line.find_last_not_of(" \t\r") + 1 - begin);
+  }
+  return answer;
+}
+
+}  // namespace harness::lab

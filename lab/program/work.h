@@ -1,0 +1,35 @@
+// A student's work folder. It holds the student's program, and a file lab.toml that says how to build and run it.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <tl/expected.hpp>
+
+#include "lab/program/exercise.h"
+
+namespace harness::lab {
+
+struct Work {
+  static constexpr const char* kFile = "lab.toml";
+
+  std::filesystem::path folder;
+  int exercise = 0;
+  std::string build;    // a command for the shell, run in the folder; empty: nothing is built
+  std::string program;  // the path of the student's program, relative to the work folder
+  std::string lab;      // the folder of the lab that the exercise comes from
+  std::string student;  // the student's name; some exercises differ from student to student
+};
+
+// The error says that lab.toml is missing, or which of its lines is wrong.
+tl::expected<Work, std::string> read_work(const std::filesystem::path& folder);
+
+// Creates the work folder `folder`/NN-name with the starter code, the instructions and prediction.txt. Returns an error
+// if that folder exists, or if the exercise has no starter code in `language`.
+tl::expected<std::filesystem::path, std::string> start_work(const Exercise& exercise, const std::string& language,
+                                                            const std::string& student,
+                                                            const std::filesystem::path& folder);
+
+// The student's answer in prediction.txt, or "".
+std::string read_prediction(const std::filesystem::path& folder);
+
+}  // namespace harness::lab
