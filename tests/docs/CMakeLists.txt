@@ -85,6 +85,10 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/release")
   set_tests_properties(Documents.CommandsAreThoseOfTheHelp PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME Documents.LinesAreShortAndLinksLeadSomewhere
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/pages.py ${CMAKE_SOURCE_DIR})
+  add_test(NAME Documents.TheTutorialPrintsWhatItShows
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/tutorial.py $<TARGET_FILE:harness>
+            ${CMAKE_SOURCE_DIR}/docs/tutorial.md)
+  set_tests_properties(Documents.TheTutorialPrintsWhatItShows PROPERTIES TIMEOUT 600)
 
   # The commands of docs/findings.md show what that page says. Each test runs three clusters at a time.
   foreach(packages debian conda-forge)
