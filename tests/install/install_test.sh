@@ -44,6 +44,39 @@ TheHarnessRunsWithoutTheSources() {
   ! grep -F "$tree" "$scratch/out" || fail "it speaks of the sources"
 }
 
+# Runs the script of the step in docs/test-suites.md as GitHub does, with mocks of gh and sudo, and then uses the harness
+# as a later step would.
+TheStepForGitHubActionsInstallsTheTarball() {
+  [[ $(type -P patchelf) ]] || cannot "there is no patchelf"
+  [[ $(uname -m) == x86_64 && $(cat /etc/debian_version) == 12.* ]] || cannot "the tarball is made on Debian 12 for x86-64"
+  cd "$scratch"
+  mkdir mocks release
+  "$tree/cmake/tarball.sh" "$build" "$scratch/release"
+  cat >mocks/gh <<'MOCK'
+#!/bin/sh -eu
+[ "$*" = "release download --repo OWNER/REPOSITORY --pattern $6 --output -" ]
+cat "$TMPDIR"/release/$6
+MOCK
+  cat >mocks/sudo <<'MOCK'
+#!/bin/sh -eu
+echo "$*" >>"$TMPDIR/as_root"
+MOCK
+  chmod +x mocks/*
+  sed -n '/^  run: |$/,/^[^ ]/s/^    //p' "$tree/docs/test-suites.md" >step.sh
+  PATH=$scratch/mocks:$PATH TMPDIR=$scratch GITHUB_PATH=$scratch/path bash -e step.sh || fail "the step fails"
+
+  local harness library package status=0 histories=$tree/tests/checkers/histories
+  harness=$(<path)/harness
+  "$harness" check - --json <"$histories/good/cart-add-wins.jsonl" >out || fail "a good history is rejected"
+  "$harness" check - --json <"$histories/bad/cart-lost-addition.jsonl" >out || status=$?
+  ((status == 1)) || fail "a bad history: exit $status"
+  # This machine has every library. A runner has those of C and C++, of the tarball, and of the step's packages.
+  while read -r library _; do
+    package=$(dpkg-query --search "*/$library" | sed -n '1s/:.*//p')
+    grep -q "^apt-get install .* $package\b" as_root || fail "the step does not install $package"
+  done < <(ldd "$harness" | grep -E '=> (/usr)?/lib' | grep -vE 'lib(c|m|pthread|dl|rt|gcc_s|stdc\+\+)\.so')
+}
+
 # code FIRST: the block of docs/install.md whose first line begins with FIRST.
 code() {
   awk -v first="$1" '/^```/ {inside = 0} inside == 1 {inside = index($0, first) == 1 ? 2 : 0} inside == 2
