@@ -27,8 +27,8 @@ def run(block: str, folder: str) -> None:
 
 def main() -> None:
     harness, page = Path(sys.argv[1]).resolve(), Path(sys.argv[2]).read_text("utf-8")
-    # The nodes get this interpreter: a version manager's wrapper would take most of the time.
-    os.environ["PATH"] = f"{harness.parent}:{Path(sys.executable).parent}:{os.environ['PATH']}"
+    # The nodes get the system's Python: that of a version manager may take much longer to start.
+    os.environ["PATH"] = f"{harness.parent}:{os.defpath}:{os.environ['PATH']}"
     commands = 0
     with tempfile.TemporaryDirectory() as folder:
         store = Path(folder, "kv.py")
