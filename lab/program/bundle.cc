@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/base/system_calls.h"
+#include "harness/session/store.h"
 
 namespace harness::lab {
 
@@ -37,6 +38,7 @@ bool is_executable(const std::string& bytes) { return bytes.starts_with("#!") ||
 
 // Removes the sections that the loader does not read. Debug symbols are most of the file.
 void strip(std::string& elf) {
+  if (!elf.starts_with(ELFMAG)) return;
   ElfW(Ehdr) header;
   std::memcpy(&header, elf.data(), sizeof header);
   size_t end = 0;
@@ -88,12 +90,6 @@ std::string little_endian(int size, std::initializer_list<uint64_t> numbers) {
   return bytes;
 }
 
-tl::expected<void, std::string> write_bytes(const fs::path& file, const std::string& bytes) {
-  std::ofstream out(file, std::ios::binary);
-  if (!(out << bytes << std::flush)) return errno_error(file.string());
-  return {};
-}
-
 }  // namespace
 
 tl::expected<void, std::string> add_file(Bundle& bundle, const std::string& name, const fs::path& file) {
@@ -128,7 +124,7 @@ tl::expected<void, std::string> write_folder(const Bundle& bundle, const fs::pat
     const fs::path file = folder / name;
     std::error_code ignored;  // an error is noticed later, when the file is written
     fs::create_directories(file.parent_path(), ignored);
-    if (auto written = write_bytes(file, bytes); !written) return written;
+    if (auto written = write_file(file, bytes); !written) return written;
     if (is_executable(bytes)) fs::permissions(file, kExecute, fs::perm_options::add, ignored);
   }
   return {};
@@ -148,7 +144,7 @@ tl::expected<void, std::string> write_zip(const Bundle& bundle, const fs::path& 
   }
   const std::string end = "PK\5\6" + little_endian(2, {0, 0, bundle.size(), bundle.size()}) +
                           little_endian(4, {directory.size(), entries.size()}) + little_endian(2, {0});
-  return write_bytes(file, entries + directory + end);
+  return write_file(file, entries + directory + end);
 }
 
 }  // namespace harness::lab

@@ -67,8 +67,10 @@ tl::expected<void, std::string> add_for_students(Bundle& bundle, const fs::path&
        entry.increment(error)) {
     const fs::path name = entry->path().filename();
     if (std::find(std::begin(kForTeachers), std::end(kForTeachers), name) != std::end(kForTeachers)) continue;
-    auto added =
-        entry->is_directory() ? add_for_students(bundle, place / name, *entry) : add_file(bundle, place / name, *entry);
+    // A teacher's .git has the solutions, and so may an editor's backup.
+    if (name.native().starts_with('.') || name.native().ends_with('~')) continue;
+    auto added = entry->is_directory(error) ? add_for_students(bundle, place / name, *entry)
+                                            : add_file(bundle, place / name, *entry);
     if (!added) return added;
   }
   if (error) return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));

@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdlib>
+#include <cstring>
 #include <fstream>
 #include <map>
 #include <random>
@@ -378,9 +379,9 @@ int autograde(const LabFlags& flags) {
   const auto check = grade_by(lab::kPublicSeed, true, kAutograderCheckTime);
   if (!check) return complain(kHarnessFailed, check.error());
   uint64_t seed = 0;
-  if (!(std::ifstream(flags.seed_file) >> seed)) {
-    return complain(kBadArguments,
-                    fmt::format("--seed-file {}: it cannot be read, or holds no number", flags.seed_file));
+  if (std::ifstream file(flags.seed_file); !(file >> seed)) {
+    const char* why = file.is_open() ? "it holds no number" : std::strerror(errno);
+    return complain(kBadArguments, fmt::format("--seed-file {}: {}", flags.seed_file, why));
   }
   const auto grade = grade_by(seed, false, kAutograderGradeTime);
   if (!grade) return complain(kHarnessFailed, grade.error());

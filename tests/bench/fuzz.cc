@@ -1,6 +1,5 @@
 // `harness bench fuzz`: measures how many seeds per second the fuzzer runs, with one worker process and with two.
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include "checkers/verdict.h"
 #include "harness/report/terminal.h"
@@ -8,20 +7,9 @@
 #include "harness/session/run_error.h"
 #include "harness/systems/all.h"
 #include "tests/bench/bench.h"
+#include "tests/bench/spent.h"
 
 namespace harness {
-
-namespace {
-
-// The processor time of all child processes that have exited.
-double cpu_seconds_of_workers() {
-  rusage usage{};
-  getrusage(RUSAGE_CHILDREN, &usage);
-  return static_cast<double>(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-         static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
-}
-
-}  // namespace
 
 int bench_fuzz(const BenchFlags& flags) {
   constexpr int kDefaultSeeds = 300;
@@ -37,7 +25,7 @@ int bench_fuzz(const BenchFlags& flags) {
   double rate_of_one = 0;
   for (const int workers : {1, 2}) {
     settings.jobs = workers;
-    const double cpu_before = cpu_seconds_of_workers();
+    const double cpu_before = processor_seconds_of_children();
     const CampaignState state = run_campaign(settings, **system, nullptr);
     if (state.interrupted) return checkers::exit_code(checkers::Verdict::kUnknown);
     if (!state.error.empty()) return complain(kHarnessFailed, state.error);
@@ -45,7 +33,7 @@ int bench_fuzz(const BenchFlags& flags) {
     const double rate = seeds / std::chrono::duration<double>(state.search_time).count();
     if (workers == 1) rate_of_one = rate;
     terminal.print_line(fmt::format("  {:>7}  {:>14.1f}  {:>6.2f} ×  {:>24.1f}", workers, rate, rate / rate_of_one,
-                                    seeds / (cpu_seconds_of_workers() - cpu_before)));
+                                    seeds / (processor_seconds_of_children() - cpu_before)));
   }
   return 0;
 }

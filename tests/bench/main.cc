@@ -51,7 +51,7 @@ CarryOut add_bench(CLI::App& app) {
       ->capture_default_str()
       ->check(CLI::Range(int64_t{100}, int64_t{10'000'000}));
 
-  CLI::App* judge = add("checkers", "how fast histories are judged, beside goals and beside Porcupine", bench_checkers);
+  CLI::App* judge = add("checkers", "how fast histories are judged, beside Porcupine", bench_checkers);
   judge
       ->add_option(
           "--porcupine", f.porcupine,
