@@ -23,8 +23,9 @@ constexpr std::string_view kBookkeepingWords =
 bool is_more_than_it_seems(const checkers::Operation& operation, const std::string& name,
                            const checkers::Value& value) {
   if (name == "mode") return is_word_of(folded(value.string()), " nx xx ");
-  return name == "error" && operation.ok() && value.is_string() &&
-         !is_word_of(folded(value.string()), " ok none nil notfound keynotfound errnokey ");
+  return name == "error" && operation.ok() &&
+         !is_word_of(folded(value.is_string() ? value.string() : to_json(value)),
+                     " 0 false ok none nil notfound keynotfound errnokey ");
 }
 
 }  // namespace

@@ -60,12 +60,17 @@ class KeyValueModel : public StepModel {
     return overwrites && !conventions_.versions ? "write" : Value();
   }
 
+  // In bytes, or in characters.
+  static bool is_length_of(const std::string& text, const std::string& number) {
+    return number == std::to_string(text.size()) ||
+           number == std::to_string(std::ranges::count_if(text, [](char byte) { return (byte & 0xC0) != 0x80; }));
+  }
+
   bool allows_append(const KeyValueCall& call, const std::string& old) const {
-    const int64_t length = std::ssize(old) + std::ssize(call.value.string());
-    if (call.answer.is_int()) return call.answer.integer() == length;
+    if (call.answer.is_int()) return is_length_of(old + call.value.string(), to_json(call.answer));
     if (call.unknown || conventions_.append_returns == Conventions::Append::kNothing) return true;
     if (conventions_.append_returns == Conventions::Append::kLength)
-      return call.answer.string() == std::to_string(length);
+      return is_length_of(old + call.value.string(), call.answer.string());
     return call.answer.string() ==
            (conventions_.append_returns == Conventions::Append::kOldValue ? old : old + call.value.string());
   }
@@ -176,14 +181,25 @@ std::string why_values_are_unlike(const KeyValueCalls& calls) {
   return appends && !only_strings ? "there are appends, and a value that is not a string" : "";
 }
 
+// True if all appends, or all deletes, answer with the number 0. That may be a status, and not a length or a count.
+bool always_answers_zero(const KeyValueCalls& calls, KeyValueVerb verb) {
+  bool some = false;
+  for (const KeyValueCall& call : calls) {
+    if (call.verb != verb || call.unknown) continue;
+    if (call.answer != Value(0)) return false;
+    some = true;
+  }
+  return some;
+}
+
 // If the key exists, Redis answers put-if-absent with nil instead of OK, and Java with the value instead of null.
 void find_refusals(KeyValueCalls& calls) {
   const auto counts = [](const KeyValueCall& call) { return call.verb == KeyValueVerb::kPutIfAbsent && !call.unknown; };
-  const auto some_answers = [&](const Value& answer) {
-    return std::any_of(calls.begin(), calls.end(),
-                       [&](const KeyValueCall& call) { return counts(call) && call.answer == answer; });
-  };
-  const bool redis = some_answers("OK"), java = some_answers(Value());
+  bool redis = false, java = false;
+  for (const KeyValueCall& call : calls) {
+    redis |= counts(call) && folded(call.answer.string()) == "ok";
+    java |= counts(call) && call.answer.is_null();
+  }
   for (KeyValueCall& call : calls)
     call.refused |= counts(call) && (redis ? call.answer.is_null() : java && call.answer == call.value);
 }
@@ -196,6 +212,9 @@ tl::expected<KeyValueCalls, std::string> calls_in(const List& operations, bool w
     calls.push_back(std::move(*call));
   }
   find_refusals(calls);
+  if (always_answers_zero(calls, KeyValueVerb::kAppend) || always_answers_zero(calls, KeyValueVerb::kDelete))
+    return tl::unexpected(
+        std::string("the answer (output value) of each append or each delete is 0, a status or a count"));
   if (std::string why = why_values_are_unlike(calls); !why.empty()) return tl::unexpected(std::move(why));
   const Versions versions = conventions_of(calls).versions ? meaning_of_versions(calls) : Versions::kCountWrites;
   if (versions == Versions::kUnclear)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/common/spelling.h"
 #include "checkers/explain.h"
 #include "checkers/linear/fields.h"
 #include "checkers/linear/search.h"
@@ -236,7 +237,9 @@ StepHistory::StepHistory(const CheckerInput& input, std::optional<Nanos> end) {
     if (answered) append_json(text += '=', source.result());
     if (!fields.empty()) append_json(text += '+', fields);
     const int32_t number = distinct.number(text, [&] {
-      checkers::Value operation = fields;
+      checkers::Value operation;
+      for (const auto& [name, value] : fields)
+        operation.set(is_word_of(name, " input output unknown ") ? "other_" + name : name, value);
       operation.set("f", source.f());
       operation.set("key", source.key().empty() ? checkers::Value() : source.key());
       operation.set("input", source.argument());

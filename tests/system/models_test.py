@@ -76,6 +76,8 @@ class KeyValue(InFolder):
             ([], "cas", [None, "a"], True, False),
             ([PUT], "append", "bc", 3, 2),
             ([PUT], "append", "bc", "3", "2"),
+            ([PUT], "append", "é", 2, 4),
+            ([("setnx", "a", "ok")], "setnx", "b", None, "ok"),
             ([("put", "7", None)], "append", "8", "7", "9"),
             (versions, "put", at("b", 5), "ErrVersion", "ErrNoKey"),
             ([*versions, ("put", at("b", 1), "ErrMaybe"), versions[1]], "get", None, at("a", 1), at("b", 2)),
@@ -99,9 +101,11 @@ class KeyValue(InFolder):
         for field in ("ttl", "ifMatch", "table"):
             for shown in ("a", None):
                 self.assertIn(field, self.check(UNKNOWN, [(*PUT, {field: 1}), ("get", None, shown)]))
-        for field, value in (("error", "timeout"), ("mode", "NX"), ("version", 0)):
+        for field, value in (("error", "timeout"), ("error", 503), ("mode", "NX"), ("version", 0)):
             self.assertIn(field, self.check(UNKNOWN, [PUT, ("put", "b", None, {field: value}), GET]))
         self.assertIn("answer", self.check(UNKNOWN, [("put", "a", "before"), GET]))
+        self.assertIn("answer", self.check(UNKNOWN, [("append", "a", 0), GET]))
+        self.assertIn("answer", self.check(UNKNOWN, [PUT, ("delete", None, 0), ("get", None, None)]))
         for version in (0, 17):
             self.assertIn("version", self.check(UNKNOWN, [("put", at("a", 0), None), ("get", None, at("a", version))]))
         self.assertIn("returns false", self.check(UNKNOWN, [("acquire", None, True), ("acquire", None, False)], "--model=mutex"))
