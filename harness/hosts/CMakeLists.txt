@@ -18,8 +18,8 @@ add_library(harness_hosts STATIC
   iptables.cc
   kind.cc
   local/local_hosts.cc
+  local/namespace_host.cc
   local/star.cc
-  local/warden.cc
   nftables.cc
   posix.cc
   real_hosts.cc)

@@ -29,7 +29,7 @@ TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrToIsolateThem) {
     }
   }
   EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "faults/clock_tracer.cc",
-                                          "faults/sync_calls.cc", "hosts/local/warden.cc", "lab/sandbox.cc",
+                                          "faults/sync_calls.cc", "hosts/local/namespace_host.cc", "lab/sandbox.cc",
                                           "mend/part_process.cc"));
 }
 

@@ -1,5 +1,5 @@
 // The agent executes the operations of a Machine (machine.h) for the harness, which is at the other end of a channel.
-// All local hosts share one agent, called the warden. Each host that is reached by ssh has its own agent.
+// All local hosts share one agent, the namespace host. Each host that is reached by ssh has its own agent.
 //
 // A request is a verb, the name of a machine, and arguments. The answer is {"ok", VALUE} or {"error", REASON}.
 //

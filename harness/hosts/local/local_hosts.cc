@@ -11,7 +11,7 @@
 #include "harness/base/privileges.h"
 #include "harness/base/subprocess.h"
 #include "harness/hosts/agent/agent_machine.h"
-#include "harness/hosts/local/warden.h"
+#include "harness/hosts/local/namespace_host.h"
 
 namespace harness {
 namespace {
@@ -108,9 +108,9 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
                                                                      uint64_t memory_mb, const std::string& refused) {
   if (const Status given = give_addresses(way, hosts); !given) return tl::make_unexpected(given.error());
   const std::string folder = hosts.front().directory.parent_path();
-  auto warden = Warden::spawn({way, hosts, folder, memory_mb});
-  if (!warden) return tl::make_unexpected(warden.error());
-  const auto link = std::make_shared<AgentLink>((*warden)->channel(), std::nullopt, [](Channel::Failure) {
+  auto namespace_host = NamespaceHost::spawn({way, hosts, folder, memory_mb});
+  if (!namespace_host) return tl::make_unexpected(namespace_host.error());
+  const auto link = std::make_shared<AgentLink>((*namespace_host)->channel(), std::nullopt, [](Channel::Failure) {
     return "the process that owns the hosts is gone, and all nodes with it";
   });
   std::shared_ptr<Firewall> firewall;
@@ -126,7 +126,7 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
     }
     firewall = std::make_shared<Firewall>(std::move(*made));
   }
-  if (const Status entered = (*warden)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
+  if (const Status entered = (*namespace_host)->enter_hub(way); !entered) return tl::make_unexpected(entered.error());
 
   const std::string why_no_firewall = fmt::format(
       "{}. Until then the nodes share one network, where nothing can be cut; a simulated run (--sim) works anywhere",
@@ -138,13 +138,14 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   }
   std::string description = description_of(way, hosts.size(), firewall.get());
   if (!refused.empty()) description += fmt::format(" ({})", refused);
-  return std::make_unique<LocalHosts>(std::move(sites), std::move(description), way, std::move(*warden));
+  return std::make_unique<LocalHosts>(std::move(sites), std::move(description), way, std::move(*namespace_host));
 }
 
 }  // namespace
 
-LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<Warden> warden)
-    : RealHosts(std::move(sites), std::move(description)), way_(way), warden_(std::move(warden)) {}
+LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, Way way,
+                       std::unique_ptr<NamespaceHost> namespace_host)
+    : RealHosts(std::move(sites), std::move(description)), way_(way), namespace_host_(std::move(namespace_host)) {}
 
 LocalHosts::~LocalHosts() = default;
 
@@ -156,7 +157,7 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> LocalHosts::create(const 
   if (const auto count = std::distance(begin(threads), end(threads)); count != 1) {
     return tl::make_unexpected(fmt::format("hosts must be made while the process has one thread; it has {}", count));
   }
-  std::vector<Fd> listeners;  // the warden process keeps copies of these sockets; ours close on return
+  std::vector<Fd> listeners;  // the namespace host keeps copies of these sockets; ours close on return
   auto hosts = prepare_hosts(options, listeners);
   if (!hosts) return tl::make_unexpected(hosts.error());
   const uint64_t memory_mb = node_memory_mb(options.memory_mb);

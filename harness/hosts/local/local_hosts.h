@@ -10,8 +10,8 @@
 // namespace and reaches every node at its address. Other programs reach a node at 127.0.0.1:outside_port. That
 // listening socket is opened in the original namespace, and the node inherits it (`--listen-fd`).
 //
-// Nothing is left behind, however this process ends. The process that starts the nodes (warden.h) dies with this one,
-// which kills all nodes. The namespaces and their firewall rules disappear with their last process.
+// Nothing is left behind, however this process ends. The process that starts the nodes (namespace_host.h) dies with
+// this one, which kills all nodes. The namespaces and their firewall rules disappear with their last process.
 #pragma once
 
 #include <memory>
@@ -21,7 +21,7 @@
 
 namespace harness {
 
-class Warden;
+class NamespaceHost;
 
 class LocalHosts : public RealHosts {
  public:
@@ -41,14 +41,14 @@ class LocalHosts : public RealHosts {
   // The error says why no way worked, and names the remedy.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
-  LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<Warden> warden);
+  LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<NamespaceHost> namespace_host);
   ~LocalHosts() override;
 
   Way way() const { return way_; }
 
  private:
   const Way way_;
-  const std::unique_ptr<Warden> warden_;
+  const std::unique_ptr<NamespaceHost> namespace_host_;
 };
 
 }  // namespace harness

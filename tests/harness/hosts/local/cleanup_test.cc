@@ -123,8 +123,9 @@ TEST_P(Cleanup, CtrlCDoesNotReachTheNodesBehindTheHarness) {
   });
 }
 
-// The warden, the process that starts all nodes, may itself be killed, for example by the kernel when memory is short.
-TEST_P(Cleanup, ADeadWardenTakesTheNodesAlongAndTheHarnessHearsOfIt) {
+// The namespace host, the process that starts all nodes, may itself be killed, for example by the kernel when memory is
+// short.
+TEST_P(Cleanup, ADeadNamespaceHostTakesTheNodesAlongAndTheHarnessHearsOfIt) {
   in_child_process([&] {
     const ScratchDirectory directory;
     Parrots t(GetParam(), 2, directory.path());

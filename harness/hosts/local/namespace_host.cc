@@ -1,4 +1,4 @@
-#include "harness/hosts/local/warden.h"
+#include "harness/hosts/local/namespace_host.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -62,9 +62,9 @@ pid_t pid_in(const Fd& proc, pid_t pid) {
   return line == nullptr ? 0 : std::max(0, std::atoi(line + std::strlen("\nPid:")));
 }
 
-class WardenProcess {
+class NamespaceHostProcess {
  public:
-  WardenProcess(const Warden::Setup& setup, bool process_namespace, int socket)
+  NamespaceHostProcess(const NamespaceHost::Setup& setup, bool process_namespace, int socket)
       : setup_(setup), process_namespace_(process_namespace), socket_(socket) {}
 
   [[noreturn]] void run(uid_t user, gid_t group) {
@@ -105,7 +105,7 @@ class WardenProcess {
     setsid();
     reset_signals();
     signal(SIGPIPE, SIG_IGN);
-    prctl(PR_SET_NAME, "warden");
+    prctl(PR_SET_NAME, "namespace-host");
     // If the harness has died already, this has no effect. This process then exits when it finds its socket closed.
     prctl(PR_SET_PDEATHSIG, SIGKILL);
   }
@@ -136,14 +136,15 @@ class WardenProcess {
     return {};
   }
 
-  const Warden::Setup& setup_;
+  const NamespaceHost::Setup& setup_;
   const bool process_namespace_;
   const int socket_;
   Fd outside_proc_;
   std::vector<Fd> namespaces_;
 };
 
-tl::expected<std::unique_ptr<Warden>, std::string> fork_warden(const Warden::Setup& setup, bool process_namespace) {
+tl::expected<std::unique_ptr<NamespaceHost>, std::string> fork_namespace_host(const NamespaceHost::Setup& setup,
+                                                                              bool process_namespace) {
   int sockets[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0) return errno_error("socketpair");
   Fd ours(sockets[0]);
@@ -152,36 +153,36 @@ tl::expected<std::unique_ptr<Warden>, std::string> fork_warden(const Warden::Set
   const gid_t group = getegid();
   const pid_t pid = fork_into(namespaces_of(setup.way) | (process_namespace ? CLONE_NEWPID : 0));
   if (pid < 0) return tl::make_unexpected(why_no_namespaces(errno));
-  if (pid == 0) WardenProcess(setup, process_namespace, theirs.get()).run(user, group);
+  if (pid == 0) NamespaceHostProcess(setup, process_namespace, theirs.get()).run(user, group);
   theirs.close();
 
-  auto warden = std::make_unique<Warden>(pid, std::move(ours));
+  auto child = std::make_unique<NamespaceHost>(pid, std::move(ours));
   if (setup.way == Way::kRootless) {
     share_all_ids(pid);
-    (void)warden->channel().send({"go on"});
+    (void)child->channel().send({"go on"});
   }
-  const auto ready = warden->channel().receive();
-  if (ready && ready->at(0) == "ok") return warden;
+  const auto ready = child->channel().receive();
+  if (ready && ready->at(0) == "ok") return child;
   return tl::make_unexpected(ready ? ready->at(1) : "the process that makes the hosts ended before it was ready");
 }
 
 }  // namespace
 
-tl::expected<std::unique_ptr<Warden>, std::string> Warden::spawn(const Setup& setup) {
-  auto warden = fork_warden(setup, setup.way != Way::kLoopback);
-  if (warden || warden.error() != kNoProc) return warden;
-  return fork_warden(setup, false);
+tl::expected<std::unique_ptr<NamespaceHost>, std::string> NamespaceHost::spawn(const Setup& setup) {
+  auto child = fork_namespace_host(setup, setup.way != Way::kLoopback);
+  if (child || child.error() != kNoProc) return child;
+  return fork_namespace_host(setup, false);
 }
 
-Warden::~Warden() {
+NamespaceHost::~NamespaceHost() {
   // close() would not end the connection, because a forked child may hold a copy of the socket.
   shutdown(socket_.get(), SHUT_RDWR);
-  // The warden process is the first of its PID namespace, so waitpid() returns only after all others in it have ended.
+  // The namespace host is the first of its PID namespace, so waitpid() returns only after all others in it have ended.
   while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
 }
 
-Status Warden::enter_hub(Way way) const {
+Status NamespaceHost::enter_hub(Way way) const {
   const auto enter = [this](const char* kind, int type) -> Status {
     const std::string path = fmt::format("/proc/{}/ns/{}", pid_, kind);
     const Fd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));

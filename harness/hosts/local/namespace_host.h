@@ -1,13 +1,13 @@
-// The warden: a child of the harness that owns the namespaces of a cluster and starts all node processes.
+// The namespace host: a child of the harness that owns the namespaces of a cluster and starts all node processes.
 //
 // Why it is a separate process:
 // - It is the first process of a PID namespace. When it ends for any reason, the kernel kills everything in that
-//   namespace, including paused processes and grandchildren. The warden itself dies with the harness, by
+//   namespace, including paused processes and grandchildren. It dies with the harness, by
 //   PR_SET_PDEATHSIG or when the socket between them closes.
 // - It mounts a /proc for that namespace, so that nodes find their own PIDs there. Containers that hide parts of /proc
 //   refuse this mount. Then no PID namespace is used, and each program's watchdog process (base/keeper.h) cleans up.
 // - It is single-threaded, so it can fork and enter namespaces at any time, on behalf of any thread of the harness.
-// - If this machine refuses a kind of namespace, only the warden fails, and the harness can try another kind.
+// - If this machine refuses a kind of namespace, only this process fails, and the harness can try another kind.
 //
 // It is a fork of the harness without exec. It serves as the agent (agent/agent.h) of all hosts and of the hub.
 #pragma once
@@ -28,8 +28,8 @@ namespace harness {
 // The machine name of the hub: the network namespace that routes packets between the hosts (star.h).
 inline constexpr char kHub[] = "hub";
 
-// The object through which the harness controls the warden process.
-class Warden {
+// The object through which the harness controls the namespace host.
+class NamespaceHost {
  public:
   struct Setup {
     LocalHosts::Way way;
@@ -37,14 +37,14 @@ class Warden {
     std::string folder;  // for logs
     uint64_t memory_mb;  // the memory limit of each node
   };
-  // Starts the warden, and returns when the network of the hosts is ready. The calling process must have one thread.
-  // The warden dies with that thread, so the thread must outlive all others.
-  static tl::expected<std::unique_ptr<Warden>, std::string> spawn(const Setup& setup);
+  // Starts the namespace host, and returns when the network of the hosts is ready. The calling process must have one
+  // thread. The namespace host dies with that thread, so the thread must outlive all others.
+  static tl::expected<std::unique_ptr<NamespaceHost>, std::string> spawn(const Setup& setup);
 
-  Warden(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}
-  ~Warden();  // waits until the warden process and all its descendants have ended
-  Warden(const Warden&) = delete;
-  Warden& operator=(const Warden&) = delete;
+  NamespaceHost(pid_t pid, Fd socket) : pid_(pid), socket_(std::move(socket)) {}
+  ~NamespaceHost();  // waits until the namespace host and all its descendants have ended
+  NamespaceHost(const NamespaceHost&) = delete;
+  NamespaceHost& operator=(const NamespaceHost&) = delete;
 
   Channel channel() const { return {socket_.get(), socket_.get()}; }
   // Moves the calling process, which must have one thread, into the hub's network namespace.
