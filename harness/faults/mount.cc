@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fuse_lowlevel.h>
+#include <linux/fuse.h>
 #include <sched.h>
 #include <stdio.h>
 #include <sys/mount.h>
@@ -70,8 +71,12 @@ class FuseMount final : public Mount {
 
   bool serve() override {
     const int size = fuse_session_receive_buf(session_, &buffer_);
-    if (size > 0) fuse_session_process_buf(session_, &buffer_);
-    return size > 0 || size == -EAGAIN || size == -EINTR || size == -ENOENT;
+    if (size <= 0) return size == -EAGAIN || size == -EINTR || size == -ENOENT;
+    // Most versions of libfuse do not know the request for O_TMPFILE. It has the form of a creation with the name "/".
+    constexpr uint32_t kTmpfile = 51;
+    if (uint32_t& opcode = static_cast<fuse_in_header*>(buffer_.mem)->opcode; opcode == kTmpfile) opcode = FUSE_CREATE;
+    fuse_session_process_buf(session_, &buffer_);
+    return true;
   }
 
  private:
@@ -102,6 +107,7 @@ class FuseMount final : public Mount {
     handlers.getattr = call<&FuseMount::get_attributes>;
     handlers.setattr = call<&FuseMount::set_attributes>;
     handlers.mknod = call<&FuseMount::make_node>;
+    handlers.create = call<&FuseMount::make_unnamed_file>;
     handlers.mkdir = call<&FuseMount::make_folder>;
     handlers.symlink = call<&FuseMount::make_symlink>;
     handlers.link = call<&FuseMount::make_link>;
@@ -140,15 +146,22 @@ class FuseMount final : public Mount {
     return std::make_shared<OpenFile>(OpenFile{status.st_ino, std::move(path)});
   }
 
-  void look_up(fuse_req_t request, fuse_ino_t folder, const char* name) {
-    if (is_hidden(folder, name)) return (void)fuse_reply_err(request, ENOENT);
+  // Counts one lookup of the file, and returns what the kernel needs to know of it.
+  fuse_entry_param entry_for(Fd path) {
     fuse_entry_param entry = {};
-    Fd path(openat(fd_of(folder), name, O_PATH | O_NOFOLLOW | O_CLOEXEC));
-    if (!path || fstat(path.get(), &entry.attr) != 0) return (void)fuse_reply_err(request, errno);
+    fstat(path.get(), &entry.attr);
     entry.ino = entry.attr.st_ino + FUSE_ROOT_ID + 1;
     entry.attr_timeout = entry.entry_timeout = kCacheSeconds;
     Known& known = known_[entry.ino];
     if (known.lookups++ == 0) known.file = open_for_all(std::move(path), entry.attr);
+    return entry;
+  }
+
+  void look_up(fuse_req_t request, fuse_ino_t folder, const char* name) {
+    if (is_hidden(folder, name)) return (void)fuse_reply_err(request, ENOENT);
+    Fd path(openat(fd_of(folder), name, O_PATH | O_NOFOLLOW | O_CLOEXEC));
+    if (!path) return (void)fuse_reply_err(request, errno);
+    const fuse_entry_param entry = entry_for(std::move(path));
     fuse_reply_entry(request, &entry);
   }
 
@@ -172,6 +185,16 @@ class FuseMount final : public Mount {
 
   void make_node(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode, dev_t device) {
     add_name(request, folder, name, true, [&] { return mknodat(fd_of(folder), name, mode, device); });
+  }
+
+  void make_unnamed_file(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode, fuse_file_info* info) {
+    if (name[0] != '/') return (void)fuse_reply_err(request, ENOSYS);  // the kernel then uses make_node()
+    if (disk_.refuses_growth()) return (void)fuse_reply_err(request, ENOSPC);
+    Fd made(openat(fd_of(folder), ".", O_TMPFILE | O_RDWR | O_CLOEXEC, mode));
+    if (!made) return (void)fuse_reply_err(request, errno);
+    (void)!fchown(made.get(), fuse_req_ctx(request)->uid, fuse_req_ctx(request)->gid);
+    const fuse_entry_param entry = entry_for(std::move(made));
+    fuse_reply_create(request, &entry, info);
   }
 
   void make_folder(fuse_req_t request, fuse_ino_t folder, const char* name, mode_t mode) {

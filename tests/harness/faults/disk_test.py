@@ -1,5 +1,6 @@
 """Tests the faulty disk: what a program that uses it sees, and what ends up in the real folder beneath it."""
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -142,6 +143,20 @@ class Disk(NodeTest):
             self.start_node()
         self.assertRegex(self.files()["log"], b"^syncedx{1,2999}$")
         self.assertRegex(self.files()["table"], b"^(n{512})+o{512}(o{512}|n{512})*$")
+
+    def test_a_file_made_without_a_name_needs_a_sync_of_its_contents_and_one_of_its_name(self) -> None:
+        if [int(n) for n in re.findall(r"\d+", os.uname().release)] < [6, 1]:
+            self.skipTest("needs the FUSE of Linux 6.1")
+        self.do("put('named', b'x', sync=True); here = os.open('.', os.O_RDONLY)")
+        make = "fd = os.open('.', os.O_TMPFILE | os.O_WRONLY); os.write(fd, b'data')"
+        link = "os.link(f'/proc/self/fd/{fd}', '%s', dst_dir_fd=here)"
+        self.do(f"{make}; os.fsync(fd); {link % 'both'}; sync('.')")
+        self.do(f"{make}; {link % 'only-name'}; sync('.')")
+        self.do(f"{make}; os.fsync(fd); {link % 'only-contents'}")
+        self.tell("fill-disk")
+        self.assertEqual(self.ask("os.open('.', os.O_TMPFILE | os.O_WRONLY)"), "ENOSPC")
+        self.cut_power()
+        self.assertEqual(self.files(), {"named": b"x", "both": b"data", "only-name": b""})
 
     def test_a_slow_sync_takes_its_time(self) -> None:
         self.tell("slow-disk 200")
