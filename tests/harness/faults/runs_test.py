@@ -201,15 +201,16 @@ class AllSyncing(Syncing):
 
 
 class DamagedFiles(Run):
+    # The runs last longer than this: a line that is due at the time limit races with the end of the main phase.
     SCHEDULE = "@0s p0 register.write register:1; @0s p0 register.read register:1; @1s flip-bit n1; @1s restart n1"
 
     def test_a_node_that_refuses_to_start_is_no_violation_and_is_repaired(self) -> None:
-        self.expect(VALID, f"{self.target(checksums='yes')} --time-limit 3s", f"{self.SCHEDULE}; @3s restart n1")
+        self.expect(VALID, f"{self.target(checksums='yes')} --time-limit 3s", f"{self.SCHEDULE}; @2s restart n1")
         self.assertEqual(self.log("n1").count("wrong checksum"), 1)
         self.assertEqual(self.result("recovery")["verdict"], "valid")
 
     def test_wrong_data_is_a_violation(self) -> None:
-        self.expect(INVALID, f"{self.target()} --time-limit 1s", self.SCHEDULE)
+        self.expect(INVALID, f"{self.target()} --time-limit 2s", self.SCHEDULE)
         self.assertEqual(self.measured("damaged_files"), 1)
 
 
@@ -249,7 +250,7 @@ class Network(Run):
         read = "register.read register:1 via"
         schedule = f"@0s cut-clients n1; @1s p0 {read} n1; @1s p1 {read} n2; @2s admit-clients n1; @3s p2 {read} n1"
         for hosts in "--sim --nodes 3 --workload register", self.observers(2):
-            self.carry_out(f"{hosts} --time-limit 3s --request-timeout 500ms --require-availability 1", schedule)
+            self.carry_out(f"{hosts} --time-limit 3500ms --request-timeout 500ms --require-availability 1", schedule)
             self.assertEqual(self.result("availability")["verdict"], "valid")
             answers = [each for each in self.history() if each["type"] == "ok" and "final" not in each]
             answered = {(each["process"], each["node"]) for each in answers}
