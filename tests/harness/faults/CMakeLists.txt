@@ -7,7 +7,7 @@ foreach(subject Disk Damage Network Clock)
   string(TOLOWER ${subject} file)
   add_test(NAME HarnessFaults.${subject} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py)
   set_tests_properties(HarnessFaults.${subject} PROPERTIES LABELS system TIMEOUT 240 SKIP_RETURN_CODE 77
-    ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
+    SKIP_REGULAR_EXPRESSION "OK \\(skipped=" ENVIRONMENT HARNESS_FAULTS=$<TARGET_FILE:harness-faults>)
 endforeach()
 
 foreach(subject Rules Images)

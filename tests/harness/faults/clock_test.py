@@ -181,10 +181,10 @@ class Clock(ServerTest):
         await_that(lambda: state_of(self.pid) == "Z")
 
     def test_no_root_is_needed(self) -> None:
-        # Skip this if we are only root in a user namespace: then all these tests already run without real root.
-        if Path("/proc/self/uid_map").read_text().split()[2] != "1":
-            self.folder.chmod(0o755)
-            subprocess.run([shutil.copy(PROGRAM, self.folder), "probe", "clock"], user=65534, check=True)
+        # In a user namespace with one user, the test already runs without real root.
+        user = 65534 if Path("/proc/self/uid_map").read_text().split()[2] != "1" else None
+        self.folder.chmod(0o755)
+        subprocess.run([shutil.copy(PROGRAM, self.folder), "probe", "clock"], user=user, check=True)
 
     def test_wrong_orders_are_refused(self) -> None:
         for order in "drift-clock -1000000", "strobe-clock 5 -1", "skew-clock", "skew-clock 1s":

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from disk_test import NODE, NodeTest
 from engine import libc, main
-from syncing_store import HONEST, LIARS, possible
+from syncing_store import HONEST, LIARS, skip_if_impossible
 
 CLONE_NEWNS = 0x20000
 RULES = "strict", "linux", "mild"
@@ -85,8 +85,9 @@ class Rules(NodeTest):
                 self.assertEqual(contents(self.folder / file) == new, rules in survives.split(), f"{rules}: {steps}")
 
     def test_each_way_of_syncing_is_durable_and_nothing_else(self) -> None:
-        for way in possible(HONEST | LIARS):
+        for way in HONEST | LIARS:
             with self.subTest(way):
+                skip_if_impossible(way, self.skipTest)
                 self.begin_anew(LOG_BEFORE)
                 self.do(LOG_STEPS % way)
                 self.cut_power()
@@ -201,8 +202,9 @@ class Images(unittest.TestCase):
 
     def test_each_way_of_syncing_is_durable(self) -> None:
         for system in "ext4", "xfs":
-            for way in [*possible(HONEST), "write", "mmap"]:
+            for way in [*HONEST, "write", "mmap"]:
                 with self.subTest(f"{system}: {way}"):
+                    skip_if_impossible(way, self.skipTest)
                     self.assertEqual(b"last" in (self.after_cut(system, LOG_BEFORE, LOG_STEPS % way) / "log").read_bytes(),
                                      way in HONEST)
 

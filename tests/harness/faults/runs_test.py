@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from engine import PROGRAM, await_that
-from syncing_store import HONEST, LIARS, possible
+from syncing_store import HONEST, LIARS, skip_if_impossible
 
 HARNESS = str(Path(PROGRAM).with_name("harness"))
 VALID, INVALID, UNKNOWN, BAD_INPUT = 0, 1, 2, 254
@@ -176,8 +176,9 @@ class Syncing(Run):
         return random.Random(1).sample(ways, 1 + len(ways) // 10)
 
     def test_each_way(self) -> None:
-        for way in self.choose(possible(HONEST)) + self.choose(possible(LIARS)):
+        for way in self.choose(list(HONEST)) + self.choose(list(LIARS)):
             with self.subTest(way):
+                skip_if_impossible(way, self.skipTest)
                 target, file = self.target(), self.folder / "store.toml"
                 file.write_text(file.read_text().replace("-IS", "-BES").replace("store.py", f'syncing_store.py", "{way}'))
                 self.expect(VALID if way in HONEST else INVALID, f"{target} {self.FLAGS}", self.SCHEDULE)

@@ -115,8 +115,9 @@ LIARS: Ways = {
 }
 
 
-def possible(ways: Ways) -> list[str]:
-    return [way for way in ways if "io_uring" not in way or ring.is_available()]
+def skip_if_impossible(way: str, skip: Callable[[str], object]) -> None:
+    if "io_uring" in way and not ring.is_available():
+        skip("needs io_uring")
 
 
 def serve(way: str, ip: str, port: str, folder: str) -> None:
