@@ -115,7 +115,6 @@ std::vector<std::string> never_drawn(const reconcile::Rules& rules, const Covera
       {timed && covered.equal_times == 0, "equal times of one author"},
       {timed && covered.earlier_times == 0, "clocks that step back"},
       {timed, fmt::format("times outside 1 to {}", covered.latest_time)},
-      {timed, "a write of the value that its replica shows"},
       {rules.kind == "register" || rules.kind.ends_with("map:register"), "times (only an lww-register gets them)"}};
   std::vector<std::string> never;
   for (const auto& [missing, what] : cases) {

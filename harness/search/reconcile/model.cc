@@ -289,8 +289,9 @@ class LastWriteModel : public OneValueModel {
  public:
   explicit LastWriteModel(const Rules& rules) : rising_times_(rules.rising_times) {}
   // A write's time is the latest that its author saw, plus "ticks". These are few, so that times are often equal.
-  Operations operations(const Json& shown) const override {
-    Operations all = WritesModel::operations(shown);
+  // The current value is written again too: that write must renew its time.
+  Operations operations(const Json& /*shown*/) const override {
+    Operations all = WritesModel::operations(empty());
     for (const int ticks : {3, 0, -2}) {
       if (ticks > 0 || !rising_times_) all.updates.push_back({{"op", "write"}, {"ticks", ticks}});
     }

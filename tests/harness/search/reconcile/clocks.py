@@ -29,6 +29,8 @@ def answer(request: Json) -> Json:
     if request["op"] == "read":
         return {"value": state[1]}
     writes = request["op"] == "write"
+    if writes and RULE == "skips-the-same-value" and request["value"] == state[1]:
+        return {"state": state}
     other = [stamp_of(request, state[0]), request["value"]] if writes else request["b"] or empty
     trusted = writes and RULE == "trusts-its-clock" and other[0][0] != state[0][0]
     return {"state": other if trusted or other[0] > state[0] else state}

@@ -82,6 +82,7 @@ ROWS = {
     "Clocks.Hybrid": Row("clocks.py counts-within-a-tick", FEW),
     "Clocks.SameTick": wrong("clocks.py by-actor", "", 2, "has dropped v2", "add --rising-times"),
     "Clocks.StepBack": wrong("clocks.py trusts-its-clock", "", 4, "add --rising-times"),
+    "Clocks.SameValue": wrong("clocks.py skips-the-same-value", "--rising-times", 5, "must show v0"),
     "Clocks.Rising": Row("clocks.py by-actor", f"{FEW} --rising-times", says=["never drawn: equal times of one author; clocks"]),
     "Law.Idempotence": wrong("faulty.py idempotence", "--kind laws", 1, "That breaks idempotence"),
     "Law.Commutativity": wrong("faulty.py commutativity", "--kind laws", 1, "That breaks commutativity"),
