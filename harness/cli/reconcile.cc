@@ -284,7 +284,10 @@ CarryOut add_reconcile(CLI::App& app) {
   ReconcileFlags& f = *flags;
   app.footer(reconcile_footer());
   app.add_option("--reconciler", f.reconciler, "a program that speaks JSON on its standard input and output")
-      ->type_name("PROGRAM");
+      ->type_name("PROGRAM")
+      ->each([](const std::string& command) {
+        if (words_of(command).empty()) throw CLI::ValidationError("it names no program");
+      });
   CLI::Option* local =
       app.add_flag("--local", f.local, "an update sees what its replica holds, as in most CRDT libraries");
   // These flags cannot be combined with --replay, because a saved history contains their settings.

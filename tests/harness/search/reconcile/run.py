@@ -54,7 +54,7 @@ def check(harness: str, cpp_starter: str, row: Row, work: Path) -> None:
         assert "\x1b" not in ended.stderr, "a control character reached the terminal"
         return ended
 
-    ended = reconcile(row.program, row.flags.split(), row.exit_code)
+    ended = reconcile(row.program, shlex.split(row.flags), row.exit_code)
     for text in row.says:
         assert text in " ".join(ended.stderr.split()), f"it does not say: {text}"
     if row.most_steps == 0:
@@ -69,7 +69,7 @@ def check(harness: str, cpp_starter: str, row: Row, work: Path) -> None:
         assert (again["cause"], again["steps"]) == (failure["cause"], failure["steps"]), "the replay differs"
         if row.mended:
             reconcile(row.mended, replay, 0)
-            reconcile(row.mended, [*row.flags.split(), "--histories", str(max(100, result["tried"]))], 0)
+            reconcile(row.mended, [*shlex.split(row.flags), "--histories", str(max(100, result["tried"]))], 0)
 
 
 def main() -> None:

@@ -107,6 +107,7 @@ ROWS = {
     "Help.SlowerThanTheLimit": Row("faulty.py never-reads", "--kind counter --time-limit 500ms", 2, ["out of time"]),
     "Help.OutOfTime": Row("", "--histories 10000000 --time-limit 300ms", 2, ["out of time after"]),
     "Refused.Kind": refused("", "--kind sets", "add-wins-set"),
+    "Refused.NoProgram": refused("", "--reconciler ''", "names no program"),
     "Refused.DeepMap": refused("", "--kind map:map:map:map:map:counter", "nested 4 deep"),
     "Refused.LackingKind": refused("counter.py", "--kind cart", "has no cart; it names counter"),
     "Refused.Description": refused("faulty.py misspelt", "", '"delta" is not understood'),
