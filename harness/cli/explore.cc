@@ -26,7 +26,6 @@ struct ExploreFlags {
   bool json = false;
 };
 
-constexpr size_t kManyStates = 200'000;
 constexpr size_t kFewStates = 3'000;  // with --bug all, the most states to explore in each test case
 
 std::string counted(size_t number) { return with_commas(static_cast<int64_t>(number)); }
@@ -56,11 +55,11 @@ int explore_all(size_t most_states, Terminal& terminal, bool json) {
     const ExploreSettings* shown_by = nullptr;
     Explored explored;
     for (const ExploreSettings& each : tiny_cases()) {
-      if (Signals::interrupted()) return 2;
       ExploreSettings settings = each;
       settings.bug = bug.bug;
       settings.most_states = most_states;
       explored = explore(settings);
+      if (Signals::interrupted()) return 2;
       states += explored.states;
       depth = std::max(depth, explored.depth);
       stopped = stopped || (explored.violation.empty() && !explored.complete);
@@ -97,7 +96,7 @@ int explore_command(const ExploreFlags& flags) {
   ExploreSettings settings;
   settings.workload = flags.workload;
   settings.nodes = flags.nodes;
-  settings.most_states = flags.states.value_or(kManyStates);
+  settings.most_states = flags.states.value_or(settings.most_states);
   const auto script = parse_script(flags.script, flags.nodes);
   if (!script) return complain(kBadArguments, "--script " + script.error());
   settings.script = *script;

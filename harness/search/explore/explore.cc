@@ -7,6 +7,7 @@
 #include <iterator>
 #include <set>
 
+#include "harness/base/signals.h"
 #include "harness/search/explore/tiny_world.h"
 
 namespace harness {
@@ -55,7 +56,7 @@ Explored explore(const ExploreSettings& settings) {
         describe_path(settings, longer, explored);
         return explored;
       }
-      if (seen.size() >= settings.most_states) return explored;
+      if (seen.size() >= settings.most_states || Signals::interrupted()) return explored;
       open.push_back(std::move(longer));
     }
   }

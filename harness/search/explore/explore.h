@@ -62,6 +62,7 @@ struct Explored {
 // Checks that the workload exists and supports the operations of the script.
 tl::expected<void, std::string> validate(const ExploreSettings& settings);
 
+// After ctrl-C it returns what was explored until then.
 Explored explore(const ExploreSettings& settings);
 
 // Returns small configurations to explore, smallest first. If exploration can find a deliberately planted bug at all,

@@ -3,7 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <csignal>
+#include <cstdlib>
 #include <iterator>
+
+#include "harness/base/signals.h"
 
 namespace harness {
 namespace {
@@ -100,6 +104,15 @@ TEST(Explore, ARestartedNodeTakesWritesAgain) {
                                     [](const std::string& step) { return step.find("n1 crashes") == 0; });
   EXPECT_NE(restart, explored.steps.end());
   EXPECT_NE(std::find(restart, explored.steps.end(), "a client writes u2 through n1"), explored.steps.end());
+}
+
+TEST(Explore, StopsAtCtrlC) {
+  const auto interrupted = [] {
+    const Signals signals;
+    std::raise(SIGINT);
+    std::_Exit(explore(tiny("counter", 2, "w1", TinyFault::kNone)).complete ? 1 : 0);
+  };
+  EXPECT_EXIT(interrupted(), testing::ExitedWithCode(0), "");
 }
 
 TEST(Explore, AScriptSaysWhatIsSentWhere) {
