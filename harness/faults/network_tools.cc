@@ -16,8 +16,6 @@
 namespace harness::faults {
 namespace {
 
-constexpr std::string_view kChain = "DYNAMOCS-QUEUE";
-
 std::string address_text(uint32_t address) {
   char text[INET_ADDRSTRLEN] = {};
   return inet_ntop(AF_INET, &address, text, sizeof text);
@@ -45,21 +43,20 @@ tl::expected<std::string, std::string> run_tool(std::vector<std::string> argv, c
 }  // namespace
 
 tl::expected<void, std::string> queue_packets_from(const Addresses& addresses) {
-  const std::string jump = fmt::format("PREROUTING ! -i lo -j {}", kChain);
   // Asks for the one rule, because iptables cannot list a chain that has rules of nft.
   const bool has_jump =
-      run_tool({"iptables-restore", "--noflush"}, fmt::format("*mangle\n-C {}\nCOMMIT\n", jump)).has_value();
+      run_tool({"iptables-restore", "--noflush"}, fmt::format("*mangle\n-C {}\nCOMMIT\n", kQueueJump)).has_value();
 
-  std::string rules = fmt::format("*mangle\n:{} - [0:0]\n", kChain);  // declaring a chain also flushes it
+  std::string rules = fmt::format("*mangle\n:{} - [0:0]\n", kQueueChain);  // declaring a chain also flushes it
   if (!addresses.empty())
-    rules += fmt::format("-A {0} -p tcp --sport 22 -j RETURN\n-A {0} -p tcp --dport 22 -j RETURN\n", kChain);
+    rules += fmt::format("-A {0} -p tcp --sport 22 -j RETURN\n-A {0} -p tcp --dport 22 -j RETURN\n", kQueueChain);
   for (const uint32_t address : addresses) {
-    rules += fmt::format("-A {} -s {} -j NFQUEUE --queue-num {} --queue-bypass\n", kChain, address_text(address),
+    rules += fmt::format("-A {} -s {} -j NFQUEUE --queue-num {} --queue-bypass\n", kQueueChain, address_text(address),
                          kQueueNumber);
   }
-  if (!addresses.empty() && !has_jump) rules += fmt::format("-A {}\n", jump);
-  if (addresses.empty() && has_jump) rules += fmt::format("-D {}\n", jump);
-  if (addresses.empty()) rules += fmt::format("-X {}\n", kChain);
+  if (!addresses.empty() && !has_jump) rules += fmt::format("-A {}\n", kQueueJump);
+  if (addresses.empty() && has_jump) rules += fmt::format("-D {}\n", kQueueJump);
+  if (addresses.empty()) rules += fmt::format("-X {}\n", kQueueChain);
   return run_tool({"iptables-restore", "--noflush"}, rules + "COMMIT\n").map([](const std::string&) {});
 }
 

@@ -12,6 +12,9 @@ namespace harness::faults {
 using Addresses = std::set<uint32_t>;  // IPv4, in network byte order
 
 inline constexpr uint16_t kQueueNumber = 7379;
+// What queue_packets_from() adds to the table mangle.
+inline constexpr char kQueueChain[] = "DYNAMOCS-QUEUE";
+inline constexpr char kQueueJump[] = "PREROUTING ! -i lo -j DYNAMOCS-QUEUE";
 
 // Sets the source addresses whose incoming packets go to the netfilter queue kQueueNumber, replacing the previous set.
 // The rules have their own chain, which is removed if `addresses` is empty. No other rule is touched.

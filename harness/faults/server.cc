@@ -211,7 +211,7 @@ void wait_for_work(const Engines& engines, std::vector<pollfd>& descriptors) {
     deadline = std::min(deadline, engines.queue->next_deadline());
   }
   const int64_t nanoseconds = std::max<int64_t>(0, std::chrono::nanoseconds(deadline - Clock::now()).count());
-  const timespec timeout = {.tv_sec = nanoseconds / 1'000'000'000, .tv_nsec = nanoseconds % 1'000'000'000};
+  const timespec timeout = to_timespec(nanoseconds);
   ppoll(descriptors.data(), descriptors.size(), &timeout, nullptr);
 }
 

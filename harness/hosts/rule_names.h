@@ -3,6 +3,8 @@
 
 #include <array>
 
+#include "harness/faults/network_tools.h"
+
 namespace harness {
 
 // The name of our table of nftables (family inet), and how the names of our chains of iptables begin.
@@ -16,8 +18,7 @@ struct OwnChains {
 inline constexpr std::array<OwnChains, 3> kOwnChains = {
     {{"DYNAMOCS", "DYNAMOCS-DROP"}, {"DYNAMOCS-REPLIES", "DYNAMOCS-LOST"}, {"DYNAMOCS-CLIENTS", "DYNAMOCS-BLOCKED"}}};
 
-// What harness-faults adds to the table mangle for bad links (harness/faults/network_tools.cc).
-inline constexpr char kQueueChain[] = "DYNAMOCS-QUEUE";
-inline constexpr char kQueueJump[] = "PREROUTING ! -i lo -j DYNAMOCS-QUEUE";
+using faults::kQueueChain;
+using faults::kQueueJump;
 
 }  // namespace harness

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/cluster/fault_effects.h"
+#include "harness/hosts/faults/injector.h"
 #include "harness/hosts/real_fault.h"
 #include "harness/hosts/real_hosts.h"
 
@@ -36,9 +37,7 @@ class FirewallFaults : public RealFault {
   // the modules for them.
   Status prepare(Action action) override {
     if (action != Action::kDropAcks) return {};
-    std::vector<std::string> all;
-    for (const Host& host : hosts_.hosts()) all.push_back(host.name);
-    return lose_replies(all).and_then([this] { return lose_replies({}); });
+    return lose_replies(all_nodes(hosts_)).and_then([this] { return lose_replies({}); });
   }
 
   nemesis::Applied apply(const nemesis::FaultEvent& event) override {

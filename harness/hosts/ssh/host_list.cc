@@ -8,6 +8,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "checkers/formats/text_input.h"
+
 namespace harness {
 namespace {
 
@@ -33,26 +35,11 @@ std::string add_host(std::vector<SshHost>& hosts, SshHost host) {
   return "";
 }
 
-// Normalises a text file from any editor: removes a byte order mark, converts UTF-16 to ASCII, and unifies line ends.
-std::string plain_text(std::string_view bytes) {
-  std::string text(bytes);
-  if (bytes.starts_with("\xEF\xBB\xBF")) text.erase(0, 3);
-  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
-    const size_t low = bytes.front() == '\xFF' ? 0 : 1;
-    text.clear();
-    for (size_t i = 2; i + 1 < bytes.size(); i += 2) text += bytes[i + 1 - low] == '\0' ? bytes[i + low] : '?';
-  }
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\r') text[i] = text[i + 1] == '\n' ? ' ' : '\n';
-  }
-  return text;
-}
-
 }  // namespace
 
 HostList parse_hosts(std::string_view text) {
   std::vector<SshHost> hosts;
-  std::istringstream lines(plain_text(text));
+  std::istringstream lines(checkers::as_utf8(std::string(text)));
   int number = 0;
   for (std::string line; std::getline(lines, line);) {
     ++number;

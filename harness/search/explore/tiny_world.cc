@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <deque>
 #include <nlohmann/json.hpp>
 
 #include "harness/base/random.h"
@@ -27,7 +26,7 @@ constexpr node::WallTime kHour{3'600'000};
 constexpr node::ClientId kObserver = 1;
 // Each operation gets its own client id, so that requests can overtake each other.
 constexpr node::ClientId kFirstClient = 2;
-constexpr uint64_t kQuestion = uint64_t{1} << 32;  // the first request id for ask(); client operations use lower ids
+constexpr uint64_t kQuestion = uint64_t{1} << 32;  // the request id of record(); that of an operation is its index
 
 std::string name(int node) { return "n" + std::to_string(node + 1); }
 
@@ -226,11 +225,9 @@ void TinyWorld::send(size_t which) {
   for (const Operation& other : operations_) {
     if (other.acknowledged() && !other.reads()) operation.before.insert(other.name);
   }
-  const uint64_t ticket = next_ticket_++;
-  tickets_[ticket] = which;
   node::Words words = words_of(operation);
   const uint64_t hash = hash_of(words);
-  feed(operation.step.node, node::ClientRequest{kFirstClient + which, ticket, std::move(words)}, hash);
+  feed(operation.step.node, node::ClientRequest{kFirstClient + which, which, std::move(words)}, hash);
 }
 
 void TinyWorld::strike(int node) {
@@ -271,10 +268,10 @@ void TinyWorld::carry_out(int node, node::Effects effects) {
       const uint64_t hash = node::hash64(send->packet);
       under_way_.push_back({node, to, std::move(send->packet), hash});
     } else if (auto* reply = std::get_if<node::Reply>(&effect)) {
-      if (reply->ticket >= kQuestion) {
+      if (reply->ticket == kQuestion) {
         answer_ = reply->resp;
-      } else if (auto ticket = tickets_.find(reply->ticket); ticket != tickets_.end()) {
-        answered(operations_[ticket->second], reply->resp);
+      } else {
+        answered(operations_[reply->ticket], reply->resp);
       }
     } else if (auto* persist = std::get_if<node::Persist>(&effect)) {
       // Bookkeeping writes, which hold a node's notes on the age of disks, are left out of the exploration. They become
@@ -316,19 +313,14 @@ uint64_t TinyWorld::fingerprint() const {
   return hash;
 }
 
-std::optional<std::string> TinyWorld::ask(int node, const node::Words& words) {
-  answer_.reset();
-  const uint64_t before = member(node).inputs_hash;
-  feed(node, node::ClientRequest{kObserver, kQuestion + next_ticket_, words}, 0);
-  member(node).inputs_hash = before;  // a request of ask() does not count as a change of state
-  return answer_;
-}
-
 std::string TinyWorld::record(int node) {
-  const auto reply = ask(node, {"DEBUG", "RECORD", kKey});
-  if (!reply || reply->front() != '$' || reply->compare(0, 3, "$-1") == 0) return "";
-  const size_t begin = reply->find("\r\n") + 2;
-  return reply->substr(begin, reply->size() - begin - 2);
+  answer_.clear();
+  const uint64_t before = member(node).inputs_hash;
+  feed(node, node::ClientRequest{kObserver, kQuestion, {"DEBUG", "RECORD", kKey}}, 0);
+  member(node).inputs_hash = before;  // this request does not count as a change of state
+  if (!answer_.starts_with('$') || answer_.starts_with("$-1")) return "";
+  const size_t begin = answer_.find("\r\n") + 2;
+  return answer_.substr(begin, answer_.size() - begin - 2);
 }
 
 int64_t TinyWorld::total_in(const std::string& record) {

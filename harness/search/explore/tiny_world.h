@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -72,7 +71,6 @@ class TinyWorld {
   void feed(int node, node::Input input, uint64_t hash);
   void carry_out(int node, node::Effects effects);
   void answered(Operation& operation, const std::string& reply);
-  std::optional<std::string> ask(int node, const node::Words& words);
   std::string record(int node);                        // the node's record of the key as JSON, or ""
   static int64_t total_in(const std::string& record);  // the value of a counter's record
   static bool shows(const std::string& text, const std::string& update);
@@ -84,10 +82,8 @@ class TinyWorld {
   std::vector<Message> under_way_;
   std::vector<Message> greetings_;  // the messages by which the nodes first found each other
   std::vector<Operation> operations_;
-  std::map<uint64_t, size_t> tickets_;  // maps each request id to the index of its operation
-  std::optional<std::string> answer_;   // the reply to the latest ask()
-  std::vector<size_t> just_read_;       // reads that the last step answered
-  uint64_t next_ticket_ = 0;
+  std::string answer_;             // the reply to the request of record()
+  std::vector<size_t> just_read_;  // reads that the last step answered
   int64_t steps_ = 0;
   bool meeting_ = false;
   bool met_ = false;
