@@ -36,7 +36,6 @@ void check_sides() {
   Workshop workshop;
   harness::LocalHosts::Options options;
   options.directory = workshop.store();
-  options.allow_loopback = false;
   auto made = harness::LocalHosts::create(options);
   ASSERT_TRUE(made.has_value()) << made.error();
   harness::LocalHosts& cluster = **made;

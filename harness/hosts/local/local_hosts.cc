@@ -25,11 +25,8 @@ constexpr int kBacklog = 128;
 
 std::vector<Way> ways_to_try(const LocalHosts::Options& options) {
   if (options.way) return {*options.way};
-  std::vector<Way> ways;
-  if (may_make_networks()) ways.push_back(Way::kRoot);
-  ways.push_back(Way::kRootless);
-  if (options.allow_loopback) ways.push_back(Way::kLoopback);
-  return ways;
+  if (may_make_networks()) return {Way::kRoot, Way::kRootless, Way::kLoopback};
+  return {Way::kRootless, Way::kLoopback};
 }
 
 // A TCP socket bound to a free port of `ip`, and that port.
@@ -138,14 +135,13 @@ tl::expected<std::unique_ptr<LocalHosts>, std::string> make_this_way(Way way, st
   }
   std::string description = description_of(way, hosts.size(), firewall.get());
   if (!refused.empty()) description += fmt::format(" ({})", refused);
-  return std::make_unique<LocalHosts>(std::move(sites), std::move(description), way, std::move(*namespace_host));
+  return std::make_unique<LocalHosts>(std::move(sites), std::move(description), std::move(*namespace_host));
 }
 
 }  // namespace
 
-LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, Way way,
-                       std::unique_ptr<NamespaceHost> namespace_host)
-    : RealHosts(std::move(sites), std::move(description)), way_(way), namespace_host_(std::move(namespace_host)) {}
+LocalHosts::LocalHosts(std::vector<Site> sites, std::string description, std::unique_ptr<NamespaceHost> namespace_host)
+    : RealHosts(std::move(sites), std::move(description)), namespace_host_(std::move(namespace_host)) {}
 
 LocalHosts::~LocalHosts() = default;
 

@@ -29,7 +29,6 @@ class LocalHosts : public RealHosts {
   struct Options {
     int count = 5;
     std::filesystem::path directory;  // node directories and logs go here
-    bool allow_loopback = true;       // if false, create() fails when no namespaces can be made
     // Forces one method of creating hosts. If empty, these are tried in order: root (if we have its rights), rootless,
     // loopback.
     std::optional<Way> way = std::nullopt;
@@ -41,13 +40,10 @@ class LocalHosts : public RealHosts {
   // The error says why no way worked, and names the remedy.
   static tl::expected<std::unique_ptr<LocalHosts>, std::string> create(const Options& options);
 
-  LocalHosts(std::vector<Site> sites, std::string description, Way way, std::unique_ptr<NamespaceHost> namespace_host);
+  LocalHosts(std::vector<Site> sites, std::string description, std::unique_ptr<NamespaceHost> namespace_host);
   ~LocalHosts() override;
 
-  Way way() const { return way_; }
-
  private:
-  const Way way_;
   const std::unique_ptr<NamespaceHost> namespace_host_;
 };
 

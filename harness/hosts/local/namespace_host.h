@@ -2,8 +2,8 @@
 //
 // Why it is a separate process:
 // - It is the first process of a PID namespace. When it ends for any reason, the kernel kills everything in that
-//   namespace, including paused processes and grandchildren. It dies with the harness, by
-//   PR_SET_PDEATHSIG or when the socket between them closes.
+//   namespace, including paused processes and grandchildren. It dies with the harness, by PR_SET_PDEATHSIG or
+//   when the socket between them closes.
 // - It mounts a /proc for that namespace, so that nodes find their own PIDs there. Containers that hide parts of /proc
 //   refuse this mount. Then no PID namespace is used, and each program's watchdog process (base/keeper.h) cleans up.
 // - It is single-threaded, so it can fork and enter namespaces at any time, on behalf of any thread of the harness.

@@ -87,7 +87,7 @@ char process_state(pid_t pid) {
 }
 
 Parrots::Parrots(LocalHosts::Way way, int count, const std::filesystem::path& directory) {
-  auto made = LocalHosts::create({.count = count, .directory = directory, .allow_loopback = true, .way = way});
+  auto made = LocalHosts::create({.count = count, .directory = directory, .way = way});
   if (!made) throw std::runtime_error(made.error());
   hosts_ = std::move(*made);
   for (const Host& host : hosts_->hosts()) {

@@ -189,14 +189,13 @@ TEST(Hosts, FallBackToLoopbackWhereNamespacesAreRefusedAndSayWhy) {
     ASSERT_TRUE(write_proc("/proc/self/uid_map", "0 " + user + " 1"));
     ASSERT_TRUE(write_proc("/proc/self/gid_map", "0 " + group + " 1"));
     ASSERT_TRUE(write_proc("/proc/sys/user/max_net_namespaces", "0"));
-    const auto refused = LocalHosts::create({.count = 2, .directory = directory.path(), .allow_loopback = false});
+    const auto refused = LocalHosts::create({.count = 2, .directory = directory.path(), .way = Way::kRootless});
     ASSERT_FALSE(refused);
     EXPECT_TRUE(
         refused.error().starts_with("net namespaces are switched off. Run `sudo sysctl user.max_net_namespaces="))
         << refused.error();
     const auto hosts = LocalHosts::create({.count = 2, .directory = directory.path()});
     ASSERT_TRUE(hosts) << hosts.error();
-    EXPECT_EQ((*hosts)->way(), Way::kLoopback);
     EXPECT_EQ((*hosts)->describe(), "loopback: 2 addresses on 127.0.0.0/8, no partitions (" + refused.error() + ")");
   });
 }
