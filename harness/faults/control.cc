@@ -83,7 +83,7 @@ std::string receive_text(const Fd& connection, Fd& attachment) {
 tl::expected<Fd, std::string> listen_for_orders(const std::string& folder) {
   Fd listener = open_socket();
   const sockaddr_un address = socket_address(folder);
-  if (bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+  if (!listener || bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       listen(listener.get(), SOMAXCONN) != 0) {
     if (errno == EADDRINUSE) return tl::make_unexpected("another process already serves " + folder);
     return errno_error("listening for orders");

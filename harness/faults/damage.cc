@@ -73,6 +73,7 @@ tl::expected<std::string, std::string> Damage::flip_bit() {
   const auto byte = static_cast<off_t>(random_.below(static_cast<uint64_t>(place.used)));
   const uint64_t bit = random_.below(8);
   const Fd file = open_to_damage(place.path);
+  if (!file) return errno_error(place.path.string());
   Change change{.path = place.path, .offset = byte - byte % kContext, .before = {}, .after = {}};
   change.after = change.before = read_range(file, change.offset, kContext);
   const auto index = static_cast<size_t>(byte % kContext);
@@ -89,6 +90,7 @@ tl::expected<std::string, std::string> Damage::truncate_file() {
   const auto most = static_cast<uint64_t>(std::min(place.used, kMaxTruncation));
   const off_t size = place.used - 1 - static_cast<off_t>(random_.below(most));
   const Fd file = open_to_damage(place.path);
+  if (!file) return errno_error(place.path.string());
   const off_t offset = std::max<off_t>(0, size - kContext);
   const off_t size_before = size_of(file);
   changes_.push_back({place.path, offset, read_range(file, offset, place.used - offset),

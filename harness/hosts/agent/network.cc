@@ -67,8 +67,9 @@ tl::expected<Fd, std::string> listen_at(const std::string& address, uint16_t por
   const SocketAddress at = socket_address(address, port);
   Fd listener = socket_for(at);
   const int yes = 1;
-  setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-  if (bind(listener.get(), &at.any, sizeof at) == 0 && listen(listener.get(), SOMAXCONN) == 0) return listener;
+  if (listener && setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
+      bind(listener.get(), &at.any, sizeof at) == 0 && listen(listener.get(), SOMAXCONN) == 0)
+    return listener;
   if (errno == EADDRNOTAVAIL) return Fd();
   return errno_error(fmt::format("listening at {}:{}", address, port));
 }

@@ -34,7 +34,7 @@ constexpr char kHostIsTaken[] = "another run uses this host, or this run names i
 tl::expected<Fd, std::string> claim_host() {
   Fd claim(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const sockaddr_un name = {.sun_family = AF_UNIX, .sun_path = "\0dynamocs-agent"};
-  if (bind(claim.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) return claim;
+  if (claim && bind(claim.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) return claim;
   return errno == EADDRINUSE ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("claiming the host");
 }
 
@@ -47,8 +47,8 @@ tl::expected<Fd, std::string> claim_folder(const std::string& path) {
   if (!folder || fstat(folder.get(), &about) != 0 || about.st_uid != geteuid() || (about.st_mode & 0777) != S_IRWXU) {
     return tl::unexpected(path + " exists and was not made by the harness: move it away");
   }
-  if (flock(folder.get(), LOCK_EX | LOCK_NB) != 0) return tl::unexpected(std::string(kHostIsTaken));
-  return folder;
+  if (flock(folder.get(), LOCK_EX | LOCK_NB) == 0) return folder;
+  return errno == EWOULDBLOCK ? tl::unexpected(std::string(kHostIsTaken)) : errno_error("locking " + path);
 }
 
 // Removes our firewall rules if running as root, then empties the agent's folder. If the rules cannot be removed, the

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "checkers/formats/text_input.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 namespace {
@@ -62,7 +63,7 @@ HostList read_hosts_file(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   std::string text(kLargest + 1, '\0');
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad()) return tl::unexpected(std::string("there is no such file, or it cannot be read"));
+  if (!in.is_open() || in.bad()) return errno_error("it cannot be read");
   if (in) return tl::unexpected(fmt::format("it has more than {} bytes", kLargest));
   text.resize(static_cast<size_t>(in.gcount()));
   return parse_hosts(text);

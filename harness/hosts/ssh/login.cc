@@ -124,7 +124,7 @@ tl::expected<std::unique_ptr<SshLogin>, std::string> SshLogin::open(const Option
 Status SshLogin::start_agent() {
   std::ostringstream agent;
   if (!(agent << std::ifstream(options_.agent, std::ios::binary).rdbuf())) {
-    return tl::unexpected(fmt::format("the agent {} cannot be read", options_.agent.string()));
+    return errno_error(fmt::format("the agent {} cannot be read", options_.agent.string()));
   }
   const auto host = await_line(kHostMarker);
   if (!host) return tl::unexpected(host.error());

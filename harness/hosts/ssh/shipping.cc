@@ -84,10 +84,10 @@ Status Shipping::ship(const std::filesystem::path& path) {
 // Copies each file only once: overwriting it would fail if it is a program that is running.
 Status Shipping::ship_file(const std::filesystem::path& file) {
   if (shipped_.contains(file.lexically_normal())) return {};
-  std::error_code error;
-  std::ifstream in;
-  if (std::filesystem::is_regular_file(file, error)) in.open(file, std::ios::binary);
-  if (!in.is_open()) return tl::unexpected(fmt::format("{} cannot be read, to copy it", file.string()));
+  if (std::error_code ignored; std::filesystem::is_other(file, ignored))
+    return tl::unexpected(file.string() + " cannot be copied: it is no regular file");
+  const std::ifstream in(file, std::ios::binary);
+  if (!in) return errno_error(file.string() + " cannot be read, to copy it");
   std::ostringstream content;
   content << in.rdbuf();
   return machine_.put(copy_of(file), std::move(content).str(), access(file.c_str(), X_OK) == 0).map([&] {

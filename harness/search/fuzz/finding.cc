@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "harness/base/shell.h"
+#include "harness/base/system_calls.h"
 #include "harness/report/page/html_report.h"
 #include "harness/session/artifacts.h"
 #include "harness/session/report_facts.h"
@@ -32,7 +33,7 @@ tl::expected<void, std::string> write_story(const std::filesystem::path& path, c
     const bool failed = std::ferror(file) != 0;
     if (std::fclose(file) == 0 && !failed) return {};
   }
-  return tl::unexpected("cannot write " + path.string());
+  return errno_error("cannot write " + path.string());
 }
 
 }  // namespace

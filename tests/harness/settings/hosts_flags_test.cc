@@ -42,7 +42,7 @@ TEST_F(HostsFlags, WhatDoesNotFitIsRefused) {
       {{{"hosts", file_}, {"nemesis", "membership"}}, "4 nodes and 2 that join need 6 hosts, not 4"},
       {{{"hosts", file_}, {"sim", ""}}, "on no other hosts"},
       {{{"hosts", file_}, {"ssh-lease", "10ms"}}, "ssh-lease"},
-      {{{"hosts", file_ + "-missing"}}, "no such file"},
+      {{{"hosts", file_ + "-missing"}}, "No such file"},
       {{{"ssh-config", file_}}, "--ssh-config has no effect without --hosts"},
   };
   for (const auto& [typed, words] : cases) {

@@ -40,7 +40,7 @@ TEST(HostList, SaysWhatIsWrong) {
   for (const char* list : {"a,-v", "a,,b", "a,b c", "a,$b"}) {
     EXPECT_THAT(parse_host_names(list).error(), HasSubstr("is no host")) << list;
   }
-  EXPECT_THAT(read_hosts_file("/").error(), HasSubstr("cannot be read"));
+  EXPECT_THAT(read_hosts_file("/").error(), HasSubstr("cannot be read: Is a directory"));
 }
 
 TEST(OwnRules, AreRemovedFromEveryTableAndNoOthers) {
