@@ -1,5 +1,9 @@
 // `harness-faults serve`: one process per node, which executes the harness's fault commands (orders). It runs the
 // node's simulated disk, packet queue and clocks.
+//
+// An order is a row of kOrders in server.cc: its usage, its line of --help, and its work. For example:
+//
+//   {"hang-disk", "no sync returns", [](Engines& e, Operands&) { return set_disk(e, {.hung = true}); }},
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,10 @@
 // The rules of a Firewall (firewall.h) in the language of one tool: iptables (iptables.cc) or nft (nftables.cc).
+//
+// Firewall::use() chooses the filter by the tool's name. Each method runs the tool on a Machine, for example:
+//
+//   Machine::Result<uint64_t> packets(Purpose purpose) const override {
+//     return listed_count(machine_, {"nft", "list", "counter", "inet", kOwnRules, name_of(purpose)}, "packets ");
+//   }
 #pragma once
 
 #include <cstdint>

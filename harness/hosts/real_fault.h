@@ -2,7 +2,18 @@
 // host.
 //
 // To add a family, add a file to faults/ and a row to faults/all.cc. Validation, `--nemesis all` and `harness list
-// nemeses` all use that row.
+// nemeses` all use that row. For example:
+//
+//   struct Wipes : RealFault {
+//     explicit Wipes(RealHosts& all) : hosts(all) {}
+//     nemesis::Applied apply(const nemesis::FaultEvent& event) override {
+//       return hosts.run_on_disk(event.nodes[0], R"(find "$1/" -type f -delete)").map([](const std::string&) {
+//         return nemesis::Measurements();
+//       });
+//     }
+//     RealHosts& hosts;
+//   };
+//   RealFaultInfo wipe_faults() { return {{RealFault::Action::kLoseDisk}, make_real_fault<Wipes>}; }
 #pragma once
 
 #include <memory>

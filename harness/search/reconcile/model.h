@@ -1,6 +1,15 @@
 // A model computes the value that a replica must show, from the full list of updates that the replica has received. It
 // never merges states or discards updates, so it cannot repeat the bugs of the code under test. There is one model for
 // each kind of CRDT (docs/reconcile.md).
+//
+// A new kind is a class in model.cc and a row of kinds(). For example, a flag that stays on once it was enabled:
+//
+//   struct LatchModel : FlagModel {
+//     LatchModel() : FlagModel(Bias::kGrowOnly) {}
+//     Json expected(const std::vector<Known>& known, const Json& /*shown*/) const override { return !known.empty(); }
+//     Operations operations(const Json& /*shown*/) const override { return FlagModel::operations(false); }
+//   };
+//   {"latch", "on after any enable", "value", kNever, true, make<LatchModel>},
 #pragma once
 
 #include <memory>
