@@ -136,8 +136,8 @@ class PowerLoss(Run):
         super().setUp()
         self.needs("disk")
 
-    def test_redis_everysec_survives_a_kill_but_loses_writes(self) -> None:
-        self.expect(VALID, f"--target redis-everysec {self.FLAGS} kill")
+    def test_redis_everysec_loses_writes(self) -> None:
+        # A kill is no control: while a sync is slow, Redis acknowledges writes that are still in its own buffer.
         self.expect(INVALID, f"--target redis-everysec {self.FLAGS} power-loss")
 
     def test_only_the_strict_rules_lose_a_synced_file_in_an_unsynced_folder(self) -> None:
