@@ -1,5 +1,9 @@
 // The basic operations that the harness performs on a machine. All faults on real hosts (faults/) are built from them,
-// so a new kind of host only has to provide a Machine for each node.
+// so a new kind of host only has to provide a Machine for each node. Wherever an agent (agent/agent.h) can be reached
+// through two descriptors, that is:
+//
+//   auto link = std::make_shared<AgentLink>(Channel(in, out), std::nullopt, [](auto) { return "n1 is gone"; });
+//   RealHosts hosts({{host, std::make_shared<AgentMachine>(link, host.name, folder)}}, "one container");
 //
 // All methods may be called from any thread. Paths refer to the machine's file system.
 #pragma once
