@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from engine import PROGRAM, await_that
-from syncing_store import HONEST, LIARS, possible
+from syncing_store import HONEST, LIARS, skip_if_impossible
 
 HARNESS = str(Path(PROGRAM).with_name("harness"))
 VALID, INVALID, UNKNOWN, BAD_INPUT = 0, 1, 2, 254
@@ -136,8 +136,8 @@ class PowerLoss(Run):
         super().setUp()
         self.needs("disk")
 
-    def test_redis_everysec_survives_a_kill_but_loses_writes(self) -> None:
-        self.expect(VALID, f"--target redis-everysec {self.FLAGS} kill")
+    def test_redis_everysec_loses_writes(self) -> None:
+        # A kill is no control: while a sync is slow, Redis acknowledges writes that are still in its own buffer.
         self.expect(INVALID, f"--target redis-everysec {self.FLAGS} power-loss")
 
     def test_only_the_strict_rules_lose_a_synced_file_in_an_unsynced_folder(self) -> None:
@@ -176,8 +176,9 @@ class Syncing(Run):
         return random.Random(1).sample(ways, 1 + len(ways) // 10)
 
     def test_each_way(self) -> None:
-        for way in self.choose(possible(HONEST)) + self.choose(possible(LIARS)):
+        for way in self.choose(list(HONEST)) + self.choose(list(LIARS)):
             with self.subTest(way):
+                skip_if_impossible(way, self.skipTest)
                 target, file = self.target(), self.folder / "store.toml"
                 file.write_text(file.read_text().replace("-IS", "-BES").replace("store.py", f'syncing_store.py", "{way}'))
                 self.expect(VALID if way in HONEST else INVALID, f"{target} {self.FLAGS}", self.SCHEDULE)
@@ -201,15 +202,16 @@ class AllSyncing(Syncing):
 
 
 class DamagedFiles(Run):
+    # The runs last longer than this: a line that is due at the time limit races with the end of the main phase.
     SCHEDULE = "@0s p0 register.write register:1; @0s p0 register.read register:1; @1s flip-bit n1; @1s restart n1"
 
     def test_a_node_that_refuses_to_start_is_no_violation_and_is_repaired(self) -> None:
-        self.expect(VALID, f"{self.target(checksums='yes')} --time-limit 3s", f"{self.SCHEDULE}; @3s restart n1")
+        self.expect(VALID, f"{self.target(checksums='yes')} --time-limit 3s", f"{self.SCHEDULE}; @2s restart n1")
         self.assertEqual(self.log("n1").count("wrong checksum"), 1)
         self.assertEqual(self.result("recovery")["verdict"], "valid")
 
     def test_wrong_data_is_a_violation(self) -> None:
-        self.expect(INVALID, f"{self.target()} --time-limit 1s", self.SCHEDULE)
+        self.expect(INVALID, f"{self.target()} --time-limit 2s", self.SCHEDULE)
         self.assertEqual(self.measured("damaged_files"), 1)
 
 
@@ -249,7 +251,7 @@ class Network(Run):
         read = "register.read register:1 via"
         schedule = f"@0s cut-clients n1; @1s p0 {read} n1; @1s p1 {read} n2; @2s admit-clients n1; @3s p2 {read} n1"
         for hosts in "--sim --nodes 3 --workload register", self.observers(2):
-            self.carry_out(f"{hosts} --time-limit 3s --request-timeout 500ms --require-availability 1", schedule)
+            self.carry_out(f"{hosts} --time-limit 3500ms --request-timeout 500ms --require-availability 1", schedule)
             self.assertEqual(self.result("availability")["verdict"], "valid")
             answers = [each for each in self.history() if each["type"] == "ok" and "final" not in each]
             answered = {(each["process"], each["node"]) for each in answers}
