@@ -92,7 +92,7 @@ const std::vector<Checker>& table_of_checkers() {
        .workloads = {"register", "lock", "custom"},
        .check = check_linearizable,
        .subjects = {"register", "cas-register", "mutex", "reentrant-mutex", "kv", "program"},
-       .mode = "lin",
+       .only_linearizable = true,
        .sweeps = true},
       {{"list-append", "transactions that append to lists and read them are isolated as --model says"},
        {"append"},

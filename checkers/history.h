@@ -54,6 +54,9 @@ struct Promise {
   std::string text;
 };
 
+// An entry in TestInfo::capabilities which says that the run has no final reads.
+inline constexpr std::string_view kNoFinalReads = "no-final-reads";
+
 // The first record of a history: the settings under which the history was recorded.
 struct TestInfo {
   int version = 1;
@@ -183,6 +186,7 @@ struct History {
   std::vector<std::string> notes;  // warnings of the file reader, as sentences; they do not prevent checking
 
   std::optional<Nanos> phase_time(std::string_view name) const;  // when the first phase of this name began
+  std::vector<Nanos> final_read_rounds() const;                  // when each round of final reads began
   // The last dump of this node in this stage, or null.
   const Dump* dump(std::string_view node, std::string_view stage) const;
 };

@@ -94,6 +94,7 @@ class Operations {
   uint32_t clients() const { return clients_; }                          // the number of processes
   const std::vector<std::string_view>& names() const { return names_; }  // the distinct values of f: read, write …
   const std::vector<const Event*>& faults() const { return faults_; }    // the events of the nemesis
+  const Event* last_record(std::string_view f) const;                    // the last of them named `f`, or null
 
  private:
   uint32_t number_of(std::string_view name);

@@ -29,6 +29,14 @@ std::optional<Nanos> History::phase_time(std::string_view name) const {
   return std::nullopt;
 }
 
+std::vector<Nanos> History::final_read_rounds() const {
+  std::vector<Nanos> times;
+  for (const Phase& phase : phases) {
+    if (phase.name == "final-reads") times.push_back(phase.time);
+  }
+  return times;
+}
+
 const Dump* History::dump(std::string_view node, std::string_view stage) const {
   for (auto dump = dumps.rbegin(); dump != dumps.rend(); ++dump) {
     if (dump->node == node && dump->stage == stage) return &*dump;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/collections/checks.h"
 #include "checkers/common/looks.h"
 #include "checkers/explain.h"
 #include "checkers/input.h"
@@ -15,24 +16,15 @@ namespace {
 // so the measured latencies and message counts are unreliable.
 constexpr Nanos kTooLateToMeasure = std::chrono::milliseconds(100);
 
-const Event* record_of_messages(const CheckerInput& input) {
-  const std::vector<const Event*>& records = input.operations.faults();
-  const auto found =
-      std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kMessagesRecord; });
-  return found == records.rend() ? nullptr : *found;
-}
-
-double as_double(const Value& number) {
-  return number.is_int() ? static_cast<double>(number.integer()) : number.number();
-}
-
 }  // namespace
 
-bool has_counted_messages(const CheckerInput& input) { return record_of_messages(input) != nullptr; }
+bool has_counted_messages(const CheckerInput& input) {
+  return input.operations.last_record(kMessagesRecord) != nullptr;
+}
 
 Result check_messages(const CheckerInput& input) {
   Result result = result_of("messages", "messages per operation and stable latencies stay within the required limits");
-  const Event* record = record_of_messages(input);
+  const Event* record = input.operations.last_record(kMessagesRecord);
   const std::vector<Operation>& all = input.operations.all();
   // Do not count Kafka-style offset commits as operations. Maelstrom treats a commit as part of the poll before it.
   const int64_t operations =
@@ -51,7 +43,8 @@ Result check_messages(const CheckerInput& input) {
   result.summary = fmt::format("{:.2f} messages between servers per operation", per_operation);
   const bool sampled = std::any_of(
       all.begin(), all.end(), [](const Operation& each) { return each.f() == "read" && each.ok() && !each.final(); });
-  const Value stable = input.history.test.workload == "set" && sampled ? stable_latencies(input) : Value();
+  const Value stable =
+      input.history.test.workload == "set" && sampled ? check_set_full(input).details["stable_after_ns"] : Value();
   if (!stable.is_null()) {
     result.details.set("stable_latencies_ns", stable);
     result.summary += fmt::format("; stable latencies: median {}, max {}", duration(Nanos(stable["p50"].integer())),
@@ -59,7 +52,7 @@ Result check_messages(const CheckerInput& input) {
   }
 
   const auto in_ms = [&stable](const char* quantile) {
-    return stable.is_null() ? Value() : Value(as_double(stable[quantile]) / 1e6);
+    return stable.is_null() ? Value() : Value(stable[quantile].number() / 1e6);
   };
   const struct {
     std::string_view field;
@@ -76,7 +69,7 @@ Result check_messages(const CheckerInput& input) {
   for (const auto& limit : limits) {
     const Value& most = counted[limit.field];
     if (most.is_null()) continue;
-    const bool exceeded = !limit.figure.is_null() && as_double(limit.figure) > as_double(most);
+    const bool exceeded = !limit.figure.is_null() && limit.figure.number() > most.number();
     if (limit.figure.is_null() || (exceeded && input.history.lateness > kTooLateToMeasure)) {
       result.verdict = Verdict::kUnknown;
       result.summary += fmt::format("; the {} could not be measured", limit.words);
@@ -88,7 +81,7 @@ Result check_messages(const CheckerInput& input) {
         witness.anomaly = limit.anomaly;
         witness.events = {record->index};
         witness.explanation = fmt::format("The {0} is {1:.2f}{3}, and at most {2:g}{3} was required.", limit.words,
-                                          as_double(limit.figure), as_double(most), limit.unit);
+                                          limit.figure.number(), most.number(), limit.unit);
         return witness;
       });
     } else if (result.verdict == Verdict::kReported) {

@@ -21,8 +21,4 @@ inline constexpr std::string_view kMostLatency = "require_max_latency_ms";
 bool has_counted_messages(const CheckerInput& input);
 Result check_messages(const CheckerInput& input);
 
-// The quantiles of the stable latencies in nanoseconds, as the checker set-full computes them. Null unless the run has
-// sets that only grow.
-Value stable_latencies(const CheckerInput& input);
-
 }  // namespace checkers

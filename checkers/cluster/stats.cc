@@ -83,7 +83,7 @@ Result check_stats(const CheckerInput& input) {
   }
   if (input.terms.foreign && by_f.contains("cas"))
     result.leave_out("whether a failed cas had to fail; operations", by_f["cas"].fail);
-  if (input.history.test.has("no-final-reads") && by_f.contains("txn"))
+  if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out("whether commits last, as there are no final reads; commits", by_f["txn"].ok);
   if (ok > 0) result.summary += never;
   if (!never.empty() && !input.history.test.workload.empty()) result.verdict = Verdict::kUnknown;

@@ -142,9 +142,7 @@ class WholeLogJudge {
     tally_.lost += std::ssize(lost);
     tally_.on_some_nodes += std::ssize(on_some_nodes);
     tally_.excused_logs += log_.is_cut_short;
-    const bool read_at_end =
-        std::any_of(log_.reads.begin(), log_.reads.end(), [](const auto& read) { return read.operation->final(); });
-    tally_.unread_logs += !read_at_end && !known_.empty() && !log_.is_cut_short;
+    tally_.unread_logs += first_final_ == nullptr && !known_.empty() && !log_.is_cut_short;
     if (!lost.empty()) tally_.losses.add([&] { return loss_witness(lost, true); });
     // If the harness was short of CPU time, it may have read from a correct node before that node had caught up.
     if (!on_some_nodes.empty() && !input_.starved())

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/messages.h"
 #include "checkers/collections/checks.h"
 #include "checkers/collections/growing_set.h"
 #include "checkers/collections/removed_members.h"
@@ -369,8 +368,6 @@ void GrowingSets::summarize() {
 Result check_set_full(const CheckerInput& input) { return GrowingSets(input, "set-full", false).check(); }
 
 Result check_last_read(const CheckerInput& input) { return GrowingSets(input, "set", false).check(); }
-
-Value stable_latencies(const CheckerInput& input) { return check_set_full(input).details["stable_after_ns"]; }
 
 Result check_strong_set(const CheckerInput& input) { return GrowingSets(input, "strong-set", true).check(); }
 

@@ -29,10 +29,9 @@ Outcome outcome_of(const Operation& operation) {
 
 // If the final reads began anew, those of earlier rounds are ordinary reads: the store had not settled yet.
 void keep_last_final_reads(const History& history, std::vector<Operation>& operations) {
-  const auto begins_round = [](const Phase& phase) { return phase.name == "final-reads"; };
-  if (std::count_if(history.phases.begin(), history.phases.end(), begins_round) < 2) return;
-  const Nanos last = std::find_if(history.phases.rbegin(), history.phases.rend(), begins_round)->time;
-  for (Operation& operation : operations) operation.may_be_final &= operation.start() >= last;
+  const std::vector<Nanos> rounds = history.final_read_rounds();
+  if (rounds.size() < 2) return;
+  for (Operation& operation : operations) operation.may_be_final &= operation.start() >= rounds.back();
 }
 
 }  // namespace
@@ -155,6 +154,11 @@ Operations::Operations(const History& history, const Judging& judging) {
   }
   keep_last_final_reads(history, all_);
   group_by_key(keys);
+}
+
+const Event* Operations::last_record(std::string_view f) const {
+  const auto found = std::find_if(faults_.rbegin(), faults_.rend(), [f](const Event* event) { return event->f == f; });
+  return found == faults_.rend() ? nullptr : *found;
 }
 
 uint32_t Operations::number_of(std::string_view name) {

@@ -1,7 +1,5 @@
 #include "checkers/common/spelling.h"
 
-#include "checkers/explain.h"
-
 namespace checkers {
 
 std::vector<std::string> words_in_name(std::string_view name) {
@@ -15,12 +13,6 @@ std::vector<std::string> words_in_name(std::string_view name) {
   }
   std::erase(words, "");
   return words;
-}
-
-std::string folded(std::string_view name) { return join(words_in_name(name), ""); }
-
-bool is_word_of(const std::string& word, std::string_view list) {
-  return list.find(" " + word + " ") != std::string_view::npos;
 }
 
 std::optional<KeyValueVerb> key_value_verb(std::string_view f) {

@@ -347,12 +347,6 @@ std::string subject_of_run(const std::string& workload) {
   return workload == "txn-register" ? "multi-register" : workload;
 }
 
-std::string joined(const Names& names) {
-  std::string out;
-  for (const std::string_view name : names) (out += out.empty() ? "" : ", ") += name;
-  return out;
-}
-
 }  // namespace
 
 Subject subject_of(const History& history, const std::string& model) {
@@ -364,9 +358,9 @@ Subject subject_of(const History& history, const std::vector<std::string_view>& 
   if (!history.test.workload.empty()) return {subject_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
-  if (std::string name = kafka_or_etcd(history, seen); !name.empty())
-    return {std::move(name), "its operations are " + joined(seen)};
-  return by_values(history, seen, {std::string(guess_by_names(seen)), "its operations are " + joined(seen)});
+  const std::string why = "its operations are " + join(std::vector<std::string>(seen.begin(), seen.end()));
+  if (std::string name = kafka_or_etcd(history, seen); !name.empty()) return {std::move(name), why};
+  return by_values(history, seen, {std::string(guess_by_names(seen)), why});
 }
 
 std::string other_than(std::string_view data, const History& history, const Subject& subject) {

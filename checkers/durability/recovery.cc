@@ -116,10 +116,8 @@ Witness read_only_witness(const Event& probe, Nanos heal) {
 // After the final reads, the harness tries one more write. If no node acknowledged that write, this returns the event
 // that says so. Otherwise it returns null.
 const Event* refused_write(const CheckerInput& input) {
-  const std::vector<const Event*>& records = input.operations.faults();
-  const auto probe =
-      std::find_if(records.rbegin(), records.rend(), [](const Event* event) { return event->f == kWriteProbeRecord; });
-  return probe != records.rend() && (*probe)->value["node"].is_null() ? *probe : nullptr;
+  const Event* probe = input.operations.last_record(kWriteProbeRecord);
+  return probe != nullptr && probe->value["node"].is_null() ? probe : nullptr;
 }
 
 // The phase "heal" is recorded only after the harness has waited for the nodes, which may be much later.
@@ -168,9 +166,8 @@ void note_unread(const CheckerInput& input, const std::set<std::string>& answeri
   }
   if (input.history.test.workload == "custom")
     result.leave_out("whether writes are accepted after the last fault; nodes", std::ssize(answering));
-  const auto begins_round = [](const Phase& phase) { return phase.name == "final-reads"; };
   result.leave_out("the time to settle, which began anew for keys that came back late; times",
-                   std::count_if(input.history.phases.begin(), input.history.phases.end(), begins_round) - 1);
+                   std::ssize(input.history.final_read_rounds()) - 1);
   // For a lock, nodes without an answer are normal: only the first node that is asked can grant the lock.
   if (input.history.test.workload == "lock")
     return result.leave_out("locks that may still be held at the end", other_keys);

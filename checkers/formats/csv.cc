@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/base/names.h"
 #include "checkers/base/utf8.h"
 #include "checkers/formats/characters.h"
 #include "checkers/formats/json.h"
@@ -129,7 +130,7 @@ Value cell_value(std::string_view cell, bool as_text) {
 bool has_appends(const CsvHeader& header) {
   const size_t f = header.layout.place(RowLayout::kF);
   for (CsvCursor csv = header.below; !csv.text.empty() && csv.next();) {
-    if (f < csv.cells.size() && bare_name(csv.cells[f]) == "append") return true;
+    if (f < csv.cells.size() && folded(csv.cells[f]) == "append") return true;
   }
   return false;
 }

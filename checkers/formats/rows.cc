@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "checkers/formats/characters.h"
+#include "checkers/base/names.h"
 #include "checkers/formats/jepsen_operation.h"
 #include "checkers/formats/json.h"
 
@@ -30,6 +30,8 @@ constexpr std::string_view kColumnNames[] = {
 constexpr std::pair<std::string_view, int64_t> kTimeEndings[] = {{"ns", 1},
                                                                  {"nanos", 1},
                                                                  {"us", 1'000},
+                                                                 {"µs", 1'000},
+                                                                 {"μs", 1'000},
                                                                  {"micros", 1'000},
                                                                  {"ms", 1'000'000},
                                                                  {"millis", 1'000'000},
@@ -50,10 +52,6 @@ std::pair<std::string, int64_t> stem_and_unit(std::string name) {
   return name == "starts" ? std::pair<std::string, int64_t>("start", 1'000'000'000) : std::pair(name, unit);
 }
 
-size_t rank_in(std::string_view list, const std::string& word) { return list.find(" " + word + " "); }
-bool is_word_of(std::string_view list, const std::string& word) {
-  return rank_in(list, word) != std::string_view::npos;
-}
 bool says_nothing(const Value& value) { return value.is_null() || (value.is_string() && value.string().empty()); }
 std::string as_name(const Value& value) {
   return value.is_string() || value.is_null() ? value.string() : to_json(value);
@@ -67,10 +65,10 @@ Value whole_as_integer(const Value& value) {
 }
 
 std::optional<EventType> outcome_named(const Value& written) {
-  const std::string word = bare_name(written.string());
-  if (is_word_of(" ok success succeeded done completed committed ", word)) return EventType::kOk;
-  if (is_word_of(" fail failed failure aborted ", word)) return EventType::kFail;
-  if (is_word_of(" info unknown timeout timedout error pending maybe indeterminate ", word)) return EventType::kInfo;
+  const std::string word = folded(written.string());
+  if (is_word_of(word, " ok success succeeded done completed committed ")) return EventType::kOk;
+  if (is_word_of(word, " fail failed failure aborted ")) return EventType::kFail;
+  if (is_word_of(word, " info unknown timeout timedout error pending maybe indeterminate ")) return EventType::kInfo;
   return std::nullopt;
 }
 
@@ -81,26 +79,18 @@ long double rounding_of(const Value& time) {
 
 }  // namespace
 
-std::string bare_name(std::string_view name) {
-  std::string bare;
-  for (const char c : name) {
-    if (is_letter(c) || is_digit(c)) bare += static_cast<char>(c | ' ');
-  }
-  return bare;
-}
-
 void RowLayout::fit(const Map& row) {
   if (std::ranges::equal(names_, row, {}, {}, &Map::value_type::first)) return;
   names_.clear();
   std::vector<std::string> bare;
-  for (const auto& column : row) bare.push_back(bare_name(names_.emplace_back(column.first)));
+  for (const auto& column : row) bare.push_back(folded(names_.emplace_back(column.first)));
   places_.fill(row.size());
   for (size_t role = 0; role < kRoles; ++role) {
     // Beside `call`, `return` is a time. Beside `start`, it is what was returned.
     const bool after_start = role == kEnd && has(kStart) && bare[place(kStart)].starts_with("start");
     for (size_t i = 0, best = std::string_view::npos; i < row.size(); ++i) {
-      const size_t rank = rank_in(kColumnNames[role], role <= kEnd ? stem_and_unit(bare[i]).first : bare[i]);
-      if (rank >= best || role_at(i) != kRoles || (after_start && is_word_of(kColumnNames[kOutput], bare[i]))) continue;
+      const size_t rank = find_word(role <= kEnd ? stem_and_unit(bare[i]).first : bare[i], kColumnNames[role]);
+      if (rank >= best || role_at(i) != kRoles || (after_start && is_word_of(bare[i], kColumnNames[kOutput]))) continue;
       best = rank;
       places_[role] = i;
     }
@@ -136,7 +126,7 @@ std::optional<ReadError> RowHistory::add(const Map& row, int64_t line) {
 void RowHistory::keep(Value& fields, const std::string& name, const Value& value) {
   if (value.is_null()) return;
   others_.insert(name);
-  fields.set(is_word_of(" type index time process f key value test ", name) ? "other_" + name : name, value);
+  fields.set(is_word_of(name, " type index time process f key value test ") ? "other_" + name : name, value);
 }
 
 void RowHistory::read_call(const Map& row, Interval& interval) {
@@ -148,7 +138,7 @@ void RowHistory::read_call(const Map& row, Interval& interval) {
   interval.output = layout_.of(row, kOutput);
   if (layout_.has(kValue)) {  // it stands for the one of input and output that the row lacks
     const Value& value = layout_.of(row, kValue);
-    const bool answers = layout_.has(kInput) || is_word_of(" get read dequeue drain generate ", bare_name(call.f));
+    const bool answers = layout_.has(kInput) || is_word_of(folded(call.f), " get read dequeue drain generate ");
     if (layout_.has(kInput) && layout_.has(kOutput)) {
       keep(call.fields, "value", value);
     } else {
@@ -191,7 +181,7 @@ void RowHistory::open_structs(Interval& interval) {
 
 // An error does not say whether the operation took effect.
 void RowHistory::note_error(const Value& error, Interval& interval) {
-  if (says_nothing(error) || is_word_of(" ok nil none false 0 ", bare_name(as_name(error)))) return;
+  if (says_nothing(error) || is_word_of(folded(as_name(error)), " ok nil none false 0 ")) return;
   interval.fields.set("error", error);
   interval.outcome = EventType::kInfo;
 }
@@ -206,7 +196,7 @@ std::string RowHistory::read_outcome(const Map& row, Interval& interval) {
   errors_ += interval.outcome == EventType::kInfo;
   if (says_nothing(written)) return "";
   const std::string& name = row[layout_.place(RowLayout::kOutcome)].first;
-  if (bare_name(name) == "outcome") return "the outcome must be ok, fail or info, found " + to_json(written);
+  if (folded(name) == "outcome") return "the outcome must be ok, fail or info, found " + to_json(written);
   keep(interval.fields, name, written);
   return "";
 }

@@ -58,9 +58,6 @@ class RowHistory {
   int64_t unended_ = 0, errors_ = 0;
 };
 
-// The letters and digits of a name, in lower case.
-std::string bare_name(std::string_view name);
-
 bool looks_like_json_rows(std::string_view head);
 tl::expected<PackedHistory, ReadError> read_json_rows(TextInput& in, const Reading& how);
 bool looks_like_csv(std::string_view head);

@@ -23,8 +23,8 @@ struct Checker {
   Result (*check)(const CheckerInput&) = nullptr;
   // The data types (subject.h) for which the checker judges imported histories.
   std::vector<std::string_view> subjects = {};
-  std::string_view mode = {};  // "lin" if the checker judges only runs of linearizable stores
-  bool only_by_name = false;   // the checker runs only if the user names it
+  bool only_linearizable = false;  // the checker judges only runs of linearizable stores
+  bool only_by_name = false;       // the checker runs only if the user names it
   // Says whether the history has anything for the checker to judge. If not, the checker runs only if the user names it.
   bool (*has_material)(const CheckerInput&) = nullptr;
   // True if the checker needs only a single pass over a register history (CheckerInput::sweep). Such a checker can run

@@ -15,8 +15,6 @@ namespace checkers {
 // - The result of the checker `crashes` becomes unknown if no other result is valid.
 void demand_every_promise(const TestInfo& test, std::vector<Result>& results);
 
-// An entry in TestInfo::capabilities which says that the run has no final reads.
-inline constexpr std::string_view kNoFinalReads = "no-final-reads";
 // True if `checker` is skipped because the run has no final reads. A register run without final reads guarantees only
 // linearizability.
 bool is_left_out(const TestInfo& test, std::string_view checker);

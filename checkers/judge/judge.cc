@@ -21,10 +21,8 @@ bool wanted(const Checker& checker, const CheckerInput& input) {
   const std::string& workload = input.history.test.workload;
   // An imported history names no workload, so select the checkers by the history's data type.
   if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, input.subject.name);
-  const bool fits_mode = checker.mode.empty() || checker.mode == (input.terms.guarantees.linearizable() ? "lin"
-                                                                  : input.terms.strict                  ? "strict"
-                                                                                                        : "sloppy");
-  return fits_mode && (checker.workloads.empty() || contains(checker.workloads, workload));
+  if (checker.only_linearizable && !input.terms.guarantees.linearizable()) return false;
+  return checker.workloads.empty() || contains(checker.workloads, workload);
 }
 
 Result interrupted(const Checker& checker) {

@@ -60,10 +60,7 @@ std::set<std::string> without_disks(const CheckerInput& input) {
 
 }  // namespace
 
-bool has_routing_tables(const CheckerInput& input) {
-  const auto& records = input.operations.faults();
-  return std::any_of(records.begin(), records.end(), [](const Event* event) { return event->f == kTableRecord; });
-}
+bool has_routing_tables(const CheckerInput& input) { return input.operations.last_record(kTableRecord) != nullptr; }
 
 Result check_routing(const CheckerInput& input) {
   Result result = result_of("routing",

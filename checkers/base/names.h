@@ -1,0 +1,26 @@
+// Compares names in other people's histories, however they are spelt.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace checkers {
+
+// Drops case, spaces and punctuation: "putIfAbsent", "PUT_IF_ABSENT" and "put-if-absent" become "putifabsent".
+// Characters beyond ASCII stay.
+inline std::string folded(std::string_view name) {
+  std::string out;
+  for (char c : name) {
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c & 0x80) != 0) out += c;
+  }
+  return out;
+}
+
+// `list` has a space on both sides of each word.
+inline size_t find_word(const std::string& word, std::string_view list) { return list.find(" " + word + " "); }
+inline bool is_word_of(const std::string& word, std::string_view list) {
+  return find_word(word, list) != std::string_view::npos;
+}
+
+}  // namespace checkers
