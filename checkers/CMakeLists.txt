@@ -104,6 +104,7 @@ add_library(checkers STATIC
   replicas/holders.cc
   replicas/routing.cc
   judge/coverage.cc
+  judge/doubts.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc

@@ -81,9 +81,10 @@ void Queues::check(const KeyOperations& key) {
     return elements[id];
   };
   int64_t open = 0;  // the number of dequeues that may have taken an element without reporting it
-  // If the user selected this checker by name, assume that the test emptied the queue at the end.
+  // If the user selected this checker by name for an imported history, assume that its test emptied the queue.
   const auto& only = input_.judging.only;
-  bool emptied = std::find(only.begin(), only.end(), result_.checker) != only.end();
+  bool emptied =
+      input_.history.test.workload.empty() && std::find(only.begin(), only.end(), result_.checker) != only.end();
   const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
   for (const Operation* operation : key.operations) {
     if (operation->f() == "enqueue") {

@@ -96,6 +96,7 @@ void RowLayout::fit(const Map& row) {
     }
   }
   unit_ = has(kStart) ? stem_and_unit(bare[place(kStart)]).second : 0;
+  end_unit_ = has(kEnd) ? stem_and_unit(bare[place(kEnd)]).second : 0;
 }
 
 RowLayout::Role RowLayout::role_at(size_t place) const {
@@ -181,7 +182,7 @@ void RowHistory::open_structs(Interval& interval) {
 
 // An error does not say whether the operation took effect.
 void RowHistory::note_error(const Value& error, Interval& interval) {
-  if (says_nothing(error) || is_word_of(folded(as_name(error)), " ok nil none false 0 ")) return;
+  if (says_nothing(error) || is_word_of(folded(as_name(whole_as_integer(error))), " ok nil none false 0 ")) return;
   interval.fields.set("error", error);
   interval.outcome = EventType::kInfo;
 }
@@ -204,6 +205,7 @@ std::string RowHistory::read_outcome(const Map& row, Interval& interval) {
 std::string RowHistory::read_times(const Map& row, Interval& interval) {
   const Value &from = layout_.of(row, RowLayout::kStart), &to = layout_.of(row, RowLayout::kEnd);
   if (says_nothing(from)) return "the operation has no start";
+  if (layout_.mixes_units()) return "the start and the end must have the same unit";
   const auto start = stamp_of(from), end = says_nothing(to) ? start : stamp_of(to);
   if (!start || !end)
     return "a time must be a number or like 2026-01-31T12:00:00.250Z, found " + to_json(start ? to : from);

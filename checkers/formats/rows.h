@@ -19,11 +19,12 @@ class RowLayout {
   const Value& of(const Map& row, Role role) const { return has(role) ? row[places_[role]].second : null_; }
   Role role_at(size_t place) const;       // kRoles if the column has none
   int64_t unit() const { return unit_; }  // in nanoseconds, from a name such as start_ms; or 0
+  bool mixes_units() const { return unit_ != 0 && end_unit_ != 0 && unit_ != end_unit_; }
 
  private:
   std::vector<std::string> names_;
   std::array<size_t, kRoles> places_ = {};
-  int64_t unit_ = 0;
+  int64_t unit_ = 0, end_unit_ = 0;
   Value null_;
 };
 

@@ -4,6 +4,7 @@
 
 #include "checkers/judge/checker.h"
 #include "checkers/judge/coverage.h"
+#include "checkers/judge/doubts.h"
 #include "checkers/judge/overall.h"
 
 namespace checkers {
@@ -57,25 +58,20 @@ Result check_without_excuse(const Checker& checker, const CheckerInput& input, c
   return result;
 }
 
-bool has_fault_in_force(const CheckerInput& input) {
-  const std::vector<const Event*>& faults = input.operations.faults();
-  return !input.history.test.workload.empty() && std::any_of(faults.begin(), faults.end(), [](const Event* fault) {
-    return (fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
-  });
-}
-
-// Until its faults are over, a store need not recover or converge. If its reads may be stale, they prove no loss
-// either.
-void doubt_the_end(const CheckerInput& input, std::vector<Result>& results) {
-  std::vector<std::string_view> doubtful = {"recovery", "convergence"};
-  if (!input.terms.guarantees.linearizable())
-    doubtful.insert(doubtful.end(), {"durability", "cart", "set", "counter", "log", "total-queue"});
-  for (Result& result : results) {
-    if (result.verdict != Verdict::kInvalid || !contains(doubtful, result.checker)) continue;
-    result.verdict = Verdict::kUnknown;
-    result.violations = 0;
-    result.summary += "; but a fault could not be ended";
+// Keeps only those violations of `result` that are certain (doubts.h). A checker that sweeps may have no history to
+// read again, and needs none: it knows no final reads, and refuses fields that it would ignore.
+void confirm(const Checker& checker, const CheckerInput& input, Result& result) {
+  if (result.verdict != Verdict::kInvalid || checker.sweeps) return;
+  const std::optional<Doubt> doubt = doubt_about(input);
+  if (!doubt) return;
+  if (Result certain = checker.check(CheckerInput(doubt->lenient, input.judging));
+      certain.verdict == Verdict::kInvalid) {
+    result = std::move(certain);
+    return;
   }
+  result.verdict = Verdict::kUnknown;
+  result.violations = 0;
+  result.summary += "; but " + doubt->why;
 }
 
 Judgement run_checkers(const CheckerInput& input) {
@@ -95,9 +91,9 @@ Judgement run_checkers(const CheckerInput& input) {
       continue;
     }
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
+    confirm(checker, input, judgement.results.back());
     if (input.judging.stopped()) cut_short(judgement.results.back());
   }
-  if (has_fault_in_force(input)) doubt_the_end(input, judgement.results);
   const TestInfo& test = input.history.test;
   if (input.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   judgement.verdict = overall(judgement.results);

@@ -436,9 +436,11 @@ void Convergence::check_black_box() {
                     : compared == 0
                         ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
                         : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
-  broken_.move_into(result_);
-  if (broken_.count() > 0)
-    result_.summary = fmt::format("{} of final reads through different nodes differ", count(broken_.count(), "pair"));
+  if (broken_.count() == 0) return;
+  result_.summary = fmt::format("{} of final reads through different nodes differ", count(broken_.count(), "pair"));
+  if (reads_are_judged || !input_.starved()) return broken_.move_into(result_);
+  result_.leave_out(kBehindWhileStarved, broken_.count());
+  result_.doubt();
 }
 
 Result Convergence::check() {

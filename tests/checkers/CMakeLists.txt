@@ -15,6 +15,7 @@ add_executable(checkers_test
   formats/json_test.cc
   formats/log_test.cc
   formats/property_test.cc
+  formats/rows_test.cc
   from_elsewhere_test.cc
   jepsen_cases_test.cc
   judge/judge_test.cc

@@ -240,6 +240,50 @@ TEST(FinalReads, ProveNoLossWhileAFaultIsInForce) {
   EXPECT_EQ(judge(s.history).verdict, Verdict::kUnknown);
 }
 
+Scenario& fail_to_end_a_fault(Scenario& s) {
+  s.fault("end", {}, true).history.events.back().fields.set("error", "its command failed");
+  return s;
+}
+
+TEST(AFaultInForce, ExcusesNothingThatWasInvented) {
+  Scenario counter = declaring("counter", {}), set = declaring("set", {});
+  fail_to_end_a_fault(counter.invoke(0, "add", "k", 1).ok(0)).final_read(9, "k", "n1", 2);
+  EXPECT_EQ(judge(counter.history).verdict, Verdict::kInvalid);
+  fail_to_end_a_fault(set.invoke(0, "add", "k", set_entry("a")).ok(0)).final_read(9, "k", "n1", set_showing({"b"}));
+  EXPECT_EQ(check(set.history, "set").violations, 1) << "b is from nowhere, but a need not be lost";
+}
+
+TEST(AFaultInForce, ExcusesNoLossOfALinearizableStore) {
+  Scenario s = declaring("counter", kLinearizableStore);
+  fail_to_end_a_fault(s.invoke(0, "add", "k", 1).ok(0)).final_read(9, "k", "n1", 0);
+  EXPECT_EQ(check(s.history, "counter").verdict, Verdict::kInvalid);
+}
+
+TEST(AFaultInForce, ExcusesSilenceAndMessagesThatHaveNotArrived) {
+  Scenario silent = declaring("counter", kLinearizableStore), kafka = declaring("kafka", {});
+  silent.invoke(0, "add", "k", 1).ok(0).phase("recovery-limit");
+  for (const char* node : {"n1", "n2", "n3"}) silent.invoke(9, "read", "k", {}, finally_through(node)).fail(9);
+  kafka.invoke(0, "send", "", Map{{"key", "1"}, {"msg", 7}}).ok(0, Map{{"offset", 0}});
+  kafka.invoke(9, "poll", "", Map{{"1", 0}}, finally_through("n2")).ok(9, Map{{"1", List{}}});
+  for (Scenario* s : {&silent, &kafka}) {
+    EXPECT_EQ(judge(s->history).verdict, Verdict::kInvalid);
+    EXPECT_EQ(judge(fail_to_end_a_fault(*s).history).verdict, Verdict::kUnknown);
+  }
+}
+
+TEST(FinalReads, MayDifferIfTheHarnessWasStarved) {
+  Scenario s = declaring("counter", {});
+  s.invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1).final_read(9, "k", "n2", 0);
+  EXPECT_EQ(finding_of(s, "convergence"), "final reads differ");
+  s.history.lateness = std::chrono::seconds(2);
+  EXPECT_EQ(finding_of(s, "convergence"), "unknown");
+}
+
+TEST(FinalReads, OfAQueueAreNotTakenForGrantedWhenItsCheckerIsNamed) {
+  Scenario s = declaring("queue", {});
+  EXPECT_EQ(finding_of(s.invoke(0, "enqueue", "k", "e").ok(0), "total-queue"), "unknown");
+}
+
 TEST(FinalReads, ProveNoRecoveryInARunThatWasCutShort) {
   Scenario s = declaring("counter", {});
   s.phase("main").invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1);

@@ -1,0 +1,60 @@
+#include "checkers/judge/doubts.h"
+
+#include <algorithm>
+
+#include "checkers/base/names.h"
+#include "checkers/common/looks.h"
+#include "checkers/durability/recovery.h"
+
+namespace checkers {
+namespace {
+
+// Until its faults are over, a store need not recover or converge. If its reads may be stale, so may the final ones.
+std::optional<Doubt> fault_in_force(const CheckerInput& input) {
+  const auto failed_to_end = [](const Event* fault) {
+    return (fault->f == "end" || fault->f == "stop-partition") && !fault->fields["error"].is_null();
+  };
+  if (std::ranges::none_of(input.operations.faults(), failed_to_end)) return std::nullopt;
+  History history = input.history;
+  history.test.convergence_limit = Nanos::max();
+  std::erase_if(history.phases, [](const Phase& phase) { return phase.name == kRecoveryLimit; });
+  std::erase_if(history.events,
+                [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
+  for (Event& event : history.events) {
+    if (!input.terms.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
+  }
+  return Doubt{std::move(history), "a fault could not be ended"};
+}
+
+// True for a field such as "success": false, or an HTTP status that is an error.
+bool tells_of_failure(const std::string& name, const Value& value) {
+  const bool bad = value == Value(false) || (value.integer() >= 400 && value.integer() < 600);
+  return bad && is_word_of(folded(name), " ok success succeeded status statuscode httpstatus ");
+}
+
+// People record the outcome of an operation in fields that no checker reads.
+std::optional<Doubt> failures_in_fields(const CheckerInput& input) {
+  std::optional<Doubt> doubt;
+  for (const Operation& operation : input.operations.all()) {
+    if (!operation.ok()) continue;
+    for (const Event* event : {operation.invocation, operation.completion}) {
+      for (const auto& [name, value] : event->fields.map()) {
+        if (!tells_of_failure(name, value)) continue;
+        if (!doubt)
+          doubt = Doubt{input.history,
+                        "the field \"" + name + "\" may mean that operations failed: record them as fail or info"};
+        doubt->lenient.events[static_cast<size_t>(operation.completion - input.history.events.data())].type =
+            EventType::kInfo;
+      }
+    }
+  }
+  return doubt;
+}
+
+}  // namespace
+
+std::optional<Doubt> doubt_about(const CheckerInput& input) {
+  return input.history.test.workload.empty() ? failures_in_fields(input) : fault_in_force(input);
+}
+
+}  // namespace checkers
