@@ -1,4 +1,8 @@
 // The checker `faults`. It reports what the faults of a run did. If none had an effect, the run is unknown.
+//
+// A new measurement is a name below, and one row of the table in fault_effects.cc:
+//
+//   {kDroppedPackets, "packets dropped", {"start-partition"}},
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,6 @@
-// The first sentence of a proof: what the anomaly means, in plain words.
+// The first sentence of a proof: what the anomaly means, in plain words. A new anomaly gets one row in conclusions.cc:
+//
+//   {"lost write", "An acknowledged write to {} is lost."},
 #pragma once
 
 #include "checkers/verdict.h"

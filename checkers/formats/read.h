@@ -1,4 +1,8 @@
 // Reads histories for a command. An error is the whole message: the file, the place, the reason, and a good line.
+//
+// A new format is a reader that feeds a HistoryBuilder, and one row of the table in read.cc:
+//
+//   {{"plume", "transactions in the text of Plume"}, looks_like_plume, read_plume, "w(1,1,0,0)"},
 #pragma once
 
 #include <iosfwd>

@@ -1,4 +1,8 @@
-// One row of the table of checkers. A new checker is one source file and one row in all.cc.
+// One row of the table of checkers. A new checker is one source file and one row in all.cc:
+//
+//   {.info = {"echo", "each answer is what was sent"}, .workloads = {"echo"}, .check = check_echo},
+//
+// docs/write-a-checker.md builds a whole one.
 #pragma once
 
 #include <string_view>

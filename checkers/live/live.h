@@ -5,6 +5,14 @@
 // reports is also found by the ordinary checker of the same name after the run. The reverse does not hold: anything
 // that depends on the outcome of open operations, on final reads or on dumps is left to the end of the run. After a
 // disk is lost, live checkers skip the checks that the lost data could make fail.
+//
+// A new one derives from LiveChecker, and LiveJudge's constructor makes it. Most of its work is in end():
+//
+//   void end(const Operation& echo) override {
+//     if (!echo.ok()) return;
+//     count_judged();
+//     if (echo.result() != echo.argument()) violated([&] { return make_witness("another answer", {&echo}, "…"); });
+//   }
 #pragma once
 
 #include <functional>
