@@ -48,8 +48,7 @@ Guarantees derived_guarantees(const TestInfo& test) {
 
 Promise convergence_row(const TestInfo& test, const Terms& terms) {
   if (!terms.dumps && test.nodes.size() <= 1) {
-    return {"convergence", Status::kNotJudged,
-            "the target cannot dump what its replicas hold, and there is only one node to read through"};
+    return {"convergence", Status::kNotJudged, "there is only one node to read through"};
   }
   if (!terms.dumps) {
     return {"convergence", Status::kPromised, "after the last fault, all nodes that answer a final read show the same"};

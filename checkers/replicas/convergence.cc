@@ -431,11 +431,12 @@ void Convergence::check_black_box() {
   if (!promised || asked_of_several == 0) result_.verdict = Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
     result_.details.set("time_to_converge_ns", to_value(convergence_times(input_, *heal, Nanos::max())));
-  result_.summary = asked_of_several == 0
-                        ? "nothing to compare: the target cannot be dumped, and no key was read through several nodes"
-                    : compared == 0
-                        ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
-                        : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
+  result_.summary =
+      asked_of_several == 0
+          ? (history_.test.nodes.size() == 1 ? "nothing to compare: there is only one node"
+                                             : "nothing to compare: no key was read through several nodes")
+      : compared == 0 ? fmt::format("only one node answered for each of {}", count(asked_of_several, "key"))
+                      : fmt::format("{} of final reads through different nodes compared", count(compared, "pair"));
   if (broken_.count() == 0) return;
   result_.summary = fmt::format("{} of final reads through different nodes differ", count(broken_.count(), "pair"));
   if (reads_are_judged || !input_.starved()) return broken_.move_into(result_);

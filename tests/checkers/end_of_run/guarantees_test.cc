@@ -271,6 +271,13 @@ TEST(AFaultInForce, ExcusesSilenceAndMessagesThatHaveNotArrived) {
   }
 }
 
+TEST(FinalReads, OfASingleNodeHaveNothingToAgreeWith) {
+  Scenario s = declaring("counter", kLinearizableStore);
+  s.history.test.nodes = {"n1"};
+  EXPECT_EQ(check(s.final_read(9, "k", "n1", 0).history, "convergence").summary,
+            "nothing to compare: there is only one node");
+}
+
 TEST(FinalReads, MayDifferIfTheHarnessWasStarved) {
   Scenario s = declaring("counter", {});
   s.invoke(0, "add", "k", 1).ok(0).final_read(9, "k", "n1", 1).final_read(9, "k", "n2", 0);
