@@ -94,18 +94,18 @@ size_t length_of(const Refutation& refutation) {
 Account::Account(const Steps& steps, const Model& asked)
     : steps_(steps), asked_(asked), standing_(asked), named_(steps.all.size(), false), in_violation_(named_) {}
 
-void Account::add(const Oddity& oddity) {
-  standing_.rule_out(oddity.anomaly, Order::kFree);
-  ++counts_[name_of(oddity.anomaly)];
-  const uint32_t cause = oddity.second == kNone ? oddity.transaction : oddity.second;
-  if (oddity.anomaly == Anomaly::kLostUpdate) named_[oddity.transaction] = named_[cause] = true;
-  if (!rules_out(oddity.anomaly, Order::kFree, asked_)) return;
+void Account::add(const Anomaly& anomaly) {
+  standing_.rule_out(anomaly.kind, Order::kFree);
+  ++counts_[name_of(anomaly.kind)];
+  const uint32_t cause = anomaly.second == kNone ? anomaly.transaction : anomaly.second;
+  if (anomaly.kind == AnomalyKind::kLostUpdate) named_[anomaly.transaction] = named_[cause] = true;
+  if (!rules_out(anomaly.kind, Order::kFree, asked_)) return;
   // Normally a transaction counts in only one violation. But each unwritten or duplicate list element counts
   // separately. Only a key's longest read is examined, so all such elements would otherwise be merged into one
   // violation.
-  const bool of_element = oddity.anomaly == Anomaly::kGarbageRead || oddity.anomaly == Anomaly::kDuplicateElements;
-  if (!in_violation_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, oddity); });
-  in_violation_[oddity.transaction] = in_violation_[cause] = named_[oddity.transaction] = named_[cause] = true;
+  const bool of_element = anomaly.kind == AnomalyKind::kGarbageRead || anomaly.kind == AnomalyKind::kDuplicateElements;
+  if (!in_violation_[cause] || (steps_.on_lists && of_element)) findings_.add([&] { return prove(steps_, anomaly); });
+  in_violation_[anomaly.transaction] = in_violation_[cause] = named_[anomaly.transaction] = named_[cause] = true;
 }
 
 void Account::add(const Cycle& cycle) {
@@ -141,7 +141,7 @@ void Account::count_entries() {
     // The checks of different isolation models may report the same transactions under different anomalies. Prefer the
     // worst anomaly.
     return std::tuple(!entry.violation, order == 2, length_of(one) > kReadable, blames_latecomer(steps_, one), order,
-                      entry.searched, entry.searched ? one.anomaly : Anomaly::kG0, length_of(one));
+                      entry.searched, entry.searched ? one.anomaly : AnomalyKind::kG0, length_of(one));
   };
   std::stable_sort(entries_.begin(), entries_.end(), [&](const Entry& a, const Entry& b) { return rank(a) < rank(b); });
   for (const Entry& entry : entries_) {

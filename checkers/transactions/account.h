@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "checkers/explain.h"
+#include "checkers/transactions/anomalies.h"
 #include "checkers/transactions/cycles.h"
 #include "checkers/transactions/decision.h"
 #include "checkers/transactions/models.h"
-#include "checkers/transactions/oddities.h"
 
 namespace checkers::transactions {
 
@@ -21,7 +21,7 @@ class Account {
   // Anomalies that rule out the model `asked` are violations. Other anomalies are only listed.
   Account(const Steps& steps, const Model& asked);
 
-  void add(const Oddity& oddity);
+  void add(const Anomaly& anomaly);
   void add(const Cycle& cycle);
   void add(const Model& model, Decision decision);
 

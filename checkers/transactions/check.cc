@@ -19,11 +19,11 @@ namespace checkers {
 namespace {
 
 using transactions::Account;
+using transactions::Anomaly;
 using transactions::Cycle;
 using transactions::Facts;
 using transactions::Level;
 using transactions::Model;
-using transactions::Oddity;
 using transactions::Order;
 using transactions::Steps;
 
@@ -59,11 +59,11 @@ Result searched(const CheckerInput& input, const Result& result) {
 
 // Returns a hint that suggests the flag --initial, or "". The hint is given if all reads of unwritten values returned
 // the same value, which is then probably the initial value.
-std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, const std::vector<Oddity>& oddities) {
+std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, const std::vector<Anomaly>& anomalies) {
   const Value* first = nullptr;
-  for (const Oddity& oddity : oddities) {
-    if (oddity.anomaly != transactions::Anomaly::kGarbageRead) continue;
-    const Value& shown = steps.words(oddity.transaction, oddity.step)[2];
+  for (const Anomaly& anomaly : anomalies) {
+    if (anomaly.kind != transactions::AnomalyKind::kGarbageRead) continue;
+    const Value& shown = steps.words(anomaly.transaction, anomaly.step)[2];
     if (first != nullptr && !(*first == shown)) return "";
     first = &shown;
   }
@@ -132,7 +132,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   }
   const Facts facts = transactions::facts_of(steps);
   Account account(steps, asked);
-  for (const Oddity& oddity : facts.oddities) account.add(oddity);
+  for (const Anomaly& anomaly : facts.anomalies) account.add(anomaly);
   for (const Cycle& cycle : find_cycles(facts.graph, widest_order(input, asked))) account.add(cycle);
   decide_models(input, steps, facts, asked, account);
   result.evidence = {{"transactions", static_cast<int64_t>(steps.all.size())},
@@ -145,7 +145,7 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   account.move_into(result);
   if (result.verdict == Verdict::kUnknown && result.examined.count == 0)
     result.summary += steps.reads == 0 ? ", but no transaction read anything" : ", but no read met a write";
-  result.summary += hint_at_first_value(input, steps, facts.oddities);
+  result.summary += hint_at_first_value(input, steps, facts.anomalies);
   return result;
 }
 

@@ -30,7 +30,7 @@ class Search {
     if (hops.empty()) return false;
     Cycle cycle = named(with_plainest_edges(hops));
     if (cycle.order != order_) return true;
-    const auto same = [&](Anomaly other) { return other == cycle.anomaly; };
+    const auto same = [&](AnomalyKind other) { return other == cycle.anomaly; };
     if (std::any_of(anomalies_.begin(), anomalies_.end(), same)) return true;
     anomalies_.push_back(cycle.anomaly);
     for (Hop& hop : cycle.hops) hop.from = names_[hop.from];
@@ -99,7 +99,7 @@ class Search {
   const Order order_;
   const Edges more_;
   std::vector<Cycle>& found_;
-  std::vector<Anomaly> anomalies_;  // the anomalies found in this component
+  std::vector<AnomalyKind> anomalies_;  // the anomalies found in this component
 };
 
 }  // namespace
@@ -141,11 +141,11 @@ Cycle named(std::vector<Hop> hops) {
     if (edge == Edge::kProcess) order = std::max(order, Order::kProcess);
     if (edge == Edge::kTime) order = Order::kTime;
   }
-  const Anomaly anomaly = missed == 1  ? Anomaly::kGSingle
-                          : in_a_row   ? Anomaly::kG2
-                          : missed > 1 ? Anomaly::kGNonadjacent
-                          : reads      ? Anomaly::kG1c
-                                       : Anomaly::kG0;
+  const AnomalyKind anomaly = missed == 1  ? AnomalyKind::kGSingle
+                              : in_a_row   ? AnomalyKind::kG2
+                              : missed > 1 ? AnomalyKind::kGNonadjacent
+                              : reads      ? AnomalyKind::kG1c
+                                           : AnomalyKind::kG0;
   return {anomaly, order, std::move(hops)};
 }
 

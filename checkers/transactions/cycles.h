@@ -9,7 +9,7 @@
 namespace checkers::transactions {
 
 struct Cycle {
-  Anomaly anomaly;
+  AnomalyKind anomaly;
   Order order;
   std::vector<Hop> hops;
 };

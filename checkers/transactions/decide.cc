@@ -35,9 +35,9 @@ std::optional<Level> searched_as(Level level) {
   }
 }
 
-const Oddity* oddity_against(const Facts& facts, const Model& model) {
-  for (const Oddity& oddity : facts.oddities) {
-    if (rules_out(oddity.anomaly, Order::kFree, model)) return &oddity;
+const Anomaly* anomaly_against(const Facts& facts, const Model& model) {
+  for (const Anomaly& anomaly : facts.anomalies) {
+    if (rules_out(anomaly.kind, Order::kFree, model)) return &anomaly;
   }
   return nullptr;
 }
@@ -46,7 +46,7 @@ const Oddity* oddity_against(const Facts& facts, const Model& model) {
 Decision decide_as_told(const Steps& steps, const Facts& facts, const Model& model, size_t most, Budget& budget) {
   Decision decision = search_orders(steps, facts.graph, {*searched_as(model.level), model.order}, most, budget);
   for (Refutation& refutation : decision.refutations) refutation.model = model;
-  if (!decision.refutations.empty() || !decision.cut_short.empty() || oddity_against(facts, model) != nullptr)
+  if (!decision.refutations.empty() || !decision.cut_short.empty() || anomaly_against(facts, model) != nullptr)
     return decision;
   if (model.level == Level::kCursorStability) decision.refutations = overtaken_updates(steps, model);
   if (model.level == Level::kReadAtomic || model.level == Level::kMonotonicAtomicView)
@@ -71,7 +71,7 @@ class Sources {
   Decision find() {
     const std::set<uint32_t> against = search();
     if (budget_.is_spent() || against.empty()) return {{}, budget_.why()};
-    return {{{Anomaly::kNoOrder, Order::kFree, model_, {against.begin(), against.end()}, {}}}, ""};
+    return {{{AnomalyKind::kNoOrder, Order::kFree, model_, {against.begin(), against.end()}, {}}}, ""};
   }
 
  private:
@@ -87,8 +87,8 @@ class Sources {
       if (written_[i]) steps.all[steps.versions[read.version].writer].happened = true;
     }
     const Facts facts = facts_of(steps);
-    if (const Oddity* oddity = oddity_against(facts, model_))
-      return {oddity->transaction, oddity->second == kNone ? oddity->transaction : oddity->second};
+    if (const Anomaly* anomaly = anomaly_against(facts, model_))
+      return {anomaly->transaction, anomaly->second == kNone ? anomaly->transaction : anomaly->second};
     const Decision decision = decide_as_told(steps, facts, model_, 1, budget_);
     if (decision.refutations.empty()) return {};
     return {decision.refutations[0].transactions.begin(), decision.refutations[0].transactions.end()};
@@ -130,8 +130,8 @@ class Sources {
 
 Facts facts_of(const Steps& steps) {
   Facts facts{Graph(static_cast<uint32_t>(steps.all.size()), steps.steps.size() + 5 * steps.all.size()), {}};
-  steps.on_lists ? look_at_lists(steps, facts.graph, facts.oddities)
-                 : look_at_registers(steps, facts.graph, facts.oddities);
+  steps.on_lists ? look_at_lists(steps, facts.graph, facts.anomalies)
+                 : look_at_registers(steps, facts.graph, facts.anomalies);
   add_time(steps, facts.graph);
   facts.graph.finish();
   return facts;
@@ -141,7 +141,7 @@ bool can_be_decided(const Model& model) { return searched_as(model.level).has_va
 
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget) {
   Decision decision = decide_as_told(steps, facts, model, kMostRefutations, budget);
-  const bool holds = decision.refutations.empty() && decision.cut_short.empty() && !oddity_against(facts, model);
+  const bool holds = decision.refutations.empty() && decision.cut_short.empty() && !anomaly_against(facts, model);
   return holds && !steps.ambiguous.empty() ? Sources(steps, model, budget).find() : decision;
 }
 

@@ -3,15 +3,15 @@
 
 #include <vector>
 
+#include "checkers/transactions/anomalies.h"
 #include "checkers/transactions/decision.h"
-#include "checkers/transactions/oddities.h"
 
 namespace checkers::transactions {
 
 // The dependencies and anomalies that are certain without any search.
 struct Facts {
   Graph graph;
-  std::vector<Oddity> oddities;
+  std::vector<Anomaly> anomalies;
 };
 Facts facts_of(const Steps& steps);
 
@@ -19,7 +19,7 @@ Facts facts_of(const Steps& steps);
 // models.
 bool can_be_decided(const Model& model);
 
-// Decides whether `model` holds. The result leaves out the anomalies of single reads and writes (the oddities in
+// Decides whether `model` holds. The result leaves out the anomalies of single reads and writes (those in
 // `facts`), which the caller must report.
 Decision decide(const Steps& steps, const Facts& facts, const Model& model, Budget& budget);
 

@@ -132,35 +132,35 @@ Levels implied_by(Level level) {
 }
 
 // Returns the weakest isolation levels that forbid the anomaly.
-std::vector<Level> forbidding(Anomaly anomaly) {
+std::vector<Level> forbidding(AnomalyKind anomaly) {
   using L = Level;
   switch (anomaly) {
-    case Anomaly::kG0:
-    case Anomaly::kDuplicateElements:
+    case AnomalyKind::kG0:
+    case AnomalyKind::kDuplicateElements:
       return {L::kReadUncommitted};
-    case Anomaly::kGarbageRead:
+    case AnomalyKind::kGarbageRead:
       return {L::kReadCommitted, L::kReadYourWrites, L::kMonotonicReads, L::kMonotonicWrites, L::kWritesFollowReads};
-    case Anomaly::kG1a:
-    case Anomaly::kDirtyUpdate:
-    case Anomaly::kG1b:
-    case Anomaly::kG1c:
-    case Anomaly::kFutureRead:
-    case Anomaly::kIncompatibleOrder:
+    case AnomalyKind::kG1a:
+    case AnomalyKind::kDirtyUpdate:
+    case AnomalyKind::kG1b:
+    case AnomalyKind::kG1c:
+    case AnomalyKind::kFutureRead:
+    case AnomalyKind::kIncompatibleOrder:
       return {L::kReadCommitted};
-    case Anomaly::kLostUpdate:
+    case AnomalyKind::kLostUpdate:
       return {L::kCursorStability};
     // Repeatable read and consistent view do not forbid kInternal, because they say nothing about a transaction's reads
     // of its own writes.
-    case Anomaly::kInternal:
-    case Anomaly::kFracturedRead:
+    case AnomalyKind::kInternal:
+    case AnomalyKind::kFracturedRead:
       return {L::kReadAtomic};
-    case Anomaly::kGSingle:
+    case AnomalyKind::kGSingle:
       return {L::kConsistentView, L::kRepeatableRead};
-    case Anomaly::kGNonadjacent:
+    case AnomalyKind::kGNonadjacent:
       return {L::kSnapshotIsolation, L::kRepeatableRead};
-    case Anomaly::kG2:
+    case AnomalyKind::kG2:
       return {L::kRepeatableRead};
-    case Anomaly::kNoOrder:
+    case AnomalyKind::kNoOrder:
       break;
   }
   return {};
@@ -170,39 +170,39 @@ const Named& row_of(const Model& model) {
   return *std::find_if(std::begin(kTable), std::end(kTable), [&](const Named& row) { return row.model == model; });
 }
 
-std::string_view plain_name(Anomaly anomaly) {
+std::string_view plain_name(AnomalyKind anomaly) {
   switch (anomaly) {
-    case Anomaly::kG0:
+    case AnomalyKind::kG0:
       return "G0";
-    case Anomaly::kDuplicateElements:
+    case AnomalyKind::kDuplicateElements:
       return "duplicate-elements";
-    case Anomaly::kG1a:
+    case AnomalyKind::kG1a:
       return "G1a";
-    case Anomaly::kDirtyUpdate:
+    case AnomalyKind::kDirtyUpdate:
       return "dirty-update";
-    case Anomaly::kGarbageRead:
+    case AnomalyKind::kGarbageRead:
       return "garbage-read";
-    case Anomaly::kG1b:
+    case AnomalyKind::kG1b:
       return "G1b";
-    case Anomaly::kG1c:
+    case AnomalyKind::kG1c:
       return "G1c";
-    case Anomaly::kFutureRead:
+    case AnomalyKind::kFutureRead:
       return "future-read";
-    case Anomaly::kIncompatibleOrder:
+    case AnomalyKind::kIncompatibleOrder:
       return "incompatible-order";
-    case Anomaly::kLostUpdate:
+    case AnomalyKind::kLostUpdate:
       return "lost-update";
-    case Anomaly::kInternal:
+    case AnomalyKind::kInternal:
       return "internal";
-    case Anomaly::kGSingle:
+    case AnomalyKind::kGSingle:
       return "G-single-item";
-    case Anomaly::kGNonadjacent:
+    case AnomalyKind::kGNonadjacent:
       return "G-nonadjacent-item";
-    case Anomaly::kG2:
+    case AnomalyKind::kG2:
       return "G2-item";
-    case Anomaly::kFracturedRead:
+    case AnomalyKind::kFracturedRead:
       return "fractured-read";
-    case Anomaly::kNoOrder:
+    case AnomalyKind::kNoOrder:
       return "no order";
   }
   return "";
@@ -210,7 +210,7 @@ std::string_view plain_name(Anomaly anomaly) {
 
 }  // namespace
 
-std::string name_of(Anomaly anomaly, Order order) {
+std::string name_of(AnomalyKind anomaly, Order order) {
   std::string name(plain_name(anomaly));
   if (order != Order::kFree) name += order == Order::kProcess ? "-process" : "-realtime";
   return name;
@@ -260,7 +260,7 @@ bool implies(const Model& stronger, const Model& weaker) {
          stronger.order >= weaker.order;
 }
 
-bool rules_out(Anomaly anomaly, Order order, const Model& model) {
+bool rules_out(AnomalyKind anomaly, Order order, const Model& model) {
   const std::vector<Level> levels = forbidding(anomaly);
   return std::any_of(levels.begin(), levels.end(), [&](Level level) { return implies(model, {level, order}); });
 }
@@ -275,7 +275,7 @@ void Standing::rule_out(const Model& model) {
   if (!is_broken(model)) broken_.push_back(model);
 }
 
-void Standing::rule_out(Anomaly anomaly, Order order) {
+void Standing::rule_out(AnomalyKind anomaly, Order order) {
   for (const Level level : forbidding(anomaly)) rule_out(Model{level, order});
 }
 

@@ -10,7 +10,7 @@
 
 namespace checkers::transactions {
 
-enum class Anomaly : uint8_t {
+enum class AnomalyKind : uint8_t {
   kG0,
   kDuplicateElements,
   kG1a,
@@ -70,7 +70,7 @@ struct Model {
 };
 
 // For example "G-single-item-realtime".
-std::string name_of(Anomaly anomaly, Order order = Order::kFree);
+std::string name_of(AnomalyKind anomaly, Order order = Order::kFree);
 std::string_view name_of(const Model& model);
 // Finds a model by any of the names that Elle accepts.
 std::optional<Model> model_named(std::string_view name);
@@ -81,13 +81,13 @@ const std::vector<Model>& all_models();
 bool is_common(const Model& model);
 
 bool implies(const Model& stronger, const Model& weaker);
-bool rules_out(Anomaly anomaly, Order order, const Model& model);
+bool rules_out(AnomalyKind anomaly, Order order, const Model& model);
 
 // Which models are known to hold, and which are known not to.
 class Standing {
  public:
   explicit Standing(const Model& asked);
-  void rule_out(Anomaly anomaly, Order order);
+  void rule_out(AnomalyKind anomaly, Order order);
   void rule_out(const Model& model);   // also rules out all stronger models
   void establish(const Model& model);  // also establishes all weaker models
 

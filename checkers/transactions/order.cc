@@ -1,7 +1,7 @@
-// Implements add_time() and Writers (oddities.h).
+// Implements add_time() and Writers (anomalies.h).
 #include <algorithm>
 
-#include "checkers/transactions/oddities.h"
+#include "checkers/transactions/anomalies.h"
 
 namespace checkers::transactions {
 

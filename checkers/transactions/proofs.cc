@@ -318,7 +318,7 @@ class Argument {
   static constexpr size_t kMostCycles = 8;
   struct Size {
     size_t cycles;
-    Anomaly mildest;
+    AnomalyKind mildest;
     auto operator<=>(const Size&) const = default;
   };
 
@@ -440,40 +440,40 @@ class Argument {
 
 }  // namespace
 
-Witness prove(const Steps& steps, const Oddity& oddity) {
+Witness prove(const Steps& steps, const Anomaly& anomaly) {
   Proof proof(steps);
-  const uint32_t a = oddity.transaction;
-  const uint32_t key = steps.of(a)[oddity.step].key;
+  const uint32_t a = anomaly.transaction;
+  const uint32_t key = steps.of(a)[anomaly.step].key;
   std::string because;
-  switch (oddity.anomaly) {
-    case Anomaly::kDuplicateElements:
-      because = fmt::format("{} shows {} more than once.", proof.read(a, oddity.step), proof.write(oddity.version));
+  switch (anomaly.kind) {
+    case AnomalyKind::kDuplicateElements:
+      because = fmt::format("{} shows {} more than once.", proof.read(a, anomaly.step), proof.write(anomaly.version));
       break;
-    case Anomaly::kG1a:
-      because = fmt::format("{} shows {}, which failed and so never happened.", proof.read(a, oddity.step),
-                            proof.write(oddity.version));
+    case AnomalyKind::kG1a:
+      because = fmt::format("{} shows {}, which failed and so never happened.", proof.read(a, anomaly.step),
+                            proof.write(anomaly.version));
       break;
-    case Anomaly::kDirtyUpdate:
+    case AnomalyKind::kDirtyUpdate:
       because = fmt::format("{} shows {}, which stands on what {} appended before it failed.",
-                            proof.read(a, oddity.step), proof.write(oddity.version), proof.letter(oddity.second));
+                            proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
-    case Anomaly::kGarbageRead:
-      because = fmt::format("{} shows {}, which nobody had written.", proof.read(a, oddity.step),
-                            text_of(steps.on_lists ? steps.words(a, oddity.step)[2].list()[oddity.version - 1]
-                                                   : steps.words(a, oddity.step)[2]));
+    case AnomalyKind::kGarbageRead:
+      because = fmt::format("{} shows {}, which nobody had written.", proof.read(a, anomaly.step),
+                            text_of(steps.on_lists ? steps.words(a, anomaly.step)[2].list()[anomaly.version - 1]
+                                                   : steps.words(a, anomaly.step)[2]));
       break;
-    case Anomaly::kG1b:
+    case AnomalyKind::kG1b:
       because = fmt::format("{} shows {}, which {} itself replaced later: a state in the middle of a transaction.",
-                            proof.read(a, oddity.step), proof.write(oddity.version), proof.letter(oddity.second));
+                            proof.read(a, anomaly.step), proof.write(anomaly.version), proof.letter(anomaly.second));
       break;
-    case Anomaly::kFutureRead:
-      for (uint32_t i = 0; i <= oddity.step; ++i) {
+    case AnomalyKind::kFutureRead:
+      for (uint32_t i = 0; i <= anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
       because = fmt::format("{} read what it had not written yet: {} came after the read that shows it.",
-                            proof.letter(a), proof.write(oddity.version));
+                            proof.letter(a), proof.write(anomaly.version));
       break;
-    case Anomaly::kIncompatibleOrder: {
+    case AnomalyKind::kIncompatibleOrder: {
       const Longest& longest = steps.longest[key];
       const auto all = steps.of(longest.reader);
       const auto read = std::find_if(all.begin(), all.end(), [&](const Step& step) {
@@ -481,28 +481,28 @@ Witness prove(const Steps& steps, const Oddity& oddity) {
       });
       because = fmt::format(
           "{} is no prefix of {}, nor the other way round: a list that only grows cannot have held both.",
-          proof.read(a, oddity.step), proof.read(longest.reader, static_cast<uint32_t>(read - all.begin())));
+          proof.read(a, anomaly.step), proof.read(longest.reader, static_cast<uint32_t>(read - all.begin())));
       break;
     }
-    case Anomaly::kLostUpdate:
+    case AnomalyKind::kLostUpdate:
       because = fmt::format(
           "Both read the same state of {}, and both wrote it: the later one replaced a write that it "
           "had not seen.",
           key_of(steps, key));
-      for (const uint32_t each : {a, oddity.second}) {
+      for (const uint32_t each : {a, anomaly.second}) {
         for (uint32_t i = 0; i < steps.of(each).size(); ++i) {
           if (steps.of(each)[i].key == key) proof.step(each, i);
         }
       }
       break;
     default:
-      because = fmt::format("{} contradicts what {} itself had read or written before.", proof.read(a, oddity.step),
+      because = fmt::format("{} contradicts what {} itself had read or written before.", proof.read(a, anomaly.step),
                             proof.letter(a));
-      for (uint32_t i = 0; i < oddity.step; ++i) {
+      for (uint32_t i = 0; i < anomaly.step; ++i) {
         if (steps.of(a)[i].key == key) proof.step(a, i);
       }
   }
-  return proof.witness(name_of(oddity.anomaly), key_of(steps, key), because);
+  return proof.witness(name_of(anomaly.kind), key_of(steps, key), because);
 }
 
 Witness prove(const Steps& steps, const Refutation& refutation) { return Argument(steps, refutation).witness(); }

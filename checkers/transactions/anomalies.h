@@ -1,4 +1,4 @@
-// Finds "oddities": anomalies that show in single reads and writes, without ordering the transactions. The same pass
+// Finds the anomalies that show in single reads and writes, without ordering the transactions. The same pass
 // yields the certain edges of the dependency graph.
 #pragma once
 
@@ -12,8 +12,8 @@
 
 namespace checkers::transactions {
 
-struct Oddity {
-  Anomaly anomaly;
+struct Anomaly {
+  AnomalyKind kind;
   uint32_t step = 0;  // the step of `transaction` that shows the anomaly
   uint32_t transaction = 0;
   uint32_t second = kNone;  // `second` and `third` are the other transactions involved, if any
@@ -23,21 +23,22 @@ struct Oddity {
   uint32_t version = kNone;
 };
 
-// Returns the anomaly to report for a read that saw a version which must not be visible. This is normally `anomaly`. It
+// Returns the anomaly to report for a read that saw a version which must not be visible. This is normally `kind`. It
 // is kGarbageRead if the version's writer began only after the read returned.
-inline Oddity forbidden_read(const Steps& steps, Anomaly anomaly, uint32_t step, uint32_t reader, uint32_t version) {
+inline Anomaly forbidden_read(const Steps& steps, AnomalyKind kind, uint32_t step, uint32_t reader, uint32_t version) {
   const Version& shown = steps.versions[version];
-  if (steps.began_after(shown.writer, reader)) return {Anomaly::kGarbageRead, step, reader, kNone, kNone, shown.place};
-  return {anomaly, step, reader, shown.writer, kNone, version};
+  if (steps.began_after(shown.writer, reader))
+    return {AnomalyKind::kGarbageRead, step, reader, kNone, kNone, shown.place};
+  return {kind, step, reader, shown.writer, kNone, version};
 }
 
 // Adds the dependencies of list-append transactions to `graph`, and their anomalies to `found`. The longest read of a
 // key reveals the order of its versions, so no edge has to be guessed.
-void look_at_lists(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
+void look_at_lists(const Steps& steps, Graph& graph, std::vector<Anomaly>& found);
 
 // Adds the known dependencies of register transactions to `graph`, and their anomalies to `found`. Only two things are
 // known without a search: which write each read saw, and that all writes follow the initial state.
-void look_at_registers(const Steps& steps, Graph& graph, std::vector<Oddity>& found);
+void look_at_registers(const Steps& steps, Graph& graph, std::vector<Anomaly>& found);
 
 // Adds the edges of process order and of real time.
 void add_time(const Steps& steps, Graph& graph);
