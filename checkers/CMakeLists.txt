@@ -80,7 +80,7 @@ add_library(checkers STATIC
   sessions/write_order.cc
   registers/siblings.cc
   cluster/stats.cc
-  common/subject.cc
+  common/data_type.cc
   common/sweep.cc
   transactions/account.cc
   transactions/chains.cc

@@ -23,10 +23,10 @@
 namespace checkers {
 namespace {
 
-bool has_patterns(const CheckerInput& input) { return !input.judging.log_patterns.empty(); }
+bool has_patterns(const CheckerInput& input) { return !input.options.log_patterns.empty(); }
 
 bool promises_one_object(const CheckerInput& input) {
-  return input.terms.one_object.status == Promise::Status::kPromised;
+  return input.promises.one_object.status == Promise::Status::kPromised;
 }
 
 }  // namespace
@@ -91,7 +91,7 @@ const std::vector<Checker>& table_of_checkers() {
                 "every operation takes effect at one moment between its call and its return, judged per key"},
        .workloads = {"register", "lock", "custom"},
        .check = check_linearizable,
-       .subjects = {"register", "cas-register", "mutex", "reentrant-mutex", "kv", "program"},
+       .data_types = {"register", "cas-register", "mutex", "reentrant-mutex", "kv", "program"},
        .only_linearizable = true,
        .sweeps = true},
       {{"list-append", "transactions that append to lists and read them are isolated as --model says"},
@@ -138,7 +138,7 @@ const std::vector<Checker>& table_of_checkers() {
       {{"crashes", "no node ended by itself or reported a memory error"}, {}, check_crashes},
       {.info = {"logs", "no line of a node's log matches one of the patterns given (--log-pattern)"},
        .check = check_logs,
-       .subjects = {kAny},
+       .data_types = {kAny},
        .has_material = has_patterns},
       {.info = {"faults", kFaultsPromise}, .check = check_fault_effects, .has_material = has_measured_faults},
       {.info = {"messages",
@@ -148,7 +148,7 @@ const std::vector<Checker>& table_of_checkers() {
       {{"clock", "how far each node's clock was off, for a plot"}, {kElsewhere}, check_clock},
       {.info = {"stats", "counts by operation and outcome, exact latency quantiles"},
        .check = check_stats,
-       .subjects = {kAny},
+       .data_types = {kAny},
        .sweeps = true},
   };
   return all;

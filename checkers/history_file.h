@@ -10,8 +10,8 @@
 #include <tl/expected.hpp>
 #include <vector>
 
+#include "checkers/check_options.h"
 #include "checkers/history.h"
-#include "checkers/judging.h"
 
 namespace checkers {
 
@@ -28,9 +28,9 @@ struct Reading {
   // If true, the reader treats every value as a pair [key value], and each key as an independent object. If false, the
   // reader detects such pairs by itself.
   bool keyed = false;
-  // Lets the reader parse parts of a large file in parallel (see Judging::for_each). If this function is empty, the
-  // reader uses one thread.
-  std::function<void(size_t count, const Judging::Work& work)> for_each = {};
+  // Lets the reader parse parts of a large file in parallel (see CheckOptions::for_each). If this function is empty,
+  // the reader uses one thread.
+  std::function<void(size_t count, const CheckOptions::Work& work)> for_each = {};
   // The reader calls `stop` regularly. If `stop` returns true, reading ends with an error.
   std::function<bool()> stop = {};
   // Called regularly with the number of bytes read, and with the total if that is known.

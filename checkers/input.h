@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/data_type.h"
 #include "checkers/operations.h"
 #include "checkers/promises.h"
-#include "checkers/subject.h"
 #include "checkers/sweep.h"
 #include "checkers/verdict.h"
 
@@ -57,22 +57,23 @@ class LostDisks {
 struct CheckerInput {
   // If `packed` is given, it holds all operations in compact form, and `h` holds only a sample of them. A checker must
   // then read the operations through CheckerInput::sweep, a single pass over all of them (see Checker::sweeps).
-  explicit CheckerInput(const History& h, Judging how = {}, const PackedOperations* packed = nullptr)
+  explicit CheckerInput(const History& h, CheckOptions how = {}, const PackedOperations* packed = nullptr)
       : history(h),
-        judging(std::move(how)),
-        terms(settings_of(h, judging)),
-        operations(h, judging),
-        sweep(operations, packed, Defaults(settings_of(h, judging)), judging),
-        subject(subject_of(h, operations.names(), judging.model)),
-        lost_disks(judging.lost_disks_excuse ? LostDisks(h, operations.faults(), terms.replicas, terms.kill_loses_disk)
-                                             : LostDisks()) {}
+        options(std::move(how)),
+        promises(settings_of(h, options)),
+        operations(h, options),
+        sweep(operations, packed, Defaults(settings_of(h, options)), options),
+        data_type(data_type_of(h, operations.names(), options.model)),
+        lost_disks(options.lost_disks_excuse
+                       ? LostDisks(h, operations.faults(), promises.replicas, promises.kill_loses_disk)
+                       : LostDisks()) {}
 
   const History& history;
-  const Judging judging;
-  const Terms terms;
+  const CheckOptions options;
+  const Promises promises;
   const Operations operations;
   const OperationSweep sweep;
-  const Subject subject;  // the data type of the keys, as given by the caller or inferred from the operations
+  const DataType data_type;  // the data type of the keys, as given by the caller or inferred from the operations
   const LostDisks lost_disks;
 
   // How many operations ended after `time`; 0 without one.

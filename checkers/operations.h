@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/check_options.h"
 #include "checkers/history.h"
-#include "checkers/judging.h"
 
 namespace checkers {
 
@@ -59,8 +59,8 @@ struct Operation {
 };
 
 // Returns the settings by which a history is checked: those recorded in the history or, if it has none, those in
-// `judging`.
-TestInfo settings_of(const History& history, const Judging& judging);
+// `options`.
+TestInfo settings_of(const History& history, const CheckOptions& options);
 
 // The quorums and the mode for operations that do not specify their own. A store that declares its guarantees counts as
 // a single replica, which is read strictly unless its reads may be stale.
@@ -84,8 +84,8 @@ struct KeyOperations {
 
 class Operations {
  public:
-  // If `judging` asks to stop, the result holds only the operations read so far.
-  explicit Operations(const History& history, const Judging& judging = {});
+  // If `options` asks to stop, the result holds only the operations read so far.
+  explicit Operations(const History& history, const CheckOptions& options = {});
   Operations(const Operations&) = delete;  // a copy's by_key() would point into the original
   Operations& operator=(const Operations&) = delete;
 

@@ -15,11 +15,11 @@ class ProgressMeter {
   // any thread.
   using Progress = std::function<void(std::string_view what, size_t done, size_t of)>;
 
-  // `options` is a Judging or a Reading, and must outlive the meter. `of` is the total amount of work, in any unit:
-  // operations, keys, bytes.
-  template <typename Lender>
-  ProgressMeter(const Lender& lender, std::string what, size_t of)
-      : stop_(lender.stop), progress_(lender.progress), what_(std::move(what)), of_(of) {
+  // `options` has the callbacks of whoever asked for the check (CheckOptions) or the read (Reading), and must outlive
+  // the meter. `of` is the total amount of work, in any unit: operations, keys, bytes.
+  template <typename Options>
+  ProgressMeter(const Options& options, std::string what, size_t of)
+      : stop_(options.stop), progress_(options.progress), what_(std::move(what)), of_(of) {
     report(0);
   }
 

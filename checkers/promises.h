@@ -9,8 +9,8 @@
 
 namespace checkers {
 
-struct Terms {
-  explicit Terms(const TestInfo& test);
+struct Promises {
+  explicit Promises(const TestInfo& test);
 
   // As the store declares them, or derived from Dynamo's settings. No checker reads those settings for another store.
   Guarantees guarantees;

@@ -15,8 +15,8 @@ class OperationSweep {
  public:
   // Iterates over `packed` or, if that is null, over `operations`. All arguments but `defaults` must outlive the sweep.
   OperationSweep(const Operations& operations, const PackedOperations* packed, const Defaults& defaults,
-                 const Judging& judging)
-      : operations_(operations), packed_(packed), defaults_(defaults), judging_(judging) {}
+                 const CheckOptions& options)
+      : operations_(operations), packed_(packed), defaults_(defaults), options_(options) {}
 
   size_t size() const { return packed_ != nullptr ? packed_->size() : operations_.all().size(); }
 
@@ -34,7 +34,7 @@ class OperationSweep {
   const Operations& operations_;
   const PackedOperations* packed_;
   Defaults defaults_;
-  const Judging& judging_;
+  const CheckOptions& options_;
   mutable std::deque<std::pair<EventPair, Operation>> kept_;
 };
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/check_options.h"
+#include "checkers/data_type.h"
 #include "checkers/history.h"
-#include "checkers/judging.h"
-#include "checkers/subject.h"
 
 namespace checkers {
 
@@ -72,7 +72,7 @@ struct Judgement {
   // Invalid if any result is invalid. Otherwise unknown if any result is unknown or none is valid. Otherwise valid.
   Verdict verdict = Verdict::kUnknown;
   std::vector<Result> results;
-  Subject subject;
+  DataType data_type;
   std::vector<std::string> nemeses_left_out = {};  // as in TestInfo
 };
 
@@ -87,12 +87,12 @@ std::vector<Promise> derive_promises(const TestInfo& test);
 
 // Runs the checkers named in `how.only`. If it names none, runs those that fit the history's workload or data type. The
 // caller must reject unknown names.
-Judgement judge(const History& history, const Judging& how = {});
+Judgement judge(const History& history, const CheckOptions& how = {});
 // judge_packed() gives the same result as judge(), but needs much less memory. It supports only histories of registers,
 // and only checkers that visit each operation once. In any other case it returns nullopt, and the caller must unpack
 // the history and call judge().
 struct PackedHistory;
-std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how = {});
+std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOptions& how = {});
 
 // Returns the keys whose replicas differ in `dumps`, by the same rule as the checker `convergence`. All dumps must come
 // from the same stage of the run. The runner calls this while it waits for the replicas to converge.

@@ -10,7 +10,7 @@
 namespace checkers {
 
 bool has_odd_answers(const CheckerInput& input) {
-  if (!input.terms.foreign) return false;
+  if (!input.promises.foreign) return false;
   return std::any_of(input.history.events.begin(), input.history.events.end(), [](const Event& event) {
     return !event.fields["malformed"].is_null() || !event.fields["stray"].is_null() ||
            !event.fields["unjudged"].is_null() || !event.fields["doubt"].is_null();
@@ -22,7 +22,7 @@ Result check_answers(const CheckerInput& input) {
   Findings findings;
   int64_t answers = 0, strays = 0;
   std::string first_stray;
-  ProgressMeter progress(input.judging, "answers", input.operations.all().size());
+  ProgressMeter progress(input.options, "answers", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) break;
     const Value &malformed = operation.field("malformed"), &stray = operation.field("stray");

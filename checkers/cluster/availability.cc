@@ -192,7 +192,7 @@ int64_t judge_probes(const CheckerInput& input, Findings& findings) {
 
 Result check_availability(const CheckerInput& input) {
   const History& history = input.history;
-  Result result = result_of("availability", input.terms.availability.text);
+  Result result = result_of("availability", input.promises.availability.text);
 
   struct Open {
     const Event* invocation = nullptr;
@@ -225,7 +225,7 @@ Result check_availability(const CheckerInput& input) {
       share->answered += answered;
     }
   };
-  ProgressMeter progress(input.judging, "availability", history.events.size());
+  ProgressMeter progress(input.options, "availability", history.events.size());
   bool all_seen = true;
   for (const Event& event : history.events) {
     if (all_seen = progress.advance(); !all_seen) break;

@@ -41,7 +41,7 @@ std::string explained(const NodeExit& exit) {
 
 Result check_crashes(const CheckerInput& input) {
   const History& history = input.history;
-  Result result = result_of("crashes", input.terms.crashes.text);
+  Result result = result_of("crashes", input.promises.crashes.text);
   Findings findings;
   int64_t killed = 0, failed_disks = 0;
   const NodeExit* over_limit = nullptr;  // the first node that the harness ended for exceeding a limit

@@ -199,7 +199,7 @@ Result check_fault_effects(const CheckerInput& input) {
   for (const auto& [measure, total] : effects.totals) {
     result.evidence.push_back({std::string(measure->words), total});
     result.details.set(std::string(measure->field), total);
-    if (input.terms.black_box && measure->field == kUnsyncedChanges && total == 0)
+    if (input.promises.black_box && measure->field == kUnsyncedChanges && total == 0)
       result.leave_out("files outside {data}: in it, power cuts found nothing unsynced; nodes",
                        std::ssize(input.history.test.nodes));
   }

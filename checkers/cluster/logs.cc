@@ -1,5 +1,5 @@
 // The checker `logs`. It finds lines in the nodes' logs that match a forbidden pattern. Checkers open no files, so the
-// caller supplies the logs and the patterns in the struct Judging.
+// caller supplies the logs and the patterns in the struct CheckOptions.
 #include <fmt/format.h>
 #include <regex.h>
 
@@ -41,7 +41,7 @@ class CompiledPattern {
 std::string pattern_error(const std::string& pattern) { return CompiledPattern(pattern).error; }
 
 Result check_logs(const CheckerInput& input) {
-  const std::vector<std::string>& patterns = input.judging.log_patterns;
+  const std::vector<std::string>& patterns = input.options.log_patterns;
   Result result =
       result_of("logs", patterns.empty() ? "no line matches: no pattern was given"
                                          : fmt::format("no line of a node's log matches {}", join(patterns, " or ")));
@@ -56,10 +56,10 @@ Result check_logs(const CheckerInput& input) {
   List listed;
   int64_t lines = 0;
   size_t bytes = 0;
-  for (const NodeLog& log : input.judging.logs) bytes += log.text.size();
-  ProgressMeter progress(input.judging, "logs", bytes);
+  for (const NodeLog& log : input.options.logs) bytes += log.text.size();
+  ProgressMeter progress(input.options, "logs", bytes);
   bool going_on = true;
-  for (const NodeLog& log : input.judging.logs) {
+  for (const NodeLog& log : input.options.logs) {
     int64_t number = 0;
     for (size_t begin = 0; begin < log.text.size() && going_on;) {
       const size_t end = std::min(log.text.find('\n', begin), log.text.size());
@@ -90,7 +90,7 @@ Result check_logs(const CheckerInput& input) {
   result.summary = patterns.empty() ? "no pattern was given"
                    : lines == 0     ? "no log was given"
                                     : fmt::format("{} of {} in {} {}", findings.count(), count(lines, "line"),
-                                                  count(static_cast<int64_t>(input.judging.logs.size()), "log"),
+                                                  count(static_cast<int64_t>(input.options.logs.size()), "log"),
                                               findings.count() == 1 ? "matches" : "match");
   findings.move_into(result);
   return result;

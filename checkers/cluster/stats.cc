@@ -59,7 +59,7 @@ Result check_stats(const CheckerInput& input) {
   result.evidence = {{"operations", all}, {"ok", ok}};
   result.summary =
       ok > 0 ? fmt::format("{}, {} ok", count(all, "operation"), percent(ok, all)) : "no operation succeeded";
-  const auto& named = input.judging.only;
+  const auto& named = input.options.only;
   const bool asked =
       input.history.test.workload.empty() && std::find(named.begin(), named.end(), "stats") != named.end();
   Findings findings;
@@ -81,7 +81,7 @@ Result check_stats(const CheckerInput& input) {
                                     duration(Nanos(latency["p99"].integer())));
     }
   }
-  if (input.terms.foreign && by_f.contains("cas"))
+  if (input.promises.foreign && by_f.contains("cas"))
     result.leave_out("whether a failed cas had to fail; operations", by_f["cas"].fail);
   if (input.history.test.has(kNoFinalReads) && by_f.contains("txn"))
     result.leave_out("whether commits last, as there are no final reads; commits", by_f["txn"].ok);

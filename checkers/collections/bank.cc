@@ -69,7 +69,7 @@ class Banks {
         result_(result_of("bank", "every read shows the same total of all accounts, and no account is overdrawn")) {}
 
   Result check() {
-    ProgressMeter progress(input_.judging, "bank", input_.operations.all().size());
+    ProgressMeter progress(input_.options, "bank", input_.operations.all().size());
     for (const KeyOperations& key : input_.operations.by_key()) {
       if (!progress.advance(key.operations.size()) || !judge(key)) break;
     }
@@ -100,7 +100,7 @@ class Banks {
 
 // The total that `--initial` gives, either directly or as accounts with their balances.
 std::optional<int64_t> Banks::given_total() {
-  const std::optional<Value>& initial = input_.judging.initial;
+  const std::optional<Value>& initial = input_.options.initial;
   if (!initial || initial->is_int()) return initial ? std::optional(initial->integer()) : std::nullopt;
   const Accounts accounts(*initial);
   unfit_ = accounts.unfit();
@@ -167,7 +167,7 @@ void Banks::judge_read(const Operation& read, const Accounts& accounts) {
     if (std::none_of(shown.begin(), shown.end(), [this](const auto& each) { return accounts_.contains(each.first); }))
       found("unexpected account", "It shows none of the accounts that the first read or any transfer names.");
   }
-  if (accounts.negative().empty() || input_.judging.negative_balances) return;
+  if (accounts.negative().empty() || input_.options.negative_balances) return;
   ++overdrawn_;
   found("negative balance", fmt::format("Account {} is below 0.", accounts.negative()));
 }
@@ -177,8 +177,9 @@ void Banks::summarize() {
   result_.conclude({"reads after a transfer", std::max<int64_t>(0, compared_ - late_reads_)});
   result_.leave_out("reads after too many nodes had lost their data", late_reads_);
   result_.leave_out("reads that show no accounts", empty_reads_);
-  if (input_.terms.foreign) result_.leave_out("transfers of unknown outcome, which may make up for lost ones", open_);
-  if (input_.terms.guarantees.linearizable())
+  if (input_.promises.foreign)
+    result_.leave_out("transfers of unknown outcome, which may make up for lost ones", open_);
+  if (input_.promises.guarantees.linearizable())
     result_.leave_out("whether reads of the bank are up to date; reads", reads_);
   result_.summary = compared_ == 0 ? "no two reads with a transfer between them"
                     : findings_.count() == 0

@@ -25,7 +25,7 @@ class CartChecker {
   CartChecker(const CheckerInput& input, std::string name)
       : input_(input),
         collection_(collection_of(input.history.test)),
-        result_(result_of(std::move(name), input.terms.lost_additions.text)) {}
+        result_(result_of(std::move(name), input.promises.lost_additions.text)) {}
 
   Result check();
 
@@ -199,7 +199,7 @@ void CartChecker::check_lost(const CartHistory& cart, const Addition& addition) 
   }
   ++lost_;
   name(lost_names_, addition);
-  if (input_.terms.lost_additions.status != Promise::Status::kPromised) return;
+  if (input_.promises.lost_additions.status != Promise::Status::kPromised) return;
   violations_.add([&] {
     const std::string everywhere = without.size() == finals_.size()
                                        ? "neither B nor any other final read shows it"
@@ -222,7 +222,7 @@ void CartChecker::check_returned(const Addition& addition) {
     if (final.tags.count(addition.tag) == 0 || input_.lost_disks.excuse(*removal, final.read->end())) continue;
     ++returned_;
     name(returned_names_, addition);
-    if (input_.terms.returned_items.status != Promise::Status::kPromised) return;
+    if (input_.promises.returned_items.status != Promise::Status::kPromised) return;
     const Operation& shows = *final.read;
     violations_.add([&] {
       return make_witness(
@@ -255,7 +255,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     const Member& member = entry.second;
     const auto removal = std::find_if(member.removals.rbegin(), member.removals.rend(), [&](const Operation* remove) {
       return std::all_of(member.additions.begin(), member.additions.end(), [&](const Operation* add) {
-        return add->returned < remove->invoked && (input_.terms.strict || add->node() == remove->node());
+        return add->returned < remove->invoked && (input_.promises.strict || add->node() == remove->node());
       });
     });
     if (member.additions.empty() || removal == member.removals.rend()) continue;
@@ -265,7 +265,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
     });
     if (shows == finals_.end()) continue;
     ++returned_;
-    if (input_.terms.returned_items.status != Promise::Status::kPromised) continue;
+    if (input_.promises.returned_items.status != Promise::Status::kPromised) continue;
     violations_.add([&] {
       const Operation &add = *member.additions.back(), &remove = **removal, &read = *shows->read;
       return make_witness(
@@ -273,7 +273,7 @@ void CartChecker::check_removed_members(const KeyOperations& key) {
           fmt::format("Let A = {}, B = {}, C = {}. A is the last addition of {}, and all were acknowledged before B "
                       "began{}. Then B happened before C, because {}; yet C shows {}.",
                       describe_with_end(add), describe_with_end(remove), describe_with_end(read), entry.first,
-                      input_.terms.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
+                      input_.promises.strict ? "" : ", by B's node " + remove.node(), before("B", remove, "C", read),
                       entry.first));
     });
   }
@@ -300,7 +300,7 @@ void CartChecker::check_finals(const CartHistory& cart) {
 }
 
 Result CartChecker::check() {
-  ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+  ProgressMeter progress(input_.options, result_.checker, input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_);
@@ -309,7 +309,7 @@ Result CartChecker::check() {
     reads_ += static_cast<int64_t>(cart.reads().size());
     removals_ += cart.acknowledged_removals();
     check_finals(cart);
-    if (collection_ == Collection::kSet && !input_.terms.dumps) check_removed_members(key);
+    if (collection_ == Collection::kSet && !input_.promises.dumps) check_removed_members(key);
   }
   summarize();
   return std::move(result_);
@@ -318,7 +318,7 @@ Result CartChecker::check() {
 // Names the reason why an anomaly is expected in this run: either the way the store merges conflicting versions, or
 // replicas that are never repaired.
 std::string CartChecker::expected_of(std::string_view merge) const {
-  const std::string& used = input_.terms.merge;
+  const std::string& used = input_.promises.merge;
   return used == merge || used == "last-write-wins" ? used : "replicas that stay behind";
 }
 
@@ -355,8 +355,8 @@ void CartChecker::summarize() {
   result_.details.set("returned items", returned_);
   result_.details.set("lost", lost_names_);
   result_.details.set("returned", returned_names_);
-  const bool lost_judged = input_.terms.lost_additions.status == Promise::Status::kPromised;
-  const bool returned_judged = input_.terms.returned_items.status == Promise::Status::kPromised;
+  const bool lost_judged = input_.promises.lost_additions.status == Promise::Status::kPromised;
+  const bool returned_judged = input_.promises.returned_items.status == Promise::Status::kPromised;
   dishonest_.move_into(result_);  // report invented and wrong items first, because they may cause other violations
   violations_.move_into(result_);
   result_.conclude({"additions that had to be there at the end", judged_}, lost_judged);

@@ -11,7 +11,7 @@ Result check_echo(const CheckerInput& input) {
   Result result = result_of("echo", "each answer is what was sent");
   Findings findings;
   int64_t sent = 0, answered = 0;
-  ProgressMeter progress(input.judging, "echo", input.operations.all().size());
+  ProgressMeter progress(input.options, "echo", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) break;
     if (operation.f() != "echo") continue;

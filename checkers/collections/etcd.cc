@@ -308,14 +308,14 @@ class EtcdJudge {
 
 Result check_etcd(const CheckerInput& input) {
   Result result = result_of("etcd", std::string(kEtcdPromise));
-  result.summary = other_than("etcd", input.history, input.subject);
+  result.summary = other_than("etcd", input.history, input.data_type);
   if (!result.summary.empty()) return result;
   EtcdJudge etcd(input.operations.all());
   if (!etcd.began_empty()) {
     result.summary = "not judged: the store was not empty at first, or the operations of some clients are missing";
     return result;
   }
-  ProgressMeter progress(input.judging, "etcd", input.operations.all().size());
+  ProgressMeter progress(input.options, "etcd", input.operations.all().size());
   etcd.judge(progress);
   result.summary = fmt::format("{} in {} of a key", count(etcd.findings.count(), "contradiction"),
                                count(etcd.judged, "observation"));

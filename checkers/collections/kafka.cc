@@ -144,7 +144,7 @@ Result check_kafka(const CheckerInput& input) {
   }
   Findings findings;
   int64_t judged = 0, lost = 0, unjudged = 0, polls = 0, dropped = 0;
-  ProgressMeter progress(input.judging, "kafka", logs.by_key.size());
+  ProgressMeter progress(input.options, "kafka", logs.by_key.size());
   for (const auto& [key, operations] : logs.by_key) {
     if (!progress.advance()) break;
     KafkaJudge log(key, operations, logs.of_jepsen, findings);

@@ -69,7 +69,7 @@ class WholeLogJudge {
  public:
   WholeLogJudge(const CheckerInput& input, const KeyOperations& of_key, LogTally& tally)
       : input_(input),
-        linearizable_(input.terms.guarantees.linearizable()),
+        linearizable_(input.promises.guarantees.linearizable()),
         key_(of_key.key),
         log_(of_key, input.lost_disks),
         tally_(tally),
@@ -255,7 +255,7 @@ std::vector<Promise> log_promises(const Guarantees& guarantees, const std::strin
 Result check_log(const CheckerInput& input) {
   Result result = result_of("log", std::string(kLogPromise));
   LogTally tally;
-  ProgressMeter progress(input.judging, "log", input.operations.by_key().size());
+  ProgressMeter progress(input.options, "log", input.operations.by_key().size());
   for (const KeyOperations& of_key : input.operations.by_key()) {
     if (!progress.advance()) break;
     WholeLogJudge(input, of_key, tally).judge();

@@ -31,7 +31,7 @@ class Queues {
       : input_(input), total_(total), result_(result_of(std::move(name), promise.text)) {}
 
   Result check() {
-    ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+    ProgressMeter progress(input_.options, result_.checker, input_.operations.all().size());
     for (const KeyOperations& key : input_.operations.by_key()) {
       if (!progress.advance(key.operations.size())) break;
       check(key);
@@ -82,7 +82,7 @@ void Queues::check(const KeyOperations& key) {
   };
   int64_t open = 0;  // the number of dequeues that may have taken an element without reporting it
   // If the user selected this checker by name for an imported history, assume that its test emptied the queue.
-  const auto& only = input_.judging.only;
+  const auto& only = input_.options.only;
   bool emptied =
       input_.history.test.workload.empty() && std::find(only.begin(), only.end(), result_.checker) != only.end();
   const Operation* last = nullptr;  // the last of the final dequeues, which empty the queue one by one
@@ -114,7 +114,7 @@ void Queues::check(const KeyOperations& key) {
     }
   }
   // A node may keep to itself what it was given, until it says at the end that the queue is empty.
-  const bool by_node = last != nullptr && input_.history.test.guarantees && !input_.terms.strict;
+  const bool by_node = last != nullptr && input_.history.test.guarantees && !input_.promises.strict;
   const std::set<std::string> empty_nodes = nodes_found_empty(key);
   std::vector<const Element*> lost;
   for (Element& element : elements) {
@@ -150,7 +150,7 @@ void Queues::judge(Element& element) {
                                element.in.begin());
   };
   size_t at_first = 0;
-  if (const auto& initial = input_.judging.initial)
+  if (const auto& initial = input_.options.initial)
     at_first = static_cast<size_t>(std::count(initial->list().begin(), initial->list().end(), *element.value));
   bool unexpected = false, duplicated = false;
   size_t undone = 0;  // the number of dequeues that a lost disk may have undone, putting the element back in the queue
@@ -242,7 +242,8 @@ void Queues::summarize() {
                           : Evidence{"elements taken out", taken_});
   result_.leave_out(LostDisks::kExcusedWrites, undone_);
   result_.leave_out("missing elements that unanswered dequeues may have taken", excused_);
-  if (input_.terms.guarantees.linearizable()) result_.leave_out("whether queues are linearizable; elements", put_in_);
+  if (input_.promises.guarantees.linearizable())
+    result_.leave_out("whether queues are linearizable; elements", put_in_);
   result_.leave_out("missing elements whose node was not emptied", unreached_);
   if (total_ && unreached_ > 0) result_.doubt();
   const bool imported = input_.history.test.workload.empty();
@@ -250,7 +251,7 @@ void Queues::summarize() {
     result_.verdict = imported ? Verdict::kReported : Verdict::kUnknown;
   result_.summary = fmt::format("{} put in, {} taken out: {} unexpected, {} duplicated, {} without an acknowledgement",
                                 count(put_in_, "element"), taken_, unexpected_, duplicated_, recovered_);
-  if (unexpected_ > 0 && !input_.judging.initial && imported)
+  if (unexpected_ > 0 && !input_.options.initial && imported)
     result_.summary += "; if the queue was not empty at first, list its elements with --initial";
   if (total_) {
     if (emptied_ > 0) result_.summary += fmt::format("; {} lost", lost_);
@@ -264,10 +265,10 @@ void Queues::summarize() {
 }  // namespace
 
 Result check_queue(const CheckerInput& input) {
-  return Queues(input, "queue", input.terms.elements_once, false).check();
+  return Queues(input, "queue", input.promises.elements_once, false).check();
 }
 Result check_total_queue(const CheckerInput& input) {
-  return Queues(input, "total-queue", input.terms.elements_kept, true).check();
+  return Queues(input, "total-queue", input.promises.elements_kept, true).check();
 }
 
 }  // namespace checkers

@@ -49,7 +49,7 @@ struct MemberRegisters {
 
 }  // namespace
 
-RemovedMembers judge_removed_members(const std::vector<const Operation*>& operations, const Judging& judging,
+RemovedMembers judge_removed_members(const std::vector<const Operation*>& operations, const CheckOptions& options,
                                      Findings& findings) {
   RemovedMembers members;
   std::vector<std::string_view> names;
@@ -73,7 +73,7 @@ RemovedMembers judge_removed_members(const std::vector<const Operation*>& operat
       if (operation->f() == "add") added.insert(member);
     }
   }
-  const linear::Answer answer = linear::check(registers.history, judging);
+  const linear::Answer answer = linear::check(registers.history, options);
   for (const linear::Violation& violation : answer.violations)
     findings.add([&] { return registers.witness(violation, names[static_cast<size_t>(violation.key)]); });
   members.undecided = std::ssize(answer.undecided);

@@ -19,7 +19,7 @@ struct RemovedMembers {
 };
 
 // `operations` are those of one set, in order of invocation.
-RemovedMembers judge_removed_members(const std::vector<const Operation*>& operations, const Judging& judging,
+RemovedMembers judge_removed_members(const std::vector<const Operation*>& operations, const CheckOptions& options,
                                      Findings& findings);
 
 }  // namespace checkers

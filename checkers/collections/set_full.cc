@@ -59,7 +59,7 @@ class GrowingSets {
   std::string named(size_t e) const { return excerpt(to_json(*elements_[e].value)); }
 
   const CheckerInput& input_;
-  const Nanos began_ = input_.judging.now();
+  const Nanos began_ = input_.options.now();
   const bool strong_;
   const bool members_;  // in the harness's own runs, an element is the field "member" of a value
   Result result_;
@@ -100,8 +100,8 @@ std::vector<const Operation*> GrowingSets::judged_part(const KeyOperations& key)
   if (!members_ || !strong_) return part;
   part = input_.lost_disks.while_kept(key);
   late_reads_ += std::ssize(key.operations) - std::ssize(part);
-  Judging search = input_.judging;
-  search.time_budget -= input_.judging.now() - began_;  // all sets share one budget
+  CheckOptions search = input_.options;
+  search.time_budget -= input_.options.now() - began_;  // all sets share one budget
   search.progress = nullptr;
   removed_ = judge_removed_members(part, search, findings_);
   removed_judged_ += removed_.judged;
@@ -193,7 +193,7 @@ void GrowingSets::load_read(const Operation& read) {
       loaded.shown.set(place);
       continue;
     }
-    if (input_.judging.initial && is_among(input_.judging.initial->list(), value)) continue;
+    if (input_.options.initial && is_among(input_.options.initial->list(), value)) continue;
     ++unexpected_;
     name("unexpected", value);
     findings_.add([&] {
@@ -316,7 +316,7 @@ void GrowingSets::report(const NotStrong& found) {
 }
 
 Result GrowingSets::check() {
-  ProgressMeter progress(input_.judging, result_.checker, input_.operations.all().size());
+  ProgressMeter progress(input_.options, result_.checker, input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const std::vector<const Operation*> part = judged_part(key);
@@ -355,7 +355,7 @@ void GrowingSets::summarize() {
                       : fmt::format("{} stable, {} lost, {} never read", count(stable_, "element"), lost_, never_read_);
   if (unexpected_ + duplicates_ > 0)
     result_.summary += fmt::format("; {} unexpected, {} duplicated", unexpected_, duplicates_);
-  if (unexpected_ > 0 && !input_.judging.initial && input_.history.test.workload.empty())
+  if (unexpected_ > 0 && !input_.options.initial && input_.history.test.workload.empty())
     result_.summary += "; if the set was not empty at first, list its elements with --initial";
   if (strong_ && result_.verdict != Verdict::kUnknown)
     result_.summary += findings_.count() > 0

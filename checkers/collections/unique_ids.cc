@@ -18,7 +18,7 @@ Result check_unique_ids(const CheckerInput& input) {
   std::vector<std::pair<const Operation*, int64_t>> first;
   int64_t attempted = 0, acknowledged = 0, duplicates = 0, excused = 0;
   Value low, high;
-  ProgressMeter progress(input.judging, "unique-ids", input.operations.all().size());
+  ProgressMeter progress(input.options, "unique-ids", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) break;
     if (operation.f() != "generate") continue;
@@ -40,7 +40,8 @@ Result check_unique_ids(const CheckerInput& input) {
     const size_t id = ids.id(value);
     if (id == first.size()) first.emplace_back(&operation, 0);
     // Maelstrom's nodes have no disk, and must find unique ids without one.
-    if (first[id].second == 1 && input.terms.black_box && input.lost_disks.excuse(*first[id].first, operation.end())) {
+    if (first[id].second == 1 && input.promises.black_box &&
+        input.lost_disks.excuse(*first[id].first, operation.end())) {
       ++excused;
       first[id] = {&operation, 0};
     }

@@ -63,13 +63,13 @@ int64_t Operation::attempts() const {
   return possible > 0 ? possible : 1;
 }
 
-TestInfo settings_of(const History& history, const Judging& judging) {
+TestInfo settings_of(const History& history, const CheckOptions& options) {
   TestInfo test = history.test;
   if (!test.workload.empty()) return test;
-  if (judging.quorums) {
-    test.replicas = judging.quorums->replicas;
-    test.read_quorum = judging.quorums->read;
-    test.write_quorum = judging.quorums->write;
+  if (options.quorums) {
+    test.replicas = options.quorums->replicas;
+    test.read_quorum = options.quorums->read;
+    test.write_quorum = options.quorums->write;
     test.mode = "strict";
   } else if (test.nodes.empty()) {
     // N is unknown; a huge N ensures that no two quorums are assumed to overlap.
@@ -112,16 +112,16 @@ void settle(Operation& operation, const Defaults& defaults) {
 }
 
 // Makes a single pass over the events, because they can take hundreds of megabytes.
-Operations::Operations(const History& history, const Judging& judging) {
+Operations::Operations(const History& history, const CheckOptions& options) {
   constexpr size_t kNone = static_cast<size_t>(-1);
   IntegerTable clients;
   TextTable key_numbers;
   std::vector<std::string_view> keys;
   std::vector<size_t> open;  // per client, the position in all_ of the client's open operation
-  const Defaults defaults(settings_of(history, judging));
+  const Defaults defaults(settings_of(history, options));
   // Reserve a little extra for operations that never completed, to avoid reallocating a huge vector.
   all_.reserve(history.events.size() / 2 + history.events.size() / 64 + 64);
-  ProgressMeter progress(judging, "operations", history.events.size());
+  ProgressMeter progress(options, "operations", history.events.size());
   for (const Event& event : history.events) {
     if (!progress.advance()) break;
     if (event.process == kNemesisProcess) {

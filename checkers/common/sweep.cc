@@ -39,7 +39,7 @@ bool OperationSweep::each(std::string what, const Visit& visit) const {
     return operation;
   };
   const size_t end = size();
-  ProgressMeter progress(judging_, std::move(what), end);
+  ProgressMeter progress(options_, std::move(what), end);
   for (uint32_t position = 0; position < end; ++position) {
     if (!progress.advance()) return false;
     if (!visit(position, packed_ != nullptr ? unpacked(position) : operations_.all()[position])) return false;

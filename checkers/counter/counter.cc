@@ -27,7 +27,7 @@ class CounterChecker {
     const std::vector<Operation>& all = input.operations.all();
     finals_marked_ = imported_ && std::any_of(all.begin(), all.end(), [](const Operation& o) { return o.final(); });
     result_.checker = "counter";
-    result_.promise = !imported_       ? input.terms.counter_total.text
+    result_.promise = !imported_       ? input.promises.counter_total.text
                       : finals_marked_ ? "final reads show all acknowledged increments, and no read more than was sent"
                                        : "the counter behaves as one object";
     index_dumps();
@@ -97,7 +97,7 @@ void CounterChecker::check_bounds(const CounterHistory& counter) {
 // For a store that promises to be linearizable.
 void CounterChecker::check_order(const KeyOperations& key) {
   const std::vector<const Operation*> kept = input_.lost_disks.while_kept(key);
-  const CounterHistory counter({key.key, kept}, input_.terms.identified);
+  const CounterHistory counter({key.key, kept}, input_.promises.identified);
   const auto counts_once = [&counter](const Operation* add) { return counter.most(*add) == add->argument().integer(); };
   const int64_t known = findings_.count();
   if (std::all_of(counter.adds().begin(), counter.adds().end(), counts_once))
@@ -111,7 +111,7 @@ void CounterChecker::report_final(const CounterHistory& counter, const Operation
   doubled_ += off > 0;
   findings_.add([&] {
     CounterFault fault{
-        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !input_.terms.dumps && !imported_};
+        .off = off, .began = read.invoked, .ended = read.returned, .may_repeat = !input_.promises.dumps && !imported_};
     const std::optional<CounterSums> in_dump = held(read);
     const CounterSums &must = final.definite, &may = final.possible;
     if (in_dump) {  // The dump has separate sums of increments and decrements, which narrow down the cause.
@@ -183,7 +183,7 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   for (const Operation* read : reads) {
     if (!final || input_.lost_disks.any()) {
       final = final_of(counter, reads, [&](const Operation& add) {
-        return input_.terms.finals_complete && !input_.lost_disks.excuse(add, read->end());
+        return input_.promises.finals_complete && !input_.lost_disks.excuse(add, read->end());
       });
     }
     const int64_t value = read->result().integer();
@@ -192,11 +192,12 @@ void CounterChecker::check_finals(const CounterHistory& counter, std::string_vie
   }
   // Final reads must agree with each other. Imported histories are exempt: a third-party store may have applied an
   // increment of unknown outcome on only some of its nodes.
-  if (differing == nullptr || imported_ || !input_.terms.mended) return;
+  if (differing == nullptr || imported_ || !input_.promises.mended) return;
   if (!counter.adds().empty() && input_.lost_disks.excuse_difference(*counter.adds().front(), *differing)) return;
   // A store without stale reads may apply such an increment between the two reads.
   const auto is_open = [](const Operation* add) { return !add->ok(); };
-  if (input_.terms.foreign && input_.terms.strict && std::any_of(counter.adds().begin(), counter.adds().end(), is_open))
+  if (input_.promises.foreign && input_.promises.strict &&
+      std::any_of(counter.adds().begin(), counter.adds().end(), is_open))
     return;
   if (input_.starved()) {
     ++in_doubt_;
@@ -233,7 +234,7 @@ std::optional<CounterSums> CounterChecker::held(const Operation& read) const {
 // null if there is no such add, or if the dumps cannot tell.
 const Operation* CounterChecker::unheld(const CounterHistory& counter, const Operation& read, bool increment) const {
   const auto dumped = dumped_.find(read.key());
-  if (!input_.terms.identified || dumped == dumped_.end()) return nullptr;
+  if (!input_.promises.identified || dumped == dumped_.end()) return nullptr;
   std::set<std::string> sessions;
   for (const Operation* add : counter.adds()) sessions.insert(add->session());
   std::map<std::string, int64_t> held;  // session → the highest seq that any replica has
@@ -302,7 +303,7 @@ void CounterChecker::check_session(const CounterHistory& counter, const std::vec
 // and so is stricter than the check of the final sum, which must allow for increments of unknown outcome.
 void CounterChecker::check_sessions(const CounterHistory& counter, std::string_view key) {
   const auto dumped = dumped_.find(key);
-  if (!input_.terms.identified || dumped == dumped_.end()) return;
+  if (!input_.promises.identified || dumped == dumped_.end()) return;
   Sessions sessions;
   std::set<std::string> seen;  // replicas that agree are judged once
   for (const Operation* add : counter.adds()) {
@@ -322,24 +323,24 @@ void CounterChecker::check_sessions(const CounterHistory& counter, std::string_v
 void CounterChecker::judge_one_object(const KeyOperations& key, const CounterHistory& counter) {
   const int64_t known = findings_.count();
   check_counter_reads(counter, findings_, judged_);
-  if (findings_.count() == known || input_.judging.initial || perhaps_at_first_ != 0) return;
+  if (findings_.count() == known || input_.options.initial || perhaps_at_first_ != 0) return;
   const Operation& read = *counter.reads().front();
   int64_t first = read.result().integer();
   for (const Operation* add : counter.adds()) first -= add->returned < read.invoked ? add->argument().integer() : 0;
   Findings none;
   CounterReadsJudged unused;
-  if (first > 0) check_counter_reads(CounterHistory(key, input_.terms.identified, first), none, unused);
+  if (first > 0) check_counter_reads(CounterHistory(key, input_.promises.identified, first), none, unused);
   if (first > 0 && none.count() < findings_.count() - known) perhaps_at_first_ = first;
 }
 
 Result CounterChecker::check() {
-  if (result_.summary = other_than("counter", input_.history, input_.subject); !result_.summary.empty())
+  if (result_.summary = other_than("counter", input_.history, input_.data_type); !result_.summary.empty())
     return std::move(result_);
-  ProgressMeter progress(input_.judging, "counter", input_.operations.all().size());
+  ProgressMeter progress(input_.options, "counter", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
-    const int64_t initial = imported_ && input_.judging.initial ? input_.judging.initial->integer() : 0;
-    const CounterHistory counter(key, input_.terms.identified, initial);
+    const int64_t initial = imported_ && input_.options.initial ? input_.options.initial->integer() : 0;
+    const CounterHistory counter(key, input_.promises.identified, initial);
     for (const Operation* add : counter.adds()) ++(add->ok() ? acknowledged_ : indeterminate_);
     for (const Operation* read : counter.reads()) numbers_ += read->result().is_int();
     if (imported_ && !finals_marked_) {
@@ -351,7 +352,7 @@ Result CounterChecker::check() {
     check_sessions(counter, key.key);
   }
   // A lost or doubled increment puts reads out of order too, and is the better proof.
-  if (findings_.count() == 0 && input_.terms.one_object.status == Promise::Status::kPromised) {
+  if (findings_.count() == 0 && input_.promises.one_object.status == Promise::Status::kPromised) {
     for (const KeyOperations& key : input_.operations.by_key()) check_order(key);
   }
   summarize();
@@ -391,7 +392,7 @@ void CounterChecker::summarize() {
   }
   result_.conclude({"increments that final reads were compared with", must_count_});
   result_.leave_out(LostDisks::kExcusedWrites, excused_);
-  if (input_.terms.foreign)
+  if (input_.promises.foreign)
     result_.leave_out("increments of unknown outcome, which may make up for lost ones", indeterminate_);
   result_.leave_out("counters without a final read", unread_keys_);
   result_.leave_out(kBehindWhileStarved, in_doubt_);

@@ -13,12 +13,12 @@ namespace {
 
 // Returns the text of the durability guarantee for a workload. Empty if another checker judges the workload's
 // durability.
-std::string_view durability_rule(const std::string& workload, const Terms& terms) {
+std::string_view durability_rule(const std::string& workload, const Promises& promises) {
   if (workload == "append")
     return "final reads show every element that a committed transaction appended, once, and none of a failed one";
   if (workload == "bank")
     return "the final balances result from all acknowledged transfers, plus some of those of unknown outcome";
-  if (workload == "txn-register" || (workload == "register" && !terms.contexts))
+  if (workload == "txn-register" || (workload == "register" && !promises.contexts))
     return "final reads show the last acknowledged write of each register, or one that overlaps or follows it";
   return "";
 }
@@ -46,7 +46,8 @@ std::string durability_summary(const DurabilityTally& tally) {
 // For transactions, which the checker `convergence` does not know. Strict serializability demands as much by itself.
 void judge_agreement(const std::string& key, const KeyEnd& end, DurabilityTally& tally) {
   const CheckerInput& input = tally.input;
-  if (!input.history.test.guarantees || !input.terms.guarantees.converges || input.terms.strict || end.writes.empty())
+  if (!input.history.test.guarantees || !input.promises.guarantees.converges || input.promises.strict ||
+      end.writes.empty())
     return;
   const KeyEnd::Access& first = end.reads.front();
   const auto shown = [](const KeyEnd::Access& read) { return read.value->is_null() ? Value(List{}) : *read.value; };
@@ -104,7 +105,7 @@ bool DurabilityTally::is_certain(size_t wrong, size_t reads) {
 
 void DurabilityTally::add_loss(const std::string& key, const Operation& write, const std::string& what_it_did,
                                const std::vector<const Operation*>& missed, size_t reads, const Operation* older) {
-  if (!input.terms.finals_complete || (missed.size() < reads && !input.terms.guarantees.converges)) {
+  if (!input.promises.finals_complete || (missed.size() < reads && !input.promises.guarantees.converges)) {
     ++lost_as_expected;
     return;
   }
@@ -155,25 +156,25 @@ void DurabilityTally::add_phantom(const std::string& key, const Operation* write
   });
 }
 
-std::vector<Promise> durability_promises(const TestInfo& test, const Terms& terms) {
+std::vector<Promise> durability_promises(const TestInfo& test, const Promises& promises) {
   using Status = Promise::Status;
-  const std::string rule(durability_rule(test.workload, terms));
+  const std::string rule(durability_rule(test.workload, promises));
   if (rule.empty()) return {};
-  if (!terms.finals_complete) {
+  if (!promises.finals_complete) {
     return {{"durability", Status::kExpected,
              "final reads may miss acknowledged writes: replicas that missed them stay behind; they are counted"}};
   }
   std::vector<Promise> rows = {{"durability", Status::kPromised, rule}};
-  if (terms.kill_loses_disk && expects(test, Effect::kDown)) {
+  if (promises.kill_loses_disk && expects(test, Effect::kDown)) {
     rows.push_back({"durability", Status::kNotJudged, "writes that a kill may have taken: nodes keep nothing on disk"});
   } else if (expects(test, Effect::kDiskLost)) {
     rows.push_back({"durability", Status::kNotJudged, "writes that lost disks may have taken"});
   }
-  if (!terms.guarantees.converges) {
+  if (!promises.guarantees.converges) {
     rows.push_back({"durability", Status::kExpected,
                     "some nodes may miss a write that another one shows: Maelstrom's transactions need not converge"});
   }
-  if (test.workload != "append" && test.workload != "bank" && terms.by_clock && expects(test, Effect::kClockOff)) {
+  if (test.workload != "append" && test.workload != "bank" && promises.by_clock && expects(test, Effect::kClockOff)) {
     rows.push_back({"durability", Status::kExpected,
                     "wrong clocks may choose an earlier write over a later one; such writes are counted"});
   }
@@ -181,13 +182,13 @@ std::vector<Promise> durability_promises(const TestInfo& test, const Terms& term
 }
 
 bool has_durability_to_judge(const CheckerInput& input) {
-  return !durability_rule(input.history.test.workload, input.terms).empty() &&
+  return !durability_rule(input.history.test.workload, input.promises).empty() &&
          has_final_reads_or_row(input, "durability");
 }
 
 Result check_durability(const CheckerInput& input) {
   const std::string& workload = input.history.test.workload;
-  const std::vector<Promise> rows = durability_promises(input.history.test, input.terms);
+  const std::vector<Promise> rows = durability_promises(input.history.test, input.promises);
   Result result = result_of("durability", rows.empty() ? "final reads show what was acknowledged" : rows.front().text);
   if (rows.empty()) {
     result.summary = "not looked at: it judges runs of this harness on registers of one value, transactions and banks";
@@ -221,7 +222,7 @@ Result check_durability(const CheckerInput& input) {
     result.summary += fmt::format("; some nodes are behind, but the harness was starved: its timers were {} late",
                                   duration(input.history.lateness));
   }
-  if (tally.clocks_may_explain && input.terms.guarantees.order == Guarantees::Order::kEventual)
+  if (tally.clocks_may_explain && input.promises.guarantees.order == Guarantees::Order::kEventual)
     result.summary += "; if the store's clocks choose between writes, declare that with --conflicts last-write-wins";
   tally.findings.move_into(result);
   return result;

@@ -13,7 +13,7 @@ namespace checkers {
 
 // Returns this checker's rows for the table of the run's guarantees. Empty if another checker judges the workload's
 // durability.
-std::vector<Promise> durability_promises(const TestInfo& test, const Terms& terms);
+std::vector<Promise> durability_promises(const TestInfo& test, const Promises& promises);
 bool has_durability_to_judge(const CheckerInput& input);
 Result check_durability(const CheckerInput& input);
 

@@ -21,7 +21,7 @@ std::vector<KeyStep> steps_of(const Operation& operation) {
 
 std::map<std::string, KeyEnd> key_ends(const CheckerInput& input) {
   std::map<std::string, KeyEnd> keys;
-  ProgressMeter progress(input.judging, "durability", input.operations.all().size());
+  ProgressMeter progress(input.options, "durability", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return {};
     const bool final_read = operation.ok() && operation.final();

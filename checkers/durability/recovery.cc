@@ -146,7 +146,7 @@ std::string excuse_for_silence(const CheckerInput& input, Nanos limit) {
 // Names what the final reads have not reached, although the store has recovered.
 void note_unread(const CheckerInput& input, const std::set<std::string>& answering, int64_t other_keys,
                  Result& result) {
-  if (input.terms.foreign) {
+  if (input.promises.foreign) {
     std::set<std::string> unused(input.history.test.nodes.begin(), input.history.test.nodes.end());
     for (auto each = input.operations.all().begin(); each != input.operations.all().end() && !unused.empty(); ++each) {
       if (!each->final()) unused.erase(each->invocation->fields["node"].string());
@@ -195,7 +195,7 @@ Result check_recovery(const CheckerInput& input) {
   }
   std::map<std::string, KeyRecovery> keys;
   std::set<std::string> answering;  // the nodes that answered a final read
-  ProgressMeter progress(input.judging, "recovery", input.operations.all().size());
+  ProgressMeter progress(input.options, "recovery", input.operations.all().size());
   for (const Operation& operation : input.operations.all()) {
     if (!progress.advance()) return result;
     if (operation.final() && operation.ok()) answering.insert(operation.node());

@@ -30,9 +30,9 @@ bool must_replace(const Access& last, const Access& write, const Operation& read
   // - It was retried, and an unanswered attempt can reach the store at any later time.
   // - It need not be durable, for example because too many disks were lost.
   if (earlier.attempts() > 1 || !tally.must_last(earlier, read)) return false;
-  const Terms& terms = tally.input.terms;
-  const bool same_time = (terms.by_clock || (terms.foreign && !terms.strict)) && later.node() != earlier.node() &&
-                         later.start() - earlier.end() <= kClockTick;
+  const Promises& promises = tally.input.promises;
+  const bool same_time = (promises.by_clock || (promises.foreign && !promises.strict)) &&
+                         later.node() != earlier.node() && later.start() - earlier.end() <= kClockTick;
   return earlier.returned < later.invoked && !same_time;
 }
 
@@ -62,7 +62,7 @@ void judge_register_end(const std::string& key, const KeyEnd& end, DurabilityTal
       phantom = true;
     } else if (!any_must_last || (source != nullptr && !must_replace(*last, *source, *read.operation, tally))) {
       continue;
-    } else if (source != nullptr && tally.input.terms.by_clock &&
+    } else if (source != nullptr && tally.input.promises.by_clock &&
                tally.clocks_may_swap(*source->operation, *last->operation)) {
       by_wrong_clock = true;
     } else {

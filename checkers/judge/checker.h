@@ -17,7 +17,7 @@ namespace checkers {
 inline constexpr std::string_view kElsewhere = "-";
 // The workloads whose data is stored on replicas and can be read back.
 inline constexpr std::string_view kStored[] = {"cart", "counter", "register", "set"};
-inline constexpr std::string_view kAny = "*";  // a wildcard for Checker::subjects: matches every data type
+inline constexpr std::string_view kAny = "*";  // a wildcard for Checker::data_types: matches every data type
 
 struct Checker {
   CheckerInfo info;
@@ -25,8 +25,8 @@ struct Checker {
   // checker must then reach a verdict on every workload.
   std::vector<std::string_view> workloads = {};
   Result (*check)(const CheckerInput&) = nullptr;
-  // The data types (subject.h) for which the checker judges imported histories.
-  std::vector<std::string_view> subjects = {};
+  // The data types (data_type.h) for which the checker judges imported histories.
+  std::vector<std::string_view> data_types = {};
   bool only_linearizable = false;  // the checker judges only runs of linearizable stores
   bool only_by_name = false;       // the checker runs only if the user names it
   // Says whether the history has anything for the checker to judge. If not, the checker runs only if the user names it.

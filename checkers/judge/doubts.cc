@@ -21,7 +21,7 @@ std::optional<Doubt> fault_in_force(const CheckerInput& input) {
   std::erase_if(history.events,
                 [](const Event& event) { return event.process == kNemesisProcess && event.f == kProbeRecord; });
   for (Event& event : history.events) {
-    if (!input.terms.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
+    if (!input.promises.guarantees.linearizable() && event.fields["final"].boolean()) event.fields.set("final", false);
   }
   return Doubt{std::move(history), "a fault could not be ended"};
 }

@@ -16,13 +16,13 @@ bool contains(const List& list, const Item& item) {
 }
 
 bool wanted(const Checker& checker, const CheckerInput& input) {
-  if (!input.judging.only.empty()) return contains(input.judging.only, checker.info.name);
+  if (!input.options.only.empty()) return contains(input.options.only, checker.info.name);
   if (is_left_out(input.history.test, checker.info.name)) return false;
   if (checker.only_by_name || (checker.has_material != nullptr && !checker.has_material(input))) return false;
   const std::string& workload = input.history.test.workload;
   // An imported history names no workload, so select the checkers by the history's data type.
-  if (workload.empty()) return contains(checker.subjects, kAny) || contains(checker.subjects, input.subject.name);
-  if (checker.only_linearizable && !input.terms.guarantees.linearizable()) return false;
+  if (workload.empty()) return contains(checker.data_types, kAny) || contains(checker.data_types, input.data_type.name);
+  if (checker.only_linearizable && !input.promises.guarantees.linearizable()) return false;
   return checker.workloads.empty() || contains(checker.workloads, workload);
 }
 
@@ -41,7 +41,7 @@ void cut_short(Result& result) {
 
 // True if lost disks could excuse a loss, although the store has not said how many of them it survives.
 bool has_undeclared_excuse(const CheckerInput& input) {
-  return !input.terms.guarantees.survives_lost_disks && input.lost_disks.beyond(input.terms.spare_disks);
+  return !input.promises.guarantees.survives_lost_disks && input.lost_disks.beyond(input.promises.spare_disks);
 }
 
 // An excuse that the store has not declared cannot make it valid. But no store keeps what all its copies have lost, so
@@ -64,7 +64,7 @@ void confirm(const Checker& checker, const CheckerInput& input, Result& result) 
   if (result.verdict != Verdict::kInvalid || checker.sweeps) return;
   const std::optional<Doubt> doubt = doubt_about(input);
   if (!doubt) return;
-  if (Result certain = checker.check(CheckerInput(doubt->lenient, input.judging));
+  if (Result certain = checker.check(CheckerInput(doubt->lenient, input.options));
       certain.verdict == Verdict::kInvalid) {
     result = std::move(certain);
     return;
@@ -77,25 +77,25 @@ void confirm(const Checker& checker, const CheckerInput& input, Result& result) 
 Judgement run_checkers(const CheckerInput& input) {
   std::optional<CheckerInput> unexcused;
   if (has_undeclared_excuse(input)) {
-    Judging how = input.judging;
+    CheckOptions how = input.options;
     how.lost_disks_excuse = false;
     unexcused.emplace(input.history, std::move(how));
   }
   Judgement judgement;
-  judgement.subject = input.subject;
+  judgement.data_type = input.data_type;
   judgement.nemeses_left_out = input.history.test.nemeses_left_out;
   for (const Checker& checker : table_of_checkers()) {
     if (!wanted(checker, input)) continue;
-    if (input.judging.stopped()) {
+    if (input.options.stopped()) {
       judgement.results.push_back(interrupted(checker));
       continue;
     }
     judgement.results.push_back(unexcused ? check_without_excuse(checker, input, *unexcused) : checker.check(input));
     confirm(checker, input, judgement.results.back());
-    if (input.judging.stopped()) cut_short(judgement.results.back());
+    if (input.options.stopped()) cut_short(judgement.results.back());
   }
   const TestInfo& test = input.history.test;
-  if (input.judging.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
+  if (input.options.only.empty() && !test.workload.empty()) demand_every_promise(test, judgement.results);
   judgement.verdict = overall(judgement.results);
   return judgement;
 }
@@ -136,16 +136,16 @@ const std::vector<CheckerInfo>& all_checkers() {
   return infos;
 }
 
-Judgement judge(const History& history, const Judging& how) { return run_checkers(CheckerInput(history, how)); }
+Judgement judge(const History& history, const CheckOptions& how) { return run_checkers(CheckerInput(history, how)); }
 
-std::optional<Judgement> judge_packed(const PackedHistory& packed, const Judging& how) {
+std::optional<Judgement> judge_packed(const PackedHistory& packed, const CheckOptions& how) {
   // Infer the data type from a few sample operations. That is reliable for registers, but not for locks or transactions
-  // (common/subject.cc).
+  // (common/data_type.cc).
   const History specimens = extract(packed, specimens_of(packed.operations));
   const CheckerInput input(specimens, how, &packed.operations);
   if (has_undeclared_excuse(input)) return std::nullopt;
-  const std::string& subject = input.subject.name;
-  if (subject != "register" && subject != "cas-register" && subject != "kv" && subject != "program")
+  const std::string& data_type = input.data_type.name;
+  if (data_type != "register" && data_type != "cas-register" && data_type != "kv" && data_type != "program")
     return std::nullopt;
   for (const Checker& checker : table_of_checkers()) {
     if (!checker.sweeps && wanted(checker, input)) return std::nullopt;

@@ -46,11 +46,11 @@ Guarantees derived_guarantees(const TestInfo& test) {
       .converges = !(test.has("standard-streams") && transactions)};
 }
 
-Promise convergence_row(const TestInfo& test, const Terms& terms) {
-  if (!terms.dumps && test.nodes.size() <= 1) {
+Promise convergence_row(const TestInfo& test, const Promises& promises) {
+  if (!promises.dumps && test.nodes.size() <= 1) {
     return {"convergence", Status::kNotJudged, "there is only one node to read through"};
   }
-  if (!terms.dumps) {
+  if (!promises.dumps) {
     return {"convergence", Status::kPromised, "after the last fault, all nodes that answer a final read show the same"};
   }
   if (!test.experiment.empty()) {
@@ -58,7 +58,7 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
             "replicas differ until a write reaches all of them, because non-expanding quorums contact no other node; "
             "versions that nobody wrote are still a violation"};
   }
-  if (!terms.mended) {
+  if (!promises.mended) {
     return {"convergence", Status::kExpected,
             "a replica that missed an update stays behind until somebody reads the key: anti-entropy is off; versions "
             "that nobody wrote are still a violation"};
@@ -66,11 +66,11 @@ Promise convergence_row(const TestInfo& test, const Terms& terms) {
   return {"convergence", Status::kPromised,
           fmt::format("{:.3g} s after the last fault every acknowledged key has {} equal holders, read or not, and no "
                       "other copy or hint holds an update that they lack",
-                      in_seconds(test.convergence_limit), terms.replicas)};
+                      in_seconds(test.convergence_limit), promises.replicas)};
 }
 
-Promise power_cycle_row(const TestInfo& test, const Terms& terms) {
-  if (!terms.dumps)
+Promise power_cycle_row(const TestInfo& test, const Promises& promises) {
+  if (!promises.dumps)
     return {"convergence", Status::kNotJudged, "survival of a power cycle: the target cannot dump its replicas"};
   if (test.storage == "memory") {
     return {"convergence", Status::kNotJudged, "survival of a power cycle: memory storage keeps nothing"};
@@ -86,34 +86,34 @@ Promise power_cycle_row(const TestInfo& test, const Terms& terms) {
               " at once and a restart, replicas hold what they held before"};
 }
 
-Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
-  const int r = test.read_quorum, w = test.write_quorum, n = terms.replicas;
-  if ((test.workload == "cart" || test.workload == "set") && terms.merge == "last-write-wins") {
+Promise quorum_reads_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
+  const int r = test.read_quorum, w = test.write_quorum, n = promises.replicas;
+  if ((test.workload == "cart" || test.workload == "set") && promises.merge == "last-write-wins") {
     return {"quorum-reads", Status::kExpected,
             "reads may miss acknowledged additions: last-write-wins drops what was written concurrently"};
   }
-  if (!terms.strict && terms.foreign) {
+  if (!promises.strict && promises.foreign) {
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: the store promises only that all nodes show the same in the end"};
   }
-  if (!terms.strict) {
+  if (!promises.strict) {
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: with sloppy quorums a read and a write may meet on no node"};
   }
-  if (terms.black_box && terms.guarantees.linearizable())
+  if (promises.black_box && promises.guarantees.linearizable())
     return {
         "quorum-reads", Status::kPromised,
         "a read reflects every write acknowledged before it began: the store promises to be linearizable" + reduced};
   // If conflicts are resolved by timestamps, stale reads are expected. Concurrent SETs leave siblings, and GET returns
   // the sibling with the latest timestamp, which need not be the latest write.
-  if (terms.by_clock) {
+  if (promises.by_clock) {
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: conflicts between plain values are resolved by timestamps"};
   }
-  if (terms.foreign && terms.guarantees.order == Guarantees::Order::kEventual)
+  if (promises.foreign && promises.guarantees.order == Guarantees::Order::kEventual)
     return {"quorum-reads", Status::kExpected,
             "stale reads are counted and described: the store may return old values"};
-  if (terms.foreign)
+  if (promises.foreign)
     return {"quorum-reads", Status::kPromised, "a read reflects every write acknowledged before it began" + reduced};
   if (r + w <= n) {
     return {"quorum-reads", Status::kExpected,
@@ -125,15 +125,15 @@ Promise quorum_reads_row(const TestInfo& test, const Terms& terms, const std::st
               w, n, reduced)};
 }
 
-Promise sessions_row(const Terms& terms, const std::string& reduced) {
-  const bool linearizable = terms.guarantees.linearizable();
+Promise sessions_row(const Promises& promises, const std::string& reduced) {
+  const bool linearizable = promises.guarantees.linearizable();
   const std::string four = "read your writes, monotonic reads, monotonic writes, writes follow reads";
   if (linearizable && reduced.empty()) {
     return {"sessions", Status::kPromised,
             fmt::format("every session keeps the four guarantees ({}): {}", four,
-                        terms.foreign ? "the store promises to be linearizable" : "MODE lin")};
+                        promises.foreign ? "the store promises to be linearizable" : "MODE lin")};
   }
-  if (terms.foreign) {
+  if (promises.foreign) {
     return {"sessions", Status::kExpected,
             fmt::format("reads that are too old for their session are counted ({}): {}", four,
                         linearizable ? "lost memory or a lost disk may take what a session saw"
@@ -164,14 +164,14 @@ Promise availability_row(const TestInfo& test) {
 
 // Returns the clause that limits a guarantee about individual writes, such as ", until a node is killed: …". Returns an
 // empty string if the run's faults cannot destroy data.
-std::string limit_of_writes(const TestInfo& test, const Terms& terms) {
+std::string limit_of_writes(const TestInfo& test, const Promises& promises) {
   constexpr const char* kUntilAKill = ", until a node is killed: nothing survives that";
-  const bool kills = terms.kill_loses_disk && expects(test, Effect::kDown);
-  if (terms.black_box && terms.kill_loses_disk && terms.spare_disks == 0) return kills ? kUntilAKill : "";
+  const bool kills = promises.kill_loses_disk && expects(test, Effect::kDown);
+  if (promises.black_box && promises.kill_loses_disk && promises.spare_disks == 0) return kills ? kUntilAKill : "";
   if (!kills && !expects(test, Effect::kDiskLost)) return "";
-  const int64_t survived = terms.guarantees.spare_disks(nodes_of(test));
-  if (terms.foreign && kills && survived == 0) return kUntilAKill;
-  if (terms.foreign) {
+  const int64_t survived = promises.guarantees.spare_disks(nodes_of(test));
+  if (promises.foreign && kills && survived == 0) return kUntilAKill;
+  if (promises.foreign) {
     return fmt::format(", until {} or more have {}", count(survived + 1, "node"),
                        kills ? "been killed: nodes keep nothing on disk" : "lost their disks");
   }
@@ -182,27 +182,27 @@ std::string limit_of_writes(const TestInfo& test, const Terms& terms) {
 
 // Returns the clause that limits a guarantee about the whole history, such as linearizability. An example is ", until
 // more than 1 node lost its disk".
-std::string limit_of_history(const Terms& terms) {
-  const bool one = terms.spare_disks == 1;
-  const char* what = terms.foreign && terms.kill_loses_disk ? (one ? "was killed" : "were killed")
-                                                            : (one ? "lost its disk" : "lost their disks");
-  return fmt::format(", until more than {} {}", count(terms.spare_disks, "node"), what);
+std::string limit_of_history(const Promises& promises) {
+  const bool one = promises.spare_disks == 1;
+  const char* what = promises.foreign && promises.kill_loses_disk ? (one ? "was killed" : "were killed")
+                                                                  : (one ? "lost its disk" : "lost their disks");
+  return fmt::format(", until more than {} {}", count(promises.spare_disks, "node"), what);
 }
 
-Promise linearizable_row(const TestInfo& test, const Terms& terms, const std::string& reduced) {
+Promise linearizable_row(const TestInfo& test, const Promises& promises, const std::string& reduced) {
   const std::string text =
       test.workload == "lock"
           ? "a lock has one holder at a time: each acquire and release takes effect at one moment between its call and "
             "its return"
           : "every operation takes effect at one moment between its call and its return, judged per key";
-  const bool linearizable = terms.guarantees.linearizable();
-  if (terms.black_box && (linearizable || test.workload == "lock"))
+  const bool linearizable = promises.guarantees.linearizable();
+  if (promises.black_box && (linearizable || test.workload == "lock"))
     return {"linearizable", Status::kPromised, text + reduced};
-  if (linearizable && terms.foreign)
-    return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(terms))};
+  if (linearizable && promises.foreign)
+    return {"linearizable", Status::kPromised, text + (reduced.empty() ? "" : limit_of_history(promises))};
   if (linearizable) {
     return {"linearizable", Status::kPromised,
-            text + limit_of_history(terms) + ": a node whose disk is lost is refilled before it answers"};
+            text + limit_of_history(promises) + ": a node whose disk is lost is refilled before it answers"};
   }
   return {"linearizable", Status::kNotJudged, text + ": not promised by the settings, judged when asked for"};
 }
@@ -232,7 +232,7 @@ std::vector<Promise> promises_of_checkers(const std::string& workload) {
 
 }  // namespace
 
-Terms::Terms(const TestInfo& test)
+Promises::Promises(const TestInfo& test)
     : guarantees(test.guarantees ? *test.guarantees : derived_guarantees(test)),
       replicas(replicas_of(test)),
       merge(test.guarantees ? "observed-remove" : test.merge),
@@ -340,44 +340,44 @@ Terms::Terms(const TestInfo& test)
 }
 
 std::vector<Promise> derive_promises(const TestInfo& test) {
-  const Terms terms(test);
+  const Promises promises(test);
   const bool stored =
       test.workload.empty() || std::find(std::begin(kStored), std::end(kStored), test.workload) != std::end(kStored);
   std::vector<Promise> table;
-  if (stored) table = {terms.convergence, terms.power_cycle};
+  if (stored) table = {promises.convergence, promises.power_cycle};
   // A store other than the built-in Dynamo cannot dump its replicas. For such a store, drop the properties that are not
   // judged from the table, because they would tell the user nothing.
-  if (terms.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
+  if (promises.foreign) std::erase_if(table, [](const Promise& row) { return row.status == Status::kNotJudged; });
   if (test.workload == "cart" || test.workload == "set") {
-    table.insert(table.end(), {terms.lost_additions, terms.returned_items, terms.honest_items});
+    table.insert(table.end(), {promises.lost_additions, promises.returned_items, promises.honest_items});
     if (test.segregated_carts) {
       table.push_back({"cart", Status::kNotJudged,
                        "whether a read shows a whole cart at one moment: each item has its own key and is read "
                        "separately, and is judged as above"});
     }
   } else if (test.workload == "counter") {
-    table.insert(table.end(), {terms.counter_total, terms.counter_bounds});
+    table.insert(table.end(), {promises.counter_total, promises.counter_bounds});
   } else if (test.workload == "register") {
-    if (terms.contexts) table.push_back(terms.lost_writes);
+    if (promises.contexts) table.push_back(promises.lost_writes);
     // In the linearizable mode ("lin"), linearizability already rules out values that nobody wrote.
-    table.insert(table.end(),
-                 {terms.guarantees.linearizable() ? terms.linearizable : terms.honest_values, terms.sessions});
+    table.insert(table.end(), {promises.guarantees.linearizable() ? promises.linearizable : promises.honest_values,
+                               promises.sessions});
   } else if (test.workload == "lock" || test.workload == "custom") {
-    table = {terms.linearizable};
+    table = {promises.linearizable};
   } else if (test.workload == "append" || test.workload == "txn-register") {
-    table = {terms.isolation};
+    table = {promises.isolation};
   } else if (test.workload == "queue") {
-    table = {terms.elements_once, terms.elements_kept};
+    table = {promises.elements_once, promises.elements_kept};
   } else if (test.workload == "log") {
-    table = log_promises(terms.guarantees, limit_of_writes(test, terms));
+    table = log_promises(promises.guarantees, limit_of_writes(test, promises));
   } else if (!stored) {
     table = promises_of_checkers(test.workload);
   }
-  if ((test.workload == "set" || test.workload == "counter") && terms.one_object.status == Status::kPromised)
-    table.push_back(terms.one_object);
-  if (stored) table.push_back(terms.quorum_reads);
-  for (Promise& row : durability_promises(test, terms)) table.push_back(std::move(row));
-  table.insert(table.end(), {recovery_promise(), terms.availability, terms.crashes});
+  if ((test.workload == "set" || test.workload == "counter") && promises.one_object.status == Status::kPromised)
+    table.push_back(promises.one_object);
+  if (stored) table.push_back(promises.quorum_reads);
+  for (Promise& row : durability_promises(test, promises)) table.push_back(std::move(row));
+  table.insert(table.end(), {recovery_promise(), promises.availability, promises.crashes});
   if (std::erase_if(table, [&test](const Promise& row) { return is_left_out(test, row.checker); }) > 0) {
     table.push_back({"durability", Status::kNotJudged,
                      "what the store keeps, and that it recovers: as in Maelstrom, this workload has no final reads"});

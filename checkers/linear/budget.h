@@ -5,13 +5,13 @@
 #include <atomic>
 #include <cstddef>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 
 namespace checkers::linear {
 
 class Budget {
  public:
-  explicit Budget(const Judging& how) : how_(how), deadline_(how.now() + how.time_budget) {}
+  explicit Budget(const CheckOptions& how) : how_(how), deadline_(how.now() + how.time_budget) {}
 
   // True once the time is up or the caller asks to stop. This function reads the clock, so do not call it at every
   // step.
@@ -28,7 +28,7 @@ class Budget {
   void give_back(size_t bytes) { bytes_.fetch_sub(bytes); }
 
  private:
-  const Judging& how_;
+  const CheckOptions& how_;
   const std::chrono::nanoseconds deadline_;
   std::atomic<bool> over_ = false;
   std::atomic<size_t> bytes_ = 0;

@@ -172,7 +172,8 @@ class OtherAnswers {
 
 }  // namespace
 
-std::optional<WrongAnswer> could_have_held(const History& history, const Violation& violation, const Judging& how) {
+std::optional<WrongAnswer> could_have_held(const History& history, const Violation& violation,
+                                           const CheckOptions& how) {
   const std::vector<Operation>& all = history.operations;
   std::vector<size_t> readers = violation.operations;
   std::erase_if(readers,

@@ -23,6 +23,6 @@ struct WrongAnswer {
 
 // Returns nothing if there are too many possibilities. Takes one pass over the history per operation of the violation,
 // and a bounded amount of searching.
-std::optional<WrongAnswer> could_have_held(const History& history, const Violation& violation, const Judging& how);
+std::optional<WrongAnswer> could_have_held(const History& history, const Violation& violation, const CheckOptions& how);
 
 }  // namespace checkers::linear

@@ -77,7 +77,7 @@ std::vector<int32_t> keys_of(const History& history, const Violation& violation)
   return keys;
 }
 
-bool has_order(const History& history, int32_t key, const Judging& how) {
+bool has_order(const History& history, int32_t key, const CheckOptions& how) {
   const Answer answer = check(history, how);
   return answer.undecided.empty() && std::none_of(answer.violations.begin(), answer.violations.end(),
                                                   [&](const Violation& violation) { return violation.key == key; });
@@ -85,7 +85,7 @@ bool has_order(const History& history, int32_t key, const Judging& how) {
 
 }  // namespace
 
-std::optional<Value> first_value(const History& history, const Violation& violation, const Judging& how) {
+std::optional<Value> first_value(const History& history, const Violation& violation, const CheckOptions& how) {
   std::vector<Value> candidates;
   for (const int32_t key : keys_of(history, violation)) {
     const Touches touches(history, key);
@@ -99,7 +99,7 @@ std::optional<Value> first_value(const History& history, const Violation& violat
   History other = history;
   const bool tied = !history.steps.empty();  // whether there are transactions, which may span several keys
   std::erase_if(other.operations, [&](const Operation& operation) { return !tied && operation.key != violation.key; });
-  Judging briefly = how;
+  CheckOptions briefly = how;
   briefly.time_budget = std::min<std::chrono::nanoseconds>(how.time_budget, kLongest);
   briefly.progress = {};
   for (const Value value : candidates) {

@@ -14,6 +14,6 @@ namespace checkers::linear {
 // - otherwise, a candidate that makes the history of the violating key linearizable;
 // - otherwise, nullopt.
 // Costs O(operations of the key) and a few short searches.
-std::optional<Value> first_value(const History& history, const Violation& violation, const Judging& how);
+std::optional<Value> first_value(const History& history, const Violation& violation, const CheckOptions& how);
 
 }  // namespace checkers::linear

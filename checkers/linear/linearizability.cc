@@ -162,7 +162,7 @@ Judged judge_part(const History& history, const Part& part, Budget& budget) {
 
 }  // namespace
 
-Answer check(const History& history, const Judging& how) {
+Answer check(const History& history, const CheckOptions& how) {
   const Parts parts(history);
   // Check the largest groups of operations first, so that the threads finish at about the same time.
   std::vector<uint32_t> order(parts.all().size());

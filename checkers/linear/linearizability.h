@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 
 namespace checkers::linear {
 
@@ -82,6 +82,6 @@ struct Answer {
 // first, in parallel through `how.run`. A key takes O(n) if none of its values is written twice. Any other key
 // takes a depth-first search within the budgets of `how`; at worst, that search is exponential in the number of
 // concurrent operations. Reads without a result are ignored.
-Answer check(const History& history, const Judging& how = {});
+Answer check(const History& history, const CheckOptions& how = {});
 
 }  // namespace checkers::linear

@@ -33,9 +33,9 @@ std::string end_of_text(const std::string& text) {
 std::string wrong_answer_of(const linear::Violation& violation, const Translation& translation,
                             const CheckerInput& input) {
   constexpr size_t kMostValues = 8;
-  const std::string& model = input.subject.name;
+  const std::string& model = input.data_type.name;
   if (model == "list-append" || translation.any_time) return "";
-  const auto wrong = linear::could_have_held(translation.history, violation, input.judging);
+  const auto wrong = linear::could_have_held(translation.history, violation, input.options);
   if (!wrong) return "";
   const bool is_lock = model == "lock" || model.ends_with("mutex");
   const auto name = [&](linear::Value value) -> std::string {
@@ -123,20 +123,20 @@ std::string how_far(const Answer& answer, const Translation& translation) {
 
 // True if a history that is too much for the plain models may fit the whole model of key-value stores.
 bool may_be_key_value(const CheckerInput& input) {
-  const std::string& model = input.subject.name;
-  const bool guessed_register = input.judging.model.empty() && (model == "register" || model == "cas-register");
-  return input.history.test.workload.empty() && !input.judging.stopped() && (model == "kv" || guessed_register);
+  const std::string& model = input.data_type.name;
+  const bool guessed_register = input.options.model.empty() && (model == "register" || model == "cas-register");
+  return input.history.test.workload.empty() && !input.options.stopped() && (model == "kv" || guessed_register);
 }
 
 // Suggests --initial if another initial value would explain a violation.
 std::string hint_at_initial(const Answer& answer, const Translation& translation, const CheckerInput& input) {
   constexpr size_t kMostKeys = 8;
-  const std::string& model = input.subject.name;
+  const std::string& model = input.data_type.name;
   if (model.ends_with("mutex") || model == "list-append") return "";
-  if (input.judging.initial || !input.history.test.workload.empty()) return "";
+  if (input.options.initial || !input.history.test.workload.empty()) return "";
   for (size_t i = 0; i < std::min(answer.violations.size(), kMostKeys); ++i) {
     const linear::Violation& violation = answer.violations[i];
-    const auto first = linear::first_value(translation.history, violation, input.judging);
+    const auto first = linear::first_value(translation.history, violation, input.options);
     if (!first) continue;
     std::string value;
     if (translation.history.texts.empty()) {
@@ -153,11 +153,11 @@ std::string hint_at_initial(const Answer& answer, const Translation& translation
 }  // namespace
 
 Result check_linearizable(const CheckerInput& input) {
-  const Promise& promise = input.terms.linearizable;
+  const Promise& promise = input.promises.linearizable;
   Result result = result_of("linearizable", promise.text);
-  const std::optional<Nanos> end = input.lost_disks.beyond(input.terms.spare_disks);
-  if (input.judging.step_model) {
-    result = check_by_steps(input, linear::StepHistory(input, end), *input.judging.step_model, input.judging.initial);
+  const std::optional<Nanos> end = input.lost_disks.beyond(input.promises.spare_disks);
+  if (input.options.step_model) {
+    result = check_by_steps(input, linear::StepHistory(input, end), *input.options.step_model, input.options.initial);
     result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
     return result;
   }
@@ -169,7 +169,7 @@ Result check_linearizable(const CheckerInput& input) {
   }
   if (translation.any_time)
     result.promise = "transactions are serializable: some serial order explains all that they read";
-  const Answer answer = linear::check(translation.history, input.judging);
+  const Answer answer = linear::check(translation.history, input.options);
   Findings findings;
   for (const linear::Violation& violation : answer.violations) {
     findings.add([&] { return witness_of(violation, translation, input); });
@@ -197,7 +197,7 @@ Result check_linearizable(const CheckerInput& input) {
     result.summary = all + (answer.undecided.empty() ? (operations == 1 ? " is linearizable" : " are linearizable")
                                                      : ": no violation found");
     if (!answer.undecided.empty()) result.doubt();
-    if (input.subject.name == "reentrant-mutex" && input.judging.model.empty()) {
+    if (input.data_type.name == "reentrant-mutex" && input.options.model.empty()) {
       result.verdict = Verdict::kUnknown;  // the lock was only guessed to be reentrant; the user did not say so
       result.summary +=
           " if the holder may acquire the lock again: pass --model reentrant-mutex if it may, --model mutex if not";

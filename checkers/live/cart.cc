@@ -36,10 +36,10 @@ class LiveCart : public LiveChecker {
   explicit LiveCart(const TestInfo& test)
       : LiveChecker(test.workload == "set" ? "set" : "cart"),
         collection_(collection_of(test)),
-        replicas_(Terms(test).replicas),
-        strict_(Terms(test).quorum_reads.status == Promise::Status::kPromised),
-        lossless_(Terms(test).merge != "last-write-wins"),
-        removals_promised_(Terms(test).returned_items.status == Promise::Status::kPromised) {}
+        replicas_(Promises(test).replicas),
+        strict_(Promises(test).quorum_reads.status == Promise::Status::kPromised),
+        lossless_(Promises(test).merge != "last-write-wins"),
+        removals_promised_(Promises(test).returned_items.status == Promise::Status::kPromised) {}
 
   void begin(const Operation& operation) override;
   void end(const Operation& operation) override;

@@ -23,7 +23,7 @@ namespace {
 class LiveContextReads : public LiveChecker {
  public:
   explicit LiveContextReads(const TestInfo& test)
-      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(Defaults(test).r) {}
+      : LiveChecker("quorum-reads"), replicas_(Promises(test).replicas), read_quorum_(Defaults(test).r) {}
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];
@@ -185,9 +185,9 @@ void LiveContextReads::forget(Key& key) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_context_reads(const TestInfo& test) {
-  const Terms terms(test);
-  const bool judged = test.workload == "register" && terms.contexts && terms.strict &&
-                      terms.quorum_reads.status == Promise::Status::kPromised;
+  const Promises promises(test);
+  const bool judged = test.workload == "register" && promises.contexts && promises.strict &&
+                      promises.quorum_reads.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveContextReads>(test) : nullptr;
 }
 

@@ -17,7 +17,7 @@ namespace {
 class LiveCounter : public LiveChecker {
  public:
   explicit LiveCounter(const TestInfo& test)
-      : LiveChecker("counter"), replicas_(Terms(test).replicas), identified_(Terms(test).identified) {}
+      : LiveChecker("counter"), replicas_(Promises(test).replicas), identified_(Promises(test).identified) {}
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];

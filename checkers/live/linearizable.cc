@@ -156,8 +156,8 @@ void LiveLinearizable::forget(Key& key) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_linearizable(const TestInfo& test) {
-  const Terms terms(test);
-  const bool judged = test.workload == "register" && terms.linearizable.status == Promise::Status::kPromised;
+  const Promises promises(test);
+  const bool judged = test.workload == "register" && promises.linearizable.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveLinearizable>() : nullptr;
 }
 

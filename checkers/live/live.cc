@@ -6,7 +6,7 @@
 
 namespace checkers {
 
-LiveJudge::LiveJudge(const TestInfo& test) : defaults_(test), terms_(test) {
+LiveJudge::LiveJudge(const TestInfo& test) : defaults_(test), promises_(test) {
   for (const auto make :
        {live_counter, live_cart, live_register, live_siblings, live_context_reads, live_sessions, live_linearizable}) {
     if (std::unique_ptr<LiveChecker> checker = make(test)) checkers_.push_back(std::move(checker));
@@ -21,7 +21,7 @@ void LiveJudge::add(const Event& event) {
   if (event.process == kNemesisProcess) {
     const Effect effect = effect_of(event);
     if (effect == Effect::kDiskLost || effect == Effect::kStorageLost ||
-        (effect == Effect::kDown && terms_.kill_loses_disk)) {
+        (effect == Effect::kDown && promises_.kill_loses_disk)) {
       lost_disk();
     }
     return;
@@ -49,7 +49,7 @@ void LiveJudge::add(const Event& event) {
 }
 
 void LiveJudge::add(const NodeExit& /*exit*/) {
-  if (terms_.kill_loses_disk) lost_disk();
+  if (promises_.kill_loses_disk) lost_disk();
 }
 
 std::vector<std::string> LiveJudge::names() const {

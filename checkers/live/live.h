@@ -79,7 +79,7 @@ class LiveJudge {
   void lost_disk();
 
   const Defaults defaults_;
-  const Terms terms_;
+  const Promises promises_;
   std::vector<std::unique_ptr<LiveChecker>> checkers_;
   std::map<int64_t, std::unique_ptr<Open>> open_;  // the open operations, keyed by process
   const LiveChecker* failed_checker_ = nullptr;

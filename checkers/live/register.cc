@@ -26,7 +26,7 @@ struct Frontier {
 class LiveRegister : public LiveChecker {
  public:
   explicit LiveRegister(const TestInfo& test)
-      : LiveChecker("quorum-reads"), replicas_(Terms(test).replicas), read_quorum_(Defaults(test).r) {}
+      : LiveChecker("quorum-reads"), replicas_(Promises(test).replicas), read_quorum_(Defaults(test).r) {}
 
   void begin(const Operation& operation) override {
     Key& key = keys_[operation.key()];
@@ -134,9 +134,9 @@ void LiveRegister::forget(Key& key) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_register(const TestInfo& test) {
-  const Terms terms(test);
-  const bool judged = test.workload == "register" && !terms.contexts && terms.strict &&
-                      terms.quorum_reads.status == Promise::Status::kPromised;
+  const Promises promises(test);
+  const bool judged = test.workload == "register" && !promises.contexts && promises.strict &&
+                      promises.quorum_reads.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveRegister>(test) : nullptr;
 }
 

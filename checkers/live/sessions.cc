@@ -127,9 +127,9 @@ void LiveSessions::judge(const Operation& read, Key& key, Session& session) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_sessions(const TestInfo& test) {
-  const Terms terms(test);
+  const Promises promises(test);
   const bool judged =
-      test.workload == "register" && !terms.contexts && terms.sessions.status == Promise::Status::kPromised;
+      test.workload == "register" && !promises.contexts && promises.sessions.status == Promise::Status::kPromised;
   return judged ? std::make_unique<LiveSessions>() : nullptr;
 }
 

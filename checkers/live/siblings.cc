@@ -18,7 +18,7 @@ namespace {
 
 class LiveSiblings : public LiveChecker {
  public:
-  explicit LiveSiblings(const Terms& terms) : LiveChecker("siblings"), contexts_(terms.contexts) {}
+  explicit LiveSiblings(const Promises& promises) : LiveChecker("siblings"), contexts_(promises.contexts) {}
 
   void begin(const Operation& operation) override {
     if (!writes_register(operation)) return;
@@ -112,7 +112,7 @@ void LiveSiblings::judge(const Operation& read, Key& key) {
 }  // namespace
 
 std::unique_ptr<LiveChecker> live_siblings(const TestInfo& test) {
-  return test.workload == "register" ? std::make_unique<LiveSiblings>(Terms(test)) : nullptr;
+  return test.workload == "register" ? std::make_unique<LiveSiblings>(Promises(test)) : nullptr;
 }
 
 }  // namespace checkers

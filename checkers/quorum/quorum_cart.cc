@@ -24,8 +24,8 @@ class CartReads {
       : input_(input),
         cart_(cart),
         tally_(tally),
-        promised_(input.terms.merge != "last-write-wins"),
-        removals_promised_(input.terms.returned_items.status == Promise::Status::kPromised),
+        promised_(input.promises.merge != "last-write-wins"),
+        removals_promised_(input.promises.returned_items.status == Promise::Status::kPromised),
         last_shown_to_(cart.additions().size()) {
     for (const Addition& addition : cart.additions()) {
       tags_.push_back(place_of(cart.find(addition.tag)));
@@ -84,7 +84,7 @@ void CartReads::judge(const Operation& observer) {
   const bool is_read = observer.f() == "read";
   std::unordered_set<std::string_view> items;
   Missed missed;
-  tally_.judged += overlapping_.before(observer, input_.terms.replicas);
+  tally_.judged += overlapping_.before(observer, input_.promises.replicas);
   if (is_read) {
     tally_.note_answered(observer);
     for (const Value& entry : observer.result().list()) {
@@ -107,7 +107,7 @@ void CartReads::judge(const Operation& observer) {
       ++tally_.excused;
       continue;
     }
-    const bool judged = promised_ && quorums_overlap(observer, add, input_.terms.replicas);
+    const bool judged = promised_ && quorums_overlap(observer, add, input_.promises.replicas);
     missed.add(add, judged);
     if (missed.must_show == &add) must_show = addition;
   }
@@ -127,7 +127,7 @@ void CartReads::report(const Operation& observer, const Addition& addition, cons
         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, no removal that could have hidden {} "
                     "had begun before B returned, and B had to {} it, because {}; yet B does not {} it{}.",
                     describe_with_end(add), describe_with_end(observer), before("A", add, "B", observer), addition.tag,
-                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_.terms),
+                    observer.f() == "read" ? "show" : "find", why_read_must_see(observer, add, input_.promises),
                     observer.f() == "read" ? "show" : "name", more));
   });
 }
@@ -146,14 +146,14 @@ void CartReads::judge_shown(const Operation& read, std::string_view tag, Missed&
   const Operation& removal = *addition->removed_by;
   if (removal.returned >= read.invoked || input_.lost_disks.excuse(removal, read.end())) return;
   missed.add(removal, false);
-  if (!removals_promised_ || !quorums_overlap(read, removal, input_.terms.replicas)) return;
+  if (!removals_promised_ || !quorums_overlap(read, removal, input_.promises.replicas)) return;
   tally_.findings.add([&] {
     return make_witness(
         "stale read", {addition->operation, &removal, &read},
         fmt::format("Let A = {}, B = {}, C = {}. B named A's tag {} as removed, B happened before C, because {}, and C "
                     "had to reflect it, because {}; yet C shows {}.",
                     describe_with_end(*addition->operation), describe_with_end(removal), describe_with_end(read), tag,
-                    before("B", removal, "C", read), why_read_must_see(read, removal, input_.terms), tag));
+                    before("B", removal, "C", read), why_read_must_see(read, removal, input_.promises), tag));
   });
 }
 
@@ -163,7 +163,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
   if (!removals_promised_) return;
   for (const Operation* removal : cart_.silent_removals()) {
     if (item_of(removal->argument()).string() != item || removal->returned >= read.invoked) continue;
-    if (!quorums_overlap(read, *removal, input_.terms.replicas) || cart_.beside_another(*removal)) continue;
+    if (!quorums_overlap(read, *removal, input_.promises.replicas) || cart_.beside_another(*removal)) continue;
     // Of the item's additions that began before the read returned, the one that returned last.
     const Operation* last = nullptr;
     bool all_found = true;
@@ -171,7 +171,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
       const Operation& add = *addition.operation;
       if (addition.item != item || add.failed() || add.invoked > read.returned) continue;
       all_found = all_found && add.returned < removal->invoked &&
-                  quorums_overlap(*removal, add, input_.terms.replicas) &&
+                  quorums_overlap(*removal, add, input_.promises.replicas) &&
                   !input_.lost_disks.excuse(add, removal->end());
       if (last == nullptr || add.returned > last->returned) last = &add;
     }
@@ -184,7 +184,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
                       "reflect the ones before it, because {}; yet C shows {}.",
                       describe_with_end(*last), describe_with_end(*removal), describe_with_end(read), item,
                       before("A", *last, "B", *removal), before("B", *removal, "C", read),
-                      why_read_must_see(read, *removal, input_.terms), item));
+                      why_read_must_see(read, *removal, input_.promises), item));
     });
     return;
   }
@@ -193,7 +193,7 @@ void CartReads::judge_shown_item(const Operation& read, std::string_view item) {
 }  // namespace
 
 void judge_cart_reads(const CheckerInput& input, QuorumTally& tally) {
-  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  ProgressMeter progress(input.options, "quorum-reads", input.operations.all().size());
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const CartHistory cart(key, collection_of(input.history.test));

@@ -79,7 +79,7 @@ int64_t CounterReads::required(const Operation& read, const Acknowledged& adds) 
   const size_t count = adds.count_before(read.invoked);
   for (size_t i = 0; i < count; ++i) {
     const Operation& add = *adds.adds()[i];
-    if (!quorums_overlap(read, add, input_.terms.replicas)) continue;
+    if (!quorums_overlap(read, add, input_.promises.replicas)) continue;
     if (input_.lost_disks.excuse(add, read.end())) {
       ++tally_.excused;
     } else {
@@ -102,7 +102,7 @@ void CounterReads::note_staleness(const Operation& read, const Acknowledged& add
 
 void CounterReads::judge(const Operation& read) {
   tally_.note_answered(read);
-  tally_.judged += overlapping_.before(read, input_.terms.replicas);
+  tally_.judged += overlapping_.before(read, input_.promises.replicas);
   const int64_t value = read.result().integer();
   const Bounds attempted = counter_.attempted(read);
   if (value < attempted.low || value > attempted.high) return;  // not stale; the checker `counter` reports this case
@@ -121,7 +121,7 @@ void CounterReads::judge(const Operation& read) {
     int64_t how_many = 0;
     const size_t count_before = adds.count_before(read.invoked);
     for (size_t i = 0; i < count_before; ++i) {
-      if (!quorums_overlap(read, *adds.adds()[i], input_.terms.replicas)) continue;
+      if (!quorums_overlap(read, *adds.adds()[i], input_.promises.replicas)) continue;
       last = adds.adds()[i];
       ++how_many;
     }
@@ -135,7 +135,7 @@ void CounterReads::judge(const Operation& read) {
             "{} {}, yet it is {}.",
             count(how_many, "increment"), misses_ups ? "above" : "below", read.key(), last->returned, must,
             describe_with_end(*last), describe_with_end(read), last->returned, read.invoked,
-            why_read_must_see(read, *last, input_.terms), other, misses_ups ? "least" : "most",
+            why_read_must_see(read, *last, input_.promises), other, misses_ups ? "least" : "most",
             misses_ups ? "least" : "most", must + other, value));
   });
 }
@@ -143,10 +143,10 @@ void CounterReads::judge(const Operation& read) {
 }  // namespace
 
 void judge_counter_reads(const CheckerInput& input, QuorumTally& tally) {
-  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  ProgressMeter progress(input.options, "quorum-reads", input.operations.all().size());
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
-    const CounterHistory counter(key, input.terms.identified);
+    const CounterHistory counter(key, input.promises.identified);
     CounterReads(input, counter, tally).judge();
   }
 }

@@ -57,27 +57,27 @@ bool OverlappingWrites::before(const Operation& read, int replicas) const {
   return false;
 }
 
-std::string why_read_must_see(const Operation& read, const Operation& write, const Terms& terms) {
-  if (terms.black_box && terms.guarantees.linearizable()) return "the store promises to be linearizable";
-  if (terms.foreign) return "the store promises that a read reflects every acknowledged write";
-  return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, terms.replicas);
+std::string why_read_must_see(const Operation& read, const Operation& write, const Promises& promises) {
+  if (promises.black_box && promises.guarantees.linearizable()) return "the store promises to be linearizable";
+  if (promises.foreign) return "the store promises that a read reflects every acknowledged write";
+  return fmt::format("both were strict and R+W = {}+{} exceeds N = {}", read.r, write.w, promises.replicas);
 }
 
 Result check_quorum_reads(const CheckerInput& input) {
-  const Promise& promise = input.terms.quorum_reads;
+  const Promise& promise = input.promises.quorum_reads;
   Result result = result_of("quorum-reads", promise.text);
   QuorumTally tally;
   const std::string& workload = input.history.test.workload;
   const bool imported = workload.empty();
-  const std::string& data = imported ? input.subject.name : workload;
+  const std::string& data = imported ? input.data_type.name : workload;
   if (data == "register") judge_register_reads(input, tally);
   if (data == "counter") judge_counter_reads(input, tally);
   if (workload == "cart" || workload == "set") judge_cart_reads(input, tally);
   if (imported && data != "register" && data != "counter") {
-    result.summary = "not looked at: neither a register nor a counter; " + input.subject.why;
+    result.summary = "not looked at: neither a register nor a counter; " + input.data_type.why;
     return result;
   }
-  const bool quorums_known = !imported || input.judging.quorums.has_value();
+  const bool quorums_known = !imported || input.options.quorums.has_value();
   if (!quorums_known) result.promise = "nothing is promised: N, R and W are not known (--quorums N,R,W)";
 
   result.evidence = {
@@ -86,7 +86,7 @@ Result check_quorum_reads(const CheckerInput& input) {
   Value versions = quantiles(tally.versions_behind);
   Value nanos = quantiles(tally.nanos_behind);
   result.conclude({"reads that had to reflect a write", tally.judged});
-  if (input.terms.foreign && tally.reads == 0)
+  if (input.promises.foreign && tally.reads == 0)
     result.leave_out("whether reads are up to date; final reads alone", tally.judged);
   if (tally.judged > 0) {
     result.summary = fmt::format("{} judged", count(tally.judged, "read"));

@@ -61,7 +61,7 @@ class OverlappingWrites {
 };
 
 // Returns the reason why the read had to see the write, such as `both were strict and R+W = 2+2 exceeds N = 3`.
-std::string why_read_must_see(const Operation& read, const Operation& write, const Terms& terms);
+std::string why_read_must_see(const Operation& read, const Operation& write, const Promises& promises);
 
 void judge_register_reads(const CheckerInput& input, QuorumTally& tally);
 void judge_counter_reads(const CheckerInput& input, QuorumTally& tally);

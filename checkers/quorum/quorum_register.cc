@@ -90,7 +90,7 @@ class RegisterReads {
   RegisterReads(const CheckerInput& input, const RegisterHistory& history, QuorumTally& tally)
       : input_(input), history_(history), tally_(tally) {
     for (const Write& write : history.writes()) {
-      if (write.operation->ok() && !input.terms.by_clock) overlapping_.add(*write.operation);
+      if (write.operation->ok() && !input.promises.by_clock) overlapping_.add(*write.operation);
     }
   }
 
@@ -109,7 +109,7 @@ class RegisterReads {
   void report(const RegisterRead& read, const Missed& missed);
   bool begin(const RegisterRead& read);
   bool meet(const Operation& read, const Operation& write) const {
-    return !input_.terms.by_clock && quorums_overlap(read, write, input_.terms.replicas);
+    return !input_.promises.by_clock && quorums_overlap(read, write, input_.promises.replicas);
   }
 
   const CheckerInput& input_;
@@ -122,7 +122,7 @@ class RegisterReads {
 bool RegisterReads::begin(const RegisterRead& read) {
   if (read.siblings.empty() && !read.unknown.empty()) return false;
   tally_.note_answered(*read.operation);
-  tally_.judged += overlapping_.before(*read.operation, input_.terms.replicas);
+  tally_.judged += overlapping_.before(*read.operation, input_.promises.replicas);
   return true;
 }
 
@@ -173,7 +173,7 @@ void RegisterReads::report(const RegisterRead& read, const Missed& missed) {
                         fmt::format("Let A = {}, B = {}. Then A happened before B, because {}, and B had to show A's "
                                     "value or one built on it, because {}; {}.",
                                     describe_with_end(a), describe_with_end(b), before("A", a, "B", b),
-                                    why_read_must_see(b, a, input_.terms), yet));
+                                    why_read_must_see(b, a, input_.promises), yet));
   });
 }
 
@@ -239,7 +239,7 @@ void RegisterReads::judge_by_time() {
   for (const Write& write : writes) {
     if (!write.operation->ok()) continue;
     all.add(*write.operation);
-    if (write.operation->strict && !input_.terms.by_clock) strict[write.operation->w].add(*write.operation);
+    if (write.operation->strict && !input_.promises.by_clock) strict[write.operation->w].add(*write.operation);
   }
   all.finish();
   for (auto& [w, of_w] : strict) of_w.finish();
@@ -273,10 +273,10 @@ void RegisterReads::judge_by_time() {
 }  // namespace
 
 void judge_register_reads(const CheckerInput& input, QuorumTally& tally) {
-  ProgressMeter progress(input.judging, "quorum-reads", input.operations.all().size());
+  ProgressMeter progress(input.options, "quorum-reads", input.operations.all().size());
   for (const KeyOperations& key : input.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
-    const RegisterHistory history(key, input.judging.initial);
+    const RegisterHistory history(key, input.options.initial);
     RegisterReads(input, history, tally).judge();
   }
 }

@@ -29,17 +29,17 @@ class DelayedReads {
     std::erase_if(moments_, begins_read);
   }
 
-  Delta find(const Judging& judging) {
+  Delta find(const CheckOptions& options) {
     Delta found;
     // A delta of `most` already moves the start of every read before all other events, so a larger delta cannot help.
     const Nanos most = reads_.empty() || moments_.empty() ? Nanos(0) : reads_.back().time - moments_.front().time;
     // Invariant of the bisection: the key is not linearizable with the delta `none`, and is linearizable with `some`.
     Nanos none{-1}, some = std::max(most, Nanos(0));
-    std::optional<bool> ordered = has_order(some, judging);
+    std::optional<bool> ordered = has_order(some, options);
     if (ordered && !*ordered) return found;
     while (ordered && some - none > Nanos(1)) {
       const Nanos middle = none + (some - none) / 2;
-      ordered = has_order(middle, judging);
+      ordered = has_order(middle, options);
       if (ordered) (*ordered ? some : none) = middle;
     }
     found.decided = ordered.has_value();
@@ -57,7 +57,7 @@ class DelayedReads {
 
   // Returns whether the key is linearizable when the start of every read is moved `delta` earlier, or nullopt if the
   // check is undecided. If a moved start ties with another event, the start is ordered first.
-  std::optional<bool> has_order(Nanos delta, const Judging& judging) {
+  std::optional<bool> has_order(Nanos delta, const CheckOptions& options) {
     int64_t now = 0;
     const auto place = [&](const Moment& moment) {
       linear::Operation& operation = history_.operations[moment.position];
@@ -69,7 +69,7 @@ class DelayedReads {
       place(moment);
     }
     for (; read != reads_.end(); ++read) place(*read);
-    const linear::Answer answer = linear::check(history_, judging);
+    const linear::Answer answer = linear::check(history_, options);
     if (answer.verdict == linear::Answer::Verdict::kUnknown) return {};
     return answer.verdict == linear::Answer::Verdict::kLinearizable;
   }
@@ -84,7 +84,7 @@ class DelayedReads {
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
                                 const CheckerInput& input) {
   constexpr int kMostSteps = 64;
-  const Judging& judging = input.judging;
+  const CheckOptions& options = input.options;
   const auto& operations = translation.history.operations;
   std::vector<std::vector<size_t>> positions(keys.size());
   for (size_t i = 0; i < operations.size(); ++i) {
@@ -93,13 +93,13 @@ std::vector<Delta> least_deltas(const linear::Translation& translation, const st
       positions[static_cast<size_t>(found - keys.begin())].push_back(i);
   }
   std::vector<Delta> deltas(keys.size());
-  Judging of_a_step = judging;
+  CheckOptions of_a_step = options;
   of_a_step.for_each = {};  // run each check on one thread, because the keys are already checked in parallel
   of_a_step.time_budget /= kMostSteps;
   of_a_step.progress = {};
-  const ProgressMeter progress(judging, "least delays", keys.size());
+  const ProgressMeter progress(options, "least delays", keys.size());
   std::atomic<size_t> done = 0;
-  judging.run(keys.size(), [&](size_t i) {
+  options.run(keys.size(), [&](size_t i) {
     deltas[i] = DelayedReads(translation, input.operations, positions[i]).find(of_a_step);
     deltas[i].key = keys[i];
     progress.report(++done);

@@ -23,7 +23,7 @@ struct Delta {
 };
 
 // Returns, for each of the sorted `keys`, the smallest delta that makes the key linearizable. A key takes up to 64
-// linearizability checks, each O(n) if values are unique. Keys are judged in parallel through Judging::run.
+// linearizability checks, each O(n) if values are unique. Keys are judged in parallel through CheckOptions::run.
 std::vector<Delta> least_deltas(const linear::Translation& translation, const std::vector<int32_t>& keys,
                                 const CheckerInput& input);
 

@@ -84,7 +84,7 @@ class Key {
   }
 
   void consider(const Value& value, const Operation& read, ReadFacts& facts) {
-    const std::optional<Value>& asked = input_.judging.initial;
+    const std::optional<Value>& asked = input_.options.initial;
     const bool initial = value.is_null() || (asked ? value == *asked : is_empty_text(value));
     bool wrote = initial;
     if (initial) shown_until_ = std::max<int64_t>(shown_until_, -1);
@@ -111,7 +111,7 @@ class Key {
     facts.shown = culprit;
   }
 
-  bool is_empty_text(const Value& value) const { return input_.subject.name == "kv" && value == Value(""); }
+  bool is_empty_text(const Value& value) const { return input_.data_type.name == "kv" && value == Value(""); }
 
   const CheckerInput& input_;
   const KeyOperations& key_;
@@ -126,7 +126,7 @@ class Key {
 
 ObservedReads look_at_reads(const CheckerInput& input) {
   ObservedReads out;
-  ProgressMeter progress(input.judging, "reads", input.operations.all().size());
+  ProgressMeter progress(input.options, "reads", input.operations.all().size());
   for (const KeyOperations& operations : input.operations.by_key()) {
     if (!progress.advance(operations.operations.size())) break;
     Key key(input, operations);

@@ -67,7 +67,7 @@ Result check_reads(const CheckerInput& input, std::string name, std::string prom
   result.summary =
       judged == 0 ? "no read to judge" : fmt::format("{} judged, {} wrong", count(judged, "read"), findings.count());
   if (!reads.written) result.summary += "; nobody wrote anything that they could have missed";
-  if (unwritten && !input.judging.initial && input.history.test.workload.empty())
+  if (unwritten && !input.options.initial && input.history.test.workload.empty())
     result.summary += "; if keys held a value at first, pass it with --initial";
   findings.move_into(result);
   return result;

@@ -21,7 +21,7 @@ using Shows = ReadFacts::Shows;
 // Returns a table that gives, for several k, the fraction of reads that show one of the last k versions. Also appends
 // these figures to `words` as text.
 Value versions_table(const std::vector<int64_t>& behind, const TestInfo& test, std::string& words) {
-  const bool foreign = Terms(test).foreign;
+  const bool foreign = Promises(test).foreign;
   List table;
   for (const int k : {1, 2, 3, 5, 10}) {
     const auto within = std::count_if(behind.begin(), behind.end(), [k](int64_t versions) { return versions < k; });
@@ -61,7 +61,7 @@ std::optional<Disorder> disorder_of(const CheckerInput& input, const ObservedRea
   std::sort(stale_keys.begin(), stale_keys.end());
   Disorder disorder;
   std::vector<int32_t> keys;
-  for (const linear::Violation& violation : linear::check(translation.history, input.judging).violations) {
+  for (const linear::Violation& violation : linear::check(translation.history, input.options).violations) {
     const std::string& key = translation.keys[static_cast<size_t>(violation.key)];
     disorder.inversions += !std::binary_search(stale_keys.begin(), stale_keys.end(), key);
     keys.push_back(violation.key);

@@ -19,7 +19,7 @@ class SiblingsChecker {
  public:
   explicit SiblingsChecker(const CheckerInput& input) : input_(input) {
     result_.checker = "siblings";
-    result_.promise = complete() ? input.terms.lost_writes.text : input.terms.honest_values.text;
+    result_.promise = complete() ? input.promises.lost_writes.text : input.promises.honest_values.text;
   }
 
   Result check();
@@ -29,7 +29,7 @@ class SiblingsChecker {
   void check_lost(const RegisterHistory& history);
   void check_returned(const RegisterHistory& history);
   void summarize();
-  bool complete() const { return input_.terms.lost_writes.status == Promise::Status::kPromised; }
+  bool complete() const { return input_.promises.lost_writes.status == Promise::Status::kPromised; }
 
   const CheckerInput& input_;
   Result result_;
@@ -65,7 +65,7 @@ void SiblingsChecker::check_read(const RegisterHistory& history, const RegisterR
                         describe_with_end(*write.operation), describe_with_end(operation)));
       });
     }
-    if (!input_.terms.contexts || !stored_once(*write.operation)) continue;
+    if (!input_.promises.contexts || !stored_once(*write.operation)) continue;
     for (const size_t child : write.children) {
       if (std::find(read.siblings.begin(), read.siblings.end(), child) == read.siblings.end()) continue;
       const Operation& later = *history.writes()[child].operation;
@@ -167,12 +167,12 @@ void SiblingsChecker::check_returned(const RegisterHistory& history) {
 }
 
 Result SiblingsChecker::check() {
-  if (result_.summary = other_than("register", input_.history, input_.subject); !result_.summary.empty())
+  if (result_.summary = other_than("register", input_.history, input_.data_type); !result_.summary.empty())
     return std::move(result_);
-  ProgressMeter progress(input_.judging, "siblings", input_.operations.all().size());
+  ProgressMeter progress(input_.options, "siblings", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
-    const RegisterHistory history(key, input_.judging.initial);
+    const RegisterHistory history(key, input_.options.initial);
     finals_.clear();
     for (const RegisterRead& read : history.reads()) {
       ++reads_;
@@ -181,7 +181,7 @@ Result SiblingsChecker::check() {
       if (read.operation->final()) finals_.push_back(&read);
     }
     final_reads_ += static_cast<int64_t>(finals_.size());
-    if (input_.terms.contexts) check_lost(history);
+    if (input_.promises.contexts) check_lost(history);
     if (complete()) check_returned(history);
   }
   summarize();
@@ -197,11 +197,11 @@ void SiblingsChecker::summarize() {
   result_.details.set("lost writes", lost_);
   if (reads_ == 0) {
     result_.summary = "no read succeeded";
-  } else if (!input_.terms.contexts) {
+  } else if (!input_.promises.contexts) {
     // If the store runs in linearizable mode, or the history was imported, only report figures and give no verdict. The
     // checker `linearizable` already finds values that nobody wrote.
     result_.conclude({"reads of written keys", reads_of_written_},
-                     !input_.terms.guarantees.linearizable() && !input_.history.test.workload.empty());
+                     !input_.promises.guarantees.linearizable() && !input_.history.test.workload.empty());
     result_.summary = fmt::format("{} looked at for values that nobody wrote", count(reads_, "read"));
   } else if (final_reads_ == 0) {
     result_.summary = "no final read succeeded";

@@ -56,7 +56,7 @@ class Convergence {
  public:
   explicit Convergence(const CheckerInput& input) : input_(input), history_(input.history), gone_(input.history) {
     result_.checker = "convergence";
-    result_.promise = input.terms.convergence.text;
+    result_.promise = input.promises.convergence.text;
   }
 
   Result check();
@@ -188,7 +188,7 @@ void Convergence::compare(const Stage& stage) {
   const int visible = std::max(1, needed - static_cast<int>(stage.missing.size()));
   int64_t unacknowledged = 0;
   const std::vector<KeyCopies> keys = by_key(stage.dumps);
-  ProgressMeter progress(input_.judging, "convergence", keys.size());
+  ProgressMeter progress(input_.options, "convergence", keys.size());
   for (const KeyCopies& key : keys) {
     if (!progress.advance()) break;
     const auto use = uses_.find(key.key);
@@ -259,7 +259,7 @@ void Convergence::find_phantoms(const Stage& stage) {
   };
   size_t records_of_all = 0;
   for (const Dump* dump : stage.dumps) records_of_all += dump->records.size() + dump->hints.size();
-  ProgressMeter progress(input_.judging, "convergence: versions", records_of_all);
+  ProgressMeter progress(input_.options, "convergence: versions", records_of_all);
   for (const Dump* dump : stage.dumps) {
     for (const auto* records : {&dump->records, &dump->hints}) {
       for (const Record& record : *records) {
@@ -274,7 +274,7 @@ void Convergence::find_phantoms(const Stage& stage) {
 }
 
 void Convergence::compare_power_cycle() {
-  if (input_.terms.power_cycle.status != Promise::Status::kPromised) return;
+  if (input_.promises.power_cycle.status != Promise::Status::kPromised) return;
   const Stage second = stage_of(history_, kAfterReads), third = stage_of(history_, kAfterPowerCycle);
   if (third.dumps.empty() || second.dumps.empty()) return;
   if (!second.missing.empty() || !third.missing.empty()) {
@@ -287,7 +287,7 @@ void Convergence::compare_power_cycle() {
   const int needed = std::min(history_.test.replicas, static_cast<int>(members_at_end(history_).size()));
   int64_t survived = 0;
   const std::vector<KeyCopies> keys = by_key(second.dumps);
-  ProgressMeter progress(input_.judging, "convergence: power cycle", keys.size());
+  ProgressMeter progress(input_.options, "convergence: power cycle", keys.size());
   for (const KeyCopies& before : keys) {
     if (!progress.advance()) break;
     const KeyAgreement was = agreement(before, needed, gone_);
@@ -378,10 +378,10 @@ const Operation* last_acknowledged(const KeyOperations& key, const Operation& re
 // Checks convergence in runs without dumps, by comparing the final reads that were sent to different nodes. A lagging
 // replica goes unnoticed if it answers none of these reads.
 void Convergence::check_black_box() {
-  const bool reads_are_judged = input_.terms.linearizable.status == Promise::Status::kPromised ||
-                                input_.terms.quorum_reads.status == Promise::Status::kPromised;
+  const bool reads_are_judged = input_.promises.linearizable.status == Promise::Status::kPromised ||
+                                input_.promises.quorum_reads.status == Promise::Status::kPromised;
   int64_t compared = 0, asked_of_several = 0, written = 0;
-  ProgressMeter progress(input_.judging, "convergence", input_.operations.all().size());
+  ProgressMeter progress(input_.options, "convergence", input_.operations.all().size());
   for (const KeyOperations& key : input_.operations.by_key()) {
     if (!progress.advance(key.operations.size())) break;
     const Operation* first = nullptr;
@@ -426,7 +426,7 @@ void Convergence::check_black_box() {
   // For a valid verdict it is enough that some key was requested from several nodes, even if only one node (such as a
   // leader) answered. The other nodes had the chance to return a different value, and did not.
   const bool promised =
-      input_.terms.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
+      input_.promises.convergence.status == Promise::Status::kPromised && !history_.test.workload.empty();
   result_.conclude({"written keys that were asked of several nodes", written});
   if (!promised || asked_of_several == 0) result_.verdict = Verdict::kReported;
   if (const auto heal = history_.phase_time("heal"))
@@ -445,7 +445,7 @@ void Convergence::check_black_box() {
 }
 
 Result Convergence::check() {
-  if (!input_.terms.dumps) {
+  if (!input_.promises.dumps) {
     check_black_box();
     return std::move(result_);
   }
@@ -479,7 +479,7 @@ void Convergence::judge(const Stage& stage) {
       result_.verdict = Verdict::kUnknown;
       result_.summary += "; not every node could be dumped: " + join(stage.missing, "; ");
     }
-  } else if (input_.terms.convergence.status == Promise::Status::kExpected) {
+  } else if (input_.promises.convergence.status == Promise::Status::kExpected) {
     result_.verdict = Verdict::kReported;
     result_.summary += fmt::format("; {}, as expected: anti-entropy is off", differ);
   } else if (input_.starved()) {

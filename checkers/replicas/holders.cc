@@ -85,7 +85,7 @@ Result check_holders(const CheckerInput& input) {
       if (!homes_stay || input.history.test.segregated_carts) continue;
       const size_t before = homes.size();
       homes.insert(holders.begin(), holders.end());
-      const auto most = static_cast<size_t>(input.terms.replicas);
+      const auto most = static_cast<size_t>(input.promises.replicas);
       if (before <= most && homes.size() > most) {
         findings.add([&] {
           std::vector<const Operation*> operations = {write};

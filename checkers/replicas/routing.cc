@@ -81,7 +81,7 @@ Result check_routing(const CheckerInput& input) {
       });
     }
     const auto before = last.find(table.node);
-    const bool keeps_disk = !input.terms.kill_loses_disk && forgetful.count(table.node) == 0;
+    const bool keeps_disk = !input.promises.kill_loses_disk && forgetful.count(table.node) == 0;
     if (before != last.end() && keeps_disk && table.epoch < before->second.epoch) {
       findings.add([&, &newer = before->second] {
         return witness_of("epoch went back", newer, table,

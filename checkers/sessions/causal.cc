@@ -172,7 +172,7 @@ Result Causal::check() {
                                              : history_.unfit;
     return std::move(result_);
   }
-  const CausalAnswer answer = find_causal_flaws(history_, convergent_, input_.judging);
+  const CausalAnswer answer = find_causal_flaws(history_, convergent_, input_.options);
   report_thin_air();
   for (const CausalFlaw& flaw : answer.flaws) report(flaw);
   const auto thin = static_cast<int64_t>(history_.thin_air.size());
@@ -197,11 +197,11 @@ Result Causal::check() {
                     : all > 0                ? "bad patterns: " + join(found)
                     : answer.out_of_memory
                         ? fmt::format("stopped before all was judged: that takes more than {} MiB of memory",
-                                      input_.judging.memory_budget_bytes >> 20)
+                                      input_.options.memory_budget_bytes >> 20)
                     : answer.stopped ? "stopped before all was judged"
                                      : fmt::format("{} of {} judged, no bad pattern", count(answer.reads, "read"),
                                                    count(history_.sessions, "session"));
-  if (thin > 0 && !input_.judging.initial && input_.history.test.workload.empty())
+  if (thin > 0 && !input_.options.initial && input_.history.test.workload.empty())
     result_.summary += "; if keys held a value at first, pass it with --initial";
   const int64_t told = findings_.count();
   findings_.move_into(result_);

@@ -14,8 +14,8 @@ constexpr int64_t kFlawsKept = 5;  // how many flaws are kept for each bad patte
 
 class CausalSearch {
  public:
-  CausalSearch(const SessionHistory& history, bool convergent, const Judging& judging)
-      : history_(history), convergent_(convergent), judging_(judging), past_(history) {}
+  CausalSearch(const SessionHistory& history, bool convergent, const CheckOptions& options)
+      : history_(history), convergent_(convergent), options_(options), past_(history) {}
 
   CausalAnswer find();
 
@@ -28,7 +28,7 @@ class CausalSearch {
 
   const SessionHistory& history_;
   const bool convergent_;
-  const Judging& judging_;
+  const CheckOptions& options_;
   CausalPast past_;
   std::vector<Inversion> inversions_;
   CausalAnswer answer_;
@@ -85,13 +85,13 @@ void CausalSearch::find_cyclic_co() {
 }
 
 CausalAnswer CausalSearch::find() {
-  answer_.stopped = !past_.follow(judging_, [this](uint32_t step) { judge_read(step); });
+  answer_.stopped = !past_.follow(options_, [this](uint32_t step) { judge_read(step); });
   answer_.out_of_memory = past_.out_of_memory();
   if (answer_.stopped) return std::move(answer_);
   find_cyclic_co();
   if (!convergent_ || !answer_.flaws.empty() || inversions_.empty()) return std::move(answer_);
   WriteOrder order(history_, past_, std::move(inversions_));
-  if (!order.collect(judging_)) {
+  if (!order.collect(options_)) {
     answer_.stopped = true;
   } else if (std::optional<CausalFlaw> cycle = order.find_cycle()) {
     answer_.cyclic_cf = 1;
@@ -102,8 +102,8 @@ CausalAnswer CausalSearch::find() {
 
 }  // namespace
 
-CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const Judging& judging) {
-  return CausalSearch(history, convergent, judging).find();
+CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const CheckOptions& options) {
+  return CausalSearch(history, convergent, options).find();
 }
 
 // A breadth-first search backwards: from a step to the previous step of its session, and from a read to the write that

@@ -17,7 +17,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 #include "checkers/sessions/session_history.h"
 
 namespace checkers {
@@ -47,7 +47,7 @@ struct CausalAnswer {
 };
 
 // If `convergent` is true and no other flaw is found, this also looks for the pattern CyclicCF.
-CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const Judging& judging);
+CausalAnswer find_causal_flaws(const SessionHistory& history, bool convergent, const CheckOptions& options);
 
 // A causal chain of steps from `from` to `to`. Each step either follows the previous step in the same session, or reads
 // what the previous step wrote. Of consecutive steps in one session, only the first and last are kept. Empty if there

@@ -93,13 +93,13 @@ bool CausalPast::take(uint32_t session, uint32_t number) {
 
 // A session that reads a write which has not been replayed yet is suspended until that write is replayed. This is rare,
 // because the steps are replayed roughly in order of real time.
-bool CausalPast::follow(const Judging& judging, const std::function<void(uint32_t step)>& reached) {
-  ProgressMeter progress(judging, "causal order", history_.steps.size());
+bool CausalPast::follow(const CheckOptions& options, const std::function<void(uint32_t step)>& reached) {
+  ProgressMeter progress(options, "causal order", history_.steps.size());
   std::vector<std::vector<uint32_t>> waiting(sessions_);  // per session: the sessions that wait for one of its writes
   std::vector<uint32_t> runnable;
   for (uint32_t now = 0; now < history_.steps.size(); ++now) {
     if (!progress.advance()) return false;
-    out_of_memory_ = bytes() > judging.memory_budget_bytes;
+    out_of_memory_ = bytes() > options.memory_budget_bytes;
     if (out_of_memory_) return false;
     runnable.push_back(history_.steps[now].session);
     while (!runnable.empty()) {

@@ -11,7 +11,7 @@
 #include <functional>
 #include <vector>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 #include "checkers/sessions/session_history.h"
 #include "checkers/sessions/shared_clocks.h"
 
@@ -28,9 +28,9 @@ class CausalPast {
   explicit CausalPast(const SessionHistory& history);
 
   // Replays all sessions until they end or wait for each other, and calls reached(step) after each step. Inside
-  // `reached`, the other methods of this class describe the state just after that step. Returns false if `judging`
+  // `reached`, the other methods of this class describe the state just after that step. Returns false if `options`
   // stopped the replay or the memory budget ran out.
-  bool follow(const Judging& judging, const std::function<void(uint32_t step)>& reached);
+  bool follow(const CheckOptions& options, const std::function<void(uint32_t step)>& reached);
   // Replays one session again, after follow(). `reached` also receives the session's clock.
   void repeat(uint32_t session, const std::function<void(uint32_t step, Clock known)>& reached);
   bool out_of_memory() const { return out_of_memory_; }

@@ -37,9 +37,9 @@ struct Memory {
 // write has a larger number.
 class FlawSearch {
  public:
-  FlawSearch(const SessionHistory& history, const Judging& judging)
+  FlawSearch(const SessionHistory& history, const CheckOptions& options)
       : history_(history),
-        progress_(judging, "sessions", history.steps.size()),
+        progress_(options, "sessions", history.steps.size()),
         memories_(history.keys),
         known_(history.keys),
         seen_(history.sessions),
@@ -232,8 +232,8 @@ uint32_t FlawSearch::who_read(const SessionStep& by, uint32_t write) const {
 
 }  // namespace
 
-SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging) {
-  return FlawSearch(history, judging).find();
+SessionAnswer find_session_flaws(const SessionHistory& history, const CheckOptions& options) {
+  return FlawSearch(history, options).find();
 }
 
 }  // namespace checkers

@@ -49,6 +49,6 @@ struct SessionAnswer {
   std::array<int64_t, 4> violations{};  // per guarantee, the number of reads that violate it
   std::array<int64_t, 4> judged{};      // per guarantee, the number of reads that could have violated it
 };
-SessionAnswer find_session_flaws(const SessionHistory& history, const Judging& judging = {});
+SessionAnswer find_session_flaws(const SessionHistory& history, const CheckOptions& options = {});
 
 }  // namespace checkers

@@ -57,7 +57,7 @@ class SessionLoader {
                        : name == "cas"   ? Kind::kCas
                                          : Kind::kOther);
     }
-    ProgressMeter progress(input_.judging, "sessions: operations", most);
+    ProgressMeter progress(input_.options, "sessions: operations", most);
     for (const Operation& operation : input_.operations.all()) {
       if (!progress.advance()) out_.unfit = "interrupted before all operations were looked at";
       const Kind kind = kind_of(operation);
@@ -176,7 +176,7 @@ bool SessionLoader::settle(const Read& read, uint32_t shown) {
   Content& content = contents_[shown];
   const Operation* written_by = content.written_by;
   if (written_by == nullptr || written_by->failed()) {
-    const std::optional<Value>& initial = input_.judging.initial;
+    const std::optional<Value>& initial = input_.options.initial;
     if (written_by == nullptr && (content.value->is_null() || (initial && *content.value == *initial))) return true;
     if (written_by != nullptr && began_after(*written_by, *read.operation)) written_by = nullptr;
     out_.thin_air.push_back({read.operation, written_by, excerpt(to_json(*content.value))});

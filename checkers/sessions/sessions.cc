@@ -20,8 +20,8 @@ class Sessions {
       : input_(input),
         imported_(input.history.test.workload.empty()),
         history_(input),
-        result_(
-            result_of("sessions", imported_ ? "every session keeps the four guarantees" : input.terms.sessions.text)) {}
+        result_(result_of("sessions",
+                          imported_ ? "every session keeps the four guarantees" : input.promises.sessions.text)) {}
 
   Result check();
 
@@ -109,7 +109,7 @@ Result Sessions::check() {
     result_.summary = history_.unfit;
     return std::move(result_);
   }
-  const SessionAnswer answer = find_session_flaws(history_, input_.judging);
+  const SessionAnswer answer = find_session_flaws(history_, input_.options);
   int64_t judged = 0, violations = 0;
   std::vector<std::string> found;
   for (size_t g = 0; g < kGuarantees.size(); ++g) {
@@ -122,7 +122,7 @@ Result Sessions::check() {
       found.push_back(fmt::format("{} violated {} ({})", count(answer.violations[g], "read"), name,
                                   percent(answer.violations[g], answer.judged[g])));
   }
-  const bool judge = imported_ || input_.terms.sessions.status == Promise::Status::kPromised;
+  const bool judge = imported_ || input_.promises.sessions.status == Promise::Status::kPromised;
   result_.conclude({"reads that a guarantee applied to", judged});
   if (!judge && !history_.steps.empty()) result_.verdict = Verdict::kReported;
   result_.summary =

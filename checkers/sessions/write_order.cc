@@ -20,10 +20,10 @@ WriteOrder::WriteOrder(const SessionHistory& history, CausalPast& past, std::vec
   }
 }
 
-bool WriteOrder::collect(const Judging& judging) {
+bool WriteOrder::collect(const CheckOptions& options) {
   // For each pair of a key and a session, the last edge that was added. This avoids adding the same edge repeatedly.
   std::vector<std::pair<uint32_t, uint32_t>> noted(past_.uses(), {CausalPast::kNobody, CausalPast::kNobody});
-  ProgressMeter progress(judging, "order of writes", history_.sessions);
+  ProgressMeter progress(options, "order of writes", history_.sessions);
   for (uint32_t session = 0; session < history_.sessions; ++session) {
     if (!progress.advance()) return false;
     past_.repeat(session, [&](uint32_t number, CausalPast::Clock known) {

@@ -32,8 +32,8 @@ class WriteOrder {
   // `past.follow()` must have replayed the whole history, and `inversions` must list every inversion.
   WriteOrder(const SessionHistory& history, CausalPast& past, std::vector<Inversion> inversions);
 
-  // Collects the edges between writes. Returns false if `judging` stopped the work early.
-  bool collect(const Judging& judging);
+  // Collects the edges between writes. Returns false if `options` stopped the work early.
+  bool collect(const CheckOptions& options);
   // Returns a short cycle as a kCyclicCF flaw, if there is one.
   std::optional<CausalFlaw> find_cycle() const;
 

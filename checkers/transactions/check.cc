@@ -31,7 +31,7 @@ using transactions::Steps;
 // named read or write, the default is plain serializability. Such a history comes from Jepsen's long-fork test, which
 // allows stale reads.
 Model asked_for(const CheckerInput& input) {
-  for (const std::string& asked : {input.judging.isolation, input.history.test.isolation}) {
+  for (const std::string& asked : {input.options.isolation, input.history.test.isolation}) {
     if (const auto named = transactions::model_named(asked)) return *named;
   }
   const auto& names = input.operations.names();
@@ -67,7 +67,7 @@ std::string hint_at_first_value(const CheckerInput& input, const Steps& steps, c
     if (first != nullptr && !(*first == shown)) return "";
     first = &shown;
   }
-  if (first == nullptr || steps.on_lists || input.judging.initial) return "";
+  if (first == nullptr || steps.on_lists || input.options.initial) return "";
   const char* quote = first->is_int() ? "" : "'";
   return fmt::format("; if keys held {0} at first, pass --initial {1}{0}{1}", excerpt(to_json(*first)), quote);
 }
@@ -95,7 +95,7 @@ void decide_models(const CheckerInput& input, const Steps& steps, const Facts& f
       continue;
     }
     const bool decides_verdict = can_be_decided(asked) ? model == asked : related;
-    transactions::Budget budget(input.judging, steps.steps.size(),
+    transactions::Budget budget(input.options, steps.steps.size(),
                                 decides_verdict && account.standing().is_open(asked));
     account.add(model, decide(steps, facts, model, budget));
   }
@@ -119,10 +119,10 @@ Result judge_transactions(const CheckerInput& input, bool on_lists) {
   const Model asked = asked_for(input);
   Result result = result_of(on_lists ? "list-append" : "rw-register",
                             fmt::format("transactions are isolated as {} demands", name_of(asked)));
-  result.summary = other_than(on_lists ? "list-append" : "multi-register", input.history, input.subject);
+  result.summary = other_than(on_lists ? "list-append" : "multi-register", input.history, input.data_type);
   if (!result.summary.empty()) return result;
   // The linearizability search can serve as a fallback only for strict serializability, which is the default model.
-  const bool named = !input.judging.isolation.empty() || !input.history.test.isolation.empty();
+  const bool named = !input.options.isolation.empty() || !input.history.test.isolation.empty();
   const bool can_be_searched = !on_lists && (!named || asked == Model{});
   const Steps steps = transactions::read_steps(input, on_lists);
   if (!steps.refused.empty()) {
@@ -183,17 +183,17 @@ void judge_origins(const CheckerInput& input, Result& result) {
 // Judges the history only up to the moment when more disks were lost than the store can tolerate. After that moment,
 // acknowledged writes may legally be gone.
 Result judge_what_is_kept(const CheckerInput& input, bool on_lists) {
-  const std::optional<Nanos> end = input.lost_disks.beyond(input.terms.spare_disks);
+  const std::optional<Nanos> end = input.lost_disks.beyond(input.promises.spare_disks);
   if (!end) return judge_transactions(input, on_lists);
   History before;
   before.test = input.history.test;
   before.keys = input.history.keys;
   std::copy_if(input.history.events.begin(), input.history.events.end(), std::back_inserter(before.events),
                [&](const Event& event) { return event.time < *end; });
-  Result result = judge_transactions(CheckerInput(before, input.judging), on_lists);
+  Result result = judge_transactions(CheckerInput(before, input.options), on_lists);
   result.summary += fmt::format("; judged until too many disks were lost, at {}", seconds(*end));
   result.leave_out(LostDisks::kLateOperations, input.operations_after(end));
-  if (result.verdict != Verdict::kInvalid && !input.judging.stopped()) judge_origins(input, result);
+  if (result.verdict != Verdict::kInvalid && !input.options.stopped()) judge_origins(input, result);
   return result;
 }
 

@@ -12,10 +12,10 @@ constexpr size_t kWorkBetweenLooks = 100'000;  // units of work between two chec
 
 }  // namespace
 
-Budget::Budget(const Judging& judging, size_t steps, bool promised)
-    : judging_(judging),
-      progress_(judging, "orders of writes", 0),
-      began_(judging.now()),
+Budget::Budget(const CheckOptions& options, size_t steps, bool promised)
+    : options_(options),
+      progress_(options, "orders of writes", 0),
+      began_(options.now()),
       allowance_(kLeastWork + kWorkPerStep * steps),
       promised_(promised) {}
 
@@ -26,12 +26,12 @@ bool Budget::spend(size_t work, size_t bytes) {
   progress_.report(work_);
   if (progress_.stopped()) {
     why_ = "the search was interrupted";
-  } else if (bytes > judging_.memory_budget_bytes) {
-    why_ = fmt::format("the search needs more than its memory budget of {} MB", judging_.memory_budget_bytes >> 20);
+  } else if (bytes > options_.memory_budget_bytes) {
+    why_ = fmt::format("the search needs more than its memory budget of {} MB", options_.memory_budget_bytes >> 20);
   } else if (work_ > allowance_ && !promised_) {
     why_ = "the search was given up";
-  } else if (work_ > allowance_ && judging_.now() - began_ > judging_.time_budget) {
-    why_ = fmt::format("the search has spent its time budget of {}", seconds(judging_.time_budget));
+  } else if (work_ > allowance_ && options_.now() - began_ > options_.time_budget) {
+    why_ = fmt::format("the search has spent its time budget of {}", seconds(options_.time_budget));
   }
   return !is_spent();
 }

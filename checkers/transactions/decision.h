@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 #include "checkers/transactions/chains.h"
 #include "checkers/transactions/graph.h"
 #include "checkers/transactions/models.h"
@@ -43,7 +43,7 @@ struct Decision {
 // this search. The search may then exceed the step limit, and run until the time limit.
 class Budget {
  public:
-  Budget(const Judging& judging, size_t steps, bool promised);
+  Budget(const CheckOptions& options, size_t steps, bool promised);
 
   // Accounts for `work`, with `bytes` of memory in use. Returns false once the search has to end.
   bool spend(size_t work, size_t bytes = 0);
@@ -53,7 +53,7 @@ class Budget {
   void settle() { promised_ = false; }
 
  private:
-  const Judging& judging_;
+  const CheckOptions& options_;
   const ProgressMeter progress_;
   const std::chrono::nanoseconds began_;
   const size_t allowance_;

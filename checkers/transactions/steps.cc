@@ -78,7 +78,7 @@ class StepReader {
     out_.all.reserve(operations.size());
     out_.steps.reserve(3 * operations.size());
     out_.versions.reserve(3 * operations.size() / 2);
-    ProgressMeter progress(input_.judging, "transactions", operations.size());
+    ProgressMeter progress(input_.options, "transactions", operations.size());
     for (size_t i = 0; i < operations.size(); ++i) {
       fetch_ahead(operations, i);
       if (!progress.advance()) out_.refused = "interrupted before";
@@ -203,7 +203,7 @@ class StepReader {
   }
 
   bool is_initial(uint32_t key, const Value& value) const {
-    const std::optional<Value>& initial = input_.judging.initial;
+    const std::optional<Value>& initial = input_.options.initial;
     if (!initial) return false;
     if (!initial->is_map()) return *initial == value;
     const Value& name = *out_.keys[key];

@@ -38,7 +38,7 @@ add_executable(checkers_test
   sessions/shared_clocks_test.cc
   collections/set_property_test.cc
   registers/siblings_property_test.cc
-  common/subject_test.cc
+  common/data_type_test.cc
   base/value_test.cc
   common/looks_test.cc
   collections/log_test.cc

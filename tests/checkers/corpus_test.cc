@@ -48,7 +48,7 @@ Example load(const std::string& folder, const std::string& name) {
 }
 
 Judgement judge(const Example& example) {
-  Judging how;
+  CheckOptions how;
   how.only = example.test.value("only", std::vector<std::string>{});
   how.log_patterns = example.test.value("log_patterns", std::vector<std::string>{});
   for (const auto& [node, text] : example.test.value("logs", std::map<std::string, std::string>{}))
@@ -196,7 +196,7 @@ TEST_P(GoodHistory, IsUnknownWithoutItsEvidence) {
       const History part = without(whole, [&](const Operation&) { return (random.next() >> 32) % 8 < dropped_of_8; });
       History unanswered = part;
       for (Event& event : unanswered.events) event.type = event.type == EventType::kOk ? EventType::kInfo : event.type;
-      const Judging how{.only = {result.checker}};
+      const CheckOptions how{.only = {result.checker}};
       EXPECT_EQ(judge(unanswered, how).verdict, Verdict::kUnknown) << "without answers";
       // Naming total-queue states that the queue was emptied.
       if (result.checker == "total-queue") continue;

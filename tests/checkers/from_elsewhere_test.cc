@@ -16,7 +16,7 @@ struct Brought {
   std::string verdict;
   std::string says;  // text expected in a checker's summary, or in the explanation of the inferred data type
   std::string text;
-  Judging how = {};
+  CheckOptions how = {};
 };
 
 // The EDN of an operation that completes at once: its `f`, its argument and its result.
@@ -343,7 +343,7 @@ TEST_P(FromElsewhere, IsJudgedByWhatItIs) {
   const auto history = read_history(in);
   ASSERT_TRUE(history.has_value()) << to_string(history.error(), brought.name);
   const Judgement judgement = judge(*history, brought.how);
-  std::string told = judgement.subject.name + ": " + judgement.subject.why + "\n";
+  std::string told = judgement.data_type.name + ": " + judgement.data_type.why + "\n";
   for (const Result& result : judgement.results) {
     told += result.checker + ": " + result.promise + ": " + result.summary + "\n";
     for (const Witness& witness : result.witnesses) told += "  " + witness.anomaly + ": " + witness.explanation + "\n";

@@ -52,7 +52,7 @@ TEST_P(KnownVerdict, IsReached) {
     EXPECT_EQ(std::to_string(invocations), row.operations);
   }
   const std::string checker = row.model == "counter" ? "counter" : "linearizable";
-  Judging how;
+  CheckOptions how;
   how.only = {checker};
   if (row.model != "counter") how.model = row.model;
   how.initial = *EdnReader(row.initial).read();
@@ -84,7 +84,7 @@ TEST(KnownVerdicts, TheModelIsToldFromTheOperations) {
   for (const Known& row : known()) {
     const auto history = read(row.file);
     ASSERT_TRUE(history.has_value()) << to_string(history.error(), row.file);
-    std::string told = subject_of(*history).name;
+    std::string told = data_type_of(*history).name;
     // This file has no compare-and-set operation.
     if (told == "register" && row.model == "cas-register") told = "cas-register";
     EXPECT_EQ(told, row.model) << row.file;

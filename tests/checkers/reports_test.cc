@@ -179,7 +179,7 @@ TEST(Convergence, WithoutPollsReadsTellTheTime) {
 }
 
 TEST(Logs, LinesThatMatchAPatternAreListed) {
-  Judging how{.only = {"logs"}};
+  CheckOptions how{.only = {"logs"}};
   const History history = Scenario("register").history;
   EXPECT_EQ(judge(history, how).results[0].verdict, Verdict::kUnknown) << "no pattern";
   how.log_patterns = {"[Pp]anic|abort", "x$"};

@@ -83,7 +83,7 @@ const std::vector<Value>& values_of_all_kinds() {
 
 // Checks that the history gets the same result in packed and in unpacked form. Returns the verdict, or nullopt if the
 // checkers cannot work on the packed form of this history.
-std::optional<Verdict> judged_both_ways(PackedHistory packed, const Judging& how = {}) {
+std::optional<Verdict> judged_both_ways(PackedHistory packed, const CheckOptions& how = {}) {
   const std::optional<Judgement> judgement = judge_packed(packed, how);
   if (!judgement) return std::nullopt;
   EXPECT_EQ(to_json(to_value(*judgement)), to_json(to_value(judge(unpack(std::move(packed)), how))));
@@ -139,7 +139,7 @@ TEST(Packed, RandomRegistersAreJudgedAsWhenUnpacked) {
   for (size_t i = 0; i < cases && !HasFailure(); ++i) {
     const std::string text = lines_of_events(events_on_registers(random, kinds[i % 3]));
     SCOPED_TRACE(text);
-    Judging how;
+    CheckOptions how;
     if (random.one_in(3)) how.initial = kinds[i % 3][1];
     ++verdicts[judged_both_ways(packed_from(text), how)];
   }

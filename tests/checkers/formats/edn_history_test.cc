@@ -343,7 +343,7 @@ std::string outcome(const std::string& text, const Reading& how) {
 TEST(JepsenHistory, PiecesReadApartAreTheSameHistory) {
   size_t most = 0;
   Reading apart;
-  apart.for_each = [&most](size_t count, const Judging::Work& work) {
+  apart.for_each = [&most](size_t count, const CheckOptions::Work& work) {
     most = std::max(most, count);
     for (size_t i = count; i-- > 0;) work(i);
   };

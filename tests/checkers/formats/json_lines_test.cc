@@ -143,7 +143,7 @@ TEST(HistoryFile, LargeFilesAreReadInPiecesAndComeOutTheSame) {
 
   size_t pieces = 0;
   std::istringstream in(text);
-  const auto backwards = read_history(in, {.for_each = [&pieces](size_t count, const Judging::Work& work) {
+  const auto backwards = read_history(in, {.for_each = [&pieces](size_t count, const CheckOptions::Work& work) {
                                         pieces += count;
                                         for (size_t i = count; i > 0; --i) work(i - 1);
                                       }});

@@ -17,51 +17,51 @@ TestInfo info(const std::string& workload, const std::string& mode = "sloppy") {
 
 // Rows Q3 and Q4 of docs/paper.md: stale reads are expected unless quorums are strict and R+W > N.
 TEST(Promises, StaleReadsArePromisedAwayOnlyByStrictQuorumsThatMeet) {
-  EXPECT_EQ(Terms(info("register")).quorum_reads.status, Status::kExpected);
+  EXPECT_EQ(Promises(info("register")).quorum_reads.status, Status::kExpected);
   TestInfo strict = info("register", "strict");
-  EXPECT_EQ(Terms(strict).quorum_reads.status, Status::kPromised);
+  EXPECT_EQ(Promises(strict).quorum_reads.status, Status::kPromised);
   strict.read_quorum = 1;
-  EXPECT_EQ(Terms(strict).quorum_reads.status, Status::kExpected);
-  EXPECT_NE(Terms(strict).quorum_reads.text.find("1+2 does not exceed N = 3"), std::string::npos);
+  EXPECT_EQ(Promises(strict).quorum_reads.status, Status::kExpected);
+  EXPECT_NE(Promises(strict).quorum_reads.text.find("1+2 does not exceed N = 3"), std::string::npos);
 }
 
 TEST(Promises, PlainValuesOfSeveralCoordinatorsAreOrderedByClocksUnlessTheyAreLinearizable) {
   TestInfo plain = info("register", "strict");
   plain.capabilities = {"dump", "sloppy", "operation-ids", "restart"};
-  EXPECT_EQ(Terms(plain).quorum_reads.status, Status::kExpected);
-  EXPECT_EQ(Terms(plain).lost_writes.status, Status::kNotJudged);
+  EXPECT_EQ(Promises(plain).quorum_reads.status, Status::kExpected);
+  EXPECT_EQ(Promises(plain).lost_writes.status, Status::kNotJudged);
   plain.mode = "lin";
-  EXPECT_EQ(Terms(plain).quorum_reads.status, Status::kPromised);
+  EXPECT_EQ(Promises(plain).quorum_reads.status, Status::kPromised);
   TestInfo ordered = info("register", "strict");
   ordered.capabilities = {"sloppy", "ordered-writes"};
-  EXPECT_EQ(Terms(ordered).quorum_reads.status, Status::kPromised);
+  EXPECT_EQ(Promises(ordered).quorum_reads.status, Status::kPromised);
   ordered.mode = "sloppy";
-  EXPECT_EQ(Terms(ordered).quorum_reads.status, Status::kExpected);
+  EXPECT_EQ(Promises(ordered).quorum_reads.status, Status::kExpected);
   TestInfo one_server = info("register", "strict");
   one_server.capabilities = {"restart"};
-  EXPECT_EQ(Terms(one_server).quorum_reads.status, Status::kPromised);
+  EXPECT_EQ(Promises(one_server).quorum_reads.status, Status::kPromised);
 }
 
 TEST(Promises, NIsNeverMoreThanThereAreNodes) {
   TestInfo test = info("register", "strict");
   test.nodes = {"n1"};
   test.read_quorum = test.write_quorum = 1;
-  EXPECT_EQ(Terms(test).replicas, 1);
-  EXPECT_EQ(Terms(test).quorum_reads.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).replicas, 1);
+  EXPECT_EQ(Promises(test).quorum_reads.status, Status::kPromised);
 }
 
 // Row S7 of docs/paper.md: the guarantees of each way to merge carts.
 TEST(Promises, EachMergeModeOfCartsHasItsPrice) {
   TestInfo test = info("cart");
-  EXPECT_EQ(Terms(test).lost_additions.status, Status::kPromised);
-  EXPECT_EQ(Terms(test).returned_items.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).lost_additions.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).returned_items.status, Status::kPromised);
   test.merge = "union";
-  EXPECT_EQ(Terms(test).lost_additions.status, Status::kPromised);
-  EXPECT_EQ(Terms(test).returned_items.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).lost_additions.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).returned_items.status, Status::kExpected);
   test.merge = "last-write-wins";
-  EXPECT_EQ(Terms(test).lost_additions.status, Status::kExpected);
-  EXPECT_EQ(Terms(test).quorum_reads.status, Status::kExpected);
-  EXPECT_EQ(Terms(test).honest_items.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).lost_additions.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).quorum_reads.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).honest_items.status, Status::kPromised);
 }
 
 // Row S2 of docs/paper.md: a cart stored as one key per item has the usual guarantees for each item. But a read of the
@@ -84,19 +84,19 @@ TEST(Promises, OfSegregatedCartsAreThoseOfObjectsForEachItem) {
 
 TEST(Promises, ConvergenceNeedsDumpsAndIsWaivedOnlyByTheUser) {
   TestInfo test = info("cart");
-  EXPECT_EQ(Terms(test).convergence.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).convergence.status, Status::kPromised);
   test.hints = false;
-  EXPECT_EQ(Terms(test).convergence.status, Status::kPromised) << "anti-entropy alone must do";
+  EXPECT_EQ(Promises(test).convergence.status, Status::kPromised) << "anti-entropy alone must do";
   test.bug = "no-anti-entropy";
-  EXPECT_EQ(Terms(test).convergence.status, Status::kPromised) << "a planted bug is no excuse";
+  EXPECT_EQ(Promises(test).convergence.status, Status::kPromised) << "a planted bug is no excuse";
   test.anti_entropy = false;
-  EXPECT_EQ(Terms(test).convergence.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).convergence.status, Status::kExpected);
   test.nemesis = {"none"};
-  EXPECT_EQ(Terms(test).convergence.status, Status::kPromised) << "without faults every holder got every write";
+  EXPECT_EQ(Promises(test).convergence.status, Status::kPromised) << "without faults every holder got every write";
   test.capabilities = {};
-  EXPECT_EQ(Terms(test).convergence.status, Status::kPromised) << "final reads through all nodes must agree";
+  EXPECT_EQ(Promises(test).convergence.status, Status::kPromised) << "final reads through all nodes must agree";
   test.nodes = {"n1"};
-  EXPECT_EQ(Terms(test).convergence.status, Status::kNotJudged);
+  EXPECT_EQ(Promises(test).convergence.status, Status::kNotJudged);
 }
 
 TEST(Promises, AStoreOfOnesOwnIsJudgedByWhatItsTargetFileSays) {
@@ -105,11 +105,11 @@ TEST(Promises, AStoreOfOnesOwnIsJudgedByWhatItsTargetFileSays) {
   test.mode = "lin";
   test.nemesis = {"kill"};
   test.storage = "disk";
-  EXPECT_EQ(Terms(test).linearizable.text.find("until"), std::string::npos);
-  EXPECT_EQ(Terms(test).quorum_reads.text.find("R+W"), std::string::npos) << "nobody knows its quorums";
+  EXPECT_EQ(Promises(test).linearizable.text.find("until"), std::string::npos);
+  EXPECT_EQ(Promises(test).quorum_reads.text.find("R+W"), std::string::npos) << "nobody knows its quorums";
   test.storage = "memory";
-  EXPECT_TRUE(Terms(test).linearizable.text.ends_with("until a node is killed: nothing survives that"));
-  EXPECT_TRUE(Terms(test).quorum_reads.text.ends_with("until a node is killed: nothing survives that"));
+  EXPECT_TRUE(Promises(test).linearizable.text.ends_with("until a node is killed: nothing survives that"));
+  EXPECT_TRUE(Promises(test).quorum_reads.text.ends_with("until a node is killed: nothing survives that"));
 }
 
 // The capabilities of four external stores: an eventually consistent one and a linearizable one (both from target
@@ -156,73 +156,74 @@ TEST(Promises, AForeignStoreIsNeverDescribedInDynamosTerms) {
 TEST(Promises, KillWithMemoryStorageIsALostDiskAndSaysSo) {
   TestInfo test = info("cart");
   test.nemesis = {"partition", "kill"};
-  EXPECT_EQ(Terms(test).lost_additions.text.find("killed"), std::string::npos) << "LMDB keeps what it has";
+  EXPECT_EQ(Promises(test).lost_additions.text.find("killed"), std::string::npos) << "LMDB keeps what it has";
   test.storage = "memory";
-  EXPECT_NE(Terms(test).lost_additions.text.find("at most W-1 = 1 of the nodes"), std::string::npos);
-  EXPECT_EQ(Terms(test).power_cycle.status, Status::kNotJudged);
+  EXPECT_NE(Promises(test).lost_additions.text.find("at most W-1 = 1 of the nodes"), std::string::npos);
+  EXPECT_EQ(Promises(test).power_cycle.status, Status::kNotJudged);
 }
 
 TEST(Promises, WhereNobodyMendsReplicasTheEndIsPromisedByQuorumsThatMeet) {
   TestInfo test = info("register");
   test.nemesis = {"partition"};
   test.anti_entropy = false;
-  EXPECT_EQ(Terms(test).lost_writes.status, Status::kPromised) << "R+W > N";
-  EXPECT_FALSE(Terms(test).mended);
+  EXPECT_EQ(Promises(test).lost_writes.status, Status::kPromised) << "R+W > N";
+  EXPECT_FALSE(Promises(test).mended);
   test.read_quorum = 1;
-  EXPECT_EQ(Terms(test).lost_writes.status, Status::kExpected);
-  EXPECT_NE(Terms(test).lost_writes.text.find("R+W = 1+2 does not exceed N = 3"), std::string::npos);
+  EXPECT_EQ(Promises(test).lost_writes.status, Status::kExpected);
+  EXPECT_NE(Promises(test).lost_writes.text.find("R+W = 1+2 does not exceed N = 3"), std::string::npos);
   test.workload = "cart";
-  EXPECT_EQ(Terms(test).lost_additions.status, Status::kExpected);
-  EXPECT_EQ(Terms(test).returned_items.status, Status::kExpected);
-  EXPECT_EQ(Terms(test).honest_items.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).lost_additions.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).returned_items.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).honest_items.status, Status::kPromised);
   test.workload = "counter";
-  EXPECT_NE(Terms(test).counter_total.text.find("may miss acknowledged ones"), std::string::npos);
+  EXPECT_NE(Promises(test).counter_total.text.find("may miss acknowledged ones"), std::string::npos);
   test.nemesis = {"none"};
-  EXPECT_TRUE(Terms(test).finals_complete) << "without faults every holder got every write";
+  EXPECT_TRUE(Promises(test).finals_complete) << "without faults every holder got every write";
   test.experiment = "non-expanding";
-  EXPECT_FALSE(Terms(test).finals_complete) << "unless nobody sent it to them";
-  EXPECT_EQ(Terms(test).convergence.status, Status::kExpected);
+  EXPECT_FALSE(Promises(test).finals_complete) << "unless nobody sent it to them";
+  EXPECT_EQ(Promises(test).convergence.status, Status::kExpected);
 }
 
 TEST(Promises, ModeLinSparesAMinorityOfDisks) {
   TestInfo test = info("register", "lin");
-  EXPECT_EQ(Terms(test).spare_disks, 1);
-  EXPECT_NE(Terms(test).linearizable.text.find("until more than 1 node lost its disk"), std::string::npos);
+  EXPECT_EQ(Promises(test).spare_disks, 1);
+  EXPECT_NE(Promises(test).linearizable.text.find("until more than 1 node lost its disk"), std::string::npos);
   test.replicas = 5;
   test.nodes = {"n1", "n2", "n3", "n4", "n5"};
-  EXPECT_EQ(Terms(test).spare_disks, 2);
+  EXPECT_EQ(Promises(test).spare_disks, 2);
 }
 
 TEST(Promises, LostDisksReduceWhatIsPromisedOnAnyStorage) {
   TestInfo test = info("counter");
   for (const char* nemesis : {"lose-disk", "kill-storage"}) {
     test.nemesis = {nemesis};
-    EXPECT_NE(Terms(test).counter_total.text.find("at most W-1 = 1 of the nodes that acknowledged it lose their disks"),
-              std::string::npos);
+    EXPECT_NE(
+        Promises(test).counter_total.text.find("at most W-1 = 1 of the nodes that acknowledged it lose their disks"),
+        std::string::npos);
   }
   test.nemesis = {"kill-ackers"};
-  EXPECT_EQ(Terms(test).counter_total.text.find("W-1"), std::string::npos) << "LMDB keeps what it has";
+  EXPECT_EQ(Promises(test).counter_total.text.find("W-1"), std::string::npos) << "LMDB keeps what it has";
   test.storage = "memory";
-  EXPECT_NE(Terms(test).counter_total.text.find("W-1 = 1"), std::string::npos);
+  EXPECT_NE(Promises(test).counter_total.text.find("W-1 = 1"), std::string::npos);
 }
 
 TEST(Promises, APowerCycleIsJudgedAsFarAsRedisPromises) {
   TestInfo test = info("cart");
   test.storage = "redis";
-  EXPECT_EQ(Terms(test).power_cycle.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).power_cycle.status, Status::kPromised);
   test.storage = "redis-everysec";
-  EXPECT_EQ(Terms(test).power_cycle.status, Status::kNotJudged);
+  EXPECT_EQ(Promises(test).power_cycle.status, Status::kNotJudged);
 }
 
 TEST(Promises, SessionsArePromisedByModeLinAsLongAsNoDiskCanBeLost) {
   TestInfo test = info("register");
-  EXPECT_EQ(Terms(test).sessions.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).sessions.status, Status::kExpected);
   test.mode = "lin";
-  EXPECT_EQ(Terms(test).sessions.status, Status::kPromised);
+  EXPECT_EQ(Promises(test).sessions.status, Status::kPromised);
   test.nemesis = {"kill"};
-  EXPECT_EQ(Terms(test).sessions.status, Status::kPromised) << "LMDB keeps what it has";
+  EXPECT_EQ(Promises(test).sessions.status, Status::kPromised) << "LMDB keeps what it has";
   test.storage = "memory";
-  EXPECT_EQ(Terms(test).sessions.status, Status::kExpected);
+  EXPECT_EQ(Promises(test).sessions.status, Status::kExpected);
 }
 
 TEST(Promises, TheTableHoldsTheRowsOfTheWorkload) {

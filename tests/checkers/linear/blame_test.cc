@@ -93,7 +93,7 @@ class Blame : public testing::TestWithParam<Blamer> {};
 
 TEST_P(Blame, NeverFallsOnWhatBeganAfterTheRead) {
   const Blamer& blamer = GetParam();
-  Judging how;
+  CheckOptions how;
   how.only = {blamer.checker};
   how.quorums = Quorums{3, 2, 2};
   int proofs = 0;

@@ -176,7 +176,7 @@ TEST(Linearizability, SearchAgreesWithZones) {
     const ZoneAnswer zones = judge_by_zones(history.operations, positions, history.initial);
     if (!zones.applies) continue;
     ++compared;
-    const Judging how;
+    const CheckOptions how;
     Budget budget(how);
     RegisterModel model(history.operations, positions, history.initial);
     const SearchAnswer answer = search(model, budget);

@@ -126,8 +126,8 @@ TEST(Causal, AgreesWithTheDefinitionsOfCcAndCcv) {
     ASSERT_TRUE(history.thin_air.empty());
     const Relation before = causal_order(history);
     const bool is_causal = causal(history, before), is_convergent = convergent(history, before);
-    ASSERT_EQ(find_causal_flaws(history, false, input.judging).flaws.empty(), is_causal);
-    ASSERT_EQ(find_causal_flaws(history, true, input.judging).flaws.empty(), is_convergent);
+    ASSERT_EQ(find_causal_flaws(history, false, input.options).flaws.empty(), is_causal);
+    ASSERT_EQ(find_causal_flaws(history, true, input.options).flaws.empty(), is_convergent);
     ++(is_convergent ? ccv : is_causal ? cc_alone : neither);
   });
   EXPECT_GT(ccv, 3'000U);
@@ -144,8 +144,8 @@ TEST(Causal, SessionsThatEndedCountLikeOthers) {
     most_sessions = std::max<size_t>(most_sessions, history.sessions);
     const Relation before = causal_order(history);
     const bool is_causal = causal(history, before);
-    ASSERT_EQ(find_causal_flaws(history, false, input.judging).flaws.empty(), is_causal);
-    ASSERT_EQ(find_causal_flaws(history, true, input.judging).flaws.empty(), convergent(history, before));
+    ASSERT_EQ(find_causal_flaws(history, false, input.options).flaws.empty(), is_causal);
+    ASSERT_EQ(find_causal_flaws(history, true, input.options).flaws.empty(), convergent(history, before));
     ++(is_causal ? good : bad);
   });
   EXPECT_GT(good, 100U);
@@ -163,7 +163,7 @@ TEST(Causal, SessionsThatEndedTakeHardlyAnyMemory) {
     s.invoke(first + i % 10, "write", "x", i).ok(first + i % 10);
     s.invoke(first + (i + 1) % 10, "read", "x").ok(first + (i + 1) % 10, i);
   }
-  Judging how;
+  CheckOptions how;
   how.only = {"causal"};
   how.memory_budget_bytes = size_t{16} << 20;
   EXPECT_EQ(judge(s.history, how).verdict, Verdict::kValid);
@@ -182,7 +182,7 @@ TEST(Causal, FlawsAreWhatTheyClaimToBe) {
     const CheckerInput input(s.history);
     const SessionHistory history(input);
     const Relation before = causal_order(history);
-    for (const CausalFlaw& flaw : find_causal_flaws(history, true, input.judging).flaws) {
+    for (const CausalFlaw& flaw : find_causal_flaws(history, true, input.options).flaws) {
       met.insert(flaw.pattern);
       const auto& steps = flaw.steps;
       const auto step = [&](size_t i) { return history.steps[steps[i]]; };

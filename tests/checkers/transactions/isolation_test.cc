@@ -50,7 +50,7 @@ class Comparison {
     }
   }
 
-  void expect(const History& history, const std::vector<Model>& holding, const Judging& how = {}) {
+  void expect(const History& history, const std::vector<Model>& holding, const CheckOptions& how = {}) {
     ++cases_;
     for (const Model& model : models_) {
       const Result result = judged_as(history, name_of(model), on_lists_, how);

@@ -1,7 +1,7 @@
 // Tests histories of transactions as the harness records them, with the promised isolation level in the header.
 #include <gtest/gtest.h>
 
-#include "checkers/judging.h"
+#include "checkers/check_options.h"
 #include "tests/checkers/scenario.h"
 
 namespace checkers {

@@ -289,7 +289,7 @@ void add_write_skew(Scenario& s, bool on_lists) {
   s.ok(901).ok(902);
 }
 
-Result judged_as(const History& history, std::string_view model, bool on_lists, Judging how) {
+Result judged_as(const History& history, std::string_view model, bool on_lists, CheckOptions how) {
   how.only = {on_lists ? "list-append" : "rw-register"};
   how.model = on_lists ? "list-append" : "multi-register";
   how.isolation = model;

@@ -42,6 +42,6 @@ void commit(Scenario& s, int64_t process, std::string_view steps, bool on_lists 
 // Adds a write skew: two concurrent transactions on fresh keys and processes.
 void add_write_skew(Scenario& s, bool on_lists = false);
 
-Result judged_as(const History& history, std::string_view model, bool on_lists = false, Judging how = {});
+Result judged_as(const History& history, std::string_view model, bool on_lists = false, CheckOptions how = {});
 
 }  // namespace checkers::transactions

@@ -30,7 +30,7 @@ struct Quorums {
   int write = 0;
 };
 
-struct Judging {
+struct CheckOptions {
   std::vector<std::string> only = {};  // the names of the checkers to run; if empty, all that fit the history
   // The data type of the keys: register, cas-register, multi-register, list-append, mutex, reentrant-mutex or kv. If
   // empty, it is inferred from the operations.

@@ -1,4 +1,4 @@
-// Infers the data type of a history's keys (its "subject") from the operations and their values. This selects the
+// Infers the data type of a history's keys from the operations and their values. This selects the
 // checkers for a history without a test record, such as one that Jepsen recorded.
 #pragma once
 
@@ -10,9 +10,9 @@
 
 namespace checkers {
 
-struct Subject {
+struct DataType {
   // "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv" (the models of
-  // Judging), "counter", "set", "queue", "unique-ids", "echo", "bank"; empty if the operations fit none of these.
+  // CheckOptions), "counter", "set", "queue", "unique-ids", "echo", "bank"; empty if the operations fit none of these.
   std::string name;
   // The reason for `name`, such as "its operations are cas, read, write". If `name` is empty, the text also names
   // options that may help.
@@ -37,12 +37,12 @@ struct Subject {
 //
 // A history need not use all operations of its row. The type's name is empty if the history has other operations, mixes
 // two rows, or has values that do not fit.
-Subject subject_of(const History& history, const std::string& model = {});
+DataType data_type_of(const History& history, const std::string& model = {});
 // The same, for a caller that already has the distinct operation names (Operations::names()).
-Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model);
+DataType data_type_of(const History& history, const std::vector<std::string_view>& names, const std::string& model);
 
 // Checks that the history has the data type `data`, which the calling checker needs. Returns an explanation if the
 // history is known to have another type, and otherwise an empty string.
-std::string other_than(std::string_view data, const History& history, const Subject& subject);
+std::string other_than(std::string_view data, const History& history, const DataType& data_type);
 
 }  // namespace checkers

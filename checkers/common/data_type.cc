@@ -1,4 +1,4 @@
-#include "checkers/subject.h"
+#include "checkers/data_type.h"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,7 @@ namespace {
 using Names = std::set<std::string_view>;
 
 struct Row {
-  std::string_view subject;
+  std::string_view data_type;
   std::vector<std::string_view> operations;
   // Unless this list is empty, the history must contain at least one of the operations listed here.
   std::vector<std::string_view> one_of = {};
@@ -50,7 +50,7 @@ std::string_view guess_by_names(const Names& seen) {
     };
     if (std::all_of(seen.begin(), seen.end(), in(row.operations)) &&
         (row.one_of.empty() || std::any_of(seen.begin(), seen.end(), in(row.one_of))))
-      return row.subject;
+      return row.data_type;
   }
   const auto writes = [](std::string_view f) { return key_value_verb(f) != KeyValueVerb::kGet; };
   const auto is_verb = [](std::string_view f) { return key_value_verb(f).has_value(); };
@@ -286,17 +286,17 @@ class Shapes {
   const History& history_;
 };
 
-// Looks at the history's values to correct or reject `subject`, the data type that was guessed from the operation
+// Looks at the history's values to correct or reject `data_type`, the data type that was guessed from the operation
 // names.
-Subject by_values(const History& history, const Names& seen, Subject subject) {
+DataType by_values(const History& history, const Names& seen, DataType data_type) {
   const Shapes shapes(history);
-  std::string& name = subject.name;
+  std::string& name = data_type.name;
   std::string unlike;
   if (seen.count("txn") > 0 ||
       std::any_of(seen.begin(), seen.end(), [&](std::string_view f) { return is_transaction(shapes.asked(f)); })) {
     const bool lists = are_on_lists(history);
     name = lists ? "list-append" : "multi-register";
-    subject.why += ", whose values are transactions";
+    data_type.why += ", whose values are transactions";
     if (const Value* step = lists ? other_step(history, {"append"}) : other_step(history, {"w", "write"}))
       unlike = fmt::format("{} is not a step of a {}", to_json(*step), name);
   } else if (name == "register" || name == "cas-register") {
@@ -305,7 +305,7 @@ Subject by_values(const History& history, const Names& seen, Subject subject) {
     unlike = shapes.unlike_mutex();
     if (unlike.empty() && taken_again_by_its_owner(history)) {
       name = "reentrant-mutex";
-      subject.why += ", and a process gets a lock again that it holds";
+      data_type.why += ", and a process gets a lock again that it holds";
     }
   } else if (name == "kv") {
     const Value& put = shapes.asked("put");
@@ -323,10 +323,10 @@ Subject by_values(const History& history, const Names& seen, Subject subject) {
   } else if (name == "unique-ids") {
     unlike = shapes.unlike_ids();
   } else if (name.empty()) {
-    subject.why += "; --checker and --model say what to look for";
+    data_type.why += "; --checker and --model say what to look for";
   }
-  if (!unlike.empty()) return {"", subject.why + ", but " + unlike};
-  return subject;
+  if (!unlike.empty()) return {"", data_type.why + ", but " + unlike};
+  return data_type;
 }
 
 // Recognizes the two kinds of history whose `txn` is not a list of reads and writes. Returns "" for all others.
@@ -342,20 +342,20 @@ std::string kafka_or_etcd(const History& history, const Names& seen) {
 }
 
 // Translates a workload's name to the name of the data type that it tests, such as "append" to "list-append".
-std::string subject_of_run(const std::string& workload) {
+std::string data_type_of_run(const std::string& workload) {
   if (workload == "append") return "list-append";
   return workload == "txn-register" ? "multi-register" : workload;
 }
 
 }  // namespace
 
-Subject subject_of(const History& history, const std::string& model) {
-  return subject_of(history, model.empty() ? operations_seen(history) : std::vector<std::string_view>(), model);
+DataType data_type_of(const History& history, const std::string& model) {
+  return data_type_of(history, model.empty() ? operations_seen(history) : std::vector<std::string_view>(), model);
 }
 
-Subject subject_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
+DataType data_type_of(const History& history, const std::vector<std::string_view>& names, const std::string& model) {
   if (!model.empty()) return {model, "the option --model says so"};
-  if (!history.test.workload.empty()) return {subject_of_run(history.test.workload), "its test record says so"};
+  if (!history.test.workload.empty()) return {data_type_of_run(history.test.workload), "its test record says so"};
   const Names seen(names.begin(), names.end());
   if (seen.empty()) return {"", "it has no operations"};
   const std::string why = "its operations are " + join(std::vector<std::string>(seen.begin(), seen.end()));
@@ -363,12 +363,12 @@ Subject subject_of(const History& history, const std::vector<std::string_view>& 
   return by_values(history, seen, {std::string(guess_by_names(seen)), why});
 }
 
-std::string other_than(std::string_view data, const History& history, const Subject& subject) {
+std::string other_than(std::string_view data, const History& history, const DataType& data_type) {
   const std::string& workload = history.test.workload;
-  const std::string is = workload.empty() ? subject.name : subject_of_run(workload);
+  const std::string is = workload.empty() ? data_type.name : data_type_of_run(workload);
   if (is.empty() || is == data) return "";
   return fmt::format("not looked at: this history is of another kind, {}{}", is,
-                     workload.empty() ? ": " + subject.why : "");
+                     workload.empty() ? ": " + data_type.why : "");
 }
 
 }  // namespace checkers
