@@ -26,6 +26,7 @@ add_library(checkers STATIC
   cluster/disk_exits.cc
   collections/echo.cc
   common/conclusions.cc
+  common/earlier_names.cc
   common/effects.cc
   common/explain.cc
   judge/judge.cc

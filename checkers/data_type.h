@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/earlier_names.h"
 #include "checkers/history.h"
 
 namespace checkers {

@@ -76,6 +76,10 @@ struct CheckerInput {
   const DataType data_type;  // the data type of the keys, as given by the caller or inferred from the operations
   const LostDisks lost_disks;
 
+  const CheckOptions& judging = options;  // earlier name
+  const Promises& terms = promises;       // earlier name
+  const DataType& subject = data_type;    // earlier name
+
   // How many operations ended after `time`; 0 without one.
   int64_t operations_after(std::optional<Nanos> time) const;
   bool starved() const { return history.lateness > kStarved; }

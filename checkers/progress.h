@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "checkers/earlier_names.h"
+
 namespace checkers {
 
 class ProgressMeter {
@@ -49,7 +51,5 @@ class ProgressMeter {
   const size_t of_;
   size_t done_ = 0, next_ = 0;
 };
-
-using Headway = ProgressMeter;  // the earlier name
 
 }  // namespace checkers

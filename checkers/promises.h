@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/earlier_names.h"
 #include "checkers/history.h"
 
 namespace checkers {

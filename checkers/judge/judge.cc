@@ -83,6 +83,7 @@ Judgement run_checkers(const CheckerInput& input) {
   }
   Judgement judgement;
   judgement.data_type = input.data_type;
+  judgement.subject = input.data_type;  // earlier name
   judgement.nemeses_left_out = input.history.test.nemeses_left_out;
   for (const Checker& checker : table_of_checkers()) {
     if (!wanted(checker, input)) continue;

@@ -43,6 +43,8 @@ add_executable(checkers_test
   common/looks_test.cc
   collections/log_test.cc
   collections/kafka_test.cc)
+# This file must see only the headers that it includes.
+set_source_files_properties(earlier_names_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)

@@ -7,6 +7,8 @@
 
 #include "checkers/headway.h"
 #include "checkers/history_file.h"
+#include "checkers/judging.h"
+#include "checkers/subject.h"
 #include "checkers/trial.h"
 
 namespace checkers {
@@ -20,6 +22,23 @@ TEST(EarlierNames, HeadwayReportsProgress) {
   EXPECT_TRUE(headway.advance(3));
   headway.tell(7);
   EXPECT_EQ(reported, (std::vector<size_t>{0, 3, 7}));
+}
+
+TEST(EarlierNames, OfMembersShowTheSameValues) {
+  std::istringstream in(R"({"type":"invoke","process":0,"f":"generate","value":null})");
+  const History history = read_history(in).value();
+  const Trial trial(history, Judging{.quorums = Quorums{5, 3, 3}});
+  const Judging& judging = trial.judging;
+  const Terms& terms = trial.terms;
+  const Subject& subject = trial.subject;
+  EXPECT_EQ(Terms(settings_of(history, judging)).replicas, 5);
+  EXPECT_EQ(terms.replicas, 5);
+  EXPECT_EQ(subject.name, "unique-ids");
+  EXPECT_EQ(subject_of(history).name, "unique-ids");
+  EXPECT_EQ(subject_of(history, trial.operations.names(), {}).name, "unique-ids");
+  Judgement judgement;
+  judgement = judge(history, judging);
+  EXPECT_EQ(judgement.subject.name, "unique-ids");
 }
 
 TEST(EarlierNames, TrialDeclaresTheCheckersThatProgramsCallDirectly) {
