@@ -83,7 +83,7 @@ class ListLook {
       } else if (!is_committed(version, place)) {
         const uint32_t step = step_of(longest.reader, key, length);
         found_.push_back(forbidden_read(steps_, AnomalyKind::kG1a, step, longest.reader, version));
-        if (found_.back().anomaly == AnomalyKind::kG1a) failed = version;
+        if (found_.back().kind == AnomalyKind::kG1a) failed = version;
       } else {
         if (failed != kNone) odd(AnomalyKind::kDirtyUpdate, writer(std::exchange(failed, kNone)), writer(version));
         if (installed != kNone && writer(installed) != writer(version))
