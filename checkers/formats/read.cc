@@ -109,7 +109,7 @@ const Known* format_for(const std::string& format, std::string_view head) {
   return nullptr;
 }
 
-tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how) {
+tl::expected<PackedHistory, ReadError> parse_as(const Known* known, TextInput& text, const Reading& how) {
   const std::string_view head = text.head();
   if (head.find_first_not_of(kWhitespace) == std::string_view::npos)
     return tl::unexpected(ReadError{1, 1, "expected a history, found nothing"});
@@ -131,6 +131,13 @@ tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& te
     history.error().reason = clipped(std::move(history.error().reason));
   }
   return history;
+}
+
+// To a parser, a stream that has failed looks like a shorter file.
+tl::expected<PackedHistory, ReadError> read_as(const Known* known, TextInput& text, const Reading& how) {
+  auto history = parse_as(known, text, how);
+  if (text.failure().empty()) return history;
+  return tl::unexpected(ReadError{1, 1, "cannot read it to its end: " + text.failure()});
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include "checkers/formats/text_input.h"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <istream>
 #include <sstream>
 
@@ -28,7 +30,9 @@ void TextInput::fill(size_t bytes) {
   while (held_.size() < bytes && in_) {
     const size_t before = held_.size();
     held_.resize(bytes);
+    errno = 0;
     in_.read(held_.data() + before, static_cast<std::streamsize>(bytes - before));
+    if (in_.bad()) failure_ = std::strerror(errno != 0 ? errno : EIO);
     held_.resize(before + static_cast<size_t>(in_.gcount()));
     if (!begun_) begin();
     if (encoding_ != Encoding::kUtf8) {

@@ -22,6 +22,8 @@ class TextInput {
   void fetch_ahead();
   // The approximate number of bytes still to be read, or 0 if the stream does not know.
   size_t size();
+  // Why the stream broke off before its end, or an empty string.
+  const std::string& failure() const { return failure_; }
 
   static constexpr size_t kBlock = size_t{8} << 20;
 
@@ -36,6 +38,7 @@ class TextInput {
   std::istream& in_;
   std::string held_;  // text that was read but not yet returned
   std::string cut_;   // UTF-16: the beginning of a character whose rest was not read yet
+  std::string failure_;
   Encoding encoding_ = Encoding::kUtf8;
   bool ends_lines_with_returns_ = false;  // lines end in '\r' alone, as some spreadsheets write them
   bool begun_ = false;

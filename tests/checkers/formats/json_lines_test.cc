@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <cerrno>
 #include <sstream>
 
 #include "checkers/formats/text_input.h"
@@ -14,6 +15,20 @@ namespace {
 const std::string kTest = "{\"type\":\"test\",\"version\":1}\n";
 const std::string kInvoke = R"({"type":"invoke","index":0,"time":1,"process":0,"f":"read","key":"k","value":null})"
                             "\n";
+
+TEST(HistoryFile, IsRefusedWithTheSystemsReasonIfItsStreamFails) {
+  struct FailsAtItsEnd : std::stringbuf {
+    using std::stringbuf::basic_stringbuf;
+    int_type underflow() override {
+      errno = ESTALE;
+      throw std::ios::failure("as a file's buffer does");
+    }
+  } buffer(kInvoke + std::string(100'000, '\n'));
+  std::istream in(&buffer);
+  const auto history = read_history(in);
+  ASSERT_FALSE(history);
+  EXPECT_EQ(history.error().reason, "cannot read it to its end: Stale file handle");
+}
 
 TEST(HistoryFile, EverythingThatARunRecordsComesBack) {
   Scenario s("cart", "strict");
