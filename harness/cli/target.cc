@@ -13,6 +13,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/results.h"
 #include "harness/report/terminal.h"
+#include "harness/report/wording.h"
 #include "harness/run/leader_aim.h"
 #include "harness/run/node_log.h"
 #include "harness/session/real_testbed.h"
@@ -223,7 +224,8 @@ class TargetCheck {
       for (const checkers::Result& result : checkers::judge(*history, {.step_model = model}).results) {
         if (result.verdict != checkers::Verdict::kInvalid) continue;
         return trouble(kBadArguments,
-                       fmt::format("{}: without any fault {} is violated. {}", settings.workload, result.checker,
+                       fmt::format("{}: without any fault {} is violated. {}", settings.workload,
+                                   shown_name(result.checker, history->test),
                                    result.witnesses.empty() ? result.summary : result.witnesses.front().explanation));
       }
       if (model && !model->failure().empty()) return trouble(kBadArguments, "[model] command: " + model->failure());

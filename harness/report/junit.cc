@@ -37,7 +37,9 @@ std::vector<JunitCase> cases_of(const JunitSuite& suite) {
   if (suite.results.is_null()) return {{"run", "unknown", suite.error}};
   std::vector<JunitCase> cases;
   for (const Value& result : suite.results["results"].list()) {
-    JunitCase each{shown_name(result["checker"].string(), suite.test), result["verdict"].string(),
+    // CI servers follow a case by its name, so the released names stay.
+    const std::string& checker = result["checker"].string();
+    JunitCase each{checker == "siblings" ? shown_name(checker, suite.test) : checker, result["verdict"].string(),
                    result["summary"].string()};
     for (const Value& witness : result["witnesses"].list())
       each.proof += fmt::format("{}: {}\n\n", witness["anomaly"].string(), witness["explanation"].string());

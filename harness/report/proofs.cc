@@ -6,6 +6,7 @@
 
 #include "checkers/history_file.h"
 #include "harness/base/duration.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -32,13 +33,14 @@ void print_event(Terminal& terminal, const Event& event) {
 
 void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, const checkers::History& history) {
   for (const checkers::Result& result : judgement.results) {
+    const std::string name = shown_name(result.checker, history.test);
     int64_t number = 0;
     for (const checkers::Witness& witness : result.witnesses) {
       terminal.print_line("");
       terminal.print_line(terminal.paint(
           Colour::kBold,
           fmt::format("Proof {} of {} by {}: {}", ++number, with_commas(static_cast<int64_t>(result.witnesses.size())),
-                      result.checker, witness.anomaly)));
+                      name, witness.anomaly)));
       if (!witness.key.empty()) terminal.print_line("     key " + wrap(on_one_line(witness.key), 9, terminal.width()));
       terminal.print_line("     " + wrap(witness.explanation, 5, terminal.width()));
       std::vector<int64_t> indices = witness.events;
@@ -49,7 +51,7 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
     }
     if (const int64_t more = result.violations - static_cast<int64_t>(result.witnesses.size());
         more > 0 && !result.witnesses.empty())
-      terminal.print_line(fmt::format("\n     {} found {} more of the kind", result.checker, with_commas(more)));
+      terminal.print_line(fmt::format("\n     {} found {} more of the kind", name, with_commas(more)));
   }
 }
 

@@ -30,6 +30,7 @@ int64_t allowed_count(const checkers::Result& result, const KindOfLoss& kind) {
 }  // namespace
 
 std::string shown_name(const std::string& checker, const checkers::TestInfo& test) {
+  if (checker == "quorum-reads" && (test.guarantees || test.has("black-box"))) return "fresh-reads";
   // If the history names no workload, assume that the store keeps siblings (concurrent versions).
   const bool has_siblings = test.workload.empty() || test.has("contexts");
   return checker == "siblings" && !has_siblings ? "values" : checker;

@@ -10,6 +10,7 @@ namespace harness {
 
 // Returns the name to display for a checker. The checker `siblings` is displayed as `values` if the store keeps no
 // siblings (concurrent versions), because it then only looks for values that nobody wrote.
+// `quorum-reads` is displayed as `fresh-reads` for a store that declares its guarantees, and may have no quorums.
 std::string shown_name(const std::string& checker, const checkers::TestInfo& test);
 
 // Returns true if the checker found lost writes or resurrected items, but the settings of the run allow them.

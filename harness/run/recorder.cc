@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "checkers/history_file.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 
@@ -146,7 +147,7 @@ void Recorder::note_live() {
   live_.judged = judge_->judged();
   live_.remembered = std::max(live_.remembered, judge_->remembered());
   if (live_.violation || judge_->failed_checker() == nullptr) return;
-  live_.failed_checker = judge_->failed_checker()->name();
+  live_.failed_checker = shown_name(judge_->failed_checker()->name(), history_.test);
   live_.violation = judge_->failed_checker()->violation();
 }
 

@@ -153,7 +153,8 @@ std::string report_json(const History& history, const checkers::Judgement& judge
   }
   report.set("losses", losses);
   report.set("lossy_checkers", std::move(lossy_checkers));
-  report.set("names", Map{{"siblings", shown_name("siblings", history.test)}});
+  report.set("names", Map{{"siblings", shown_name("siblings", history.test)},
+                          {"quorum-reads", shown_name("quorum-reads", history.test)}});
   report.set("notes", strings_of(facts.notes));
   report.set("facts", std::move(lines));
   report.set("schedule", facts.schedule);

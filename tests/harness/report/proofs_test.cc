@@ -33,6 +33,16 @@ bool shows_event(const std::string& proof, int64_t index) {
          proof.find("     " + number + "  nemesis ") != std::string::npos;
 }
 
+TEST(Proofs, SpeakOfQuorumsOnlyToAStoreThatHasThem) {
+  checkers::Judgement judgement;
+  judgement.results.emplace_back().checker = "quorum-reads";
+  judgement.results.back().witnesses.emplace_back();
+  checkers::History history;
+  EXPECT_NE(printed(judgement, history).find("by quorum-reads"), std::string::npos);
+  history.test.guarantees = checkers::Guarantees{};
+  EXPECT_NE(printed(judgement, history).find("by fresh-reads"), std::string::npos);
+}
+
 TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
   std::set<std::string> shown;
   for (const auto& entry : std::filesystem::directory_iterator(HISTORIES_DIR "/bad")) {
