@@ -10,6 +10,7 @@
 #include <set>
 
 #include "checkers/history_file.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 namespace {
@@ -59,7 +60,8 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     ASSERT_EQ(judgement.verdict, checkers::Verdict::kInvalid);
     const std::string proof = printed(judgement, *history);
     for (const checkers::Witness& witness : judgement.results.at(0).witnesses) {
-      EXPECT_NE(proof.find(" by " + checker + ": " + witness.anomaly), std::string::npos) << proof;
+      EXPECT_NE(proof.find(" by " + shown_name(checker, history->test) + ": " + witness.anomaly), std::string::npos)
+          << proof;
       EXPECT_NE(proof.find(witness.explanation.substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
       // The evidence for a violation must cite operations or replicas.
