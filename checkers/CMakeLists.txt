@@ -26,6 +26,7 @@ add_library(checkers STATIC
   cluster/disk_exits.cc
   collections/echo.cc
   common/conclusions.cc
+  common/earlier_names.cc
   common/effects.cc
   common/explain.cc
   judge/judge.cc
@@ -80,7 +81,7 @@ add_library(checkers STATIC
   sessions/write_order.cc
   registers/siblings.cc
   cluster/stats.cc
-  common/subject.cc
+  common/data_type.cc
   common/sweep.cc
   transactions/account.cc
   transactions/chains.cc
@@ -104,6 +105,7 @@ add_library(checkers STATIC
   replicas/holders.cc
   replicas/routing.cc
   judge/coverage.cc
+  judge/doubts.cc
   durability/bank_end.cc
   durability/durability.cc
   durability/key_ends.cc

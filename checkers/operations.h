@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/check_options.h"
 #include "checkers/history.h"
-#include "checkers/judging.h"
 
 namespace checkers {
 
@@ -59,8 +59,8 @@ struct Operation {
 };
 
 // Returns the settings by which a history is checked: those recorded in the history or, if it has none, those in
-// `judging`.
-TestInfo settings_of(const History& history, const Judging& judging);
+// `options`.
+TestInfo settings_of(const History& history, const CheckOptions& options);
 
 // The quorums and the mode for operations that do not specify their own. A store that declares its guarantees counts as
 // a single replica, which is read strictly unless its reads may be stale.
@@ -84,8 +84,8 @@ struct KeyOperations {
 
 class Operations {
  public:
-  // If `judging` asks to stop, the result holds only the operations read so far.
-  explicit Operations(const History& history, const Judging& judging = {});
+  // If `options` asks to stop, the result holds only the operations read so far.
+  explicit Operations(const History& history, const CheckOptions& options = {});
   Operations(const Operations&) = delete;  // a copy's by_key() would point into the original
   Operations& operator=(const Operations&) = delete;
 
@@ -94,6 +94,7 @@ class Operations {
   uint32_t clients() const { return clients_; }                          // the number of processes
   const std::vector<std::string_view>& names() const { return names_; }  // the distinct values of f: read, write …
   const std::vector<const Event*>& faults() const { return faults_; }    // the events of the nemesis
+  const Event* last_record(std::string_view f) const;                    // the last of them named `f`, or null
 
  private:
   uint32_t number_of(std::string_view name);

@@ -5,12 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "checkers/earlier_names.h"
 #include "checkers/history.h"
 
 namespace checkers {
 
-struct Terms {
-  explicit Terms(const TestInfo& test);
+struct Promises {
+  explicit Promises(const TestInfo& test);
 
   // As the store declares them, or derived from Dynamo's settings. No checker reads those settings for another store.
   Guarantees guarantees;

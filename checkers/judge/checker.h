@@ -1,4 +1,8 @@
-// One row of the table of checkers. A new checker is one source file and one row in all.cc.
+// One row of the table of checkers. A new checker is one source file and one row in all.cc:
+//
+//   {.info = {"echo", "each answer is what was sent"}, .workloads = {"echo"}, .check = check_echo},
+//
+// docs/write-a-checker.md builds a whole one.
 #pragma once
 
 #include <string_view>
@@ -13,7 +17,7 @@ namespace checkers {
 inline constexpr std::string_view kElsewhere = "-";
 // The workloads whose data is stored on replicas and can be read back.
 inline constexpr std::string_view kStored[] = {"cart", "counter", "register", "set"};
-inline constexpr std::string_view kAny = "*";  // a wildcard for Checker::subjects: matches every data type
+inline constexpr std::string_view kAny = "*";  // a wildcard for Checker::data_types: matches every data type
 
 struct Checker {
   CheckerInfo info;
@@ -21,10 +25,10 @@ struct Checker {
   // checker must then reach a verdict on every workload.
   std::vector<std::string_view> workloads = {};
   Result (*check)(const CheckerInput&) = nullptr;
-  // The data types (subject.h) for which the checker judges imported histories.
-  std::vector<std::string_view> subjects = {};
-  std::string_view mode = {};  // "lin" if the checker judges only runs of linearizable stores
-  bool only_by_name = false;   // the checker runs only if the user names it
+  // The data types (data_type.h) for which the checker judges imported histories.
+  std::vector<std::string_view> data_types = {};
+  bool only_linearizable = false;  // the checker judges only runs of linearizable stores
+  bool only_by_name = false;       // the checker runs only if the user names it
   // Says whether the history has anything for the checker to judge. If not, the checker runs only if the user names it.
   bool (*has_material)(const CheckerInput&) = nullptr;
   // True if the checker needs only a single pass over a register history (CheckerInput::sweep). Such a checker can run

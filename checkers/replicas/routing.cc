@@ -60,10 +60,7 @@ std::set<std::string> without_disks(const CheckerInput& input) {
 
 }  // namespace
 
-bool has_routing_tables(const CheckerInput& input) {
-  const auto& records = input.operations.faults();
-  return std::any_of(records.begin(), records.end(), [](const Event* event) { return event->f == kTableRecord; });
-}
+bool has_routing_tables(const CheckerInput& input) { return input.operations.last_record(kTableRecord) != nullptr; }
 
 Result check_routing(const CheckerInput& input) {
   Result result = result_of("routing",
@@ -84,7 +81,7 @@ Result check_routing(const CheckerInput& input) {
       });
     }
     const auto before = last.find(table.node);
-    const bool keeps_disk = !input.terms.kill_loses_disk && forgetful.count(table.node) == 0;
+    const bool keeps_disk = !input.promises.kill_loses_disk && forgetful.count(table.node) == 0;
     if (before != last.end() && keeps_disk && table.epoch < before->second.epoch) {
       findings.add([&, &newer = before->second] {
         return witness_of("epoch went back", newer, table,

@@ -15,6 +15,7 @@ add_executable(checkers_test
   formats/json_test.cc
   formats/log_test.cc
   formats/property_test.cc
+  formats/rows_test.cc
   from_elsewhere_test.cc
   jepsen_cases_test.cc
   judge/judge_test.cc
@@ -37,11 +38,13 @@ add_executable(checkers_test
   sessions/shared_clocks_test.cc
   collections/set_property_test.cc
   registers/siblings_property_test.cc
-  common/subject_test.cc
+  common/data_type_test.cc
   base/value_test.cc
   common/looks_test.cc
   collections/log_test.cc
   collections/kafka_test.cc)
+# This file must see only the headers that it includes.
+set_source_files_properties(earlier_names_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_compile_definitions(checkers_test PRIVATE HISTORIES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/histories"
   CORPUS_DIR="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 target_link_libraries(checkers_test PRIVATE checkers nlohmann_json::nlohmann_json rapidcheck rapidcheck_gtest GTest::gtest_main)

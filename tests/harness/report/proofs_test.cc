@@ -10,6 +10,7 @@
 #include <set>
 
 #include "checkers/history_file.h"
+#include "harness/report/wording.h"
 
 namespace harness {
 namespace {
@@ -33,6 +34,16 @@ bool shows_event(const std::string& proof, int64_t index) {
          proof.find("     " + number + "  nemesis ") != std::string::npos;
 }
 
+TEST(Proofs, SpeakOfQuorumsOnlyToAStoreThatHasThem) {
+  checkers::Judgement judgement;
+  judgement.results.emplace_back().checker = "quorum-reads";
+  judgement.results.back().witnesses.emplace_back();
+  checkers::History history;
+  EXPECT_NE(printed(judgement, history).find("by quorum-reads"), std::string::npos);
+  history.test.guarantees = checkers::Guarantees{};
+  EXPECT_NE(printed(judgement, history).find("by fresh-reads"), std::string::npos);
+}
+
 TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
   std::set<std::string> shown;
   for (const auto& entry : std::filesystem::directory_iterator(HISTORIES_DIR "/bad")) {
@@ -49,7 +60,8 @@ TEST(Proofs, EveryCheckerThatRejectsShowsTheLinesThatContradictEachOther) {
     ASSERT_EQ(judgement.verdict, checkers::Verdict::kInvalid);
     const std::string proof = printed(judgement, *history);
     for (const checkers::Witness& witness : judgement.results.at(0).witnesses) {
-      EXPECT_NE(proof.find(" by " + checker + ": " + witness.anomaly), std::string::npos) << proof;
+      EXPECT_NE(proof.find(" by " + shown_name(checker, history->test) + ": " + witness.anomaly), std::string::npos)
+          << proof;
       EXPECT_NE(proof.find(witness.explanation.substr(0, 40)), std::string::npos) << proof;
       for (const int64_t index : witness.events) EXPECT_TRUE(shows_event(proof, index)) << index << "\n" << proof;
       // The evidence for a violation must cite operations or replicas.
