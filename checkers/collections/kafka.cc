@@ -164,6 +164,14 @@ Result check_kafka(const CheckerInput& input) {
   }
   if (const int64_t others = findings.count() - lost; others > 0)
     result.summary += "; " + count(others, "contradiction") + " about offsets";
+  if (!logs.cycle.empty()) {
+    result.summary += "; transactions poll each other's messages";
+    findings.add([&] {
+      return make_witness("G1c", logs.cycle,
+                          "Each of these transactions polls a message that the next one sends, and the last one a "
+                          "message of the first. So one of them saw a message that was not committed yet.");
+    });
+  }
   result.conclude({"messages that had to be polled", judged});
   result.leave_out(LostDisks::kLateOperations, input.operations_after(killed));
   result.leave_out("messages that were polled once, and are gone at the end", dropped);

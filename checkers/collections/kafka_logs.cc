@@ -64,6 +64,7 @@ class JepsenKafka {
     for (const Operation& operation : operations_) {
       if (has_kafka_steps(operation)) add_sends(operation);
     }
+    find_cycle();
   }
 
  private:
@@ -143,22 +144,54 @@ class JepsenKafka {
       const Value& answer = i < answered.size() && is_send(answered[i].list()) ? answered[i].list()[2] : step[2];
       if (answer != step[2] && has_offset(answer)) offset = answer.list()[0].integer();
       committed = committed || (!operation.failed() && polled_.contains(message));
-      if (!sent_.insert(message).second)
+      if (!senders_.emplace(message, &operation).second)
         logs_.obstacle = fmt::format("{} is sent to the log \"{}\" twice", excerpt(message.second), message.first);
     }
     if (committed && !sends.empty() && sends.size() < asked.size())
-      ++logs_.left_out["cycles among transactions that both send and poll"];
+      ++logs_.left_out["cycles through the order of offsets; transactions that send and poll"];
     for (const auto& [message, offset] : sends)
       logs_.by_key[message.first].appends.push_back(
           {&operation, message.second, committed && (operation.ok() || offset || polled_.contains(message)),
            committed ? offset : std::nullopt});
   }
 
+  // A depth-first search from polls to the senders of their messages, which uses up each edge that it follows.
+  void find_cycle() {
+    std::map<const Operation*, std::set<const Operation*>> sources;
+    for (const auto& [key, log] : logs_.by_key) {
+      for (const LogHistory::Read& poll : log.reads) {
+        if (!poll.operation->ok() || poll.operation->f() != "txn") continue;
+        for (const auto& entry : poll.entries) {
+          const auto sent = senders_.find({key, entry.second});
+          if (sent != senders_.end() && sent->second != poll.operation) sources[poll.operation].insert(sent->second);
+        }
+      }
+    }
+    std::vector<const Operation*>& path = logs_.cycle;
+    std::set<const Operation*> on_path;
+    while (!sources.empty() || !path.empty()) {
+      const Operation* next = path.empty() ? sources.begin()->first : nullptr;
+      if (next == nullptr) {
+        std::set<const Operation*>& left = sources[path.back()];
+        if (left.empty()) {
+          sources.erase(path.back());
+          on_path.erase(path.back());
+          path.pop_back();
+          continue;
+        }
+        next = left.extract(left.begin()).value();
+      }
+      if (!on_path.insert(next).second) return (void)path.erase(path.begin(), std::ranges::find(path, next));
+      path.push_back(next);
+    }
+  }
+
   const std::vector<Operation>& operations_;
   KafkaLogs& logs_;
   bool subscribes_ = false;
   std::map<uint32_t, std::map<std::string, int64_t>> positions_;  // by process and log, the last offset polled
-  std::set<Message> sent_, polled_;
+  std::map<Message, const Operation*> senders_;
+  std::set<Message> polled_;
 };
 
 }  // namespace

@@ -24,6 +24,7 @@ struct KafkaLog : LogHistory {
 
 struct KafkaLogs {
   std::map<std::string, KafkaLog> by_key;
+  std::vector<const Operation*> cycle;  // committed transactions; each polls a message of the next. Empty if none do
   bool of_jepsen = false;
   std::string obstacle;  // why the history cannot be judged, or empty
   std::map<std::string, int64_t> left_out;

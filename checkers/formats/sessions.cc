@@ -115,6 +115,12 @@ bool read_dbcop_transaction(const Value& written, SessionTransaction& transactio
   const Value& committed = written[written["success"].is_null() ? "committed" : "success"];
   if (!committed.boolean()) transaction.outcome = EventType::kFail;
   for (const Value& event : written["events"].list()) {
+    if (const List& compact = event.list(); compact.size() == 3) {  // ["w", variable, version]
+      const bool sets = compact[0] == Value("w") && !compact[2].is_null();
+      if (!sets && compact[0] != Value("r")) return false;
+      transaction.steps.push_back({sets, compact[1], compact[2]});
+      continue;
+    }
     const bool older = event["write"].is_bool() && event["success"].is_bool();
     const bool writes = event["write"].boolean() || event["Write"].is_map();
     const Value& access = older ? event : event[writes ? "Write" : "Read"];
@@ -179,13 +185,13 @@ auto dbcop_reader(std::string_view head) -> decltype(&dbcop_text) {
   if (head.size() > 48 && head.substr(12, 4) == kHighHalf && head.substr(44, 4) == kHighHalf && head[40] != 0)
     return dbcop_bincode;
   JsonReader in(head);
-  while (in.skip('/') && in.skip('/')) in.back_to(std::min(head.find('\n', in.offset()), head.size()));
+  while (in.skip('-') || (in.skip('/') && in.skip('/')))
+    in.back_to(std::min(head.find('\n', in.offset()), head.size()));
   std::string_view name;
+  const auto has = [head](const char* text) { return head.find(text) != std::string_view::npos; };
   const bool wrapped = in.skip('{'), listed = !wrapped && in.skip('[');
   if (wrapped ? in.string(name) && (name == "params" || name == "data") : listed && in.skip('['))
-    return head.find("\"events\"") != std::string_view::npos && head.find("\"variable\"") != std::string_view::npos
-               ? dbcop_json
-               : nullptr;
+    return has("\"events\"") && (has("\"variable\"") || has("\"committed\"")) ? dbcop_json : nullptr;
   SessionStep step;
   return listed && read_dbcop_step(head, in, step) ? dbcop_text : nullptr;
 }

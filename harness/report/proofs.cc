@@ -51,7 +51,7 @@ void print_proofs(Terminal& terminal, const checkers::Judgement& judgement, cons
     }
     if (const int64_t more = result.violations - static_cast<int64_t>(result.witnesses.size());
         more > 0 && !result.witnesses.empty())
-      terminal.print_line(fmt::format("\n     {} found {} more of the kind", name, with_commas(more)));
+      terminal.print_line(fmt::format("\n     {} found {} more", name, with_commas(more)));
   }
 }
 

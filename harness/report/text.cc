@@ -129,7 +129,7 @@ void print_witnesses(Terminal& terminal, const checkers::Result& result, const s
     terminal.print_line("     " + wrap(witness.explanation, 5, width));
   }
   const int64_t more = std::max(result.violations, static_cast<int64_t>(result.witnesses.size())) - number;
-  if (more > 0) terminal.print_line(fmt::format("\n  and {} more of the kind", with_commas(more)));
+  if (more > 0) terminal.print_line(fmt::format("\n  and {} more", with_commas(more)));
 }
 
 // Prints the overall verdict. If a valid run lost data, prints the loss instead of a green tick.

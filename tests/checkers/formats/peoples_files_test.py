@@ -132,6 +132,7 @@ def session_forms(sessions: list[list[list[tuple[str, int, int]]]]) -> list[str 
                        for s in sessions),
         json.dumps([[{"events": [{"Write" if f == "w" else "Read": {"variable": k, "version": v or None}} for f, k, v in t],
                       "committed": True} for t in s] for s in sessions]),
+        json.dumps([[{"events": [[f, k, v or None] for f, k, v in t], "committed": True} for t in s] for s in sessions]),
         bytes(40) + 3 * counted([b"x"]) + counted([counted([
             counted([struct.pack("<?QQ?", f == "w", k, v, True) for f, k, v in t]) + b"\1" for t in s]) for s in sessions]),
         {f"T{i}.log": b"".join(b"S" + bytes(8) + b"".join(cobra(*step) for step in t) + b"C" + bytes(8) for t in s)
@@ -156,7 +157,7 @@ class Sessions(Case):
 
     def test_aborted_writes_must_not_be_read(self) -> None:
         self.expect(INVALID, "w(1,1,0,-1)\nr(1,1,1,0)\n", "G1a")
-        self.expect(INVALID, "// two sessions\n[x:=1]!\n-\n[x==1]\n", "G1a")
+        self.expect(INVALID, "// two sessions\n---\n[x:=1]!\n-\n[x==1]\n", "G1a")
 
     def test_files_that_break_off_are_refused(self) -> None:
         for form in session_forms([[[("w", 1, 1)]]]):
@@ -194,6 +195,13 @@ class Kafka(Case):
                 (UNKNOWN, send(0) + send(0) + poll(0), "twice"),
                 (INVALID, operation("txn", [["send", 9, 0], ["poll"]], [["send", 9, [0, 0]], ["poll", {9: [[0, 0]]}]]), "own")):
             self.expect(code, history, says)
+
+    def test_transactions_may_poll_each_other_in_a_chain_but_not_in_a_circle(self) -> None:
+        for code, last_polls, says in ((VALID, {}, ""), (INVALID, {1: [[0, 0]]}, "G1c")):
+            events = [operation("txn", [["send", key, 0], ["poll"]], [["send", key, [0, 0]], ["poll", polled]], process=key)
+                      .splitlines(True) for key, polled in ((1, {2: [[0, 0]]}), (2, {3: [[0, 0]]}), (3, last_polls))]
+            at_once = "".join(pair[side] for side in (0, 1) for pair in events)
+            self.expect(code, at_once + operation("poll", [["poll"]], [["poll", {1: [[0, 0]]}]]), says)
 
     def test_time_grows_with_the_log(self) -> None:
         def seconds(messages: int) -> float:
