@@ -309,7 +309,10 @@ DataType by_values(const History& history, const Names& seen, DataType data_type
     }
   } else if (name == "kv") {
     const Value& put = shapes.asked("put");
-    if (seen.size() == seen.count("get") + seen.count("put") && !put.is_null() && !put.is_string()) name = "register";
+    // Only the model of key-value stores knows this word for a missing key.
+    const bool plain = shapes.answered("get").string() != "ErrNoKey";
+    if (plain && seen.size() == seen.count("get") + seen.count("put") && !put.is_null() && !put.is_string())
+      name = "register";
     if (name == "register" || asks_for_something(shapes.asked("get"))) unlike = shapes.unlike_register("get", "put");
   } else if (name == "set" && shapes.asked("add").is_int() && shapes.answered("read").is_int()) {
     name = "counter";

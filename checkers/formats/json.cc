@@ -227,6 +227,7 @@ bool JsonReader::number(Value& out) {
   const double real = nearest_double(text);
   if (std::isinf(real)) return fail(fmt::format("number {} is out of range", text));
   out = whole ? Value(Notation{Notation::Kind::kNumber, std::string(text) + "N", Value(real), {}}) : Value(real);
+  if (in_data_ && std::abs(real) < 0x1p53 && std::floor(real) == real) out = static_cast<int64_t>(real);
   next_ = p;
   return true;
 }

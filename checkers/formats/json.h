@@ -32,6 +32,7 @@ class JsonReader {
   // Each of the following functions reads one item, and returns false if something else comes next in the text. After a
   // failure, reason() says what was expected, and column() says where.
   bool read(Value& out);                 // reads any value
+  bool read_data(Value& out);            // the same, but 1.0 becomes 1: JSON has one kind of number
   bool string(std::string_view& out);    // for a string with escapes, `out` is valid only until the next call
   bool integer(int64_t& out);            // reads an integer of at most 64 bits
   bool expect(char c);                   // skips whitespace, then consumes `c`
@@ -85,10 +86,18 @@ class JsonReader {
   Repeats* const repeats_;
   std::string decoded_;  // holds the decoded form of a string that had escapes
   std::string reason_;
+  bool in_data_ = false;  // inside of read_data()
 };
 
 // Returns the value that `text` holds. Returns nothing if the text is not JSON, or has more after the value.
 std::optional<Value> parse_json(std::string_view text);
+
+inline bool JsonReader::read_data(Value& out) {
+  in_data_ = true;
+  const bool good = read(out);
+  in_data_ = false;
+  return good;
+}
 
 inline bool JsonReader::expect(char c) { return skip(c) || expected(c); }
 

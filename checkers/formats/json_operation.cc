@@ -70,7 +70,7 @@ bool JsonOperation::read_field(JsonReader& json, Field field, Event& event) {
     case kKey:
       return read_key(json, event);
     case kValue:
-      return json.read(event.value);
+      return json.read_data(event.value);
     case kRest:
       return json.read(rest_.back().second);
   }

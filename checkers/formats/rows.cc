@@ -57,13 +57,6 @@ std::string as_name(const Value& value) {
   return value.is_string() || value.is_null() ? value.string() : to_json(value);
 }
 
-// A data frame writes the integers of a column with gaps as 1.0.
-Value whole_as_integer(const Value& value) {
-  const bool whole =
-      value.is_double() && std::abs(value.number()) < 0x1p53 && std::floor(value.number()) == value.number();
-  return whole ? Value(static_cast<int64_t>(value.number())) : value;
-}
-
 std::optional<EventType> outcome_named(const Value& written) {
   const std::string word = folded(written.string());
   if (is_word_of(word, " ok success succeeded done completed committed ")) return EventType::kOk;
@@ -109,7 +102,6 @@ std::optional<ReadError> RowHistory::add(const Map& row, int64_t line) {
   interval.line = line;
   interval.outcome = EventType::kOk;
   read_call(row, interval);
-  for (Value* value : {&interval.invocation.value, &interval.output}) *value = whole_as_integer(*value);
   for (const std::string& why : {read_outcome(row, interval), read_times(row, interval)}) {
     if (!why.empty()) return ReadError{line, 1, why};
   }
@@ -182,7 +174,7 @@ void RowHistory::open_structs(Interval& interval) {
 
 // An error does not say whether the operation took effect.
 void RowHistory::note_error(const Value& error, Interval& interval) {
-  if (says_nothing(error) || is_word_of(folded(as_name(whole_as_integer(error))), " ok nil none false 0 ")) return;
+  if (says_nothing(error) || is_word_of(folded(as_name(error)), " ok nil none false 0 ")) return;
   interval.fields.set("error", error);
   interval.outcome = EventType::kInfo;
 }
@@ -245,7 +237,7 @@ std::optional<ReadError> RowHistory::add_json(std::string_view text) {
     if (json.peek() != '{') return error("expected a JSON object");
     // A row that broke off is not left out as a last event is: others may have seen what its operation did.
     Value row;
-    if (!json.read(row)) return error(json.reason());
+    if (!json.read_data(row)) return error(json.reason());
     if (auto bad = add(row.map(), line)) return error_in(text, counted, std::move(bad->reason));
   }
   return in_array ? std::optional(error("expected ']', found the end of the file")) : std::nullopt;

@@ -30,6 +30,11 @@ TEST(HistoryFile, IsRefusedWithTheSystemsReasonIfItsStreamFails) {
   EXPECT_EQ(history.error().reason, "cannot read it to its end: Stale file handle");
 }
 
+TEST(HistoryFile, HasOneKindOfNumberInItsValues) {
+  const auto history = read(R"({"type":"invoke","process":0,"f":"write","key":"k","value":[1.0,1e2,1.5,1e30]})");
+  EXPECT_EQ(history.value().events[0].value, Value(List{1, 100, 1.5, 1e30}));
+}
+
 TEST(HistoryFile, EverythingThatARunRecordsComesBack) {
   Scenario s("cart", "strict");
   s.history.test.seed = 18'000'000'000'000'000'000u;  // above 2^63

@@ -20,6 +20,17 @@ TEST(Rows, WithTheErrorCodeZeroOfADataFrameAreAcknowledged) {
             EventType::kOk);
 }
 
+TEST(Rows, MayBeginWithAMissingKeyOfAVersionedStore) {
+  const auto ending_with = [](const std::string& value) {
+    return verdict_on_rows(R"({"f":"get","output":"ErrNoKey","start":1,"end":2}
+{"f":"put","input":{"value":"a","version":0},"output":"OK","start":3,"end":4}
+{"f":"get","start":5,"end":6,"output":)" +
+                           value + "}");
+  };
+  EXPECT_EQ(ending_with(R"({"value":"a","version":1})"), Verdict::kValid);
+  EXPECT_EQ(ending_with(R"("ErrNoKey")"), Verdict::kInvalid);
+}
+
 TEST(Rows, ThatTellOfAFailureInAnotherColumnProveNoLoss) {
   const auto counter = [](const std::string& column, const std::string& cell, const std::string& shown) {
     return verdict_on_rows("f,value,start,end," + column + "\nadd,1,1,2," + cell + "\nread," + shown + ",3,4,\n");
