@@ -25,7 +25,7 @@ Value random_value(Choices& choices, int depth) {
     case 2:
       return Value(static_cast<int64_t>(choices.below(1'000'000)) - 500'000);
     case 3:
-      return Value(static_cast<double>(choices.below(1'000)) / 8);
+      return Value(static_cast<double>(2 * choices.below(500) + 1) / 8);  // never whole: JSON's 1.0 comes back as 1
     case 4:
       return Value(kTexts[choices.below(11)]);
     case 5: {
