@@ -69,7 +69,7 @@ tl::unexpected<std::string> LineProgram::give_up(const std::string& why) {
 // Writes the request and reads one line, both within the timeout.
 tl::expected<std::string, std::string> LineProgram::exchange(const std::string& request, bool last) {
   if (!given_up_.empty()) return tl::unexpected(given_up_);
-  ProgramTimer timer(program_.keeper(), timeout_);
+  ProgramTimer timer(program_.subreaper(), timeout_);
   const std::string line = request + "\n";
   std::string_view unsent = line;
   while (true) {

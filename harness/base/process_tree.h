@@ -1,5 +1,5 @@
 // Inspects processes and their descendants through /proc. Nothing here allocates memory or takes a lock, so it is safe
-// to call after fork(), as keeper.h does.
+// to call after fork(), as subreaper.h does.
 #pragma once
 
 #include <sys/types.h>

@@ -14,8 +14,8 @@
 #include <thread>
 
 #include "checkers/common/over_budget.h"
-#include "harness/base/keeper.h"
 #include "harness/base/process_tree.h"
+#include "harness/base/subreaper.h"
 
 namespace harness {
 namespace {
@@ -43,14 +43,14 @@ std::vector<char*> environment_with(const std::vector<std::string>& added) {
   return all;
 }
 
-Subprocess::StartError start_error(const KeeperReport& report, const std::string& name) {
-  const char* step = report.step == KeeperReport::Step::kExec        ? "executing"
-                     : report.step == KeeperReport::Step::kNamespace ? "entering the network namespace for"
-                                                                     : "making a process for";
+Subprocess::StartError start_error(const SubreaperReport& report, const std::string& name) {
+  const char* step = report.step == SubreaperReport::Step::kExec        ? "executing"
+                     : report.step == SubreaperReport::Step::kNamespace ? "entering the network namespace for"
+                                                                        : "making a process for";
   return {report.error, fmt::format("{} {}: {}", step, name, std::strerror(report.error))};
 }
 
-Subprocess::End end_in(const KeeperReport& report) {
+Subprocess::End end_in(const SubreaperReport& report) {
   const int signal = WIFSIGNALED(report.status) ? WTERMSIG(report.status) : 0;
   const bool killed = report.killed != 0 && signal == SIGKILL;
   constexpr uint64_t kMebibyte = 1 << 20;
@@ -72,16 +72,16 @@ tl::expected<Subprocess, std::string> Subprocess::start(const std::vector<std::s
   std::vector<char*> words = pointers_to(argv), environment = environment_with(options.environment);
   words.push_back(nullptr);
   environment.push_back(nullptr);
-  return start_keeper(argv.front(), {.options = options, .argv = words.data(), .environment = environment.data()});
+  return start_subreaper(argv.front(), {.options = options, .argv = words.data(), .environment = environment.data()});
 }
 
 tl::expected<Subprocess, std::string> Subprocess::start_copy(const std::function<int()>& function,
                                                              const Options& options) {
   std::fflush(nullptr);  // otherwise the forked copy would write the buffered output again
-  return start_keeper("a copy of the harness", {.options = options, .function = &function});
+  return start_subreaper("a copy of the harness", {.options = options, .function = &function});
 }
 
-tl::expected<Subprocess, std::string> Subprocess::start_keeper(std::string name, KeeperOrders orders) {
+tl::expected<Subprocess, std::string> Subprocess::start_subreaper(std::string name, SubreaperOrders orders) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair for " + name);
   Fd ours(ends[0]);
@@ -91,33 +91,33 @@ tl::expected<Subprocess, std::string> Subprocess::start_keeper(std::string name,
   sigset_t all;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &orders.signal_mask);
-  const pid_t keeper = fork();
-  if (keeper == 0) {
+  const pid_t subreaper = fork();
+  if (subreaper == 0) {
     ours.close();
-    run_keeper(orders);
+    run_subreaper(orders);
   }
   const int error = errno;
   pthread_sigmask(SIG_SETMASK, &orders.signal_mask, nullptr);
-  if (keeper < 0) return tl::make_unexpected(start_error({.error = error}, name).text);
-  return Subprocess(std::move(name), keeper, std::move(ours));
+  if (subreaper < 0) return tl::make_unexpected(start_error({.error = error}, name).text);
+  return Subprocess(std::move(name), subreaper, std::move(ours));
 }
 
-Subprocess::Subprocess(std::string name, pid_t keeper, Fd socket)
-    : name_(std::move(name)), keeper_(keeper), socket_(std::move(socket)) {}
+Subprocess::Subprocess(std::string name, pid_t subreaper, Fd socket)
+    : name_(std::move(name)), subreaper_(subreaper), socket_(std::move(socket)) {}
 
 Subprocess::Subprocess(Subprocess&& other) noexcept
     : name_(std::move(other.name_)),
-      keeper_(std::exchange(other.keeper_, -1)),
+      subreaper_(std::exchange(other.subreaper_, -1)),
       socket_(std::move(other.socket_)),
       started_(std::move(other.started_)),
       end_(std::exchange(other.end_, End{})) {}
 
-// Receives one report from the keeper (the supervising process). Returns false if no report has arrived yet.
+// Receives one report from the subreaper. Returns false if no report has arrived yet.
 bool Subprocess::receive_report(int flags) {
-  KeeperReport report;
+  SubreaperReport report;
   const ssize_t got = recv(socket_.get(), &report, sizeof report, flags);
   if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
-  // A missing report means that the keeper (the supervising process) was killed. The program dies with it, so report
+  // A missing report means that the subreaper was killed. The program dies with it, so report
   // the program as ended by SIGKILL.
   if (got != sizeof report) report = {.error = ESRCH, .status = W_EXITCODE(0, SIGKILL)};
   if (started_) {
@@ -147,23 +147,23 @@ Subprocess::End Subprocess::wait() {
 }
 
 Subprocess::End Subprocess::kill() {
-  if (keeper_ < 0) return *end_;
+  if (subreaper_ < 0) return *end_;
   shutdown(socket_.get(), SHUT_WR);  // close() would not signal EOF if a forked child also holds the socket
   while (!end_) receive_report(0);
   int status = 0;
-  while (waitpid(keeper_, &status, 0) < 0 && errno == EINTR) {
+  while (waitpid(subreaper_, &status, 0) < 0 && errno == EINTR) {
   }
-  if (KeeperReport last; recv(socket_.get(), &last, sizeof last, MSG_DONTWAIT) == sizeof last) end_ = end_in(last);
+  if (SubreaperReport last; recv(socket_.get(), &last, sizeof last, MSG_DONTWAIT) == sizeof last) end_ = end_in(last);
   end_->survivors = WIFEXITED(status) && WEXITSTATUS(status) != 0;
-  keeper_ = -1;
+  subreaper_ = -1;
   socket_.close();
   return *end_;
 }
 
 std::vector<pid_t> Subprocess::processes() const {
-  if (keeper_ < 0) return {};
+  if (subreaper_ < 0) return {};
   const std::unique_ptr<pid_t[]> room(new pid_t[kMostDescendants]);
-  const auto found = list_descendants(keeper_, {room.get(), kMostDescendants});
+  const auto found = list_descendants(subreaper_, {room.get(), kMostDescendants});
   return {found.begin(), found.end()};
 }
 
@@ -203,7 +203,7 @@ tl::expected<size_t, std::string> Subprocess::pause() {
     }
     if (!still && waited > kSignalLimit) {
       return tl::make_unexpected(
-          all.empty() ? fmt::format("/proc/{0}/task/{0}/children does not list the processes of {1}", keeper_, name_)
+          all.empty() ? fmt::format("/proc/{0}/task/{0}/children does not list the processes of {1}", subreaper_, name_)
                       : fmt::format("process {} still runs {} s after SIGSTOP", running, kSignalLimit.count()));
     }
     stopped_before = still ? std::optional(std::move(all)) : std::nullopt;

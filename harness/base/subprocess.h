@@ -3,7 +3,7 @@
 //
 // A Subprocess owns the program and all its descendants, even those that started a new session or were orphaned. They
 // are paused, resumed and killed together. They die when this object is destroyed or this process ends, however it
-// ends. That needs no privileges and no namespaces; keeper.h says how it works.
+// ends. That needs no privileges and no namespaces; subreaper.h says how it works.
 //
 // Two kinds of process escape this control: those of a user whom this process may not signal, and those that a system
 // service starts at the program's request.
@@ -23,7 +23,7 @@
 
 namespace harness {
 
-struct KeeperOrders;
+struct SubreaperOrders;
 
 // The memory in MiB that all processes of one node may use together, unless the user says otherwise.
 inline constexpr uint64_t kDefaultNodeMemoryMb = 2048;
@@ -96,9 +96,9 @@ class Subprocess {
   End kill();
 
   // processes() returns the program and its descendants, including zombies, with parents before their children.
-  // keeper() returns the supervising process, which adopts orphans (keeper.h).
+  // subreaper() returns the supervising process, which adopts orphans (subreaper.h).
   std::vector<pid_t> processes() const;
-  pid_t keeper() const { return keeper_; }
+  pid_t subreaper() const { return subreaper_; }
   // Signals all processes without waiting, and returns how many were alive.
   size_t signal(int number);
   // Stops all processes, and waits until every thread of each is stopped. Returns the number of processes that were not
@@ -107,12 +107,12 @@ class Subprocess {
   void resume();
 
  private:
-  Subprocess(std::string name, pid_t keeper, Fd socket);
-  static tl::expected<Subprocess, std::string> start_keeper(std::string name, KeeperOrders orders);
+  Subprocess(std::string name, pid_t subreaper, Fd socket);
+  static tl::expected<Subprocess, std::string> start_subreaper(std::string name, SubreaperOrders orders);
   bool receive_report(int flags);
 
   std::string name_;
-  pid_t keeper_;  // the supervising process (keeper.h); -1 once it and all its descendants have ended
+  pid_t subreaper_;  // the supervising process (subreaper.h); -1 once it and all its descendants have ended
   Fd socket_;
   std::optional<tl::expected<pid_t, StartError>> started_;
   std::optional<End> end_;

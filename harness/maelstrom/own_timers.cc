@@ -18,7 +18,7 @@ bool may_wake_by_itself(pid_t process) {
   namespace fs = std::filesystem;
   const fs::path folder = fmt::format("/proc/{}", process);
   std::error_code error;
-  // Skips the keeper processes: forks of the harness that supervise the programs (base/keeper.h).
+  // Skips the subreapers: forks of the harness that supervise the programs (base/subreaper.h).
   if (fs::equivalent(folder / "exe", "/proc/self/exe", error)) return false;
   if (std::distance(fs::directory_iterator(folder / "task", error), {}) != 1) return true;
   std::string word;

@@ -30,7 +30,8 @@ std::string_view read_again(const Fd& kept, const std::string& folder, const cha
 }  // namespace
 
 RestDetector::RestDetector(const Subprocess& program)
-    : program_(program), adopted_(open_to_read(fmt::format("/proc/{0}/task/{0}/children", program.keeper()).c_str())) {}
+    : program_(program),
+      adopted_(open_to_read(fmt::format("/proc/{0}/task/{0}/children", program.subreaper()).c_str())) {}
 
 void RestDetector::list_threads() {
   threads_.clear();
@@ -55,7 +56,7 @@ void RestDetector::list_threads() {
 }
 
 // Returns true if the program has more processes than at the last list_threads(). It counts the children of every
-// thread and of the program's watchdog process (base/keeper.h). A thread's children are recounted only if the thread
+// thread and of the program's subreaper (base/subreaper.h). A thread's children are recounted only if the thread
 // has run since the last count.
 bool RestDetector::has_new_processes(const std::vector<long>& turns) {
   ProcText buffer;

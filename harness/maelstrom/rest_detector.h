@@ -39,7 +39,7 @@ class RestDetector {
   void list_threads();
 
   const Subprocess& program_;
-  const Fd adopted_;      // the /proc file that lists the children of the program's watchdog (base/keeper.h)
+  const Fd adopted_;      // the /proc file that lists the children of the program's subreaper (base/subreaper.h)
   size_t processes_ = 0;  // how many processes there were when the threads were last listed
   std::vector<Thread> threads_;
   std::vector<long> turns_before_;

@@ -57,9 +57,9 @@ bool Wait::add_descriptor(const Process& process, int descriptor, short events) 
 
 bool Wait::has_ready_descriptor() { return any_ready(descriptors); }
 
-Scheduler::Scheduler(uint64_t seed, pid_t keeper)
+Scheduler::Scheduler(uint64_t seed, pid_t subreaper)
     : random_(seed), next_shown_id_(kFirstShownId + static_cast<pid_t>(random_.below(kFirstShownId / 2))) {
-  real_ids_[shown_ids_[keeper] = 2 * kFirstShownId - 1] = keeper;
+  real_ids_[shown_ids_[subreaper] = 2 * kFirstShownId - 1] = subreaper;
 }
 
 pid_t Scheduler::shown_id(pid_t real) const { return shown_ids_.contains(real) ? shown_ids_.at(real) : real; }

@@ -84,8 +84,8 @@ struct Thread {
 
 class Scheduler {
  public:
-  // `keeper` is the parent of the program's first process.
-  Scheduler(uint64_t seed, pid_t keeper);
+  // `subreaper` is the parent of the program's first process.
+  Scheduler(uint64_t seed, pid_t subreaper);
 
   // ---- Supervised programs see "shown ids" of processes, which are the same in every run. They are larger than any
   // real id, so the two cannot be confused. An id that has no counterpart is returned as it is.

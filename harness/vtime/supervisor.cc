@@ -72,8 +72,8 @@ class PtraceSupervisor final : public Supervisor {
  public:
   // clock_error_ is a small clock offset derived from the seed. Without it all nodes would start at the same
   // nanosecond, and programs that seed a random generator with the time would all draw the same numbers.
-  PtraceSupervisor(pid_t first, pid_t keeper, uint64_t seed)
-      : scheduler_(seed, keeper), first_(first), clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)) {
+  PtraceSupervisor(pid_t first, pid_t subreaper, uint64_t seed)
+      : scheduler_(seed, subreaper), first_(first), clock_error_(static_cast<int64_t>(sim::draw(seed, {1}) % 100'000)) {
     ::sched_getaffinity(0, sizeof processors_, &processors_);
     scheduler_.add_thread(first, scheduler_.add_process(first, nullptr));
   }
@@ -355,7 +355,7 @@ tl::expected<Supervisor::Started, std::string> Supervisor::start(const std::vect
                                                                  const Subprocess::Options& options, uint64_t seed) {
   auto launched = launch(argv, options);
   if (!launched) return tl::unexpected(launched.error());
-  auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, launched->program.keeper(), seed);
+  auto supervisor = std::make_unique<PtraceSupervisor>(launched->id, launched->program.subreaper(), seed);
   if (!supervisor->has_ticker()) return errno_error("timer_create");
   return Started{std::move(launched->program), std::move(supervisor)};
 }

@@ -28,7 +28,7 @@ TEST(TheHarness, MakesProcessesOnlyAsSubprocessesOrToIsolateThem) {
       if (makes_a_process(line)) files.insert(entry.path().lexically_relative(root));
     }
   }
-  EXPECT_THAT(files, testing::ElementsAre("base/keeper.cc", "base/subprocess.cc", "faults/clock_tracer.cc",
+  EXPECT_THAT(files, testing::ElementsAre("base/subprocess.cc", "base/subreaper.cc", "faults/clock_tracer.cc",
                                           "faults/sync_calls.cc", "hosts/local/warden.cc", "lab/sandbox.cc",
                                           "mend/part_process.cc"));
 }

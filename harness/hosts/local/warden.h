@@ -5,7 +5,7 @@
 //   namespace, including paused processes and grandchildren. The warden itself dies with the harness, by
 //   PR_SET_PDEATHSIG or when the socket between them closes.
 // - It mounts a /proc for that namespace, so that nodes find their own PIDs there. Containers that hide parts of /proc
-//   refuse this mount. Then no PID namespace is used, and each program's watchdog process (base/keeper.h) cleans up.
+//   refuse this mount. Then no PID namespace is used, and each program's subreaper (base/subreaper.h) cleans up.
 // - It is single-threaded, so it can fork and enter namespaces at any time, on behalf of any thread of the harness.
 // - If this machine refuses a kind of namespace, only the warden fails, and the harness can try another kind.
 //

@@ -1,4 +1,4 @@
-#include "harness/base/keeper.h"
+#include "harness/base/subreaper.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -24,18 +24,18 @@ constexpr int kNotStarted = 127;  // the exit code of shells for a program that 
 
 // ---- Code that runs in the started program's process
 
-// Tells the keeper (the supervising parent) through the pipe `failures` which step of the start failed, and exits.
-[[noreturn]] void fail_to_start(int failures, KeeperReport::Step step) {
-  const KeeperReport report{.error = errno, .step = step};
+// Tells the subreaper through the pipe `failures` which step of the start failed, and exits.
+[[noreturn]] void fail_to_start(int failures, SubreaperReport::Step step) {
+  const SubreaperReport report{.error = errno, .step = step};
   (void)!write(failures, &report, sizeof report);
   _exit(kNotStarted);
 }
 
-void take_place(const Subprocess::Options& options, pid_t keeper, int failures) {
+void take_place(const Subprocess::Options& options, pid_t subreaper, int failures) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (getppid() != keeper) _exit(kNotStarted);
+  if (getppid() != subreaper) _exit(kNotStarted);
   if (options.network_namespace >= 0 && setns(options.network_namespace, CLONE_NEWNET) != 0) {
-    fail_to_start(failures, KeeperReport::Step::kNamespace);
+    fail_to_start(failures, SubreaperReport::Step::kNamespace);
   }
   const int streams[] = {options.input, options.output, options.errors};
   for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; ++stream) {
@@ -52,41 +52,42 @@ void confine_program(const Confinement& confinement, int failures) {
   if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // close_range fails before Linux 5.11
     for (int fd = kFirst; fd < kUsualLimit; ++fd) fcntl(fd, F_SETFD, FD_CLOEXEC);
   }
-  if (!confine(confinement)) fail_to_start(failures, KeeperReport::Step::kFork);
+  if (!confine(confinement)) fail_to_start(failures, SubreaperReport::Step::kFork);
 }
 
-[[noreturn, gnu::noinline]] void execute_program(const KeeperOrders& orders, pid_t keeper, int failures) {
+[[noreturn, gnu::noinline]] void execute_program(const SubreaperOrders& orders, pid_t subreaper, int failures) {
   setpgid(0, 0);
-  take_place(orders.options, keeper, failures);
+  take_place(orders.options, subreaper, failures);
   reset_signals();
-  if (orders.options.before_exec && !orders.options.before_exec()) fail_to_start(failures, KeeperReport::Step::kFork);
+  if (orders.options.before_exec && !orders.options.before_exec())
+    fail_to_start(failures, SubreaperReport::Step::kFork);
   if (const auto& confinement = confinement_of_programs()) confine_program(*confinement, failures);
   (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
-  fail_to_start(failures, KeeperReport::Step::kExec);
+  fail_to_start(failures, SubreaperReport::Step::kExec);
 }
 
 // Starts the program with vfork. This process is itself a fork of a possibly large process, and a second fork() would
 // copy all those page tables again.
-[[gnu::noinline]] pid_t spawn_program(const KeeperOrders& orders, pid_t keeper, int failures) {
+[[gnu::noinline]] pid_t spawn_program(const SubreaperOrders& orders, pid_t subreaper, int failures) {
   const pid_t program = vfork();
-  if (program == 0) execute_program(orders, keeper, failures);
+  if (program == 0) execute_program(orders, subreaper, failures);
   return program;
 }
 
-pid_t spawn_function(const KeeperOrders& orders, pid_t keeper, const int (&failures)[2]) {
+pid_t spawn_function(const SubreaperOrders& orders, pid_t subreaper, const int (&failures)[2]) {
   const pid_t program = fork();
   if (program != 0) return program;
-  take_place(orders.options, keeper, failures[1]);
+  take_place(orders.options, subreaper, failures[1]);
   for (const int fd : {failures[0], failures[1], orders.socket}) close(fd);
   sigprocmask(SIG_SETMASK, &orders.signal_mask, nullptr);
   _exit((*orders.function)());
 }
 
-// ---- Code that runs in the keeper (the supervising process)
+// ---- Code that runs in the subreaper
 
-class Keeper {
+class Subreaper {
  public:
-  explicit Keeper(const KeeperOrders& orders) : orders_(orders) {}
+  explicit Subreaper(const SubreaperOrders& orders) : orders_(orders) {}
 
   [[noreturn]] void run() {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -99,7 +100,7 @@ class Keeper {
     if (orders_.function == nullptr) setpgid(0, 0);
     start_program();
     setpgid(0, 0);
-    prctl(PR_SET_NAME, "keeper");
+    prctl(PR_SET_NAME, "subreaper");
     close_other_descriptors();
     send_report();
     watch();
@@ -224,16 +225,16 @@ class Keeper {
   static constexpr int kSocket = 0, kLog = 1, kLogPipe = 2;
   static inline pid_t room_[kMostDescendants];
 
-  const KeeperOrders& orders_;
+  const SubreaperOrders& orders_;
   int socket_ = orders_.socket;
   int signals_ = -1;
   int log_pipe_ = -1;
-  KeeperReport report_;
+  SubreaperReport report_;
   bool program_ended_ = false;
 };
 
 }  // namespace
 
-void run_keeper(const KeeperOrders& orders) noexcept { Keeper(orders).run(); }
+void run_subreaper(const SubreaperOrders& orders) noexcept { Subreaper(orders).run(); }
 
 }  // namespace harness
