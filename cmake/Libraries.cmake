@@ -10,6 +10,7 @@ pkg_check_modules(libevent_pthreads REQUIRED IMPORTED_TARGET libevent_pthreads)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
 pkg_check_modules(tomlplusplus REQUIRED IMPORTED_TARGET tomlplusplus)
 pkg_check_modules(lmdb REQUIRED IMPORTED_TARGET lmdb)
+pkg_check_modules(libseccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5.4)
 # The programs make millions of small allocations, and libc's allocator takes up to a third of their time.
 function(allocate_by_jemalloc program)
   if(JEMALLOC AND NOT DYNAMOCS_SANITIZE AND NOT DYNAMOCS_SANITIZE_THREADS)

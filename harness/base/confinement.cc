@@ -1,10 +1,7 @@
 #include "harness/base/confinement.h"
 
 #include <fcntl.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
 #include <linux/landlock.h>
-#include <linux/seccomp.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -14,9 +11,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstddef>
 #include <cstdint>
 
+#include <utility>
+#include "harness/base/call_filter.h"
+#include "harness/base/subprocess.h"
 #include "harness/base/system_calls.h"
 
 namespace harness {
@@ -76,80 +75,35 @@ tl::expected<void, std::string> restrict_files(const Confinement& confinement, l
 
 // ---- Restricting system calls with seccomp
 
-#if defined(__x86_64__)
-constexpr uint32_t kArchitecture = AUDIT_ARCH_X86_64;
-#elif defined(__aarch64__)
-constexpr uint32_t kArchitecture = AUDIT_ARCH_AARCH64;
-#else
-constexpr uint32_t kArchitecture = 0;
-#endif
+using CallRules = std::vector<CallRule>;
 
-// A seccomp filter. If several rules are about the same system call, the first rule decides.
-class CallFilter {
- public:
-  using Numbers = std::initializer_list<long>;
-  static constexpr uint32_t kAllow = SECCOMP_RET_ALLOW;
-  static constexpr uint32_t fail_with(uint32_t error) { return SECCOMP_RET_ERRNO | error; }
+// Stands for the id of the confined process in a filter that was compiled before that process existed.
+constexpr uint32_t kOwnId = 0x7e1f'7e1f;
 
-  CallFilter() {
-    load(offsetof(seccomp_data, arch));
-    code_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, kArchitecture, 1, 0));
-    finish(fail_with(ENOSYS));
-    load(offsetof(seccomp_data, nr));
+void answer_calls(CallRules& rules, std::initializer_list<long> calls, uint32_t action) {
+  for (const long call : calls) rules.push_back({call, action});
+}
+
+// Allows the call if the given argument, masked with `mask`, equals one of `values`.
+void allow_if(CallRules& rules, long call, unsigned argument, std::initializer_list<uint32_t> values,
+              uint32_t mask = UINT32_MAX) {
+  for (const uint32_t value : values)
+    rules.push_back({call, SCMP_ACT_ALLOW, {{argument, SCMP_CMP_MASKED_EQ, mask, value}}});
+}
+
+// `flags` is the index of the argument that holds the flags of open(2).
+void allow_opening(CallRules& rules, long call, unsigned flags, bool also_to_write) {
+  if (also_to_write) return rules.push_back({call, SCMP_ACT_ALLOW});
+  allow_if(rules, call, flags, {0}, O_ACCMODE | O_CREAT | O_TRUNC);
+  for (const uint32_t flag : std::initializer_list<uint32_t>{O_WRONLY, O_RDWR, O_CREAT, O_TRUNC}) {
+    rules.push_back({call, SCMP_ACT_ERRNO(EROFS), {{flags, SCMP_CMP_MASKED_EQ, flag, flag}}});
   }
-
-  void answer(Numbers calls, uint32_t result) {
-    for (const long call : calls) {
-      skip_unless(call, 1);
-      finish(result);
-    }
-  }
-
-  // Allows the call if the given argument, masked with `mask`, equals one of `values`.
-  void allow_if(long call, size_t argument, Numbers values, uint32_t error, uint32_t mask = UINT32_MAX) {
-    skip_unless(call, 3 + 2 * values.size());
-    load(offsetof(seccomp_data, args) + argument * sizeof(uint64_t));
-    code_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, mask));
-    for (const long value : values) answer({value}, kAllow);
-    finish(fail_with(error));
-  }
-
-  // Allows a system call only if it targets the calling process: its first argument must be the process id `own`.
-  //
-  // Ids too large to be real are allowed too, because a program that runs on virtual time is given such a fake id. Its
-  // supervising process replaces the fake id with the real one, and the filter then checks the call again.
-  void allow_for_process(long call, pid_t own, uint32_t error) {
-    constexpr uint32_t kNoRealIdMask = 0xffc0'0000, kNoRealId = 0x0040'0000;
-    skip_unless(call, 7);
-    load(offsetof(seccomp_data, args));
-    answer({own}, kAllow);
-    code_.push_back(BPF_STMT(BPF_ALU | BPF_AND | BPF_K, kNoRealIdMask));
-    answer({kNoRealId}, kAllow);
-    finish(fail_with(error));
-  }
-
-  // Installs the filter. A system call without a rule fails with ENOSYS, which libraries know how to handle.
-  tl::expected<void, std::string> install() {
-    finish(fail_with(ENOSYS));
-    const sock_fprog program{static_cast<uint16_t>(code_.size()), code_.data()};
-    if (::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) != 0) return errno_error("seccomp");
-    return {};
-  }
-
- private:
-  void load(size_t offset) { code_.push_back(BPF_STMT(BPF_LD | BPF_W | BPF_ABS, static_cast<uint32_t>(offset))); }
-  void finish(uint32_t result) { code_.push_back(BPF_STMT(BPF_RET | BPF_K, result)); }
-  void skip_unless(long value, size_t count) {
-    code_.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(value), 0, static_cast<uint8_t>(count)));
-  }
-
-  std::vector<sock_filter> code_;
-};
+}
 
 // Allows the calls that affect only the process itself, its children, and files that it has open or may read.
-void allow_private_calls(CallFilter& filter) {
+void allow_private_calls(CallRules& rules) {
   // clang-format off
-  filter.answer({
+  answer_calls(rules, {
       SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_pread64, SYS_pwrite64, SYS_preadv, SYS_pwritev, SYS_lseek,
       SYS_close, SYS_close_range, SYS_dup, SYS_dup3, SYS_pipe2, SYS_fsync, SYS_fdatasync, SYS_ftruncate, SYS_fadvise64,
       SYS_sendfile, SYS_sendto, SYS_recvfrom, SYS_sendmsg, SYS_recvmsg, SYS_shutdown, SYS_getsockname, SYS_getsockopt,
@@ -172,34 +126,72 @@ void allow_private_calls(CallFilter& filter) {
       SYS_stat, SYS_lstat, SYS_access, SYS_readlink, SYS_getdents, SYS_dup2, SYS_pipe, SYS_poll, SYS_select,
       SYS_epoll_create, SYS_epoll_wait, SYS_fork, SYS_vfork, SYS_arch_prctl, SYS_getpgrp, SYS_pause, SYS_alarm, SYS_time,
 #endif
-  }, CallFilter::kAllow);
+  }, SCMP_ACT_ALLOW);
   // clang-format on
-  for (const long call : {SYS_kill, SYS_tgkill}) filter.allow_for_process(call, ::getpid(), EPERM);
-  for (const long call : {SYS_prlimit64, SYS_getpgid}) filter.allow_if(call, 0, {0}, EPERM);
-  filter.allow_if(SYS_socketpair, 1, {SOCK_STREAM}, EACCES, ~uint32_t{SOCK_CLOEXEC | SOCK_NONBLOCK});
-  filter.allow_if(SYS_ioctl, 1, {TCGETS, TIOCGWINSZ, FIONREAD, FIONBIO, FIOCLEX, FIONCLEX}, ENOTTY);
-  filter.allow_if(SYS_fcntl, 1, {F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL}, ENOLCK);
-  filter.answer({SYS_socket}, CallFilter::fail_with(EACCES));
+  // A program on virtual time knows itself by an id that is too large to be real. Its supervisor replaces that by the
+  // real id, and the filter then checks the call again.
+  constexpr uint32_t kNoRealIdMask = 0xffc0'0000, kNoRealId = 0x0040'0000;
+  for (const long call : {SYS_kill, SYS_tgkill}) {
+    allow_if(rules, call, 0, {kOwnId});
+    allow_if(rules, call, 0, {kNoRealId}, kNoRealIdMask);
+  }
+  for (const long call : {SYS_prlimit64, SYS_getpgid}) allow_if(rules, call, 0, {0});
+  allow_if(rules, SYS_socketpair, 1, {SOCK_STREAM}, ~uint32_t{SOCK_CLOEXEC | SOCK_NONBLOCK});
+  allow_if(rules, SYS_ioctl, 1, {TCGETS, TIOCGWINSZ, FIONREAD, FIONBIO, FIOCLEX, FIONCLEX});
+  allow_if(rules, SYS_fcntl, 1, {F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL});
+  rules.push_back({SYS_socket, SCMP_ACT_ERRNO(EACCES)});
 }
 
-tl::expected<void, std::string> restrict_calls(bool writes, bool landlock_guards_open) {
-  CallFilter filter;
-  allow_private_calls(filter);
+// A call that matches no rule fails with ENOSYS, which libraries know how to handle.
+tl::expected<FilterCode, std::string> confining_filter(bool writes) {
+  if (seccomp_arch_native() != SCMP_ARCH_X86_64 && seccomp_arch_native() != SCMP_ARCH_AARCH64) {
+    return tl::unexpected(std::string("programs can be confined on x86-64 and ARM64 only"));
+  }
+  CallRules rules;
+  allow_private_calls(rules);
   // clang-format off
-  filter.answer({
+  answer_calls(rules, {
       SYS_mkdirat, SYS_unlinkat, SYS_renameat, SYS_renameat2, SYS_linkat, SYS_symlinkat, SYS_fchmod, SYS_fchmodat,
       SYS_utimensat, SYS_fallocate, SYS_flock,
 #if defined(__x86_64__)
       SYS_creat, SYS_mkdir, SYS_rmdir, SYS_unlink, SYS_rename, SYS_link, SYS_symlink, SYS_chmod, SYS_utime, SYS_utimes,
 #endif
-  }, writes ? CallFilter::kAllow : CallFilter::fail_with(EROFS));
+  }, writes ? SCMP_ACT_ALLOW : SCMP_ACT_ERRNO(EROFS));
   // clang-format on
-  const uint32_t forbidden_flags = writes || landlock_guards_open ? 0 : O_ACCMODE | O_CREAT | O_TRUNC;
-  filter.allow_if(SYS_openat, 2, {0}, EROFS, forbidden_flags);
+  const bool opens_to_write = writes || landlock_version() >= 3;  // from then on Landlock also guards O_TRUNC
+  allow_opening(rules, SYS_openat, 2, opens_to_write);
 #if defined(__x86_64__)
-  filter.allow_if(SYS_open, 1, {0}, EROFS, forbidden_flags);
+  allow_opening(rules, SYS_open, 1, opens_to_write);
 #endif
-  return filter.install();
+  return compile_filter(rules, SCMP_ACT_ERRNO(ENOSYS));
+}
+
+const tl::expected<FilterCode, std::string>& read_only_filter() {
+  static const auto kCode = confining_filter(false);
+  return kCode;
+}
+
+tl::expected<void, std::string> restrict_calls(bool writes) {
+  auto code = writes ? confining_filter(true) : read_only_filter();
+  if (!code) return tl::unexpected(code.error());
+  for (sock_filter& instruction : *code) {
+    if (instruction.k == kOwnId) instruction.k = static_cast<uint32_t>(::getpid());
+  }
+  if (install_filter(*code) != 0) return errno_error("seccomp");
+  return {};
+}
+
+// ---- Confining every program
+
+std::optional<Confinement> confinement_for_all;
+
+// Confines this process, and makes exec close every descriptor but the standard streams.
+bool confine_before_exec() {
+  constexpr int kFirst = STDERR_FILENO + 1, kUsualLimit = 1024;
+  if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // close_range fails before Linux 5.11
+    for (int fd = kFirst; fd < kUsualLimit; ++fd) fcntl(fd, F_SETFD, FD_CLOEXEC);
+  }
+  return confine(*confinement_for_all).has_value();
 }
 
 }  // namespace
@@ -207,18 +199,22 @@ tl::expected<void, std::string> restrict_calls(bool writes, bool landlock_guards
 bool has_landlock() { return landlock_version() >= 1; }
 
 tl::expected<void, std::string> confine(const Confinement& confinement) {
-  if (kArchitecture == 0) return tl::unexpected(std::string("programs can be confined on x86-64 and ARM64 only"));
   if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return errno_error("no new privileges");
   const long version = landlock_version();
   if (version >= 1) {
     if (auto done = restrict_files(confinement, version); !done) return done;
   }
-  return restrict_calls(confinement.writes_at_home, version >= 3);
+  return restrict_calls(confinement.writes_at_home);
 }
 
-std::optional<Confinement>& confinement_of_programs() {
-  static std::optional<Confinement> confinement;
-  return confinement;
+void prepare_confinement() { read_only_filter(); }
+
+void confine_programs(Confinement confinement) {
+  prepare_confinement();
+  confinement_for_all = std::move(confinement);
+  Subprocess::before_every_exec = confine_before_exec;
 }
+
+const std::optional<Confinement>& confinement_of_programs() { return confinement_for_all; }
 
 }  // namespace harness

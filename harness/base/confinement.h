@@ -28,8 +28,11 @@ bool has_landlock();
 // Confines the calling process, which must have one thread. The error names what this machine refused.
 tl::expected<void, std::string> confine(const Confinement& confinement);
 
-// Returns the sandbox setting that Subprocess::start() applies to every program that it starts. Empty means no sandbox.
-// The setting is global to this process, and forked children inherit it.
-std::optional<Confinement>& confinement_of_programs();
+// Does the slow part of confine() in advance. Call it in a process whose many children will confine themselves.
+void prepare_confinement();
+
+// From now on, Subprocess::start() confines every program that it starts, also in forked children of this process.
+void confine_programs(Confinement confinement);
+const std::optional<Confinement>& confinement_of_programs();  // empty unless confine_programs() was called
 
 }  // namespace harness

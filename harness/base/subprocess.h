@@ -67,6 +67,9 @@ class Subprocess {
   // How long to wait for a signal to act. That normally takes microseconds; only a process that is stuck in the kernel
   // takes this long.
   static constexpr std::chrono::seconds kSignalLimit{10};
+  // Runs after Options::before_exec, for all programs. confinement.h sets it; the static agent thus needs no
+  // libseccomp.
+  static inline bool (*before_every_exec)() = nullptr;
 
   // Starts a program in a process group of its own, and does not wait for exec. If exec fails, the new process ends
   // with code 127.

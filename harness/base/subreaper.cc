@@ -12,7 +12,6 @@
 #include <cerrno>
 #include <chrono>
 
-#include "harness/base/confinement.h"
 #include "harness/base/process_tree.h"
 
 namespace harness {
@@ -46,22 +45,14 @@ void take_place(const Subprocess::Options& options, pid_t subreaper, int failure
   for (const int fd : options.inherited_fds) fcntl(fd, F_SETFD, 0);
 }
 
-// Confines this process, and makes exec close every descriptor but the standard streams.
-void confine_program(const Confinement& confinement, int failures) {
-  constexpr int kFirst = STDERR_FILENO + 1, kUsualLimit = 1024;
-  if (close_range(kFirst, ~0u, CLOSE_RANGE_CLOEXEC) != 0) {  // close_range fails before Linux 5.11
-    for (int fd = kFirst; fd < kUsualLimit; ++fd) fcntl(fd, F_SETFD, FD_CLOEXEC);
-  }
-  if (!confine(confinement)) fail_to_start(failures, SubreaperReport::Step::kFork);
-}
-
 [[noreturn, gnu::noinline]] void execute_program(const SubreaperOrders& orders, pid_t subreaper, int failures) {
   setpgid(0, 0);
   take_place(orders.options, subreaper, failures);
   reset_signals();
   if (orders.options.before_exec && !orders.options.before_exec())
     fail_to_start(failures, SubreaperReport::Step::kFork);
-  if (const auto& confinement = confinement_of_programs()) confine_program(*confinement, failures);
+  if (Subprocess::before_every_exec != nullptr && !Subprocess::before_every_exec())
+    fail_to_start(failures, SubreaperReport::Step::kFork);
   (orders.options.search_path ? execvpe : execve)(orders.argv[0], orders.argv, orders.environment);
   fail_to_start(failures, SubreaperReport::Step::kExec);
 }

@@ -2,15 +2,16 @@
 
 #include <fmt/format.h>
 #include <linux/futex.h>
-#include <seccomp.h>
 #include <sys/syscall.h>
 
+#include <sys/prctl.h>
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <memory>
 #include <string>
 #include <vector>
+#include "harness/base/call_filter.h"
 
 namespace harness::faults {
 namespace {
@@ -100,21 +101,16 @@ int64_t true_deadline(int64_t deadline, const ClockErrorPage::Reading& reading) 
 }  // namespace
 
 bool stop_at_deadlines() {
-  const std::unique_ptr<void, decltype(&seccomp_release)> rules(seccomp_init(SCMP_ACT_ALLOW), seccomp_release);
-  int result = rules ? seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ALLOW) : -ENOMEM;
+  std::vector<CallRule> rules;
   for (const WaitingCall& call : kWaitingCalls) {
-    std::vector<scmp_arg_cmp> conditions = {{static_cast<unsigned>(call.deadline), SCMP_CMP_NE, 0, 0}};
-    if (call.mask != 0) conditions.push_back({1, SCMP_CMP_MASKED_EQ, call.mask, call.absolute});
-    if (result != 0) break;
-    result = seccomp_rule_add_array(rules.get(), SCMP_ACT_TRACE(0), static_cast<int>(call.number),
-                                    static_cast<unsigned>(conditions.size()), conditions.data());
+    rules.push_back({call.number, SCMP_ACT_TRACE(0), {{static_cast<unsigned>(call.deadline), SCMP_CMP_NE, 0, 0}}});
+    if (call.mask != 0) rules.back().conditions.push_back({1, SCMP_CMP_MASKED_EQ, call.mask, call.absolute});
   }
-  for (const int call : {SYS_io_uring_setup, SYS_io_uring_register, SYS_io_uring_enter}) {  // see rings.h
-    if (result == 0) result = seccomp_rule_add(rules.get(), SCMP_ACT_TRACE(0), call, 0);
+  for (const long call : {SYS_io_uring_setup, SYS_io_uring_register, SYS_io_uring_enter}) {  // see rings.h
+    rules.push_back({call, SCMP_ACT_TRACE(0)});
   }
-  if (result == 0) result = seccomp_load(rules.get());
-  errno = -result;
-  return result == 0;
+  const auto filter = compile_filter(rules, SCMP_ACT_ALLOW);
+  return filter && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && install_filter(*filter) == 0;
 }
 
 std::optional<timespec> in_true_time(const timespec& deadline, clockid_t clock, const ClockErrorPage& page) {

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <seccomp.h>
@@ -12,9 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cstddef>
-#include <iterator>
 #include <utility>
+#include "harness/base/call_filter.h"
 
 namespace harness::faults {
 namespace {
@@ -34,23 +32,12 @@ pid_t start_flusher(const std::string& mounted_folder) {
 }  // namespace
 
 tl::expected<Fd, std::string> intercept_sync_calls() {
-  sock_filter filter[] = {
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, seccomp_arch_native(), 0, 3),
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_sync, 2, 0),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_syncfs, 1, 0),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
-  };
-  const sock_fprog program = {std::size(filter), filter};
-  // Since Linux 5.19 a call that the server has taken can wait through signals, as a real sync does. libseccomp 2.5
-  // cannot ask for that.
+  const auto filter = compile_filter({{SYS_sync, SCMP_ACT_NOTIFY}, {SYS_syncfs, SCMP_ACT_NOTIFY}}, SCMP_ACT_ALLOW);
+  if (!filter) return tl::unexpected(filter.error());
+  // Since Linux 5.19 a call that the server has taken can wait through signals, as a real sync does.
   constexpr unsigned long kWaitThroughSignals = 1 << 5;
   for (const unsigned long flag : {kWaitThroughSignals, 0UL}) {
-    const long listener =
-        syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER | flag, &program);
-    if (listener >= 0) return Fd(static_cast<int>(listener));
+    if (Fd listener{install_filter(*filter, SECCOMP_FILTER_FLAG_NEW_LISTENER | flag)}) return listener;
   }
   return errno_error("installing a seccomp filter");
 }

@@ -195,7 +195,7 @@ tl::expected<Sandbox, std::string> enter_sandbox(const fs::path& original, const
   Confinement confinement{hidden, sandbox.copy};
   std::erase(confinement.hidden, "/");
   confinement.hidden.push_back(room.parent_path());  // other submissions, and the grader's own files
-  confinement_of_programs() = std::move(confinement);
+  confine_programs(std::move(confinement));
   replace_environment(room);
   std::error_code error;
   fs::current_path(sandbox.copy, error);

@@ -231,6 +231,7 @@ int start_parts(const std::string& library, int socket, const mend::Node* functi
   ::closefrom(kOrders + 1);
   std::setvbuf(stdout, nullptr, _IONBF, 0);
   std::signal(SIGCHLD, SIG_IGN);  // the kernel reaps the plug-ins' processes
+  prepare_confinement();
   while (true) {
     Order order;
     const ssize_t got = ::recvmsg(kOrders, &order.message, 0);

@@ -23,8 +23,7 @@ function(add_vdso_image target name)
   target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 endfunction()
 
-pkg_check_modules(libseccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5.4)
 add_library(harness_vtime STATIC calls.cc descriptor_calls.cc environment.cc id_calls.cc injection.cc launch.cc
   process_calls.cc scheduler.cc supervisor.cc thread_state.cc time_calls.cc timers.cc tracee.cc watchdog.cc)
 add_vdso_image(harness_vtime vdso clock_page.h)
-target_link_libraries(harness_vtime PUBLIC harness_base PRIVATE PkgConfig::libseccomp)
+target_link_libraries(harness_vtime PUBLIC harness_base)

@@ -1,10 +1,7 @@
 #include "harness/vtime/launch.h"
 
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <poll.h>
 #include <seccomp.h>
-#include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -19,33 +16,25 @@
 #include <cstdlib>
 #include <memory>
 
+#include "harness/base/call_filter.h"
 #include "harness/vtime/calls.h"
 #include "harness/vtime/environment.h"
 
 namespace harness::vtime {
 namespace {
 
-// Compiles the seccomp filter. The result is empty if libseccomp fails.
-std::vector<sock_filter> compile_filter() {
-  const std::unique_ptr<void, decltype(&seccomp_release)> rules(seccomp_init(SCMP_ACT_ALLOW), seccomp_release);
-  bool good = rules != nullptr && seccomp_attr_set(rules.get(), SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ALLOW) == 0;
-  const auto add = [&](uint32_t action, long call) {
-    good = good && seccomp_rule_add(rules.get(), action, static_cast<int>(call), 0) == 0;
-  };
-  for (const Handler& handler : all_handlers()) add(SCMP_ACT_TRACE(0), handler.number);
+std::vector<CallRule> supervising_rules() {
+  std::vector<CallRule> rules;
+  for (const Handler& handler : all_handlers()) rules.push_back({handler.number, SCMP_ACT_TRACE(0)});
   // Libraries try these calls at their start, and do without them, as they must on many kernels. They could block, or
   // expose the real machine, without the supervisor noticing.
-  for (const long call : {SYS_io_uring_setup, SYS_rseq}) add(SCMP_ACT_ERRNO(ENOSYS), call);
-  const Fd file(::memfd_create("filter", MFD_CLOEXEC));
-  if (!good || seccomp_export_bpf(rules.get(), file.get()) != 0) return {};
-  std::vector<sock_filter> code(static_cast<size_t>(::lseek(file.get(), 0, SEEK_END)) / sizeof(sock_filter));
-  if (::pread(file.get(), code.data(), code.size() * sizeof(sock_filter), 0) <= 0) return {};
-  return code;
+  for (const long call : {SYS_io_uring_setup, SYS_rseq}) rules.push_back({call, SCMP_ACT_ERRNO(ENOSYS)});
+  return rules;
 }
 
 // Runs in the program's process: sends the process id to the harness, waits until the harness traces the process, and
 // installs the seccomp filter.
-bool submit_to_tracing(int socket, pid_t harness, const sock_fprog& filter) {
+bool submit_to_tracing(int socket, pid_t harness, const FilterCode& filter) {
   constexpr int kLookForHarnessMs = 1000;
   const int dumpable = ::prctl(PR_GET_DUMPABLE);
   ::prctl(PR_SET_DUMPABLE, 1);  // only a dumpable process can be traced
@@ -64,21 +53,20 @@ bool submit_to_tracing(int socket, pid_t harness, const sock_fprog& filter) {
   stack.rlim_cur = std::min<rlim_t>(8 << 20, stack.rlim_max);
   ::setrlimit(RLIMIT_STACK, &stack);
   ::close_range(STDERR_FILENO + 1, ~0u, CLOSE_RANGE_CLOEXEC);
-  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+  return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && install_filter(filter) == 0;
 }
 
 }  // namespace
 
 tl::expected<Launched, std::string> launch(const std::vector<std::string>& argv, Subprocess::Options options) {
-  static std::vector<sock_filter> code = compile_filter();
-  if (code.empty()) return tl::unexpected(std::string("libseccomp could not make the filter"));
-  const sock_fprog filter{static_cast<uint16_t>(code.size()), code.data()};
+  static const auto kFilter = compile_filter(supervising_rules(), SCMP_ACT_ALLOW);
+  if (!kFilter) return tl::unexpected(kFilter.error());
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return errno_error("socketpair");
   const Fd ours(ends[0]);
   Fd theirs(ends[1]);
   options.environment = fixed_environment(argv, std::move(options.environment));
-  options.before_exec = [&, harness = ::getpid()] { return submit_to_tracing(ends[1], harness, filter); };
+  options.before_exec = [&, harness = ::getpid()] { return submit_to_tracing(ends[1], harness, *kFilter); };
   auto program = Subprocess::start(argv, options);
   if (!program) return tl::unexpected(program.error());
   theirs.close();
