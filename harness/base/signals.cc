@@ -5,8 +5,7 @@
 #include <unistd.h>
 
 #include <atomic>
-
-#include "checkers/verdict.h"
+#include <iterator>
 
 namespace harness {
 
@@ -52,9 +51,9 @@ Signals::~Signals() {
 
 bool Signals::interrupted() { return first_signal != 0; }
 
-std::string Signals::name() {
-  int signal = first_signal;
-  if (signal == 0) return "";
+std::string Signals::name() { return interrupted() ? signal_name(first_signal) : ""; }
+
+std::string signal_name(int signal) {
   const char* abbreviation = sigabbrev_np(signal);
   return abbreviation == nullptr ? "signal " + std::to_string(signal) : std::string("SIG") + abbreviation;
 }

@@ -20,4 +20,7 @@ class Signals {
   static std::string name();  // the name of the first signal that came, such as "SIGINT"; empty if none came
 };
 
+// The name of a signal, for example "SIGABRT".
+std::string signal_name(int signal);
+
 }  // namespace harness

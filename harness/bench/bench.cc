@@ -9,12 +9,13 @@
 #include <sstream>
 #include <thread>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/bench/bench.h"
+#include "harness/bench/cluster.h"
 #include "harness/bench/own_run.h"
 #include "harness/report/terminal.h"
 #include "harness/session/run.h"
@@ -105,14 +106,8 @@ int bench_run(const BenchFlags& flags) {
   const std::string length = flags.time_limit.empty() ? "5s" : flags.time_limit;
   double load = 0;  // the load average, which shows what else keeps the machine busy
   getloadavg(&load, 1);
-  auto port = free_port();
-  if (!port) return complain(kHarnessFailed, port.error());
-  auto redis = Server::start(
-      {"redis-server", "--port", std::to_string(*port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"},
-      scratch.path() / "redis.log");
+  const auto redis = bench::redis(scratch, false);
   if (!redis) return complain(kHarnessFailed, redis.error());
-  if (!wait_for_port(*port, std::chrono::seconds(5)))
-    return complain(kHarnessFailed, "redis-server does not listen; is it installed?");
 
   Row set_up{"five nodes up, first operation sent (lmdb)", "ms", {}, "goal ≤ 300", kSetUpGoalMs, {}};
   Row cluster{"operations/s: five nodes in memory, recorded", "", {}, "goal ≥ 20,000", {}, kOperationsGoal};
@@ -127,7 +122,7 @@ int bench_run(const BenchFlags& flags) {
                                   "--time-limit", length, "--seed", seed});
     auto alone = measure(scratch, {"--target", "redis", "--storage", "memory", "--workload", "register", "--rate", "0",
                                    "--concurrency", "50", "--time-limit", length, "--seed", seed});
-    auto rates = redis_benchmark(scratch, *port);
+    auto rates = redis_benchmark(scratch, redis->ports.front());
     for (const auto* each : {&quick, &fast, &alone}) {
       if (!*each) return complain(kHarnessFailed, each->error());
     }

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 
 namespace harness {
 

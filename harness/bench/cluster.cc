@@ -10,6 +10,8 @@
 #include <sstream>
 #include <thread>
 
+#include <netinet/in.h>
+#include <sys/socket.h>
 #include "harness/base/program.h"
 #include "harness/bench/load.h"
 #include "harness/report/text.h"
@@ -40,15 +42,56 @@ double memory_of(pid_t pid) {
   return resident * static_cast<double>(sysconf(_SC_PAGESIZE));
 }
 
+sockaddr_in loopback(int port) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_port = htons(static_cast<uint16_t>(port));
+  return address;
+}
+
+// Returns a port on 127.0.0.1 that was free at the time of the call.
+Result<int> free_port() {
+  const Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  sockaddr_in address = loopback(0);
+  socklen_t size = sizeof address;
+  if (!probe || bind(probe.get(), reinterpret_cast<sockaddr*>(&address), size) != 0 ||
+      getsockname(probe.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0) {
+    return errno_error("no free port on 127.0.0.1");
+  }
+  return ntohs(address.sin_port);
+}
+
+// Polls, because there is no notification when another program starts listening.
+bool wait_for_port(int port, std::chrono::milliseconds limit) {
+  const sockaddr_in address = loopback(port);
+  for (const auto deadline = Clock::now() + limit; Clock::now() < deadline; std::this_thread::sleep_for(5ms)) {
+    const Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    if (connect(probe.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return true;
+  }
+  return false;
+}
+
+Result<Server> start_server(const std::vector<std::string>& argv, const std::filesystem::path& log) {
+  const Fd nothing = open_to_read("/dev/null"), file = open_to_append(log.c_str());
+  if (!file) return errno_error("cannot write " + log.string());
+  auto process = Subprocess::start(
+      argv, {.input = nothing.get(), .output = file.get(), .errors = file.get(), .search_path = true});
+  if (!process) return tl::unexpected(process.error());
+  const auto pid = process->started();
+  if (!pid) return tl::unexpected(pid.error().text);
+  return Server{std::move(*process), *pid};
+}
+
 Result<void> start_redis(Servers& servers, std::vector<Server>& into, const Scratch& scratch, bool synced) {
   auto port = free_port();
   if (!port) return tl::unexpected(port.error());
   const auto directory = scratch.path() / fmt::format("redis-{}", *port);
   std::filesystem::create_directories(directory);
-  auto server = Server::start(
-      {"redis-server", "--port", std::to_string(*port), "--bind", "127.0.0.1", "--dir", directory.string(), "--save",
-       "", "--appendonly", synced ? "yes" : "no", "--appendfsync", "always"},
-      scratch.path() / "redis.log");
+  auto server =
+      start_server({"redis-server", "--port", std::to_string(*port), "--bind", "127.0.0.1", "--dir", directory.string(),
+                    "--save", "", "--appendonly", synced ? "yes" : "no", "--appendfsync", "always"},
+                   scratch.path() / "redis.log");
   if (!server) return tl::unexpected(server.error());
   into.push_back(std::move(*server));
   servers.ports.push_back(*port);
@@ -66,14 +109,14 @@ bool all_up(int port) {
 double Servers::cpu() const {
   double sum = 0;
   for (const auto* list : {&processes, &beneath}) {
-    for (const Server& server : *list) sum += cpu_of(server.pid());
+    for (const Server& server : *list) sum += cpu_of(server.pid);
   }
   return sum;
 }
 
 double Servers::memory() const {
   double sum = 0;
-  for (const Server& server : processes) sum += memory_of(server.pid());
+  for (const Server& server : processes) sum += memory_of(server.pid);
   return sum;
 }
 
@@ -127,7 +170,7 @@ Result<Servers> nodes(const Scratch& scratch, Storage storage, int count, const 
     } else {
       argv.insert(argv.end(), {"--storage", "memory"});
     }
-    auto server = Server::start(argv, scratch.path() / "nodes.log");
+    auto server = start_server(argv, scratch.path() / "nodes.log");
     if (!server) return tl::unexpected(server.error());
     servers.processes.push_back(std::move(*server));
   }

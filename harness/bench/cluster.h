@@ -9,7 +9,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/scratch.h"
 #include "harness/bench/load.h"
 #include "harness/report/terminal.h"
@@ -22,6 +22,11 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int kNodes = 3;
 constexpr int kConnections = 50;
+
+struct Server {
+  Subprocess process;
+  pid_t pid = 0;
+};
 
 // One server, or several that belong together, on ports of 127.0.0.1.
 struct Servers {

@@ -11,7 +11,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/program.h"
 #include "harness/base/scratch.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/scratch.h"
 #include "harness/bench/bench.h"

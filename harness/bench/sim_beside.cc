@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/scratch.h"
 #include "harness/base/signals.h"
 #include "harness/bench/bench.h"

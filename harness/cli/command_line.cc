@@ -108,7 +108,7 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   app.require_subcommand(1);
   app.get_formatter()->column_width(kHelpColumn);
   std::vector<std::pair<const CLI::App*, CarryOut>> commands;
-  for (const Command& each : all_commands(began)) {
+  for (const auto& each : all_commands(began)) {
     CLI::App* command = app.add_subcommand(each.name, each.what);
     command->allow_extras();  // unknown arguments are refused later, with a better message
     commands.emplace_back(command, each.add ? each.add(*command) : nullptr);

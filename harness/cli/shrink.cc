@@ -12,7 +12,7 @@
 
 #include "checkers/history_file.h"
 #include "checkers/verdict.h"
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"

@@ -4,14 +4,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <string_view>
 #include <vector>
 
-#include "harness/base/subprocess.h"
+#include "harness/base/command.h"
 
 namespace harness::faults {
 namespace {
@@ -30,16 +29,9 @@ tl::expected<std::string, std::string> run_tool(std::vector<std::string> argv, c
   if (argv[0].empty()) return tl::make_unexpected(name + " is not installed");
   // iptables-legacy creates a lock file in /run, which is not writable for root of a user namespace.
   if (access("/run", W_OK) != 0) setenv("XTABLES_LOCKFILE", "/dev/null", 0);
-  const Fd in(memfd_create("input", MFD_CLOEXEC));
-  const Fd out(memfd_create("output", MFD_CLOEXEC));
-  if (!in || !out || pwrite(in.get(), input.data(), input.size(), 0) < 0) return errno_error("running " + name);
-  auto process = Subprocess::start(argv, {.input = in.get(), .output = out.get(), .errors = out.get()});
-  if (!process) return tl::make_unexpected(process.error());
-  const Subprocess::End end = process->wait();
-  std::string output(static_cast<size_t>(lseek(out.get(), 0, SEEK_END)), '\0');
-  (void)!pread(out.get(), output.data(), output.size(), 0);
-  if (end.code == 0 && end.signal == 0) return output;
-  return tl::make_unexpected(fmt::format("{} failed: {}", name, output.substr(0, output.find('\n'))));
+  return run_command({.argv = argv, .input = input}).map_error([](const std::string& error) {
+    return error.substr(0, error.find('\n'));
+  });
 }
 
 }  // namespace

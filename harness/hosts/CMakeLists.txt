@@ -4,7 +4,6 @@ add_library(harness_hosts STATIC
   agent/channel.cc
   agent/network.cc
   agent/processes.cc
-  command.cc
   faults/all.cc
   faults/bad_disks.cc
   faults/bad_links.cc

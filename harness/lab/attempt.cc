@@ -65,7 +65,7 @@ std::string last_complaint(const Finished& finished) {
 
 // Returns the result for a harness command that ended without a verdict. Such a result earns no points.
 Attempt without_verdict(const Finished& finished) {
-  if (finished.late) return out_of_time();
+  if (finished.killed) return out_of_time();
   if (finished.exit_code == checkers::exit_code(checkers::Verdict::kUnknown))
     return undecided(
         without_last_newline("The runs gave no evidence for it or against it.\n" + last_complaint(finished)));
@@ -125,7 +125,7 @@ Attempt shrink_and_explain(const StepContext& context, const Step& step, const c
   if (attempt.schedule.empty()) {
     const std::string complaint = last_complaint(finished);  // for example, that the student's plug-in crashed
     const std::string more =
-        finished.late
+        finished.killed
             ? fmt::format("It ran out of time to make this failure small. This does it: {} fuzz {} --seed {} --runs 1",
                           program_name(), command_of(with_flags(nodes_of(context), step, {})), seed)
             : complaint.substr(0, complaint.find('\n'));

@@ -1,10 +1,7 @@
 #include "harness/lab/run_apart.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <poll.h>
 #include <sys/resource.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,8 +12,7 @@
 #include "checkers/formats/json.h"
 #include "checkers/formats/text_input.h"
 #include "harness/base/confinement.h"
-#include "harness/base/subprocess.h"
-#include "harness/search/fuzz/children.h"
+#include "harness/base/signals.h"
 #include "harness/session/run.h"
 
 namespace harness::lab {
@@ -28,30 +24,6 @@ namespace {
 // The limit on a child process's running time, in seconds. It counts processor time, not wall time, so that a program
 // gets the same grade on a busy machine.
 constexpr rlim_t kMostWork = 120;  // per process
-
-// A pipe that collects the child's output. Programs that inherit the pipe can only write to it.
-class Capture {
- public:
-  Capture() : pipe_(open_pipe().value_or(PipeEnds())) {
-    ::fcntl(reader(), F_SETFL, O_NONBLOCK);
-    ::fchmod(writer(), S_IWUSR);  // otherwise the pipe could be opened for reading through /proc
-  }
-  int reader() const { return pipe_.reader.get(); }
-  int writer() const { return pipe_.writer.get(); }
-
-  // Reads all that the pipe holds. If the text gets too long, its middle is dropped.
-  void drain() {
-    std::string chunk(size_t{1} << 16, '\0');  // as much as a pipe holds
-    const ssize_t got = ::read(reader(), chunk.data(), chunk.size());
-    text.append(chunk, 0, static_cast<size_t>(std::max<ssize_t>(got, 0)));
-    if (text.size() > 2 * kMostText) text.erase(kMostText, kMostText / 2);
-  }
-
-  std::string text;
-
- private:
-  PipeEnds pipe_;
-};
 
 // Runs in the child.
 int act_with_limits(const std::function<int()>& act) {
@@ -80,29 +52,19 @@ std::string text_of(const fs::path& file) {
 }
 
 Finished run_apart(const std::function<int()>& act, Deadline deadline) {
-  Capture output, errors;
-  const Fd nothing = open_to_read("/dev/null");
-  if (output.reader() < 0 || errors.reader() < 0 || !nothing) {
-    return {kHarnessFailed, "", errno_text("its standard streams")};
+  auto child = Command::start(
+      {.function = [&act] { return act_with_limits(act); }, .errors_apart = true, .most_bytes = 2 * kMostText});
+  if (!child) return {kHarnessFailed, "", child.error()};
+  if (const auto started = child->started(); !started) return {kHarnessFailed, "", started.error().text};
+  constexpr std::chrono::milliseconds kLookAtClock{50};
+  while (std::chrono::steady_clock::now() < deadline && !child->ends_within(kLookAtClock)) {
   }
-  auto child = Subprocess::start_copy([&act] { return act_with_limits(act); },
-                                      {.input = nothing.get(), .output = output.writer(), .errors = errors.writer()});
-  if (!child || !child->started()) return {kHarnessFailed, "", "there are too many processes already"};
-  while (!child->has_ended() && std::chrono::steady_clock::now() < deadline) {
-    constexpr int kLookAtClockMs = 50;
-    pollfd events[] = {{output.reader(), POLLIN, 0}, {errors.reader(), POLLIN, 0}, {child->fd(), POLLIN, 0}};
-    ::poll(events, std::size(events), kLookAtClockMs);
-    if (events[0].revents != 0) output.drain();
-    if (events[1].revents != 0) errors.drain();
-  }
-  const Subprocess::End end = child->kill();
-  output.drain();
-  errors.drain();
-  Finished finished{end.signal == 0 ? end.code : kHarnessFailed, std::move(output.text), std::move(errors.text),
-                    end.killed};
-  if (end.signal != 0) {
-    finished.errors = end.signal == SIGXCPU ? fmt::format("It ran out of time: {} s of a processor.", kMostWork)
-                                            : fmt::format("it was ended by {}", signal_name(end.signal));
+  child->kill();
+  Finished finished = child->wait();
+  if (finished.signal != 0) {
+    finished.exit_code = kHarnessFailed;
+    finished.errors = finished.signal == SIGXCPU ? fmt::format("It ran out of time: {} s of a processor.", kMostWork)
+                                                 : fmt::format("it was ended by {}", signal_name(finished.signal));
   }
   return finished;
 }

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "checkers/value.h"
+#include "harness/base/command.h"
 
 namespace harness::lab {
 
@@ -14,15 +15,9 @@ constexpr size_t kMostText = 1u << 20;  // the most bytes that are read from an 
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-struct Finished {
-  int exit_code = 0;
-  std::string output;  // standard output
-  std::string errors;  // standard error, or a sentence about the signal that killed the child
-  bool late = false;   // the child was killed at the deadline
-};
-
 // Calls `act` in a child process, which is killed at the deadline or after two minutes of processor time. The child
-// inherits no open files, and its standard input is empty. Its descendants are killed when it ends.
+// inherits no open files, and its standard input is empty. Its descendants are killed when it ends. If a signal ends
+// it, `errors` is a sentence about that.
 Finished run_apart(const std::function<int()>& act, Deadline deadline = Deadline::max());
 
 // Runs a shell command with run_apart(). The command is confined like a submitted program, but may write inside the

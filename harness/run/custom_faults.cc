@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "checkers/cluster/fault_effects.h"
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
-#include "harness/hosts/command.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <thread>
 #include <utility>
 
+#include "harness/base/command.h"
 #include "harness/base/signals.h"
-#include "harness/hosts/command.h"
 #include "nemesis/partitions.h"
 
 namespace harness {

@@ -8,8 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
-#include "harness/hosts/command.h"
 #include "harness/run/acker_kills.h"
 #include "harness/run/convergence.h"
 #include "harness/run/custom_faults.h"

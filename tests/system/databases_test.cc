@@ -2,7 +2,7 @@
 // (docs/targets.md, Real databases).
 #include <gtest/gtest.h>
 
-#include "harness/hosts/command.h"
+#include "harness/base/command.h"
 #include "tests/system/example.h"
 
 namespace system_test {

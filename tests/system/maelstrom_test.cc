@@ -7,8 +7,8 @@
 #include <set>
 #include <sstream>
 
+#include "harness/base/command.h"
 #include "harness/base/shell.h"
-#include "harness/hosts/command.h"
 #include "harness/vtime/supervisor.h"
 #include "tests/system/program.h"
 

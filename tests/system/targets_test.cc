@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/hosts/command.h"
+#include "harness/base/command.h"
 #include "tests/system/example.h"
 
 namespace system_test {

@@ -11,9 +11,9 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "harness/base/command.h"
 #include "harness/hosts/agent/network.h"
 #include "harness/hosts/agent/processes.h"
-#include "harness/hosts/command.h"
 
 namespace harness {
 namespace {

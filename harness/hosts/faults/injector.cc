@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "harness/base/command.h"
 #include "harness/base/program.h"
-#include "harness/hosts/command.h"
 
 namespace harness {
 namespace {

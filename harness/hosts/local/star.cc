@@ -9,8 +9,8 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "harness/base/command.h"
 #include "harness/base/privileges.h"
-#include "harness/hosts/command.h"
 
 namespace harness {
 namespace {

@@ -14,11 +14,11 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/base/command.h"
 #include "harness/base/duration.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/hosts/agent/network.h"
-#include "harness/hosts/command.h"
 #include "harness/hosts/machine.h"
 #include "harness/hosts/ssh/protocol.h"
 

@@ -10,7 +10,7 @@
 #include <cstring>
 #include <sstream>
 
-#include "harness/hosts/command.h"
+#include "harness/base/command.h"
 #include "harness/hosts/rule_names.h"
 
 namespace harness {

@@ -68,9 +68,4 @@ void Children::kill_all() {
   for (std::optional<Child>& child : children_) child.reset();
 }
 
-std::string signal_name(int signal) {
-  const char* abbreviation = sigabbrev_np(signal);
-  return abbreviation == nullptr ? "signal " + std::to_string(signal) : std::string("SIG") + abbreviation;
-}
-
 }  // namespace harness

@@ -52,7 +52,4 @@ class Children {
   std::vector<std::optional<Child>> children_;  // indexed by the child's id; empty once the child has exited
 };
 
-// The name of a signal, for example "SIGABRT".
-std::string signal_name(int signal);
-
 }  // namespace harness

@@ -5,7 +5,7 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "harness/hosts/command.h"
+#include "harness/base/command.h"
 #include "harness/systems/client.h"
 #include "harness/systems/program/json_script.h"
 #include "harness/systems/program/program_client.h"

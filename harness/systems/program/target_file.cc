@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "checkers/transactions/models.h"
-#include "harness/hosts/command.h"
+#include "harness/base/command.h"
 #include "harness/systems/definite_errors.h"
 #include "harness/systems/program/replaced.h"
 #include "harness/systems/program/toml_fields.h"

@@ -2,7 +2,7 @@
 // times of up to a minute. Each prints ten lines with a random number and the time.
 #include <fstream>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "harness/base/scratch.h"
 #include "tests/harness/vtime/supervised.h"
 

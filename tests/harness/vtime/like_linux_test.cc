@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "harness/base/child.h"
+#include "harness/base/command.h"
 #include "tests/harness/vtime/supervised.h"
 
 namespace harness::vtime {

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "harness/base/signals.h"
 #include "harness/search/fuzz/children.h"
 #include "harness/settings/run_flags.h"
 #include "harness/systems/dynamo/dynamo.h"
