@@ -9,6 +9,9 @@
 
 #include <array>
 
+#include <sys/ioctl.h>
+#include <cerrno>
+#include <utility>
 #include "harness/base/program_timer.h"
 
 namespace harness {
@@ -33,53 +36,74 @@ tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const
   const auto failed = [&argv](const std::string& why) {
     return tl::unexpected(fmt::format("cannot start {}: {}", argv[0], why));
   };
-  auto to = open_pipe();
-  if (!to) return failed(to.error());
-  auto from = open_pipe();
-  if (!from) return failed(from.error());
   const Fd errors = options.quiet ? open_to_append("/dev/null") : Fd();
   // PATH is searched here and not by Subprocess, whose execvpe() would run a script without "#!" in the shell.
   std::vector<std::string> command = argv;
   if (argv[0].find('/') == std::string::npos) command[0] = find_program(argv[0]);
-  auto program =
-      Subprocess::start(command, {.input = to->reader.get(), .output = from->writer.get(), .errors = errors.get()});
+  auto program = start([&](int input, int output) {
+    return Subprocess::start(command, {.input = input, .output = output, .errors = errors.get()});
+  });
   if (!program) return failed(program.error());
-  if (const auto started = program->started(); !started) return failed(strerror(started.error().number));
-  fcntl(to->writer.get(), F_SETFL, O_NONBLOCK);  // a program that does not read must not block us
-  std::string name = options.name.empty() ? argv[0] : options.name;
-  return std::unique_ptr<LineProgram>(new LineProgram(std::move(name), std::move(*program), std::move(to->writer),
-                                                      std::move(from->reader), timeout, std::move(options)));
+  if (const auto started = (*program)->process_.started(); !started) return failed(strerror(started.error().number));
+  if (options.name.empty()) options.name = argv[0];
+  (*program)->options_ = std::move(options);
+  (*program)->timeout_ = timeout;
+  return program;
 }
 
-LineProgram::LineProgram(std::string name, Subprocess program, Fd in, Fd out, std::chrono::milliseconds timeout,
-                         Options options)
-    : name_(std::move(name)),
-      program_(std::move(program)),
-      in_(std::move(in)),
-      out_(std::move(out)),
-      timeout_(timeout),
-      options_(std::move(options)) {}
+tl::expected<std::unique_ptr<LineProgram>, std::string> LineProgram::start(const Starter& starter) {
+  auto to = open_pipe(), from = open_pipe();
+  if (!to || !from) return tl::unexpected(to ? from.error() : to.error());
+  auto process = starter(to->reader.get(), from->writer.get());
+  if (!process) return tl::unexpected(process.error());
+  fcntl(to->writer.get(), F_SETFL, O_NONBLOCK);  // a program that does not read must not block us
+  return std::unique_ptr<LineProgram>(
+      new LineProgram(std::move(*process), std::move(to->writer), std::move(from->reader)));
+}
+
+void LineProgram::write(std::string_view line) {
+  queued_ += line;
+  queued_ += '\n';
+  constexpr size_t kMany = 16 * 1024;
+  if (unsent() > kMany) flush();
+}
+
+bool LineProgram::flush() {
+  const size_t before = unsent();
+  while (unsent() > 0) {
+    const ssize_t sent = ::write(in_.get(), queued_.data() + sent_, unsent());
+    if (sent < 0 && errno == EINTR) continue;
+    // The program has exited; reading its output will detect that.
+    if (sent < 0 && errno != EAGAIN) sent_ = queued_.size();
+    if (sent <= 0) break;
+    sent_ += static_cast<size_t>(sent);
+  }
+  // Sent bytes are erased only once they are at least half of the queue, because erasing moves the remaining bytes.
+  if (sent_ >= unsent()) queued_.erase(0, std::exchange(sent_, 0));
+  return unsent() < before;
+}
+
+bool LineProgram::has_read_all() const {
+  int in_pipe = 0;
+  ::ioctl(in_.get(), FIONREAD, &in_pipe);
+  return unsent() == 0 && in_pipe == 0;
+}
 
 // Makes all later requests fail at once. Otherwise a search would wait for the timeout in every case that it tries.
 tl::unexpected<std::string> LineProgram::give_up(const std::string& why) {
-  given_up_ = name_ + " " + why;
+  given_up_ = name() + " " + why;
   return tl::unexpected(given_up_);
 }
 
 // Writes the request and reads one line, both within the timeout.
 tl::expected<std::string, std::string> LineProgram::exchange(const std::string& request, bool last) {
   if (!given_up_.empty()) return tl::unexpected(given_up_);
-  ProgramTimer timer(program_.subreaper(), timeout_);
-  const std::string line = request + "\n";
-  std::string_view unsent = line;
+  ProgramTimer timer(process_.subreaper(), timeout_);
+  write(request);
   while (true) {
-    if (!unsent.empty()) {
-      const ssize_t written = ::write(in_.get(), unsent.data(), unsent.size());
-      if (written > 0) unsent.remove_prefix(static_cast<size_t>(written));
-      if (written < 0 && errno == EPIPE) unsent = {};  // the program has exited; its output is still read
-      if (unsent.empty() && last) in_.close();
-    }
-    if (unsent.empty() && !lines_.empty()) break;
+    flush();
+    if (unsent() == 0 && last) close_input();
+    if (unsent() == 0 && !lines_.empty()) break;
     if (out_.closed()) return give_up("ended instead of answering " + abbreviated(request));
     if (out_.unfinished() > kLongestAnswerMb << 20) {
       return give_up(fmt::format("answered with more than {} MiB to {}", kLongestAnswerMb, abbreviated(request)));
@@ -91,7 +115,7 @@ tl::expected<std::string, std::string> LineProgram::exchange(const std::string& 
                                  static_cast<double>(timeout_.count()) / 1000, abbreviated(request)));
     }
     std::array<pollfd, 2> waited{
-        {{lines_.empty() ? out_.fd() : -1, POLLIN, 0}, {unsent.empty() ? -1 : in_.get(), POLLOUT, 0}}};
+        {{lines_.empty() ? out_.fd() : -1, POLLIN, 0}, {unsent() == 0 ? -1 : in_.get(), POLLOUT, 0}}};
     poll(waited.data(), waited.size(), kPollMs);
     if (waited[0].revents != 0) out_.read(lines_);
   }

@@ -2,7 +2,7 @@ target_sources(harness_lib PRIVATE
   answer_book.cc
   cluster.cc
   dialect.cc
-  line_process.cc
+  node_process.cc
   message_log.cc
   rest_detector.cc
   services.cc

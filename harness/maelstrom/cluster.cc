@@ -248,11 +248,11 @@ void Node::start(Effects& effects) {
   const Cluster::Setup& setup = cluster_.setup();
   // PYTHONHASHSEED makes Python order its sets the same way in every run. SEED is for programs that seed their own
   // random numbers.
-  LineProcess::Options options{.environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)},
+  NodeProcess::Options options{.environment = {"PYTHONHASHSEED=0", fmt::format("SEED={}", setup.seed)},
                                .log = log(),
                                .memory_mb = setup.memory_mb};
   if (cluster_.supervises()) options.supervisor_seed = cluster_.seed_of_next_life(number_);
-  auto process = LineProcess::start(command_, options);
+  auto process = NodeProcess::start(command_, options);
   if (!process) {
     give_up(effects, process.error());
     return;
@@ -399,7 +399,7 @@ void Node::take_lines(Instant now, Effects& effects) {
       std::min(own_alarm_.value_or(Instant::max()), later_.empty() ? Instant::max() : later_.begin()->first);
   if (alarm != Instant::max()) effects.push_back(node::SetAlarm{alarm});
   if (!process_->closed()) return;
-  const LineProcess::Ending ending = process_->ending();
+  const NodeProcess::Ending ending = process_->ending();
   if (process_->flooded()) cluster_.note_flood(fmt::format("{} was ended, because {}", name(), ending.how));
   give_up(effects, ending.how, ending.code);
 }

@@ -15,7 +15,7 @@
 
 #include "harness/maelstrom/answer_book.h"
 #include "harness/maelstrom/dialect.h"
-#include "harness/maelstrom/line_process.h"
+#include "harness/maelstrom/node_process.h"
 #include "harness/maelstrom/said.h"
 #include "harness/maelstrom/services.h"
 #include "harness/sim/program.h"
@@ -122,8 +122,8 @@ class Node : public sim::Program {
   uint64_t take_unseen_messages() override { return std::exchange(unseen_messages_, 0); }
   // In real time: reads what the program has written since the last call, and returns its effects.
   node::Effects collect(node::Instant now);
-  const LineProcess* process() const { return process_.get(); }
-  LineProcess* process() { return process_.get(); }
+  const NodeProcess* process() const { return process_.get(); }
+  NodeProcess* process() { return process_.get(); }
 
  private:
   static constexpr int kOfNode = 254;  // the exit code reported for a node that the harness aborts
@@ -159,7 +159,7 @@ class Node : public sim::Program {
   Cluster& cluster_;
   const int number_;
   const std::vector<std::string> command_;
-  std::unique_ptr<LineProcess> process_;
+  std::unique_ptr<NodeProcess> process_;
   std::vector<std::string> lines_;
   std::map<std::pair<std::string, int64_t>, Asked> asked_;  // requests, by client and msg_id
   // What is awaited: this node's init_ok, that of all others, its topology_ok, or nothing.

@@ -37,7 +37,7 @@ std::optional<Said> written_unasked(Cluster& cluster, std::chrono::milliseconds 
   while (std::chrono::steady_clock::now() < deadline && !Signals::interrupted()) {
     std::vector<pollfd> streams;
     for (const auto& [number, node] : cluster.running()) {
-      LineProcess* process = node->process();
+      NodeProcess* process = node->process();
       if (process == nullptr || process->closed()) continue;
       std::vector<std::string> lines;
       process->read(lines);

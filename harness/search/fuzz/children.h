@@ -4,12 +4,11 @@
 
 #include <chrono>
 #include <functional>
-#include <optional>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "harness/base/line_reader.h"
-#include "harness/base/subprocess.h"
+#include "harness/base/line_program.h"
 
 namespace harness {
 
@@ -17,7 +16,7 @@ namespace harness {
 class ParentPipe {
  public:
   explicit ParentPipe(int fd) : fd_(fd) {}
-  // Writes `line` and a '\n' to the parent. Exits the child if the parent has closed the pipe.
+  // Writes `line` and a '\n' to the parent. Exits the child if that fails.
   void write_line(const std::string& line) const;
 
  private:
@@ -44,12 +43,8 @@ class Children {
   void kill_all();
 
  private:
-  struct Child {
-    Subprocess process;
-    LineReader lines;
-  };
   void read_from(size_t worker, std::vector<Event>& events);
-  std::vector<std::optional<Child>> children_;  // indexed by the child's id; empty once the child has exited
+  std::vector<std::unique_ptr<LineProgram>> children_;  // indexed by the child's id; null once the child has exited
 };
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-#include "harness/maelstrom/line_process.h"
+#include "harness/maelstrom/node_process.h"
 
 #include <gtest/gtest.h>
 #include <poll.h>
@@ -8,15 +8,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::unique_ptr<LineProcess> python(const std::string& program) {
-  auto started = LineProcess::start({"/usr/bin/env", "python3", "-u", "-c", program}, {});
+std::unique_ptr<NodeProcess> python(const std::string& program) {
+  auto started = NodeProcess::start({"/usr/bin/env", "python3", "-u", "-c", program}, {});
   EXPECT_TRUE(started) << started.error();
   return std::move(*started);
 }
 
 // Sends `count` lines, and expects the answer to each by the time the program is idle. The harness relies on this,
 // because it advances virtual time as soon as a program is idle.
-void expect_answers(LineProcess& process, int count) {
+void expect_answers(NodeProcess& process, int count) {
   for (int i = 0; i < count; ++i) {
     process.write(std::to_string(i));
     std::vector<std::string> lines;
@@ -25,7 +25,7 @@ void expect_answers(LineProcess& process, int count) {
   }
 }
 
-TEST(LineProcess, IsWaitedForWhileThreadsComeAndGo) {
+TEST(NodeProcess, IsWaitedForWhileThreadsComeAndGo) {
   const auto process = python(R"(
 import sys, threading
 def work(line):
@@ -39,7 +39,7 @@ for line in sys.stdin:
 
 // To detect that a program is idle, the harness keeps one file open per thread of the program, up to a limit. This test
 // program has more threads than that limit. Each input line passes through all threads.
-TEST(LineProcess, IsWaitedForWhicheverOfManyThreadsWorks) {
+TEST(NodeProcess, IsWaitedForWhicheverOfManyThreadsWorks) {
   const auto process = python(R"(
 import queue, sys, threading
 def work(ours, next_one):
@@ -57,15 +57,15 @@ for line in sys.stdin:
 }
 
 // The wrapper script only sleeps, while its grandchild does the work.
-TEST(LineProcess, IsWaitedForBehindAWrapperScript) {
+TEST(NodeProcess, IsWaitedForBehindAWrapperScript) {
   const std::string program = "import sys\nfor line in sys.stdin: sum(range(100_000)); sys.stdout.write(line)";
   for (const char* script : {"python3 -u -c \"$0\"; exit", "setsid --fork python3 -u -c \"$0\""}) {
-    const auto process = LineProcess::start({"/bin/sh", "-c", script, program}, {});
+    const auto process = NodeProcess::start({"/bin/sh", "-c", script, program}, {});
     expect_answers(**process, 20);
   }
 }
 
-TEST(LineProcess, IsWaitedForWhileChildrenComeAndGo) {
+TEST(NodeProcess, IsWaitedForWhileChildrenComeAndGo) {
   const auto process = python(R"(
 import os, sys
 for line in sys.stdin:
@@ -77,8 +77,8 @@ for line in sys.stdin:
   expect_answers(*process, 30);
 }
 
-TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
-  const auto process = LineProcess::start({"/bin/sh", "-c", "setsid cat; exit"}, {}).value();
+TEST(NodeProcess, IsStoppedWithAChildInAnotherSession) {
+  const auto process = NodeProcess::start({"/bin/sh", "-c", "setsid cat; exit"}, {}).value();
   expect_answers(*process, 1);
   process->stop(true);
   process->write("later");
@@ -91,7 +91,7 @@ TEST(LineProcess, IsStoppedWithAChildInAnotherSession) {
 }
 
 // A parent in vfork() stands in for a program on a busy machine: it wants to run, and gets no processor time.
-TEST(LineProcess, IsGivenUpOnlyForItsOwnWork) {
+TEST(NodeProcess, IsGivenUpOnlyForItsOwnWork) {
   const auto process = python(R"(
 import ctypes, os, time
 print(input()); input()
@@ -108,9 +108,9 @@ while True: pass
   EXPECT_FALSE(process->settle(lines, 50ms));
 }
 
-TEST(LineProcess, IsEndedWhenItWritesWithoutEnd) {
+TEST(NodeProcess, IsEndedWhenItWritesWithoutEnd) {
   for (const char* flood : {"yes", "cat /dev/zero"}) {
-    const auto process = LineProcess::start({"/bin/sh", "-c", flood}, {}).value();
+    const auto process = NodeProcess::start({"/bin/sh", "-c", flood}, {}).value();
     std::vector<std::string> lines;
     EXPECT_TRUE(process->settle(lines, 60s));
     EXPECT_TRUE(process->closed() && lines.empty());
@@ -118,9 +118,9 @@ TEST(LineProcess, IsEndedWhenItWritesWithoutEnd) {
   }
 }
 
-TEST(LineProcess, IsEndedWhenItPassesItsLimitOfMemory) {
+TEST(NodeProcess, IsEndedWhenItPassesItsLimitOfMemory) {
   const auto process =
-      LineProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {.memory_mb = 20}).value();
+      NodeProcess::start({"/bin/sh", "-c", "(head -c 40M /dev/zero; sleep 60) | tail"}, {.memory_mb = 20}).value();
   pollfd closed{process->output(), POLLIN, 0};
   ASSERT_EQ(poll(&closed, 1, 60'000), 1);
   const std::string how = process->ending().how;

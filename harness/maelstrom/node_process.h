@@ -1,4 +1,5 @@
-// A program that reads lines on its standard input and writes lines to its standard output. Its standard error is kept.
+// The program of a Maelstrom node: a LineProgram whose standard error is kept, whose memory and output are limited, and
+// which can be run until it is idle. The destructor kills it and its descendants.
 #pragma once
 
 #include <sys/types.h>
@@ -12,14 +13,13 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "harness/base/line_reader.h"
-#include "harness/base/subprocess.h"
+#include "harness/base/line_program.h"
 #include "harness/maelstrom/rest_detector.h"
 #include "harness/vtime/supervisor.h"
 
 namespace harness::maelstrom {
 
-class LineProcess {
+class NodeProcess {
  public:
   struct Options {
     std::vector<std::string> environment = {};  // "NAME=value", added to the environment of the harness
@@ -30,17 +30,12 @@ class LineProcess {
     std::optional<uint64_t> supervisor_seed = {};
   };
   // The error says why the program could not be started.
-  static tl::expected<std::unique_ptr<LineProcess>, std::string> start(const std::vector<std::string>& command,
+  static tl::expected<std::unique_ptr<NodeProcess>, std::string> start(const std::vector<std::string>& command,
                                                                        const Options& options);
-  ~LineProcess();  // kills the program and its descendants
-  LineProcess(const LineProcess&) = delete;
-  LineProcess& operator=(const LineProcess&) = delete;
 
-  // Queues a line for the program without blocking. Queued lines are sent by flush(), or automatically once there are
-  // many. Sending in batches wakes the program less often. Bytes that the program cannot accept yet stay queued.
-  void write(std::string_view line);
-  bool flush();  // sends queued lines, and returns whether any bytes were sent
-  size_t unread() const { return queued_.size() - sent_; }  // the bytes that are still queued
+  void write(std::string_view line) { program_->write(line); }
+  bool flush() { return program_->flush(); }
+  size_t unread() const { return program_->unsent(); }
   // read() appends the complete lines that the program has written to `lines`, and returns whether any bytes were read.
   // If `lines` grows beyond kMostOutputMb, the program is killed.
   static constexpr size_t kMostOutputMb = 64;
@@ -57,9 +52,9 @@ class LineProcess {
   // Says why no line may have come from the program, as far as its pipes tell.
   std::string why_silent() const;
 
-  int output() const { return output_.fd(); }
+  int output() const { return program_->output().fd(); }
   // Whether the program's standard output has ended. If so, call ending(), which kills what is left of the program.
-  bool closed() const { return flooded_ || output_.closed(); }
+  bool closed() const { return flooded_ || program_->output().closed(); }
   bool flooded() const { return flooded_; }  // whether the program was killed for exceeding kMostOutputMb
   struct Ending {
     int code = 0;     // the program's exit code, or 128 plus the number of the signal that ended it
@@ -70,21 +65,14 @@ class LineProcess {
   std::string last_words() const;
 
  private:
-  LineProcess(vtime::Supervisor::Started started, uint64_t memory_mb, Fd input, Fd output, Fd errors,
-              off_t errors_begin);
+  NodeProcess(uint64_t memory_mb, Fd errors);
 
-  bool has_read_all() const;
-
-  Subprocess program_;
+  std::unique_ptr<LineProgram> program_;
   std::unique_ptr<vtime::Supervisor> supervisor_;  // null in real time; destroyed before program_
   std::optional<RestDetector> rest_detector_;
   const uint64_t memory_mb_;
-  const Fd input_;  // our end of the program's standard input
-  LineReader output_;
   const Fd errors_;  // a file with the standard error; this program's part begins at errors_begin_
   const off_t errors_begin_;
-  std::string queued_;
-  size_t sent_ = 0;            // the bytes at the front of queued_ that the program already has
   size_t bytes_in_lines_ = 0;  // the total size of the output lines that the caller has not consumed yet
   bool flooded_ = false;
 };
