@@ -17,9 +17,9 @@ namespace harness {
 namespace {
 
 // Makes a file in memory, which is used instead of a pipe so that writer and reader never block each other.
-tl::expected<Fd, std::string> memory_file(const std::string& name, const std::string& content) {
-  Fd file(memfd_create(name.c_str(), MFD_CLOEXEC));
-  if (!file) return errno_error("memfd_create");
+tl::expected<Fd, std::string> input_file(const std::string& name, const std::string& content) {
+  Fd file = content.empty() ? open_to_read("/dev/null") : Fd(memfd_create(name.c_str(), MFD_CLOEXEC));
+  if (!file) return errno_error("opening the input of " + name);
   size_t written = 0;
   while (written < content.size()) {
     const ssize_t n = write(file.get(), content.data() + written, content.size() - written);
@@ -43,7 +43,7 @@ tl::expected<PipeEnds, std::string> write_only_pipe() {
 
 tl::expected<Command, std::string> Command::start(const Options& options) {
   const std::string name = options.argv.empty() ? "a command" : std::filesystem::path(options.argv.front()).filename();
-  const auto input = memory_file(name, options.input);
+  const auto input = input_file(name, options.input);
   if (!input) return tl::make_unexpected(input.error());
   auto output = write_only_pipe();
   if (!output) return tl::make_unexpected(output.error());
