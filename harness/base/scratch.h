@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include <cerrno>
 #include <filesystem>
 #include <string>
 #include <system_error>
@@ -11,13 +12,19 @@ namespace harness {
 
 class Scratch {
  public:
+  // Throws std::filesystem::filesystem_error if the directory cannot be made.
   explicit Scratch(const std::string& what = "bench") {
-    std::string pattern = (std::filesystem::temp_directory_path() / ("harness-" + what + "-XXXXXX")).string();
-    if (mkdtemp(pattern.data()) != nullptr) path_ = pattern;
+    const std::filesystem::path parent = std::filesystem::temp_directory_path();
+    std::string pattern = parent / ("harness-" + what + "-XXXXXX");
+    if (mkdtemp(pattern.data()) == nullptr) {
+      const std::error_code error(errno, std::generic_category());
+      throw std::filesystem::filesystem_error("cannot make a temporary folder", parent, error);
+    }
+    path_ = pattern;
   }
   ~Scratch() {
     std::error_code ignored;
-    if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+    std::filesystem::remove_all(path_, ignored);
   }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;

@@ -137,10 +137,14 @@ class Grader {
     if (const std::string problem = build(exercise_, *work); !problem.empty())
       return report("problem", as_handed_in(problem));
 
-    const Scratch store("runs");  // created only after the build, so that the build cannot put forged results in it
-    if (store.path().empty()) return report("problem", "its build has left no room for the runs");
+    std::optional<Scratch> store;
+    try {
+      store.emplace("runs");  // only after the build, so that the build cannot put forged results in it
+    } catch (const fs::filesystem_error& error) {
+      return report("problem", "its build has left no room for the runs: " + error.code().message());
+    }
     StepContext context{exercise_,          *work, settings_.harness, settings_.seed,
-                        settings_.practice, jobs_, store.path(),      {}};
+                        settings_.practice, jobs_, store->path(),     {}};
     const std::string counted_later = "This is counted once the promises before it are kept.";
     std::optional<Attempt> not_counted;  // the result of cost steps, once a step was not kept
     std::optional<Attempt> effect;
