@@ -1,5 +1,7 @@
 // Describes one command-line flag, as a row of a table. The row is used to parse the flag and to print `--help`. It is
 // also used to write the flag out again, in the header of a schedule file and in the command for repeating a run.
+//
+//   rows::number({"rate", "OPS", kLoadFlags, "operations a second of all clients"}, &RunSettings::rate)
 #pragma once
 
 #include <fmt/format.h>
@@ -15,6 +17,7 @@
 #include <type_traits>
 #include <vector>
 
+#include <cmath>
 #include "harness/base/duration.h"
 
 namespace harness {
@@ -68,7 +71,7 @@ FlagRow<Settings> number(FlagRow<Settings> row, Number Settings::*member,
   row.read = [member, name = row.name](Settings& settings, const std::string& typed) -> Read {
     const char* end = typed.data() + typed.size();
     const auto [rest, error] = std::from_chars(typed.data(), end, settings.*member);
-    if (error == std::errc() && rest == end) return {};
+    if (error == std::errc() && rest == end && !std::isnan(settings.*member)) return {};
     std::string wanted = "a number";
     if constexpr (std::is_integral_v<Number>)
       wanted = fmt::format("a whole number, {} at most", std::numeric_limits<Number>::max());

@@ -27,6 +27,9 @@ std::vector<std::string> words_of(std::string_view command) {
   std::string word;
   bool begun = false;
   char quote = 0;  // the quote character that is open, or 0
+  const auto can_be_escaped = [&quote](char c) {
+    return quote == 0 || (quote == '"' && std::string_view(R"("\$`)").find(c) != std::string_view::npos);
+  };
   for (size_t i = 0; i < command.size(); ++i) {
     const char c = command[i];
     if (quote == 0 && kSpace.find(c) != std::string_view::npos) {
@@ -39,7 +42,7 @@ std::vector<std::string> words_of(std::string_view command) {
       quote = 0;
     } else if (quote == 0 && (c == '\'' || c == '"')) {
       quote = c;
-    } else if (quote == 0 && c == '\\' && i + 1 < command.size()) {
+    } else if (c == '\\' && i + 1 < command.size() && can_be_escaped(command[i + 1])) {
       word += command[++i];
     } else {
       word += c;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "checkers/explain.h"
 #include "checkers/formats/json.h"
 
 namespace harness::maelstrom {
@@ -19,7 +20,7 @@ size_t hash_of_answer(const checkers::Value& body) {
   return sum | 1;
 }
 
-std::string quoted_body(const checkers::Value& body) { return to_json(body).substr(0, 200); }
+std::string quoted_body(const checkers::Value& body) { return checkers::excerpt(to_json(body)); }
 
 }  // namespace
 

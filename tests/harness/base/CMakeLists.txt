@@ -1,6 +1,6 @@
 add_executable(base_test command_test.cc confinement_test.cc line_reader_test.cc nearest_test.cc scratch_test.cc
-  subprocess_test.cc)
-target_link_libraries(base_test PRIVATE harness_base GTest::gtest_main)
+  subprocess_test.cc typed_text_test.cc)
+target_link_libraries(base_test PRIVATE harness_base fmt::fmt GTest::gtest_main)
 discover_tests(base_test PROPERTIES TIMEOUT 120)
 
 # Builds other than build/release may lack the harness.

@@ -1,3 +1,3 @@
-add_executable(node_process_test node_process_test.cc)
+add_executable(node_process_test answer_book_test.cc node_process_test.cc)
 target_link_libraries(node_process_test PRIVATE harness_lib GTest::gtest_main)
 discover_tests(node_process_test)
