@@ -238,7 +238,12 @@ int start_parts(const std::string& library, int socket, const mend::Node* functi
     if (got < 0 && errno == EINTR) continue;
     if (got <= 0) return 0;
     Channel channel = order.channel();
-    if (::fork() != 0) continue;
+    const pid_t part = ::fork();
+    if (part < 0) {
+      channel.send(Op::kFailed, {errno_text("its process could not be started")});
+      channel.flush();
+    }
+    if (part != 0) continue;
     ::close(kOrders);
     run_part(library, std::move(channel), functions);
   }

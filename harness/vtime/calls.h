@@ -42,6 +42,9 @@ struct Call {
   siginfo_t with_shown_sender(siginfo_t signal) const;
 };
 
+// To intercept another system call, add a row to the table of its subject. The seccomp filter follows from the tables.
+//
+//   {SYS_sched_setaffinity, [](const Call& call) { return call.answer(0); }},
 struct Handler {
   long number;
   Outcome (*handle)(const Call&);
