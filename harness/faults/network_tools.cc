@@ -29,7 +29,7 @@ tl::expected<std::string, std::string> run_tool(std::vector<std::string> argv, c
   if (argv[0].empty()) return tl::make_unexpected(name + " is not installed");
   // iptables-legacy creates a lock file in /run, which is not writable for root of a user namespace.
   if (access("/run", W_OK) != 0) setenv("XTABLES_LOCKFILE", "/dev/null", 0);
-  return run_command({.argv = argv, .input = input}).map_error([](const std::string& error) {
+  return harness::run_command({.argv = argv, .input = input}).map_error([](const std::string& error) {
     return error.substr(0, error.find('\n'));
   });
 }
