@@ -47,14 +47,14 @@ Exit codes
   0 valid  1 invalid  2 unknown  254 bad arguments  255 the harness failed
 )";
 
-struct Command {
+struct CommandRow {
   const char* name;
   const char* what;
   std::function<CarryOut(CLI::App&)> add;  // empty for an OwnCommand
   bool hidden = false;
 };
 
-std::vector<Command> all_commands(SteadyClock::time_point began) {
+std::vector<CommandRow> all_commands(SteadyClock::time_point began) {
   return {
       {"run", "run a cluster under faults, and check what it did",
        [began](CLI::App& app) { return add_run(app, began); }},
@@ -108,7 +108,7 @@ int harness_main(int argc, const char* const* argv, SteadyClock::time_point bega
   app.footer(kExamples);
   app.require_subcommand(1);
   std::vector<std::pair<const CLI::App*, CarryOut>> commands;
-  for (Command& each : all_commands(began)) {
+  for (CommandRow& each : all_commands(began)) {
     if (each.name == own.name) each.add = own.add;
     CLI::App* command = app.add_subcommand(each.name, each.what);
     command->allow_extras();  // unknown arguments are refused later, with a better message

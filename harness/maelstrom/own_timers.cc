@@ -18,7 +18,7 @@ bool may_wake_by_itself(pid_t process) {
   namespace fs = std::filesystem;
   const fs::path folder = fmt::format("/proc/{}", process);
   std::error_code error;
-  // Skips the keeper processes: forks of the harness that supervise the programs (base/keeper.h).
+  // Skips the subreapers: forks of the harness that supervise the programs (base/subreaper.h).
   if (fs::equivalent(folder / "exe", "/proc/self/exe", error)) return false;
   if (std::distance(fs::directory_iterator(folder / "task", error), {}) != 1) return true;
   std::string word;
@@ -37,7 +37,7 @@ std::optional<Said> written_unasked(Cluster& cluster, std::chrono::milliseconds 
   while (std::chrono::steady_clock::now() < deadline && !Signals::interrupted()) {
     std::vector<pollfd> streams;
     for (const auto& [number, node] : cluster.running()) {
-      LineProcess* process = node->process();
+      NodeProcess* process = node->process();
       if (process == nullptr || process->closed()) continue;
       std::vector<std::string> lines;
       process->read(lines);
