@@ -1,5 +1,9 @@
 // Describes one command-line flag, as a row of a table. The row is used to parse the flag and to print `--help`. It is
 // also used to write the flag out again, in the header of a schedule file and in the command for repeating a run.
+//
+// A new setting is a member of the settings, and a row in one of the tables that harness/settings/subjects.h lists:
+//
+//   rows::number({"keys", "COUNT", kLoadFlags, "keys in use at a time"}, &RunSettings::keys),
 #pragma once
 
 #include <fmt/format.h>
@@ -117,6 +121,13 @@ FlagRow<Settings> unwritten(FlagRow<Settings> row, T Settings::*member) {
     }
     return {};
   };
+  return row;
+}
+
+// The same for a flag that is already bound.
+template <typename Settings>
+FlagRow<Settings> unwritten(FlagRow<Settings> row) {
+  row.write = nullptr;
   return row;
 }
 
