@@ -46,7 +46,20 @@ struct Settings {
 
 class Draft;
 
-// To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc.
+// To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc:
+//
+//   void draw_late_cut(Draft& draft) {
+//     const Settings& settings = draft.settings;
+//     FaultEvent cut = event_of(settings.time_limit / 2, FaultEvent::Action::kPartition);
+//     cut.shape = "isolate-one";
+//     cut.cuts = isolate_one(settings.nodes).cuts;
+//     draft.add(cut);
+//     draft.add(event_of(settings.time_limit, FaultEvent::Action::kHeal));
+//   }
+//   Nemesis late_cut() {
+//     return {.name = "late-cut", .what = "one node is alone for the second half of the run",
+//             .draw = draw_late_cut, .actions = {FaultEvent::Action::kPartition}};
+//   }
 struct Nemesis {
   std::string_view name;
   std::string_view what;           // one line for `harness list nemeses`

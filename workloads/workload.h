@@ -1,5 +1,22 @@
 // A workload generates the clients' operations, and names the keys to read at the end. It knows nothing of stores or
 // networks: harness/systems/ turns an Operation into requests, and replies into outcomes.
+//
+// A new workload is a class, and a row for the table in all.cc (docs/extending.md):
+//
+//   class Tickets : public Workload {
+//     Operation next(int64_t, Random&) override {
+//       Operation ask;
+//       ask.kind = Operation::Kind::kUniqueIds;
+//       ask.f = "generate";
+//       ask.key = "tickets";
+//       return ask;
+//     }
+//     Operation bind(int64_t, Operation drawn) override { return drawn; }
+//   };
+//   WorkloadInfo tickets() {
+//     return {.name = "tickets", .what = "no ticket is sold twice", .data = Operation::Kind::kUniqueIds,
+//             .make = [](const Load&) -> std::unique_ptr<Workload> { return std::make_unique<Tickets>(); }};
+//   }
 #pragma once
 
 #include <cstdint>
@@ -168,7 +185,7 @@ struct Load {
   Draw draw = nullptr;  // for the workload `custom`
 };
 
-// Describes one workload. A new workload for an existing data type is one source file and one line in all.cc.
+// Describes one workload.
 struct WorkloadInfo {
   std::string_view name;
   std::string_view what;  // one line for `harness list workloads`

@@ -1,5 +1,16 @@
 // A store under test. A new store states its Traits and implements two functions: how a node is started, and how an
 // operation becomes requests. Everything else is optional.
+//
+//   class Valkey : public System {
+//    public:
+//     Valkey() : System({.name = "valkey", .capabilities = {Capability::kBlackBox}, .data = {"set"}, .nodes = 1}) {}
+//     Launch launch(const ClusterSettings&, const std::vector<Host>& hosts, size_t i) const override {
+//       return {redis_command("valkey-server", {hosts[i].ip, hosts[i].port, hosts[i].directory, "always"})};
+//     }
+//     std::unique_ptr<Script> script(const workloads::Operation& op) const override { return redis_script(op); }
+//   };
+//
+// all.cc lists the stores. Most need no C++, only a target file (docs/targets.md).
 #pragma once
 
 #include <chrono>
