@@ -8,6 +8,7 @@ target_sources(harness_lib PRIVATE
   story/messages.cc
   story/origin.cc
   story/replica_life.cc
+  story/selection.cc
   story/story.cc
   story/subject.cc
   story/trace.cc)

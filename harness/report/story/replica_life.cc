@@ -165,6 +165,14 @@ Nanos clock_offset(std::filesystem::path change_log) {
 
 }  // namespace
 
+std::vector<std::string> homes_at(const KeyLife& life, Nanos time) {
+  std::vector<std::string> homes;
+  for (const Homes& each : life.homes) {
+    if (each.from <= time) homes = each.nodes;
+  }
+  return homes;
+}
+
 tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, const std::set<std::string>& keys,
                                             Nanos zero) {
   std::map<std::string, std::filesystem::path> logs;

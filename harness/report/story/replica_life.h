@@ -36,6 +36,8 @@ struct KeyLife {
   std::vector<Homes> homes;
 };
 
+std::vector<std::string> homes_at(const KeyLife& life, checkers::Nanos time);
+
 using Lives = std::map<std::string, KeyLife>;  // by key of the store
 
 // Reads the change logs in a run's folder; the result is empty if there are none. `zero` is the nodes' clock value at

@@ -11,11 +11,9 @@
 #include "harness/base/printable.h"
 #include "harness/report/story/causes.h"
 #include "harness/report/story/counts.h"
-#include "harness/report/story/divergence.h"
-#include "harness/report/story/origin.h"
 #include "harness/report/story/phrases.h"
+#include "harness/report/story/selection.h"
 #include "harness/report/story/trace.h"
-#include "harness/systems/segregated_cart.h"
 
 namespace harness {
 
@@ -26,57 +24,40 @@ using checkers::Value;
 
 namespace {
 
-bool is_read(const Operation& operation) { return operation.f() == "read" || operation.f() == "get"; }
-
-std::string stored_key(const checkers::History& history, const Operation& write) {
-  return history.test.segregated_carts ? item_key(write.key(), item_of(write)) : write.key();
-}
-
 using Place = std::pair<std::string, std::string>;  // a node, and the home of its hint (empty: its own copy)
 
 class Teller {
  public:
   Teller(const Background& background, const Subject& subject, const Lives* lives)
-      : background_(background), history_(background.history), subject_(subject), lives_(lives) {
-    for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
-      // Transactions are filed under the empty key, so they are looked up there even if the anomaly names a key.
-      of_transactions_ = of_key.key.empty() && of_key.operations.front()->f() == "txn";
-      if (of_key.key != subject.key && !(of_transactions_ && !subject.events.empty())) continue;
-      choose(of_key);
-      if (!writes_.empty()) life_ = life_of(*writes_.front());
-      if (life_ == nullptr && !subject.events.empty()) explain(of_key);
-    }
-    for (const Operation* operation : chosen_) {
-      if (is_read(*operation)) end_ = std::max(end_, operation->end());
-    }
-    for (const checkers::Dump& dump : history_.dumps) {
-      if (subject.of_replicas && dump.stage == "before-reads") end_ = dump.time;
-    }
-    if (end_ == Nanos{0} && !history_.events.empty()) end_ = history_.events.back().time;
-  }
+      : background_(background),
+        history_(background.history),
+        subject_(subject),
+        lives_(lives),
+        selection_(select_operations(background, subject, lives)),
+        life_(selection_.life) {}
 
   Story tell() {
     const std::string key = subject_.key.empty() ? "the only key" : subject_.key;
     story_.title = subject_.item.empty() ? key : fmt::format("{} in {}", subject_.item, key);
-    if (of_transactions_) story_.title = checkers::count(static_cast<int64_t>(chosen_.size()), "transaction");
-    story_.among_clients = background_.nodes.empty() || of_transactions_;
+    if (selection_.of_transactions)
+      story_.title = checkers::count(static_cast<int64_t>(selection_.chosen.size()), "transaction");
+    story_.among_clients = background_.nodes.empty() || selection_.of_transactions;
     if (!story_.among_clients) story_.nodes = background_.nodes;
     story_.timed = !history_.events.empty() && history_.events.back().time != Nanos{0};
     if (life_ != nullptr) story_.homes = life_->homes;
-    if (is_divergence(subject_.found)) choose_rivals();
-    const bool miscounted =
-        subject_.found.starts_with("sum too") || subject_.found.find("counted") != std::string::npos;
-    if (life_ != nullptr && miscounted) choose_counted_twice();
-    for (const Operation* operation : chosen_) clients(*operation);
-    if (life_ != nullptr && !subject_.found.empty()) add_writers();
-    for (const Operation* operation : chosen_) {
+    story_.conclusions = selection_.conclusions;
+    for (const Operation* operation : selection_.chosen) clients(*operation);
+    // These join only now, so that the reads above are told by their values.
+    for (const Operation* write : selection_.writers) clients(*selection_.chosen.emplace_back(write));
+    for (const Operation* operation : selection_.chosen) {
       if (is_read(*operation) || life_ == nullptr) continue;
       ++about_;
       follow(*operation);
     }
     about_ = -1;
-    for (const Operation* rival : rivals_) {
-      if (std::find(chosen_.begin(), chosen_.end(), rival) == chosen_.end()) clients(*rival);
+    for (const Operation* rival : selection_.rivals) {
+      if (std::find(selection_.chosen.begin(), selection_.chosen.end(), rival) == selection_.chosen.end())
+        clients(*rival);
     }
     count();
     clues_.explained = !story_.conclusions.empty() && !subject_.events.empty();
@@ -86,7 +67,7 @@ class Teller {
     name_the_cause();
     sort();
     cycle();
-    if (!subject_.found.empty()) add(std::max(end_, last_moment()), Moment::Kind::kFound, "", "", sentence());
+    if (!subject_.found.empty()) add(std::max(selection_.end, last_moment()), Moment::Kind::kFound, "", "", sentence());
     if (messages_left_out_ > 0) {
       add(last_moment(), Moment::Kind::kRemark, "", "",
           fmt::format("not shown: {}; see messages.jsonl", checkers::count(messages_left_out_, "other message")));
@@ -100,89 +81,6 @@ class Teller {
   }
 
  private:
-  void choose(const checkers::KeyOperations& of_key) {
-    const auto named = [&](const Operation& operation) {
-      const auto is = [&](const Event* event) {
-        return event != nullptr &&
-               std::find(subject_.events.begin(), subject_.events.end(), event->index) != subject_.events.end();
-      };
-      return is(operation.invocation) || is(operation.completion);
-    };
-    for (const Operation* operation : of_key.operations) {
-      if (!is_read(*operation)) writes_.push_back(operation);
-      if (is_read(*operation) && operation->ok()) reads_.push_back(operation);
-      if (is_read(*operation) && operation->final() && operation->ok()) final_read_ = operation;
-      const bool about =
-          is_read(*operation) ? operation->final() : subject_.item.empty() || item_of(*operation) == subject_.item;
-      if (subject_.events.empty() ? about : named(*operation)) chosen_.push_back(operation);
-    }
-  }
-
-  // A checker cites the last write of a key, which often has nothing to do with the failure. This replaces it.
-  void choose_instead(const std::vector<const Operation*>& writes) {
-    if (writes.empty()) return;
-    std::erase_if(chosen_, [](const Operation* each) { return !is_read(*each); });
-    chosen_.insert(chosen_.begin(), writes.begin(), writes.end());
-  }
-
-  void choose_rivals() {
-    const bool logged = life_ != nullptr;
-    std::vector<const Operation*> writes;
-    for (const auto& [write, having, lacking] :
-         logged ? rivals_on(homes_at_the_end(), *life_, end_, writes_) : rivals_in(reads_, writes_)) {
-      writes.push_back(write);
-      if (logged) continue;  // conclude() says where the write is
-      story_.conclusions.push_back(fmt::format("In the end, reads show {} through {}, and not through {}.",
-                                               whose(Trace(*write)), all_of(having), all_of(lacking)));
-    }
-    if (subject_.found != "stale replica") return choose_instead(writes);
-    rivals_.insert(writes.begin(), writes.end());  // here the cited write is one of the sides
-  }
-
-  void choose_counted_twice() {
-    std::map<const Operation*, int> times;
-    for (const Count& each : counts_of(*life_, writes_)) ++times[each.write];
-    std::vector<const Operation*> twice = chosen_;
-    std::erase_if(twice, [&](const Operation* each) { return times[each] < 2; });
-    // The checker can only guess which increment without identity it was.
-    const auto uncited = std::find_if(writes_.begin(), writes_.end(), [&](const Operation* each) {
-      return times[each] > 1 && each->session().empty();
-    });
-    if (twice.empty() && uncited != writes_.end()) twice.push_back(*uncited);
-    choose_instead(twice);
-  }
-
-  // If only reads of a register are cited, adds the writes of what they found.
-  void add_writers() {
-    const std::vector<const Operation*> reads = chosen_;
-    if (!std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return is_read(*each); })) return;
-    for (const Operation* write : writes_) {
-      const auto shows = [write](const Operation* each) { return Trace(*write).in(*each); };
-      if (!value_written(*write) || std::none_of(reads.begin(), reads.end(), shows)) continue;
-      chosen_.push_back(write);
-      clients(*write);
-    }
-  }
-
-  // Adds the writes that explain the values that reads of a register or counter returned. Used when the nodes left no
-  // change logs.
-  void explain(const checkers::KeyOperations& of_key) {
-    const std::vector<const Operation*> witnesses = chosen_;
-    std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
-    for (const Operation* operation : witnesses) {
-      const std::optional<Origin> origin = origin_of(*operation, of_key);
-      if (!origin) continue;
-      for (const Operation* other : origin->operations) {
-        if (std::find(chosen_.begin(), chosen_.end(), other) == chosen_.end()) chosen_.push_back(other);
-      }
-      if (origin->conclusion.empty()) continue;
-      wrong_.insert(operation);
-      if (explained.insert(checkers::to_json(operation->result())).second)
-        story_.conclusions.push_back(origin->conclusion);
-    }
-    std::sort(chosen_.begin(), chosen_.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
-  }
-
   // Sorts the story's entries by time. If the nodes left no logs, it uses the history's order instead, because the
   // history's times may be missing or run backwards.
   void sort() {
@@ -249,7 +147,7 @@ class Teller {
     const Value& result = operation.result();
     std::vector<std::string> there, missing;
     bool is_back = false;
-    for (const Operation* write : chosen_) {
+    for (const Operation* write : selection_.chosen) {
       const Trace trace(*write);
       if (is_read(*write) || !result.is_list()) continue;
       is_back = is_back || (trace.removal() && trace.in(operation));
@@ -267,7 +165,7 @@ class Teller {
     }
     // A counter's value is marked as wrong only if the checker's finding names this read.
     const bool wrong_sum = result.is_int() && life_ != nullptr && !subject_.events.empty();
-    const bool wrong = wrong_sum || is_back || !missing.empty() || wrong_.count(&operation) > 0;
+    const bool wrong = wrong_sum || is_back || !missing.empty() || selection_.wrong.count(&operation) > 0;
     const std::string place = place_of(operation, operation.node());
     std::string text =
         fmt::format("{} reads{}{}{}, and {}", who, subject_.key.empty() ? "" : " ", subject_.key, through, what);
@@ -281,9 +179,9 @@ class Teller {
 
   void cycle() {
     const auto operation_of = [this](const checkers::Dependency& of) {
-      const auto found =
-          std::find_if(chosen_.begin(), chosen_.end(), [&](auto* each) { return each->invoked == of.event; });
-      return found == chosen_.end() ? nullptr : *found;
+      const auto found = std::find_if(selection_.chosen.begin(), selection_.chosen.end(),
+                                      [&](auto* each) { return each->invoked == of.event; });
+      return found == selection_.chosen.end() ? nullptr : *found;
     };
     const auto column = [&](const checkers::Dependency& of) {
       return operation_of(of) == nullptr ? "" : place_of(*operation_of(of), "");
@@ -302,7 +200,8 @@ class Teller {
   // ---- Messages between nodes
 
   void messages() {
-    const Deliveries deliveries = deliveries_for(background_.messages, chosen_, std::max(end_, last_moment()));
+    const Deliveries deliveries =
+        deliveries_for(background_.messages, selection_.chosen, std::max(selection_.end, last_moment()));
     messages_left_out_ = static_cast<int64_t>(deliveries.left_out);
     for (const Delivery& each : deliveries.shown) {
       const Message& message = *each.message;
@@ -326,15 +225,8 @@ class Teller {
 
   // ---- What replicas did
 
-  // Returns how each node's state for this write's key changed over time. Returns null if the store has no change logs.
-  const KeyLife* life_of(const Operation& write) const {
-    if (lives_ == nullptr) return nullptr;
-    const auto life = lives_->find(stored_key(history_, write));
-    return life == lives_->end() ? nullptr : &life->second;
-  }
-
   void follow(const Operation& write) {
-    life_ = life_of(write);
+    life_ = life_of(history_, lives_, write);
     const Trace trace(write);
     std::map<Place, bool> has;  // for each replica or hint that ever held the write: whether it still does
     std::map<Place, const Change*> before_it;
@@ -342,7 +234,7 @@ class Teller {
     replacer_ = nullptr;
     if (trace.readable()) {
       for (const Change& change : life_->changes) {
-        if (change.time > end_) break;
+        if (change.time > selection_.end) break;
         const Change* earlier = std::exchange(before_it[{change.node, change.home}], &change);
         const bool now = trace.in(change.record, change.versions);
         const auto had = has.find({change.node, change.home});
@@ -402,9 +294,10 @@ class Teller {
   void blame_the_merge(const Trace& trace) {
     const Operation& write = trace.write();
     if (history_.test.merge != "last-write-wins" || trace.removal() || item_of(write).empty()) return;
-    const bool maybe_wanted = std::any_of(writes_.begin(), writes_.end(), [&](const Operation* each) {
-      return each != &write && each->returned > write.invoked && item_of(*each) == item_of(write);
-    });
+    const bool maybe_wanted =
+        std::any_of(selection_.writes.begin(), selection_.writes.end(), [&](const Operation* each) {
+          return each != &write && each->returned > write.invoked && item_of(*each) == item_of(write);
+        });
     if (!subject_.found.starts_with("lost") && (maybe_wanted || replacer_ == nullptr)) return;
     if (replacer_ == nullptr && !clues_.restarts.empty()) return;
     clues_.clocks = true;
@@ -487,19 +380,14 @@ class Teller {
         fmt::format("{} gets {}{}, and {} is no longer there", node, news_of(change, earlier), from, whose(trace)));
   }
 
-  // A name for the write that includes its process, because other processes may have written the same value.
-  static std::string whose(const Trace& trace) {
-    return fmt::format("process {}'s {}", trace.write().invocation->process, trace.name());
-  }
-
   // Returns a name for the write that `change` brought to the node. `earlier` is the node's state before the change.
   std::string news_of(const Change& change, const Change* earlier) {
-    for (const Operation* write : writes_) {
+    for (const Operation* write : selection_.writes) {
       if (write->start() > change.time) break;
       const Trace trace(*write);
       if (!trace.readable() || !trace.in(change.record, change.versions)) continue;
       if (earlier != nullptr && trace.in(earlier->record, earlier->versions)) continue;
-      rivals_.insert(write);
+      selection_.rivals.insert(write);
       if (replacer_ == nullptr) replacer_ = write;
       return whose(trace);
     }
@@ -510,7 +398,7 @@ class Teller {
     if (uncounted_.empty()) return;
     std::map<const Operation*, std::vector<std::string>> counted_by;
     for (const Operation* write : uncounted_) counted_by[write];
-    for (const auto& [change, amount, sum, write] : counts_of(*life_, writes_)) {
+    for (const auto& [change, amount, sum, write] : counts_of(*life_, selection_.writes)) {
       if (counted_by.count(write) == 0) continue;
       counted_by[write].push_back(fmt::format("{} at {}", change->node, checkers::seconds(change->time)));
       add(change->time, Moment::Kind::kTaken, change->node, change->cause.peer,
@@ -544,7 +432,7 @@ class Teller {
                            : fmt::format("{} has a hint for {}, and has not handed it off", node, home));
       }
     }
-    const std::vector<std::string> homes = homes_at_the_end();
+    const std::vector<std::string> homes = homes_at(*life_, selection_.end);
     std::set_difference(homes.begin(), homes.end(), holders.begin(), holders.end(), std::back_inserter(without));
     const std::string it = capital(whose(trace));
     // Builds the last part of the sentence about the write's fate. It lists the hints that still hold the write. If
@@ -567,7 +455,7 @@ class Teller {
       text = fmt::format("{} is on {}, and not on {}, {} of {}{}", it, all_of(holders), all_of(without),
                          without.size() == 1 ? "also a home" : "also homes", subject_.key, keepers);
     } else if (const Operation* winner = winner_over(trace)) {
-      rivals_.insert(winner);
+      selection_.rivals.insert(winner);
       clues_.clocks = true;
       text = fmt::format(
           "{} is in one version of {}, and {} in another. They were concurrent, and last-write-wins shows only the "
@@ -584,7 +472,9 @@ class Teller {
   // Returns the write that beat `loser` under last-write-wins, or null. `loser` may still be on disk although reads no
   // longer return it, because only the next write removes it.
   const Operation* winner_over(const Trace& loser) const {
-    if (history_.test.merge != "last-write-wins" || final_read_ == nullptr || loser.in(*final_read_)) return nullptr;
+    if (history_.test.merge != "last-write-wins" || selection_.final_read == nullptr ||
+        loser.in(*selection_.final_read))
+      return nullptr;
     const auto last = std::find_if(life_->changes.rbegin(), life_->changes.rend(), [&](const Change& change) {
       return change.home.empty() && loser.in(change.record, change.versions);
     });
@@ -595,29 +485,21 @@ class Teller {
       if (loser.in(last->record, checkers::List(1, version))) with_it.push_back(version);
     }
     const checkers::Versions losing(std::move(with_it));
-    const auto winner = std::find_if(writes_.rbegin(), writes_.rend(), [&](const Operation* write) {
+    const auto winner = std::find_if(selection_.writes.rbegin(), selection_.writes.rend(), [&](const Operation* write) {
       const Trace trace(*write);
-      if (!trace.readable() || write->failed() || life_of(*write) != life_) return false;
-      return trace.removal()
-                 ? !trace.in(*final_read_) && !trace.in(last->record, losing) && write->end() > loser.write().start()
-                 : trace.in(*final_read_) && !trace.in(last->record, losing);
+      if (!trace.readable() || write->failed() || life_of(history_, lives_, *write) != life_) return false;
+      return trace.removal() ? !trace.in(*selection_.final_read) && !trace.in(last->record, losing) &&
+                                   write->end() > loser.write().start()
+                             : trace.in(*selection_.final_read) && !trace.in(last->record, losing);
     });
-    return winner != writes_.rend() ? *winner : nullptr;
-  }
-
-  std::vector<std::string> homes_at_the_end() const {
-    std::vector<std::string> homes;
-    for (const Homes& each : life_->homes) {
-      if (each.from <= end_) homes = each.nodes;
-    }
-    return homes;
+    return winner != selection_.writes.rend() ? *winner : nullptr;
   }
 
   // Returns the node's last dump (a snapshot of its data) if that dump lacks the hint `place`. Otherwise returns null.
   const checkers::Dump* dump_without(const Place& place) const {
     const checkers::Dump* last = nullptr;
     for (const checkers::Dump& dump : history_.dumps) {
-      if (dump.node == place.first && dump.error.empty() && dump.time <= end_) last = &dump;
+      if (dump.node == place.first && dump.error.empty() && dump.time <= selection_.end) last = &dump;
     }
     const auto is_it = [&](const checkers::Record& hint) {
       return hint.key == subject_.key && hint.home == place.second;
@@ -629,16 +511,16 @@ class Teller {
 
   void faults() {
     // Shows only faults up to the story's last entry. If the anomaly was found by comparing replicas, shows faults up
-    // to that comparison (end_).
-    const Nanos over_at = subject_.of_replicas ? end_ : last_moment();
-    clues_.operations = chosen_;
-    clues_.operations.insert(clues_.operations.end(), rivals_.begin(), rivals_.end());
+    // to that comparison (selection_.end).
+    const Nanos over_at = subject_.of_replicas ? selection_.end : last_moment();
+    clues_.operations = selection_.chosen;
+    clues_.operations.insert(clues_.operations.end(), selection_.rivals.begin(), selection_.rivals.end());
     clues_.logged = life_ != nullptr;
     clues_.settled = over_at;
     // Only a read of a whole collection shows that an addition is gone.
     if (life_ == nullptr && missed_ != nullptr && missed_->f() == "add" && Trace(*missed_).readable() &&
         subject_.found.starts_with("lost"))
-      clues_.settled = std::min(over_at, known_as_lost(*missed_, reads_));
+      clues_.settled = std::min(over_at, known_as_lost(*missed_, selection_.reads));
     story_.bands = faults_with_a_part(background_, story_, clues_);
     std::set<const Event*> told;
     for (const FaultBand& band : story_.bands) {
@@ -651,10 +533,10 @@ class Teller {
 
   // Says what the faults and messages suggest, where no log shows why a write is gone.
   void name_the_cause() {
-    const auto write = std::find_if(chosen_.rbegin(), chosen_.rend(),
+    const auto write = std::find_if(selection_.chosen.rbegin(), selection_.chosen.rend(),
                                     [](const Operation* each) { return !is_read(*each) && each->ok(); });
     const bool gone = subject_.found.starts_with("lost") || subject_.found.starts_with("stale");
-    if (!gone || write == chosen_.rend() || (missed_ == nullptr && wrong_.empty())) return;
+    if (!gone || write == selection_.chosen.rend() || (missed_ == nullptr && selection_.wrong.empty())) return;
     const std::string cause = likely_cause(history_.test, story_, clues_, missed_ != nullptr ? *missed_ : **write);
     if (!cause.empty()) story_.conclusions.push_back(cause);
   }
@@ -675,22 +557,15 @@ class Teller {
   const checkers::History& history_;
   const Subject& subject_;
   const Lives* const lives_;
-  const KeyLife* life_ = nullptr;            // what the nodes held for the key of the current write
-  std::vector<const Operation*> writes_;     // all writes to the key
-  std::vector<const Operation*> chosen_;     // the operations that this timeline explains
-  std::set<const Operation*> wrong_;         // those of chosen_ that returned a wrong value
-  std::set<const Operation*> rivals_;        // writes that replaced one of chosen_
+  Selection selection_;
+  const KeyLife* life_;                      // what the nodes held for the key of the current write
   std::vector<const Operation*> uncounted_;  // counter increments without a unique id
-  std::vector<const Operation*> reads_;      // all answered reads of the key
-  const Operation* final_read_ = nullptr;
-  const Operation* missed_ = nullptr;    // an acknowledged write of chosen_ that a later read does not show
-  const Operation* replacer_ = nullptr;  // the first write that took the place of the one that is being followed
+  const Operation* missed_ = nullptr;        // an acknowledged write of the story that a later read does not show
+  const Operation* replacer_ = nullptr;      // the first write that took the place of the one that is being followed
   Clues clues_;
-  bool of_transactions_ = false;
   int about_ = -1;
   int64_t messages_left_out_ = 0;
   std::string reassuring_;  // a conclusion that reports no problem; listed after all others
-  Nanos end_{0};            // when the last read in chosen_ ended, or replicas were compared, or else the run ended
   Story story_;
 };
 
@@ -698,18 +573,6 @@ class Teller {
 
 Background::Background(const checkers::History& all, const std::filesystem::path& run)
     : history(all), operations(all), nodes(nodes_of(all)), bands(fault_bands(all)), messages(read_messages(run)) {}
-
-std::set<std::string> stored_keys(const Background& background, const std::string& key) {
-  if (!background.history.test.segregated_carts) return {key};
-  std::set<std::string> keys;
-  for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
-    if (of_key.key != key) continue;
-    for (const Operation* operation : of_key.operations) {
-      if (!is_read(*operation)) keys.insert(stored_key(background.history, *operation));
-    }
-  }
-  return keys;
-}
 
 Story tell(const Background& background, const Subject& subject, const Lives* lives) {
   return Teller(background, subject, lives).tell();

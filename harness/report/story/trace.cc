@@ -94,4 +94,8 @@ bool Trace::in(const Operation& read) const {
                      [&](const Value& element) { return shows(element, tags_.front(), item_of(*write_)); });
 }
 
+std::string whose(const Trace& trace) {
+  return fmt::format("process {}'s {}", trace.write().invocation->process, trace.name());
+}
+
 }  // namespace harness

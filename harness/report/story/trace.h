@@ -44,4 +44,7 @@ class Trace {
   checkers::Value value_;          // registers: the value that was written
 };
 
+// A name for the write that includes its process, because other processes may have written the same value.
+std::string whose(const Trace& trace);
+
 }  // namespace harness

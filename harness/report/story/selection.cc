@@ -1,0 +1,157 @@
+#include "harness/report/story/selection.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "harness/report/story/counts.h"
+#include "harness/report/story/divergence.h"
+#include "harness/report/story/origin.h"
+#include "harness/report/story/phrases.h"
+#include "harness/report/story/trace.h"
+#include "harness/systems/segregated_cart.h"
+
+namespace harness {
+
+using checkers::Event;
+using checkers::Nanos;
+using checkers::Operation;
+
+namespace {
+
+std::string stored_key(const checkers::History& history, const Operation& write) {
+  return history.test.segregated_carts ? item_key(write.key(), item_of(write)) : write.key();
+}
+
+void choose_cited(Selection& s, const Subject& subject, const checkers::KeyOperations& of_key) {
+  const auto named = [&](const Operation& operation) {
+    const auto is = [&](const Event* event) {
+      return event != nullptr &&
+             std::find(subject.events.begin(), subject.events.end(), event->index) != subject.events.end();
+    };
+    return is(operation.invocation) || is(operation.completion);
+  };
+  for (const Operation* operation : of_key.operations) {
+    if (!is_read(*operation)) s.writes.push_back(operation);
+    if (is_read(*operation) && operation->ok()) s.reads.push_back(operation);
+    if (is_read(*operation) && operation->final() && operation->ok()) s.final_read = operation;
+    const bool about =
+        is_read(*operation) ? operation->final() : subject.item.empty() || item_of(*operation) == subject.item;
+    if (subject.events.empty() ? about : named(*operation)) s.chosen.push_back(operation);
+  }
+}
+
+// A checker cites the last write of a key, which often has nothing to do with the failure. This replaces it.
+void choose_instead(Selection& s, const std::vector<const Operation*>& writes) {
+  if (writes.empty()) return;
+  std::erase_if(s.chosen, [](const Operation* each) { return !is_read(*each); });
+  s.chosen.insert(s.chosen.begin(), writes.begin(), writes.end());
+}
+
+void choose_rivals(Selection& s, const Subject& subject) {
+  const bool logged = s.life != nullptr;
+  std::vector<const Operation*> writes;
+  for (const auto& [write, having, lacking] :
+       logged ? rivals_on(homes_at(*s.life, s.end), *s.life, s.end, s.writes) : rivals_in(s.reads, s.writes)) {
+    writes.push_back(write);
+    if (logged) continue;  // the story follows the write through the logs
+    s.conclusions.push_back(fmt::format("In the end, reads show {} through {}, and not through {}.",
+                                        whose(Trace(*write)), all_of(having), all_of(lacking)));
+  }
+  if (subject.found != "stale replica") return choose_instead(s, writes);
+  s.rivals.insert(writes.begin(), writes.end());  // here the cited write is one of the sides
+}
+
+void choose_counted_twice(Selection& s) {
+  std::map<const Operation*, int> times;
+  for (const Count& each : counts_of(*s.life, s.writes)) ++times[each.write];
+  std::vector<const Operation*> twice = s.chosen;
+  std::erase_if(twice, [&](const Operation* each) { return times[each] < 2; });
+  // The checker can only guess which increment without identity it was.
+  const auto uncited = std::find_if(s.writes.begin(), s.writes.end(),
+                                    [&](const Operation* each) { return times[each] > 1 && each->session().empty(); });
+  if (twice.empty() && uncited != s.writes.end()) twice.push_back(*uncited);
+  choose_instead(s, twice);
+}
+
+// If only reads of a register are cited, adds the writes of what they found.
+void add_writers(Selection& s) {
+  const std::vector<const Operation*>& reads = s.chosen;
+  if (!std::all_of(reads.begin(), reads.end(), [](const Operation* each) { return is_read(*each); })) return;
+  for (const Operation* write : s.writes) {
+    const auto shows = [write](const Operation* each) { return Trace(*write).in(*each); };
+    if (!value_written(*write) || std::none_of(reads.begin(), reads.end(), shows)) continue;
+    s.writers.push_back(write);
+  }
+}
+
+// Adds the writes that explain the values that reads of a register or counter returned. Used when the nodes left no
+// change logs.
+void add_origins(Selection& s, const checkers::KeyOperations& of_key) {
+  const std::vector<const Operation*> witnesses = s.chosen;
+  std::set<std::string> explained;  // the values that were explained already; many reads may return the same one
+  for (const Operation* operation : witnesses) {
+    const std::optional<Origin> origin = origin_of(*operation, of_key);
+    if (!origin) continue;
+    for (const Operation* other : origin->operations) {
+      if (std::find(s.chosen.begin(), s.chosen.end(), other) == s.chosen.end()) s.chosen.push_back(other);
+    }
+    if (origin->conclusion.empty()) continue;
+    s.wrong.insert(operation);
+    if (explained.insert(checkers::to_json(operation->result())).second) s.conclusions.push_back(origin->conclusion);
+  }
+  std::sort(s.chosen.begin(), s.chosen.end(), [](const auto* a, const auto* b) { return a->invoked < b->invoked; });
+}
+
+Nanos end_of_story(const Selection& s, const Subject& subject, const checkers::History& history) {
+  Nanos end{0};
+  for (const Operation* operation : s.chosen) {
+    if (is_read(*operation)) end = std::max(end, operation->end());
+  }
+  for (const checkers::Dump& dump : history.dumps) {
+    if (subject.of_replicas && dump.stage == "before-reads") end = dump.time;
+  }
+  return end == Nanos{0} && !history.events.empty() ? history.events.back().time : end;
+}
+
+}  // namespace
+
+Selection select_operations(const Background& background, const Subject& subject, const Lives* lives) {
+  Selection s;
+  for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
+    // Transactions are filed under the empty key, so they are looked up there even if the anomaly names a key.
+    s.of_transactions = of_key.key.empty() && of_key.operations.front()->f() == "txn";
+    if (of_key.key != subject.key && !(s.of_transactions && !subject.events.empty())) continue;
+    choose_cited(s, subject, of_key);
+    if (!s.writes.empty()) s.life = life_of(background.history, lives, *s.writes.front());
+    if (s.life == nullptr && !subject.events.empty()) add_origins(s, of_key);
+  }
+  s.end = end_of_story(s, subject, background.history);
+  if (is_divergence(subject.found)) choose_rivals(s, subject);
+  if (s.life == nullptr || subject.found.empty()) return s;
+  if (subject.found.starts_with("sum too") || subject.found.find("counted") != std::string::npos)
+    choose_counted_twice(s);
+  add_writers(s);
+  return s;
+}
+
+const KeyLife* life_of(const checkers::History& history, const Lives* lives, const Operation& write) {
+  if (lives == nullptr) return nullptr;
+  const auto life = lives->find(stored_key(history, write));
+  return life == lives->end() ? nullptr : &life->second;
+}
+
+std::set<std::string> stored_keys(const Background& background, const std::string& key) {
+  if (!background.history.test.segregated_carts) return {key};
+  std::set<std::string> keys;
+  for (const checkers::KeyOperations& of_key : background.operations.by_key()) {
+    if (of_key.key != key) continue;
+    for (const Operation* operation : of_key.operations) {
+      if (!is_read(*operation)) keys.insert(stored_key(background.history, *operation));
+    }
+  }
+  return keys;
+}
+
+}  // namespace harness
