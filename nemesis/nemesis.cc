@@ -24,39 +24,6 @@ std::string unknown_name(const char* what, const std::string& name, const Infos&
   return fmt::format("unknown {} \"{}\": there are {}", what, name, fmt::join(names, ", "));
 }
 
-std::string what_does_not_fit(const Settings& settings) {
-  for (const std::string& name : settings.nemeses) {
-    if (std::string unknown = unknown_name("nemesis", name, all_nemeses()); !unknown.empty()) return unknown;
-  }
-  const bool none = std::find(settings.nemeses.begin(), settings.nemeses.end(), "none") != settings.nemeses.end();
-  if (none && settings.nemeses.size() > 1) {
-    return fmt::format("the nemesis none excludes all others: got {}", fmt::join(settings.nemeses, ","));
-  }
-  for (const std::string& shape : shapes_in(settings.partition_shape)) {
-    if (std::string unknown = unknown_name("partition shape", shape, partition_shapes()); !unknown.empty())
-      return unknown;
-  }
-  const std::string& targets = settings.kill_targets;
-  if (!targets.empty() && targets != "one" && targets != "minority" && targets != "all") {
-    return fmt::format("unknown kill targets \"{}\": there are one, minority, all", targets);
-  }
-  if (!settings.aim.empty() && std::find(all_aims().begin(), all_aims().end(), settings.aim) == all_aims().end()) {
-    return fmt::format("unknown aim \"{}\": there are {}", settings.aim, fmt::join(all_aims(), ", "));
-  }
-  for (const Nemesis& nemesis : all_nemeses()) {
-    const bool wanted =
-        std::find(settings.nemeses.begin(), settings.nemeses.end(), nemesis.name) != settings.nemeses.end();
-    if (!wanted || nemesis.why_not == nullptr) continue;
-    if (std::string why = nemesis.why_not(settings); !why.empty()) return why;
-  }
-  if (settings.interval < kLeastInterval) {
-    return fmt::format("an interval of {} ms between faults is less than {} ms", settings.interval.count(),
-                       kLeastInterval.count());
-  }
-  if (settings.nodes.empty()) return "there are no nodes to attack";
-  return "";
-}
-
 // Sorts the nemeses into the order in which they add their faults: first those that lose disks, then those that kill,
 // then the rest. Later nemeses avoid the faults of earlier ones.
 std::vector<const Nemesis*> in_order_of_drawing(const std::vector<std::string>& names) {
@@ -98,13 +65,6 @@ tl::expected<Schedule, std::string> draw_with_rest(Settings settings, Millis res
   return schedule;
 }
 
-tl::expected<Schedule, std::string> draw_with_turns_for_all(const Settings& settings) {
-  for (Millis rest{0};; rest += std::max(settings.interval, rest / 2)) {
-    auto schedule = draw_with_rest(settings, rest);
-    if (schedule || rest >= settings.time_limit) return schedule;
-  }
-}
-
 }  // namespace
 
 const Nemesis* find_nemesis(std::string_view name) {
@@ -143,28 +103,49 @@ const std::vector<PartitionShape>& partition_shapes() {
   return shapes;
 }
 
+std::string what_does_not_fit(const Settings& settings) {
+  for (const std::string& name : settings.nemeses) {
+    if (std::string unknown = unknown_name("nemesis", name, all_nemeses()); !unknown.empty()) return unknown;
+  }
+  const bool none = std::find(settings.nemeses.begin(), settings.nemeses.end(), "none") != settings.nemeses.end();
+  if (none && settings.nemeses.size() > 1) {
+    return fmt::format("the nemesis none excludes all others: got {}", fmt::join(settings.nemeses, ","));
+  }
+  for (const std::string& shape : shapes_in(settings.partition_shape)) {
+    if (std::string unknown = unknown_name("partition shape", shape, partition_shapes()); !unknown.empty())
+      return unknown;
+  }
+  const std::string& targets = settings.kill_targets;
+  if (!targets.empty() && targets != "one" && targets != "minority" && targets != "all") {
+    return fmt::format("unknown kill targets \"{}\": there are one, minority, all", targets);
+  }
+  if (!settings.aim.empty() && std::find(all_aims().begin(), all_aims().end(), settings.aim) == all_aims().end()) {
+    return fmt::format("unknown aim \"{}\": there are {}", settings.aim, fmt::join(all_aims(), ", "));
+  }
+  for (const Nemesis& nemesis : all_nemeses()) {
+    const bool wanted =
+        std::find(settings.nemeses.begin(), settings.nemeses.end(), nemesis.name) != settings.nemeses.end();
+    if (!wanted || nemesis.why_not == nullptr) continue;
+    if (std::string why = nemesis.why_not(settings); !why.empty()) return why;
+  }
+  if (settings.interval < kLeastInterval) {
+    return fmt::format("an interval of {} ms between faults is less than {} ms", settings.interval.count(),
+                       kLeastInterval.count());
+  }
+  if (settings.nodes.empty()) return "there are no nodes to attack";
+  return "";
+}
+
 tl::expected<Schedule, std::string> draw_schedule(const Settings& settings) {
   if (std::string wrong = what_does_not_fit(settings); !wrong.empty()) return tl::make_unexpected(wrong);
-  return draw_with_turns_for_all(settings);
+  for (Millis rest{0};; rest += std::max(settings.interval, rest / 2)) {
+    auto schedule = draw_with_rest(settings, rest);
+    if (schedule || rest >= settings.time_limit) return schedule;
+  }
 }
 
 bool fits_at_full_pace(const Settings& settings) {
   return what_does_not_fit(settings).empty() && draw_with_rest(settings, Millis(0));
-}
-
-std::vector<std::string> nemeses_without_a_turn(const Settings& settings) {
-  std::vector<std::string> without_a_turn;
-  if (draw_schedule(settings)) return without_a_turn;
-  Settings tried = settings;
-  tried.nemeses.clear();
-  for (const std::string& name : settings.nemeses) {
-    tried.nemeses.push_back(name);
-    const bool fits = what_does_not_fit(tried).empty();
-    if (fits && draw_with_turns_for_all(tried)) continue;
-    tried.nemeses.pop_back();
-    if (fits) without_a_turn.push_back(name);
-  }
-  return without_a_turn;
 }
 
 }  // namespace nemesis

@@ -116,8 +116,7 @@ const std::vector<PartitionShape>& partition_shapes();  // isolate-one, halves, 
 tl::expected<Schedule, std::string> draw_schedule(const Settings& settings);
 // Whether draw_schedule() succeeds with every nemesis striking as often as it usually does.
 bool fits_at_full_pace(const Settings& settings);
-// Returns the nemeses for which the run is too short; never "none". Without them, each of the others gets a fault.
-// Where there is time for only one of two, the one that comes first in Settings::nemeses has the turn.
-std::vector<std::string> nemeses_without_a_turn(const Settings& settings);
+// The error of draw_schedule() that no longer run would cure, or "".
+std::string what_does_not_fit(const Settings& settings);
 
 }  // namespace nemesis

@@ -184,12 +184,12 @@ std::vector<RunFlag> node_count_flags() {
        .read = read_hosts},
       nodes_flag()};
   std::vector<FlagRow<SshSettings>> ssh = {
-      rows::text({"ssh-config", "FILE", kClusterFlags, "with --hosts: ssh reads this instead of ~/.ssh/config"},
-                 &SshSettings::config),
-      rows::duration({"ssh-lease", "TIME", kClusterFlags,
-                      "with --hosts: after this much silence a host is lost, and cleans up by itself (default 15s)"},
-                     &SshSettings::lease)};
-  for (FlagRow<SshSettings>& row : ssh) row.write = nullptr;
+      rows::unwritten({"ssh-config", "FILE", kClusterFlags, "with --hosts: ssh reads this instead of ~/.ssh/config"},
+                      &SshSettings::config),
+      rows::unwritten(rows::duration(
+          {"ssh-lease", "TIME", kClusterFlags,
+           "with --hosts: after this much silence a host is lost, and cleans up by itself (default 15s)"},
+          &SshSettings::lease))};
   rows::append(table, ssh, &RunSettings::ssh);
   return table;
 }

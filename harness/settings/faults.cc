@@ -252,7 +252,7 @@ std::vector<std::string> possible_nemeses(const RunSettings& settings, const Sys
       by_reason["the store does not promise to survive that"].push_back(info.name);
     } else if (nemesis::draw_schedule(nemesis_settings(tried))) {
       possible = tried.nemeses;
-    } else if (!nemesis::nemeses_without_a_turn(nemesis_settings(tried)).empty()) {
+    } else if (nemesis::what_does_not_fit(nemesis_settings(tried)).empty()) {
       by_reason["the run is too short"].push_back(info.name);
     }
   }

@@ -1,20 +1,11 @@
-// What a store other than the built-in Dynamo guarantees in a run, and which flags it has no use for.
-#include <fmt/format.h>
+// What a store other than the built-in Dynamo guarantees in a run.
 
 #include <algorithm>
 
-#include "harness/base/shell.h"
-#include "harness/settings/subjects.h"
+#include "harness/settings/settings.h"
 
 namespace harness {
 namespace {
-
-using Order = checkers::Guarantees::Order;
-
-Order order_of(const ClusterSettings& c) {
-  if (c.mode == "lin") return Order::kLinearizable;
-  return c.mode == "strict" && c.read_quorum + c.write_quorum > c.replicas ? Order::kReadAfterWrite : Order::kEventual;
-}
 
 std::optional<int> lost_disks_of(const RunSettings& s) {
   const ClusterSettings& c = s.cluster;
@@ -24,34 +15,11 @@ std::optional<int> lost_disks_of(const RunSettings& s) {
   return c.storage == "memory" ? std::optional(0) : std::nullopt;
 }
 
-// Completes "the target is NAME, which …" if the flag does nothing for such a store. Otherwise returns "".
-std::string_view why_idle(std::string_view flag, const RunSettings& s, const System& system) {
-  const auto is = [flag](auto... names) { return ((flag == names) || ...); };
-  const Order order = order_of(s.cluster);
-  if (is("no-hints", "no-anti-entropy", "background-repair", "rare-paths", "merge", "cart-layout", "unidentified"))
-    return "is not the built-in store";
-  if (is("sim-latency", "sim-sync", "sim-drawn") && !system.can(Capability::kSimulation)) return "cannot be simulated";
-  if (is("storage") && !system.can(Capability::kOneCopy)) return "chooses its own storage";
-  if (is("keys", "keys-a-slot", "key-life", "items") && s.workload == "custom") return "draws its own operations";
-  if (is("plain") && data_of(s) != "register") return "has no registers in this workload";
-  if (is("write-quorum") &&
-      declared_guarantees(s).value_or(checkers::Guarantees{}).spare_disks(s.nodes) != s.cluster.write_quorum - 1)
-    return "has its own survives_lost_disks";
-  const bool idle_quorum = (is("replicas", "read-quorum") && order != Order::kReadAfterWrite) ||
-                           (is("strict") && order == Order::kEventual) || (is("sloppy") && s.cluster.mode != "sloppy");
-  return idle_quorum ? "chooses its own quorums" : "";
-}
-
-// Headers of schedules list Dynamo's settings for every store.
-bool is_in_header(const std::string& flag, const std::string& value, const RunSettings& s) {
-  const std::vector<std::string> words = words_of(s.schedule ? s.schedule->header : "");
-  return std::find(words.begin(), words.end(), value.empty() ? flag : flag + "=" + value) != words.end();
-}
-
 }  // namespace
 
 std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& s) {
   if (!s.derived_quorums) return std::nullopt;
+  using Order = checkers::Guarantees::Order;
   const Order order = order_of(s.cluster);
   return checkers::Guarantees{
       .order = order,
@@ -60,26 +28,6 @@ std::optional<checkers::Guarantees> declared_guarantees(const RunSettings& s) {
       .last_write_wins = order == Order::kEventual && !s.cluster.conflicts.empty(),
       // Maelstrom's transaction workloads promise an isolation level, but not that the nodes ever converge.
       .converges = s.cluster.program.empty() || !has_transactions(s)};
-}
-
-Checked check_typed_flags(const TypedFlags& typed, const RunSettings& s, const System& system) {
-  for (const auto& [flag, value] : typed) {
-    if (is_in_header(flag, value, s)) continue;
-    if (flag == "key-life" && s.shape.key_life == 1 && s.derived_quorums && order_of(s.cluster) != Order::kEventual)
-      return tl::unexpected(std::string("--key-life 1 lets no read meet a write: take 2 or more"));
-    if (flag == "fault-length" && s.nemeses == std::vector<std::string>{"none"})
-      return tl::unexpected(std::string("--fault-length has no effect without a --nemesis"));
-    if (flag == "conflicts") {
-      if (auto known = check_word("way to resolve conflicts", value, {"last-write-wins"}); !known) return known;
-      const bool registers = data_of(s) == "register" || data_of(s) == "txn-register";
-      if (registers && declared_guarantees(s).value_or(checkers::Guarantees{}).last_write_wins) continue;
-      return tl::unexpected(
-          std::string("--conflicts has no effect: it is for the registers of another store whose reads may be stale"));
-    }
-    if (const std::string_view why = s.derived_quorums ? why_idle(flag, s, system) : ""; !why.empty())
-      return tl::unexpected(fmt::format("--{} has no effect: the target is {}, which {}", flag, s.target, why));
-  }
-  return {};
 }
 
 }  // namespace harness

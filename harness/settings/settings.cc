@@ -11,15 +11,6 @@
 namespace harness {
 namespace {
 
-Checked check_flags_of_other_stores(const RunSettings& settings, const System& system) {
-  for (const RunFlag& flag : run_flags()) {
-    if (flag.only_for.empty() || flag.only_for == system.name()) continue;
-    if (const auto value = flag.write(settings))
-      return tl::unexpected(fmt::format("--{} {} has no effect: the target is {}", flag.name, *value, settings.target));
-  }
-  return {};
-}
-
 std::string first_workload_of(const System& system) {
   std::string name;
   for (const workloads::WorkloadInfo& workload : workloads::all_workloads()) {

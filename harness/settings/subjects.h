@@ -39,7 +39,9 @@ Checked check_schedule(const RunSettings& settings, const System& system);
 std::vector<RunFlag> verdict_flags();
 Checked check_verdict(const RunSettings& settings, const System& system);
 
-// guarantees.cc: refuses flags that do nothing for this store.
+// idle_flags.cc: flags that do nothing for this store. Those with FlagRow::only_for are always refused; others only if
+// the user typed them, because the header of any store's schedule may list them.
+Checked check_flags_of_other_stores(const RunSettings& settings, const System& system);
 Checked check_typed_flags(const TypedFlags& typed, const RunSettings& settings, const System& system);
 
 // programs.cc: nodes that speak Maelstrom's protocol.

@@ -75,11 +75,10 @@ std::vector<RunFlag> verdict_flags() {
            .write = [](const RunSettings& s) { return s.live && !s.fail_fast ? rows::Written("") : std::nullopt; }},
           rows::choice({"fail-fast", "", kVerdictFlags, "the same, and stop the run at the first violation"},
                        &RunSettings::fail_fast, true),
-          rows::duration({"time-budget", "TIME", kVerdictFlags,
-                          "a search for an order that takes longer ends as unknown (default 60s)"},
-                         &RunSettings::time_budget),
+          rows::unwritten(rows::duration({"time-budget", "TIME", kVerdictFlags,
+                                          "a search for an order that takes longer ends as unknown (default 60s)"},
+                                         &RunSettings::time_budget)),
       });
-  table.back().write = nullptr;  // omit --time-budget from generated command lines; it affects only the checkers
   return table;
 }
 

@@ -10,6 +10,13 @@
 
 namespace harness {
 
+checkers::Guarantees::Order order_of(const ClusterSettings& settings) {
+  using enum checkers::Guarantees::Order;
+  if (settings.mode == "lin") return kLinearizable;
+  return settings.mode == "strict" && settings.read_quorum + settings.write_quorum > settings.replicas ? kReadAfterWrite
+                                                                                                       : kEventual;
+}
+
 bool System::can(Capability capability) const {
   return std::find(traits_.capabilities.begin(), traits_.capabilities.end(), capability) != traits_.capabilities.end();
 }
@@ -50,10 +57,8 @@ Checked System::check_faults(const ClusterSettings& /*settings*/, const std::vec
 }
 
 System::Description System::describe(const ClusterSettings& settings, const std::string& data) const {
-  std::string promise = "eventual";
-  if (settings.mode == "strict" && settings.read_quorum + settings.write_quorum > settings.replicas)
-    promise = "no stale reads";
-  if (settings.mode == "lin") promise = "linearizable";
+  constexpr std::string_view kOrders[] = {"eventual", "no stale reads", "linearizable"};
+  std::string_view promise = kOrders[static_cast<size_t>(order_of(settings))];
   const bool transactions = data == "append" || data == "txn-register" || data == "bank";
   if (transactions && !settings.isolation.empty()) promise = settings.isolation;
   return {{"cluster",

@@ -42,6 +42,9 @@ class Membership;
 class RingLayout;
 class Routing;
 
+// The order of operations that the mode and the quorums stand for.
+checkers::Guarantees::Order order_of(const ClusterSettings& settings);
+
 // The facts about a store that no setting changes.
 struct Traits {
   std::string name;

@@ -390,21 +390,20 @@ TEST(Draw, NemesesThatTakeNodesDownLeaveATurnToTheOthers) {
     const Settings one = settings_for({"kill", "pause", "lose-many-disks", "clock", "disk", "power-loss"}, seed, 1);
     for (const Settings& settings : {many, one}) {
       crowded += !fits_at_full_pace(settings);
-      EXPECT_EQ(nemeses_without_a_turn(settings), std::vector<std::string>()) << "seed " << seed;
+      ASSERT_TRUE(draw_schedule(settings)) << "seed " << seed;
       EXPECT_FALSE(only(drawn(settings), {Action::kCutPower}).empty()) << "seed " << seed;
     }
   }
   EXPECT_GT(crowded, 10);
 }
 
-TEST(Draw, NemesesForWhichARunIsTooShortAreNamed) {
+TEST(Draw, ARunMayBeTooShortForSettingsThatFit) {
   Settings settings = settings_for({"partition", "kill", "lose-disk", "clock"}, 1);
   settings.time_limit = Millis(4'000);
-  EXPECT_EQ(nemeses_without_a_turn(settings), std::vector<std::string>{"lose-disk"});
-  settings.time_limit = Millis(100);
-  EXPECT_EQ(nemeses_without_a_turn(settings), settings.nemeses);
-  settings.nemeses = {"none"};
-  EXPECT_TRUE(nemeses_without_a_turn(settings).empty());
+  const auto schedule = draw_schedule(settings);
+  ASSERT_FALSE(schedule);
+  EXPECT_NE(schedule.error().find("leaves no time for the nemesis"), std::string::npos);
+  EXPECT_EQ(what_does_not_fit(settings), "");
 }
 
 TEST(Draw, NoneDrawsNothing) { EXPECT_TRUE(drawn(settings_for({"none"}, 1)).empty()); }
