@@ -79,18 +79,7 @@ void FuzzProgress::show(const CampaignState& state, const FoundClass* shrinking)
   const auto now = std::chrono::steady_clock::now();
   if (now < next_) return;
   next_ = now + (terminal_.interactive() ? std::chrono::milliseconds(100) : std::chrono::milliseconds(5'000));
-  const std::string line = progress_of_search(state, shrinking);
-  if (terminal_.interactive()) {
-    terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(line, terminal_.columns() - 1)));
-    shown_ = true;
-  } else {
-    terminal_.print_line(line);
-  }
-}
-
-void FuzzProgress::clear() {
-  if (shown_) terminal_.print("\r\x1b[K");
-  shown_ = false;
+  terminal_.show_status(progress_of_search(state, shrinking));
 }
 
 std::string fuzz_command_line(const std::vector<std::string>& arguments, uint64_t seed, int64_t runs) {

@@ -19,12 +19,11 @@ class FuzzProgress {
  public:
   explicit FuzzProgress(Terminal& terminal) : terminal_(terminal) {}
   void show(const CampaignState& state, const FoundClass* shrinking);
-  void clear();
+  void clear() { terminal_.clear_status(); }
 
  private:
   Terminal& terminal_;
   std::chrono::steady_clock::time_point next_{};
-  bool shown_ = false;
 };
 
 // Returns the command line that fuzzes `runs` seeds, starting at `seed`. `arguments` is SearchTask::arguments.

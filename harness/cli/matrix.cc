@@ -184,9 +184,9 @@ int matrix_command(const MatrixFlags& flags) {
     terminal.print_line(terminal.paint(Colour::kDim, heading(nemesis)));
     for (const Mode& mode : rows) {
       const std::vector<std::string> arguments = flags_of(mode, nemesis, flags);
-      if (terminal.interactive()) terminal.print("\r  " + mode.title() + " …");
+      if (terminal.interactive()) terminal.show_status("  " + mode.title() + " …");
       auto cell = cell_of(arguments, flags, **system);
-      if (terminal.interactive()) terminal.print("\r\x1b[K");
+      terminal.clear_status();
       if (Signals::interrupted()) return checkers::exit_code(checkers::Verdict::kUnknown);
       if (!cell) return complain(kHarnessFailed, cell.error());
       broken += !cell->broken.empty();

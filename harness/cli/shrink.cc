@@ -123,10 +123,10 @@ std::optional<int> shrink_simulated(const Task& task, Terminal& terminal) {
   const auto result =
       shrink_run(task.settings, task.system, failure, {.most_time = task.time}, task.out, [&](const Shrunk& so_far) {
         if (!terminal.interactive()) return;
-        terminal.print(
-            fmt::format("\r\x1b[K  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
+        terminal.show_status(
+            fmt::format("  {} lines of {}, {} runs", so_far.lines_after, so_far.lines_before, so_far.runs));
       });
-  if (terminal.interactive()) terminal.print("\r\x1b[K");
+  terminal.clear_status();
   if (!result) return complain(kHarnessFailed, result.error());
   const Smallest& smallest = result->smallest;
   if (task.flags.json) print_json(to_value(result->failure, smallest, task.out));
@@ -259,13 +259,9 @@ int shrink_real(const Task& task, Terminal& terminal) {
     const std::string line =
         fmt::format("  {} lines of {}   {} candidates in {} plays   the last to fail did in {}", so_far.lines_after,
                     so_far.lines_before, so_far.runs, repeated.plays(), to_text(repeated.last()));
-    if (terminal.interactive()) {
-      terminal.print("\r\x1b[K" + line);
-    } else {
-      terminal.print_line(line);
-    }
+    terminal.show_status(line);
   });
-  if (terminal.interactive()) terminal.print("\r\x1b[K");
+  terminal.clear_status();
   const Rate after = repeated.rate(small.settings);
   std::error_code ignored;
   fs::remove_all(runs.folder(), ignored);

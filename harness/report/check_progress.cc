@@ -35,12 +35,7 @@ void CheckProgress::print_now_and_then(Clock::time_point next) {
   std::unique_lock lock(mutex_);
   changed_.wait(lock, [this] { return ended_ || !what_.empty(); });
   for (; !changed_.wait_until(lock, next, [this] { return ended_; }); next = Clock::now() + interval_) {
-    if (terminal_.interactive()) {
-      terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(text(), terminal_.columns() - 1)));
-      shown_ = true;
-    } else {
-      terminal_.print_line(text());
-    }
+    terminal_.show_status(text());
   }
 }
 
@@ -51,8 +46,7 @@ void CheckProgress::clear() {
   }
   changed_.notify_all();
   if (printer_.joinable()) printer_.join();
-  if (shown_) terminal_.print("\r\x1b[K");
-  shown_ = false;
+  terminal_.clear_status();
 }
 
 }  // namespace harness

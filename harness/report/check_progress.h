@@ -42,7 +42,7 @@ class CheckProgress {
   std::condition_variable changed_;
   std::string what_;  // the name of what is being checked; empty until the first update
   size_t done_ = 0, of_ = 0;
-  bool shown_ = false, ended_ = false;
+  bool ended_ = false;
   std::thread printer_;
 };
 

@@ -23,8 +23,7 @@ void Progress::update(const State& state) {
   phase_ = state.phase;
   if (terminal_.interactive()) {
     next_ = now + kRedraw;
-    terminal_.print("\r\x1b[K" + terminal_.paint(Colour::kCyan, clip(text(state), terminal_.columns() - 1)));
-    shown_ = true;
+    terminal_.show_status(text(state));
   } else if (detail_ == Detail::kFull || now - last_plain_line_ >= kBriefInterval) {
     next_ = now + kPlainInterval;
     last_plain_line_ = now;
@@ -35,11 +34,6 @@ void Progress::update(const State& state) {
 void Progress::note(const std::string& text) {
   clear();
   terminal_.print_line("  " + (terminal_.interactive() ? wrap(text, 2, terminal_.columns()) : text));
-}
-
-void Progress::clear() {
-  if (shown_) terminal_.print("\r\x1b[K");
-  shown_ = false;
 }
 
 void Progress::measure_rate(const State& state, Clock::time_point now) {

@@ -34,7 +34,7 @@ class Progress {
   // Prints a permanent line, which the progress line does not overwrite.
   void note(const std::string& text);
   // Erases the redrawn line.
-  void clear();
+  void clear() { terminal_.clear_status(); }
 
   static constexpr std::chrono::milliseconds kRedraw{100};
   static constexpr std::chrono::milliseconds kPlainInterval{5'000};
@@ -49,7 +49,6 @@ class Progress {
   const Detail detail_;
   Clock::time_point last_plain_line_ = Clock::now();
   std::string phase_;
-  bool shown_ = false;
   Clock::time_point next_{};
   Clock::time_point measured_{};
   int64_t operations_then_ = 0;

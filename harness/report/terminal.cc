@@ -39,6 +39,8 @@ std::string_view code_of(Colour colour) {
   return "";
 }
 
+constexpr const char* kEraseLine = "\r\x1b[K";
+
 bool starts_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; }
 
 // Returns the placeholder that paint() writes instead of the ESC character. Printing turns the placeholder back into
@@ -112,13 +114,20 @@ int Terminal::columns() const {
 
 int Terminal::width() const { return std::clamp(columns(), kLeastColumns, kTextColumns); }
 
-void Terminal::print(std::string_view text) {
-  constexpr std::string_view kEraseLine = "\r\x1b[K";
-  const size_t cursor = text.starts_with(kEraseLine) ? kEraseLine.size() : text.starts_with('\r') ? 1 : 0;
-  write(std::string(text.substr(0, cursor)) + bytes_to_print(text.substr(cursor)));
-}
+void Terminal::print(std::string_view text) { write(bytes_to_print(text)); }
 
 void Terminal::print_line(std::string_view text) { write(bytes_to_print(text) + '\n'); }
+
+void Terminal::show_status(std::string_view text) {
+  if (!interactive_) return print_line(text);
+  write(kEraseLine + bytes_to_print(paint(Colour::kCyan, clip(text, columns() - 1))));
+  has_status_ = true;
+}
+
+void Terminal::clear_status() {
+  if (has_status_) write(kEraseLine);
+  has_status_ = false;
+}
 
 void Terminal::write(const std::string& bytes) {
   std::fwrite(bytes.data(), 1, bytes.size(), stream_);

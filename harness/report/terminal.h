@@ -28,9 +28,12 @@ class Terminal {
   int columns() const;  // the width of the window; kTextColumns for a file or a pipe
   int width() const;    // the width for wrapping: columns(), limited to kLeastColumns … kTextColumns
 
-  // A status line may begin with "\r" or "\r\x1b[K", to replace the line that the cursor is on.
   void print(std::string_view text);
   void print_line(std::string_view text);
+
+  // Shows plain text in a line that the next call replaces. A file or a pipe gets an ordinary line instead.
+  void show_status(std::string_view text);
+  void clear_status();
 
   // Marks `text` to be printed in a colour. The result is for print() and print_line() only.
   std::string paint(Colour colour, std::string_view text) const;
@@ -44,6 +47,7 @@ class Terminal {
   std::FILE* stream_;
   bool interactive_;
   bool colours_;
+  bool has_status_ = false;
 };
 
 // The columns that a text takes: its UTF-8 characters, without colours.
