@@ -114,15 +114,11 @@ void print_subject(Terminal& terminal, const std::string& extent, const checkers
   print_facts(terminal, facts);
 }
 
-// Checks that the report file can be written. Returns the error, or "" if it can. Call this before judging the history,
-// so that the user does not wait for a long check in vain.
-std::string why_no_report(const std::string& file, const std::string& history) {
-  std::error_code ignored;
-  if (std::filesystem::equivalent(file, history, ignored))
-    return fmt::format("--report {} would overwrite the history", file);
-  if (!std::ofstream(file, std::ios::app))
-    return fmt::format("--report: cannot write {}: {}", file, std::generic_category().message(errno));
-  return "";
+// Returns why the file that `flag` names cannot be written, or "" if it can.
+std::string why_no_output(std::string_view flag, const std::string& file, const std::string& history) {
+  if (std::error_code ignored; std::filesystem::equivalent(file, history, ignored))
+    return fmt::format("{} {} would overwrite the history", flag, file);
+  return why_not_writable(flag, file);
 }
 
 // Names a flag that played no part in the judgement, or returns "".
@@ -144,9 +140,8 @@ std::string why_flags_are_idle(const checkers::Judging& how, const checkers::Tes
 }
 
 int check_command(const CheckFlags& flags, const std::string& junit) {
-  if (const std::string why = why_no_junit(junit); !why.empty()) return complain(kBadArguments, why);
-  if (std::error_code ignored; std::filesystem::equivalent(junit, flags.history, ignored))
-    return complain(kBadArguments, fmt::format("--junit {} would overwrite the history", junit));
+  if (const std::string why = why_no_output("--junit", junit, flags.history); !why.empty())
+    return complain(kBadArguments, why);
   const Signals signals;
   Workers workers(static_cast<size_t>(flags.threads.value_or(0)));
   auto how = judging_of(flags, workers);
@@ -164,7 +159,7 @@ int check_command(const CheckFlags& flags, const std::string& junit) {
   }
 
   if (flags.report) {
-    const std::string why = why_no_report(*flags.report, source->name);
+    const std::string why = why_no_output("--report", *flags.report, source->name);
     if (!why.empty()) {
       progress.clear();
       return complain(kBadArguments, why);

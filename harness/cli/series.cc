@@ -180,7 +180,8 @@ int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_
     return complain(kBadArguments, "--keep-running is for a single run, not for --test-count");
   const auto seed = first_seed(flags);
   if (!seed) return complain(kBadArguments, seed.error());
-  if (const std::string why = why_no_junit(series.junit); !why.empty()) return complain(kBadArguments, why);
+  if (const std::string why = why_not_writable("--junit", series.junit); !why.empty())
+    return complain(kBadArguments, why);
 
   const std::vector<EndedRun> runs =
       series.count == 1 ? std::vector{run_here(flags, began)} : run_all(flags, series, *seed);
@@ -199,11 +200,11 @@ void add_junit_flag(CLI::App& app, std::string& file) {
   app.add_option("--junit", file, "also write the verdicts as JUnit XML, for a CI system")->type_name("FILE");
 }
 
-std::string why_no_junit(const std::string& file) {
+std::string why_not_writable(std::string_view flag, const std::string& file) {
   if (file.empty()) return "";
   std::error_code ignored;
-  const bool existed = std::filesystem::exists(file, ignored);
-  if (!std::ofstream(file, std::ios::app)) return errno_text("--junit: cannot write " + file);
+  const bool existed = std::filesystem::exists(std::filesystem::symlink_status(file, ignored));
+  if (!std::ofstream(file, std::ios::app)) return errno_text(fmt::format("{}: cannot write {}", flag, file));
   if (!existed) std::filesystem::remove(file, ignored);
   return "";
 }

@@ -21,6 +21,6 @@ int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_
 void add_junit_flag(CLI::App& app, std::string& file);
 // Returns why `file` cannot be written, or an empty string. Commands call this at the start, so that a bad path is
 // reported before a long run.
-std::string why_no_junit(const std::string& file);
+std::string why_not_writable(std::string_view flag, const std::string& file);
 
 }  // namespace harness

@@ -17,6 +17,7 @@
 #include "checkers/formats/text_input.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
+#include "harness/base/checks.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
 #include "harness/base/event_loop.h"
@@ -33,17 +34,6 @@ using checkers::Value;
 
 constexpr std::string_view kModels[] = {
     "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv"};
-
-tl::expected<void, std::string> check_names(const std::vector<std::string>& names) {
-  const auto& all = checkers::all_checkers();
-  for (const std::string& name : names) {
-    if (std::any_of(all.begin(), all.end(), [&name](const auto& checker) { return checker.name == name; })) continue;
-    std::vector<std::string_view> known;
-    for (const auto& checker : all) known.push_back(checker.name);
-    return tl::unexpected(fmt::format("unknown checker \"{}\": there are {}", name, fmt::join(known, ", ")));
-  }
-  return {};
-}
 
 tl::expected<void, std::string> take_model(const std::string& name, Judging& how) {
   const bool of_keys = std::find(std::begin(kModels), std::end(kModels), name) != std::end(kModels);
@@ -190,7 +180,10 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
 }
 
 tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers) {
-  if (auto known = check_names(flags.checkers); !known) return tl::unexpected(known.error());
+  for (const std::string& name : flags.checkers) {
+    if (auto known = check_name("checker", name, checkers::all_checkers()); !known)
+      return tl::unexpected(known.error());
+  }
   Judging how;
   how.only = flags.checkers;
   if (flags.model) {
@@ -239,13 +232,8 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   const auto bad = [](std::string reason) {
     return tl::unexpected(std::pair(Unreadable::kBadInput, std::move(reason)));
   };
-  const auto& formats = checkers::history_formats();
-  if (!format.empty() &&
-      std::none_of(formats.begin(), formats.end(), [&format](const auto& known) { return known.name == format; })) {
-    std::vector<std::string_view> known;
-    for (const auto& one : formats) known.push_back(one.name);
-    return bad(fmt::format("unknown format \"{}\": there are {}", format, fmt::join(known, ", ")));
-  }
+  if (auto known = check_name("format", format, checkers::history_formats()); !known && !format.empty())
+    return bad(known.error());
   const bool standard_input = from == "-";
   Source source;
   std::filesystem::path file = from;

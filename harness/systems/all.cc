@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <cstdlib>
 #include <functional>
 #include <map>
-#include <sstream>
 
 #include "harness/base/program.h"
+#include "harness/base/system_calls.h"
 #include "harness/systems/dynamo/dynamo.h"
 #include "harness/systems/dynamo/settings.h"
 #include "harness/systems/program/maelstrom.h"
@@ -20,21 +19,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool is_program(const fs::path& path) {
-  std::error_code ignored;
-  return fs::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) == 0;
-}
-
-tl::expected<fs::path, std::string> find_on_path(const std::string& program) {
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path == nullptr ? "" : path);
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    // The path is made absolute, because the program may be started in another working directory than the harness's.
-    std::error_code error;
-    fs::path candidate = fs::absolute(fs::path(folder) / program, error);
-    if (!error && is_program(candidate)) return candidate;
-  }
-  return tl::unexpected(fmt::format("{} not found on PATH ({})", program, path == nullptr ? "not set" : path));
+// Empty if there is none. The path is absolute, because nodes start in another working directory than the harness's.
+fs::path find_redis_server() {
+  const fs::path found = find_program("redis-server");
+  return found.empty() ? found : fs::absolute(found);
 }
 
 // Returns the bundled target files (NAME/NAME.toml), keyed by name. Looks for installed files first, and falls back on
@@ -69,19 +57,17 @@ const std::vector<SystemInfo>& all_systems() {
 
 tl::expected<std::unique_ptr<System>, std::string> make_system(std::string_view name, const fs::path& node_binary) {
   if (name == "dynamo") {
-    if (!is_program(node_binary)) return tl::unexpected(fmt::format("dynamo-node not found: {}", node_binary.string()));
-    return make_dynamo(node_binary, find_on_path("redis-server").value_or(fs::path()));
+    if (::access(node_binary.c_str(), X_OK) != 0) return errno_error("dynamo-node not found: " + node_binary.string());
+    return make_dynamo(node_binary, find_redis_server());
   }
   if (name == "maelstrom") return make_maelstrom();
   if (name == "redis") {
-    tl::expected<fs::path, std::string> program = find_on_path("redis-server");
-    if (!program) return tl::unexpected(program.error() + "; Debian's package is redis-server");
-    return make_redis(*program);
+    if (const fs::path program = find_redis_server(); !program.empty()) return make_redis(program);
+    return tl::unexpected(std::string("redis-server not found on PATH; Debian's package is redis-server"));
   }
   if (const auto shipped = shipped_targets(); shipped.contains(name))
     return make_program_target(shipped.find(name)->second);
-  const fs::path file(name);
-  if (file.extension() == ".toml" || file.has_parent_path()) return make_program_target(file);
+  if (!target_file_of(name).empty()) return make_program_target(name);
   std::string known;
   for (const SystemInfo& system : all_systems()) known += (known.empty() ? "" : ", ") + std::string(system.name);
   for (const auto& [shipped, path] : shipped_targets()) known += ", " + shipped;

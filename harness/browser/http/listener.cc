@@ -3,9 +3,7 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
-#include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -82,28 +80,16 @@ tl::expected<Listener, std::string> Listener::open(const std::string& typed) {
     if (!address) {
       return tl::unexpected(fmt::format("\"{}\" is no address: write IP:PORT, as in 127.0.0.1:{}", text, kPort));
     }
-    const int fd = socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    Fd fd(socket(address->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     const int on = 1;
-    if (fd >= 0)
-      setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // allows binding a port that is still in TIME_WAIT
-    if (fd >= 0 && bind(fd, address->any(), address->size) == 0 && listen(fd, kBacklog) == 0) {
-      getsockname(fd, address->any(), &address->size);
-      return Listener(fd, text_of(*address));
+    if (fd) setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);  // the port may still be in TIME_WAIT
+    if (fd && bind(fd.get(), address->any(), address->size) == 0 && listen(fd.get(), kBacklog) == 0) {
+      getsockname(fd.get(), address->any(), &address->size);
+      return Listener(std::move(fd), text_of(*address));
     }
-    const int error = errno;
-    if (fd >= 0) close(fd);
-    if (typed.empty() && error == EADDRINUSE && tried < kTriedPorts) continue;
-    return tl::unexpected(fmt::format("cannot listen on {}: {}", text, strerror(error)));
+    if (!typed.empty() || errno != EADDRINUSE || tried == kTriedPorts) return errno_error("cannot listen on " + text);
   }
 }
-
-Listener::~Listener() {
-  if (fd_ >= 0) close(fd_);
-}
-
-Listener::Listener(Listener&& other) noexcept : fd_(other.release()), address_(std::move(other.address_)) {}
-
-int Listener::release() { return std::exchange(fd_, -1); }
 
 std::string Listener::url() const {
   const Address own = *parse(address_);

@@ -4,6 +4,9 @@
 
 #include <string>
 #include <tl/expected.hpp>
+#include <utility>
+
+#include "harness/base/system_calls.h"
 
 namespace harness::http {
 
@@ -12,9 +15,6 @@ class Listener {
   // Listens at an address such as "127.0.0.1:8420" or "[::1]:8420". Port 0 means any free port. An empty address means
   // 127.0.0.1 with kPort, or with the next port that is free. The error names the address and the reason.
   static tl::expected<Listener, std::string> open(const std::string& address);
-  ~Listener();
-  Listener(Listener&& other) noexcept;
-  Listener& operator=(Listener&&) = delete;
 
   static constexpr int kPort = 8420;
 
@@ -23,11 +23,11 @@ class Listener {
   // True if a request with this Host header (such as "127.0.0.1:8420") may be served. Other host names are refused to
   // prevent DNS rebinding, by which another site could get access to these pages.
   bool answers_to(const std::string& host) const;
-  int release();  // the caller now owns the socket
+  int release() { return fd_.release(); }  // the caller now owns the socket
 
  private:
-  Listener(int fd, std::string address) : fd_(fd), address_(std::move(address)) {}
-  int fd_ = -1;
+  Listener(Fd fd, std::string address) : fd_(std::move(fd)), address_(std::move(address)) {}
+  Fd fd_;
   std::string address_;
 };
 
