@@ -140,7 +140,7 @@ std::string why_flags_are_idle(const checkers::Judging& how, const checkers::Tes
 }
 
 int check_command(const CheckFlags& flags, const std::string& junit) {
-  if (const std::string why = why_no_output("--junit", junit, flags.history); !why.empty())
+  if (const std::string why = why_no_output("--junit", junit, flags.history); !junit.empty() && !why.empty())
     return complain(kBadArguments, why);
   const Signals signals;
   Workers workers(static_cast<size_t>(flags.threads.value_or(0)));

@@ -9,6 +9,7 @@
 #include "checkers/history_file.h"
 #include "harness/base/duration.h"
 #include "harness/base/signals.h"
+#include "harness/base/system_calls.h"
 #include "harness/cli/command.h"
 #include "harness/report/check_progress.h"
 #include "harness/session/check_flags.h"
@@ -90,16 +91,15 @@ int convert_command(const ConvertFlags& flags) {
   std::ofstream file;
   if (flags.output) {
     file.open(*flags.output, std::ios::binary | std::ios::trunc);
-    if (!file)
-      return complain(kBadArguments,
-                      fmt::format("cannot write {}: {}", *flags.output, std::generic_category().message(errno)));
+    if (!file) return complain(kBadArguments, errno_text("cannot write " + *flags.output));
   }
   std::ostream& out = flags.output ? file : std::cout;
   const checkers::History history = unpack(std::move(source->packed));
   flags.to == "edn" ? write_edn(out, history) : write_json_lines(out, history);
-  out.flush();
+  if (!out.flush())
+    return complain(kHarnessFailed, errno_text("cannot write " + flags.output.value_or("to standard output")));
   for (const std::string& note : left_behind(history, flags.to)) terminal.print_line("note: " + note);
-  return out ? 0 : complain(kHarnessFailed, fmt::format("could not write all of {}", flags.output.value_or("it")));
+  return 0;
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include <new>
 
 #include "harness/base/program.h"
+#include "harness/base/system_calls.h"
 #include "harness/session/run_error.h"
 
 namespace harness {
@@ -22,6 +23,13 @@ void occupy_closed_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
     if (fcntl(stream, F_GETFD) < 0) open("/dev/null", stream == STDERR_FILENO ? O_WRONLY : O_RDONLY);
   }
+}
+
+// A stream remembers that a write has failed, but not why. One more write makes the system say it again.
+std::string why_output_is_lost() {
+  constexpr const char* kWhat = "cannot write to standard output";
+  std::signal(SIGPIPE, SIG_IGN);
+  return write(STDOUT_FILENO, "\n", 1) < 0 ? errno_text(kWhat) : kWhat;
 }
 
 int complain_of(const std::exception_ptr& exception) {
@@ -61,7 +69,7 @@ int as_unix_program(const std::function<int()>& command) {
     const int code = command();
     if (code >= kBadArguments || (std::cout.flush() && std::fflush(stdout) == 0 && std::ferror(stdout) == 0))
       return code;
-    return complain(kHarnessFailed, "cannot write to standard output: it is closed, or its disk is full");
+    return complain(kHarnessFailed, why_output_is_lost());
   } catch (...) {
     return complain_of(std::current_exception());
   }

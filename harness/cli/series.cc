@@ -180,7 +180,7 @@ int run_series(const TypedFlags& flags, const Series& series, SteadyClock::time_
     return complain(kBadArguments, "--keep-running is for a single run, not for --test-count");
   const auto seed = first_seed(flags);
   if (!seed) return complain(kBadArguments, seed.error());
-  if (const std::string why = why_not_writable("--junit", series.junit); !why.empty())
+  if (const std::string why = why_not_writable("--junit", series.junit); !series.junit.empty() && !why.empty())
     return complain(kBadArguments, why);
 
   const std::vector<EndedRun> runs =
@@ -201,7 +201,6 @@ void add_junit_flag(CLI::App& app, std::string& file) {
 }
 
 std::string why_not_writable(std::string_view flag, const std::string& file) {
-  if (file.empty()) return "";
   std::error_code ignored;
   const bool existed = std::filesystem::exists(std::filesystem::symlink_status(file, ignored));
   if (!std::ofstream(file, std::ios::app)) return errno_text(fmt::format("{}: cannot write {}", flag, file));

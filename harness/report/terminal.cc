@@ -114,8 +114,6 @@ int Terminal::columns() const {
 
 int Terminal::width() const { return std::clamp(columns(), kLeastColumns, kTextColumns); }
 
-void Terminal::print(std::string_view text) { write(bytes_to_print(text)); }
-
 void Terminal::print_line(std::string_view text) { write(bytes_to_print(text) + '\n'); }
 
 void Terminal::show_status(std::string_view text) {

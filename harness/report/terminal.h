@@ -28,14 +28,13 @@ class Terminal {
   int columns() const;  // the width of the window; kTextColumns for a file or a pipe
   int width() const;    // the width for wrapping: columns(), limited to kLeastColumns … kTextColumns
 
-  void print(std::string_view text);
   void print_line(std::string_view text);
 
   // Shows plain text in a line that the next call replaces. A file or a pipe gets an ordinary line instead.
   void show_status(std::string_view text);
   void clear_status();
 
-  // Marks `text` to be printed in a colour. The result is for print() and print_line() only.
+  // Marks `text` to be printed in a colour. The result is for print_line() only.
   std::string paint(Colour colour, std::string_view text) const;
 
   static constexpr int kTextColumns = 100;

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <deque>
 #include <fstream>
-#include <sstream>
 #include <string_view>
 
+#include "harness/base/read_file.h"
 #include "harness/hosts/hosts.h"
 
 namespace harness {
@@ -35,6 +35,20 @@ constexpr struct {
 // Enough for the stack of a sanitizer's report.
 constexpr int kReportLines = 25;
 
+// As std::getline, but without colour codes and without the CR that a terminal puts before the line end.
+bool read_plain_line(std::istream& in, std::string& line) {
+  if (!std::getline(in, line)) return false;
+  size_t kept = 0;
+  for (size_t at = 0; at < line.size(); ++at) {
+    const bool is_code = line[at] == '\x1b' && line[at + 1] == '[';
+    if (is_code) at = std::min(line.find_first_not_of("0123456789;", at + 2), line.size());
+    if (!is_code) line[kept++] = line[at];
+  }
+  line.resize(kept);
+  if (line.ends_with('\r')) line.pop_back();
+  return true;
+}
+
 bool has_last_words(const std::string& line, const std::string& before) {
   constexpr size_t kLongestReportLine = 2'000;  // fnmatch recurses for each character
   // Python's report is the line that ends an indented traceback.
@@ -51,20 +65,20 @@ std::string crash_report(const std::filesystem::path& log, const std::vector<std
   std::ifstream in(log);
   std::string line, before;
   const auto is_in_line = [&line](const std::string& text) { return line.find(text) != std::string::npos; };
-  while (std::getline(in, line) && !has_last_words(line, before) &&
+  while (read_plain_line(in, line) && !has_last_words(line, before) &&
          std::none_of(findings.begin(), findings.end(), is_in_line)) {
     before.swap(line);
   }
   if (!in) return "";
   std::string report = line;
-  for (int i = 1; i < kReportLines && std::getline(in, line); ++i) report += "\n" + line;
+  for (int i = 1; i < kReportLines && read_plain_line(in, line); ++i) report += "\n" + line;
   return report;
 }
 
 std::string log_tail(const std::filesystem::path& log, size_t lines) {
   std::ifstream in(log);
   std::deque<std::string> last;
-  for (std::string line; std::getline(in, line);) {
+  for (std::string line; read_plain_line(in, line);) {
     last.push_back(line);
     if (last.size() > lines) last.pop_front();
   }
@@ -90,15 +104,14 @@ std::string log_ends(const std::filesystem::path& folder, const std::vector<std:
   return text;
 }
 
-std::vector<checkers::NodeLog> read_logs(const std::filesystem::path& run) {
+tl::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run) {
   std::vector<checkers::NodeLog> logs;
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(run / "nodes", ignored)) {
     if (entry.path().extension() != ".log") continue;
-    std::ifstream in(entry.path(), std::ios::binary);
-    std::ostringstream text;
-    text << in.rdbuf();
-    logs.push_back({entry.path().stem().string(), text.str()});
+    auto text = read_file(entry.path());
+    if (!text) return tl::unexpected(text.error());
+    logs.push_back({entry.path().stem().string(), std::move(*text)});
   }
   std::sort(logs.begin(), logs.end(), [](const auto& a, const auto& b) { return a.node < b.node; });
   return logs;

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <string>
+#include <tl/expected.hpp>
 #include <vector>
 
 #include "checkers/judging.h"
@@ -23,6 +24,6 @@ std::string log_tail(const std::filesystem::path& log, size_t lines);
 std::string log_ends(const std::filesystem::path& folder, const std::vector<std::string>& nodes);
 
 // The logs that a run left in its directory (nodes/n1.log …), by name.
-std::vector<checkers::NodeLog> read_logs(const std::filesystem::path& run);
+tl::expected<std::vector<checkers::NodeLog>, std::string> read_logs(const std::filesystem::path& run);
 
 }  // namespace harness

@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <sstream>
 
 #include "checkers/formats/edn.h"
 #include "checkers/formats/json.h"
@@ -21,6 +20,7 @@
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
 #include "harness/base/event_loop.h"
+#include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/run/node_log.h"
@@ -69,17 +69,6 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
   return tl::unexpected(fmt::format("{} has no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
 }
 
-// Empty if there is no such file.
-std::string bytes_of_file(const std::filesystem::path& file) {
-  std::ostringstream bytes;
-  bytes << std::ifstream(file, std::ios::binary).rdbuf();
-  return bytes.str();
-}
-
-std::string cannot_read(const std::filesystem::path& file) {
-  return fmt::format("cannot read {}: {}", file.string(), std::generic_category().message(errno));
-}
-
 bool is_of_etcd_client(const std::filesystem::path& file) {
   return file.filename() == "operations.json" && file.parent_path().filename().string().starts_with("client-");
 }
@@ -103,10 +92,11 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
   if (files.empty()) return tl::unexpected(otherwise);
   std::ranges::sort(files, {}, [](const auto& file) { return std::pair(file.name.size(), file.name); });
   for (checkers::ClientFile& file : files) {
-    if (!std::filesystem::is_regular_file(file.name, error))
+    if (!std::filesystem::is_regular_file(file.name, error) && !error)
       return tl::unexpected(file.name + " is not a file that can be read");
-    if (!std::ifstream(file.name)) return tl::unexpected(cannot_read(file.name));
-    file.bytes = bytes_of_file(file.name);
+    auto bytes = read_file(file.name);
+    if (!bytes) return tl::unexpected(bytes.error());
+    file.bytes = std::move(*bytes);
   }
   return etcd.empty() ? checkers::read_cobra_logs(files, how) : checkers::read_etcd_report(files, how);
 }
@@ -120,7 +110,7 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
     path = std::move(*found);
   }
   std::ifstream stream(path, std::ios::binary);
-  if (!stream) return tl::unexpected(cannot_read(path));
+  if (!stream) return errno_error("cannot read " + path.string());
   if (is_of_etcd_client(path) && how.format.empty())
     return tl::unexpected(path.string() +
                           " has the operations of only one client: give the folder of the whole report");
@@ -219,7 +209,9 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
     if (!how.only.empty()) how.only.emplace_back("logs");
     const std::filesystem::path history = flags.history;
     std::error_code ignored;
-    how.logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
+    auto logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
+    if (!logs) return tl::unexpected("--log-pattern: " + logs.error());
+    how.logs = std::move(*logs);
   }
   lend_machine(how, workers);
   return how;
@@ -261,7 +253,7 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   }
   const std::filesystem::path test = file.parent_path() / "test.edn";
   const auto lacks = checkers::restore_run(
-      source.packed, file.filename() == "history.edn" ? checkers::as_utf8(bytes_of_file(test)) : "");
+      source.packed, file.filename() == "history.edn" ? checkers::as_utf8(read_file(test).value_or("")) : "");
   if (!lacks) return bad(checkers::to_string(lacks.error(), test.string()));
   source.lacks = *lacks;
   return source;

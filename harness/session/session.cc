@@ -151,6 +151,7 @@ tl::expected<checkers::History, RunError> Session::finish() {
   recorder_->phase("end");
   recorder_->lateness(environment_->loop.lateness());
   finished_ = true;
+  if (auto closed = simulated_ ? simulated_->close_trace() : Status(); !closed) return tl::unexpected(closed.error());
   return recorder_->finish().map_error([this](const std::string& why) { return failure(why); });
 }
 

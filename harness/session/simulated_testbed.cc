@@ -1,10 +1,9 @@
 #include "harness/session/simulated_testbed.h"
 
-#include <fmt/format.h>
-
 #include <utility>
 
 #include "checkers/common/over_budget.h"
+#include "harness/base/system_calls.h"
 
 namespace harness {
 
@@ -33,8 +32,7 @@ tl::expected<void, RunError> SimulatedTestbed::log_changes(const std::filesystem
   for (int node = 0; node < world().size(); ++node) {
     const auto path = directory / (sim::World::name(node) + ".changes");
     changes_.emplace_back(path, std::ios::binary);
-    if (!changes_.back())
-      return tl::unexpected(RunError{kHarnessFailed, fmt::format("cannot write {}", path.string())});
+    if (!changes_.back()) return tl::unexpected(RunError{kHarnessFailed, errno_text("cannot write " + path.string())});
   }
   world().log_changes([this](int node, std::string_view bytes) { changes_[static_cast<size_t>(node)] << bytes; });
   return {};
@@ -44,9 +42,15 @@ tl::expected<void, RunError> SimulatedTestbed::trace() {
   if (settings_.trace.empty()) return {};
   trace_.open(settings_.trace);
   if (!trace_)
-    return tl::unexpected(RunError{kBadArguments, fmt::format("--trace: cannot write {}", settings_.trace.string())});
+    return tl::unexpected(RunError{kBadArguments, errno_text("--trace: cannot write " + settings_.trace.string())});
   world().trace([this](const std::string& line) { trace_ << line << '\n'; });
   return {};
+}
+
+tl::expected<void, RunError> SimulatedTestbed::close_trace() {
+  if (trace_.is_open()) trace_.close();
+  if (trace_) return {};
+  return tl::unexpected(RunError{kHarnessFailed, errno_text("--trace: cannot write " + settings_.trace.string())});
 }
 
 std::string SimulatedTestbed::runaway() const {

@@ -38,6 +38,7 @@ class SimulatedTestbed : public Testbed {
   // Describes which message limit the external programs have exceeded: the limit for the whole run, or the limit for
   // one step. Returns "" if they exceeded none, or if the nodes are the built-in store.
   std::string runaway() const;
+  tl::expected<void, RunError> close_trace();  // fails if a part of the file of --trace was not written
 
  private:
   tl::expected<void, RunError> log_changes(const std::filesystem::path& directory);

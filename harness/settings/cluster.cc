@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "harness/base/shell.h"
+#include "harness/base/system_calls.h"
 #include "harness/settings/subjects.h"
 
 namespace harness {
@@ -72,9 +73,9 @@ Checked check_quorums(const RunSettings& s) {
 Checked check_upgrade(const RunSettings& s) {
   if (s.upgrade_from.empty()) return {};
   if (s.sim) return tl::unexpected(std::string("--upgrade-from: simulated nodes run no program of their own"));
-  std::error_code error;
-  if (std::filesystem::is_regular_file(s.upgrade_from, error) && access(s.upgrade_from.c_str(), X_OK) == 0) return {};
-  return tl::unexpected(fmt::format("--upgrade-from {}: there is no such program", s.upgrade_from));
+  if (access(s.upgrade_from.c_str(), X_OK) != 0) return errno_error("--upgrade-from " + s.upgrade_from);
+  if (std::error_code ignored; std::filesystem::is_regular_file(s.upgrade_from, ignored)) return {};
+  return tl::unexpected(fmt::format("--upgrade-from {} is no program", s.upgrade_from));
 }
 
 Checked check_world(const RunSettings& s, const System& system) {
@@ -128,7 +129,7 @@ Checked check_hosts(const RunSettings& s, const System& system) {
     return tl::unexpected(fmt::format("nodes of {} talk through the harness, and run on no other hosts", s.target));
   }
   if (!ssh.config.empty() && access(ssh.config.c_str(), R_OK) != 0) {
-    return tl::unexpected(fmt::format("--ssh-config {}: there is no such file, or it cannot be read", ssh.config));
+    return errno_error("--ssh-config " + ssh.config);
   }
   if (const int needed = s.nodes + s.cluster.spares; static_cast<size_t>(needed) > ssh.hosts.size()) {
     if (s.cluster.spares == 0)
@@ -159,7 +160,9 @@ RunFlag nodes_flag() {
                                "nodes, each a process on a host of its own (default 5); or hosts for ssh: n1,n2,n3"},
                               &RunSettings::nodes, rows::kAlwaysWritten);
   flag.read = [read_count = flag.read](RunSettings& s, const std::string& typed) -> Checked {
-    if (typed.find(',') == std::string::npos) return read_count(s, typed);
+    // The count is checked at once, because other flags and checks compute with it.
+    if (typed.find(',') == std::string::npos)
+      return first_error({read_count(s, typed), check_range("nodes", s.nodes, 1, kMaxNodes)});
     if (!s.ssh.hosts_file.empty())
       return tl::unexpected(fmt::format("--nodes {} and --hosts both name hosts: take one of them", typed));
     auto hosts = parse_host_names(typed);

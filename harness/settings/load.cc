@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <charconv>
+#include <cmath>
 
 #include "harness/settings/subjects.h"
 #include "workloads/workload.h"
@@ -91,6 +92,7 @@ Checked check_cart_layout(const RunSettings& s) {
 }
 
 Checked check_rate(double rate) {
+  if (std::isnan(rate)) return tl::unexpected(std::string("rate nan is no number"));
   if (rate < 0) return tl::unexpected(fmt::format("rate {} is less than 0", rate));
   if (rate > 1e6) return tl::unexpected(fmt::format("rate {} exceeds 1000000", rate));
   return {};

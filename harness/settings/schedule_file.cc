@@ -3,11 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 #include <sstream>
 #include <system_error>
 
+#include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/settings/run_flags.h"
 
@@ -52,16 +51,11 @@ std::filesystem::path schedule_file(const std::filesystem::path& path) {
 
 tl::expected<nemesis::Schedule, std::string> read_schedule(const std::filesystem::path& path) {
   const std::string file = schedule_file(path).string();
-  std::ifstream in(file, std::ios::binary);
-  in.peek();  // a directory can be opened, but not read
-  if (!in.is_open() || in.bad()) {
-    return tl::unexpected(fmt::format("cannot read {}: {}", file, std::generic_category().message(errno)));
-  }
-  std::ostringstream text;
-  text << in.rdbuf();
-  auto schedule = nemesis::parse_schedule(text.str());
+  const auto text = read_file(file);
+  if (!text) return tl::unexpected(text.error());
+  auto schedule = nemesis::parse_schedule(*text);
   if (!schedule) return tl::unexpected(fmt::format("{}: {}", file, schedule.error()));
-  schedule->header = find_header(text.str());
+  schedule->header = find_header(*text);
   if (schedule->header.empty() && schedule->faults.empty() && schedule->operations.empty()) {
     return tl::unexpected(fmt::format("{}: there is no schedule in it", file));
   }

@@ -83,7 +83,7 @@ std::vector<RunFlag> verdict_flags() {
 }
 
 Checked check_verdict(const RunSettings& s, const System& system) {
-  if (s.require_availability && (*s.require_availability < 0 || *s.require_availability > 1)) {
+  if (s.require_availability && !(*s.require_availability >= 0 && *s.require_availability <= 1)) {
     return tl::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
   }
   return first_error(

@@ -72,9 +72,10 @@ class Manners(InFolder):
     def test_lost_output_is_no_success(self) -> None:
         check = "harness check store/latest"
         for command in (RUN, f"{RUN} --json", check, f"{check} --json", f"{FUZZ} --runs 2 --json", "harness list bugs"):
-            self.assertIn("cannot write", self.shell(f"{command} >/dev/full", 255))
+            self.assertIn("No space left", self.shell(f"{command} >/dev/full", 255))
         for flag in ("report", "junit"):
             self.assertIn("No space left", self.shell(f"{check} --{flag} /dev/full", 255))
+        self.assertIn("No space left", self.shell(f"{RUN} --trace /dev/full", 255))
         self.assertIn("File too large", self.shell(f"ulimit -f 8; {RUN}", 255))
 
     def test_closed_streams_spoil_no_file(self) -> None:

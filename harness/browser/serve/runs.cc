@@ -10,6 +10,8 @@
 #include <system_error>
 
 #include "checkers/formats/json.h"
+#include "harness/base/system_calls.h"
+#include "harness/report/story/subject.h"
 
 namespace harness {
 
@@ -35,14 +37,9 @@ std::vector<fs::directory_entry> folders(const fs::path& in) {
 }
 
 // Returns null if the file is missing or broken.
-Value read_json(const fs::path& file, bool first_line) {
-  std::ifstream in(file, std::ios::binary);
+Value first_record_of(const fs::path& history) {
   std::string text;
-  if (first_line) {
-    std::getline(in, text);
-  } else {
-    text.assign(std::istreambuf_iterator<char>(in), {});
-  }
+  std::getline(std::ifstream(history, std::ios::binary), text);
   return checkers::parse_json(text).value_or(Value());
 }
 
@@ -65,7 +62,7 @@ std::string mode_of(const Value& test) {
   if (!isolation.empty()) return isolation;
   if (mode == "lin") return "linearizable";
   if (mode.empty() || system == "maelstrom") return "";
-  if (system != "dynamo") return "eventual";
+  if (system != "dynamo") return test["guarantees"].is_null() ? "eventual" : text_of(test["guarantees"], "order");
   return fmt::format("{}, N={} R={} W={}{}", mode, text_of(test, "replicas"), text_of(test, "read_quorum"),
                      text_of(test, "write_quorum"), merge.empty() || merge == "observed-remove" ? "" : ", " + merge);
 }
@@ -91,8 +88,8 @@ std::vector<std::string> Runs::list() const {
 const Value& Runs::about(const std::string& run) {
   const auto known = known_.find(run);
   if (known != known_.end() && !known->second["verdict"].is_null()) return known->second;
-  const Value test = read_json(store_ / run / "history.jsonl", true);
-  const Value results = read_json(store_ / run / "results.json", false);
+  const Value test = first_record_of(store_ / run / "history.jsonl");
+  const Value results = recorded_results(store_ / run);
   const std::string verdict = text_of(results, "verdict");
   const Value& of_run = results["run"];
   std::error_code error;
@@ -145,9 +142,10 @@ tl::expected<Runs::File, std::string> Runs::open(const std::string& name) const 
     return missing();
   // Without O_NONBLOCK, opening a named pipe would block.
   const int fd = ::open((store_ / relative).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+  if (fd < 0) return errno_error("cannot read " + name);
   struct stat status {};
-  if (fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) return File{fd, status.st_size};
-  if (fd >= 0) close(fd);
+  if (fstat(fd, &status) == 0 && S_ISREG(status.st_mode)) return File{fd, status.st_size};
+  close(fd);
   return missing();
 }
 

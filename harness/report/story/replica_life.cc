@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iterator>
 
 #include "checkers/formats/json.h"
+#include "harness/base/read_file.h"
 #include "node/base/hash.h"
 #include "node/change_log.h"
 #include "node/commands/dump.h"
@@ -187,10 +187,9 @@ tl::expected<Lives, std::string> read_lives(const std::filesystem::path& run, co
   for (const auto& [node, path] : logs) names.push_back(node);
   RoutingTables tables;
   for (const auto& [node, path] : logs) {
-    std::ifstream file(path, std::ios::binary);
-    const std::string log(std::istreambuf_iterator<char>(file), {});
-    if (!file) return tl::unexpected(fmt::format("{}: it cannot be read", path.string()));
-    if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(log, tables); !read) {
+    const auto log = read_file(path);
+    if (!log) return tl::unexpected(log.error());
+    if (auto read = NodeLog(node, names, lives, zero + clock_offset(path)).read(*log, tables); !read) {
       return tl::unexpected(fmt::format("{}: {}", path.string(), read.error()));
     }
   }

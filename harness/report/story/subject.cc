@@ -1,9 +1,7 @@
 #include "harness/report/story/subject.h"
 
-#include <fstream>
-#include <iterator>
-
 #include "checkers/formats/json.h"
+#include "harness/base/read_file.h"
 
 namespace harness {
 
@@ -69,9 +67,7 @@ void add_conclusions(checkers::Judgement& judgement, const std::vector<WitnessSt
 }
 
 Value recorded_results(const std::filesystem::path& run) {
-  std::ifstream file(run / "results.json", std::ios::binary);
-  const std::string text(std::istreambuf_iterator<char>(file), {});
-  const Value results = checkers::parse_json(text).value_or(Value());
+  const Value results = checkers::parse_json(read_file(run / "results.json").value_or("")).value_or(Value());
   return results.is_map() ? results : Value();
 }
 

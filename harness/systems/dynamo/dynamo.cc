@@ -156,8 +156,8 @@ class Dynamo : public System {
   }
 
  private:
-  Checked check_settings(const ClusterSettings& settings, const std::string& data, int /*nodes*/) const override {
-    return check_dynamo_settings(settings, data);
+  Checked check_settings(const ClusterSettings& settings, const std::string& data, int nodes) const override {
+    return first_error({check_dynamo_settings(settings, data), check_ring(settings, nodes)});
   }
 
   std::filesystem::path node_binary_;

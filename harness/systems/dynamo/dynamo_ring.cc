@@ -6,19 +6,24 @@
 #include "harness/systems/dynamo/settings.h"
 #include "node/ring/ring.h"
 #include "node/ring/routing_table.h"
+#include "node/settings/settings.h"
 
 namespace harness {
 
 namespace {
 
+node::Options ring_options(const ClusterSettings& settings, const std::vector<std::string>& members) {
+  node::Options options;
+  options.replicas = settings.replicas;
+  if (const auto kind = node::RingKind::parse(dynamo_of(settings).ring)) options.ring = *kind;
+  for (const std::string& name : members) options.peers.push_back({name, name});
+  return options;
+}
+
 class DynamoRing : public RingLayout {
  public:
   std::vector<Arc> arcs(const ClusterSettings& settings, const std::vector<std::string>& members) const override {
-    node::Options options;
-    options.replicas = settings.replicas;
-    if (const auto kind = node::RingKind::parse(dynamo_of(settings).ring)) options.ring = *kind;
-    for (const std::string& name : members) options.peers.push_back({name, "-"});
-    const node::RoutingTable table = node::RoutingTable::first(options);
+    const node::RoutingTable table = node::RoutingTable::first(ring_options(settings, members));
     std::vector<node::NodeIndex> all(table.members.size());
     std::iota(all.begin(), all.end(), node::NodeIndex{0});
     const node::Ring ring(table.points, all);
@@ -42,6 +47,19 @@ class DynamoRing : public RingLayout {
 };
 
 }  // namespace
+
+Checked check_ring(const ClusterSettings& settings, int nodes) {
+  const std::string& ring = dynamo_of(settings).ring;
+  if (ring.empty()) return {};
+  if (auto known = check_word("ring", ring.substr(0, ring.find(':')), {"tokens", "equal"}); !known) return known;
+  if (const auto kind = node::RingKind::parse(ring); !kind) return tl::unexpected(kind.error());
+  std::vector<std::string> members;
+  for (int i = 1; i <= nodes; ++i) members.push_back("n" + std::to_string(i));
+  node::Options options = ring_options(settings, members);
+  options.name = "n1";
+  options.replicas = options.read_quorum = options.write_quorum = 1;  // so that only the ring can be wrong
+  return node::validate(options);
+}
 
 const RingLayout& dynamo_ring() {
   static const DynamoRing kRing;

@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "harness/base/checks.h"
+#include "harness/base/system_calls.h"
 #include "harness/systems/dynamo/bugs.h"
 #include "nemesis/nemesis.h"
 
@@ -128,7 +129,7 @@ Checked check_experiment(const ClusterSettings& cluster) {
 Checked check_library(const std::string& path) {
   if (path.empty()) return {};
   std::ifstream library(path, std::ios::binary);
-  if (!library) return tl::unexpected(fmt::format("--mend {}: there is no such file, or it cannot be read", path));
+  if (!library) return errno_error("--mend " + path);
   std::string magic(SELFMAG, '\0');
   if (library.read(magic.data(), SELFMAG) && magic == ELFMAG) return {};
   return tl::unexpected(fmt::format("--mend {} is no shared library: `harness lab check` compiles one", path));
@@ -158,12 +159,10 @@ std::vector<FlagRow<ClusterSettings>> dynamo_flags() {
 
 Checked check_dynamo_settings(const ClusterSettings& cluster, const std::string& data) {
   const DynamoSettings& own = dynamo_of(cluster);
-  return first_error(
-      {check_word("mode", cluster.mode, {"strict", "sloppy", "lin"}), check_one_value(cluster, data),
-       check_word("storage", cluster.storage, {"memory", "lmdb", "redis", "redis-everysec"}),
-       own.ring.empty() ? Checked() : check_word("ring", own.ring.substr(0, own.ring.find(':')), {"tokens", "equal"}),
-       own.bug.empty() ? Checked() : check_name("bug", bug_behind(own.bug), all_bugs()), check_experiment(cluster),
-       check_library(own.mend)});
+  return first_error({check_word("mode", cluster.mode, {"strict", "sloppy", "lin"}), check_one_value(cluster, data),
+                      check_word("storage", cluster.storage, {"memory", "lmdb", "redis", "redis-everysec"}),
+                      own.bug.empty() ? Checked() : check_name("bug", bug_behind(own.bug), all_bugs()),
+                      check_experiment(cluster), check_library(own.mend)});
 }
 
 Checked check_dynamo_faults(const ClusterSettings& cluster, std::vector<std::string> nemeses,

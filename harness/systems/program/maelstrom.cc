@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <cerrno>
+
 #include <filesystem>
 
 #include "harness/base/system_calls.h"
@@ -52,10 +54,11 @@ class Maelstrom : public System {
                                                  int /*nodes*/) const override {
     if (settings.program.empty()) return {};  // settings_of() reports the missing --bin
     const std::string program = path_of_node(settings.program.front());
-    std::error_code ignored;
-    if (std::filesystem::is_regular_file(program, ignored) && ::access(program.c_str(), X_OK) == 0) return {};
-    if (std::filesystem::exists(program, ignored))
-      return tl::unexpected(fmt::format("--bin {}: it cannot be run (chmod +x?)", program));
+    if (::access(program.c_str(), X_OK) != 0 && errno != ENOENT) {
+      const char* hint = errno == EACCES ? " (chmod +x?)" : "";
+      return tl::unexpected(errno_text("--bin " + program) + hint);
+    }
+    if (std::error_code ignored; std::filesystem::is_regular_file(program, ignored)) return {};
     return tl::unexpected(fmt::format("--bin {}: there is no such program{}", program,
                                       program.find('/') == std::string::npos ? ", here or on PATH" : ""));
   }

@@ -26,7 +26,10 @@ TEST(NodeLog, AReportIsFoundButNotALineThatQuotesIt) {
         "/usr/include/c++/12/array:7: T& at(): Assertion 'n < size()' failed.",
         "Assertion failed: n > 0 (ring.c: f: 7)", "../ring.cc:7:12: runtime error: signed integer overflow",
         "WARNING: ThreadSanitizer: data race (pid=7)", "==7==ERROR: LeakSanitizer: detected memory leaks",
-        "WARNING: DATA RACE", "AssertionError: n > 0", "Exception in thread \"main\" java.lang.AssertionError",
+        "\x1b[1m\x1b[31m==7==ERROR: AddressSanitizer: heap-use-after-free",
+        "\x1b[1mring.cc:7:12:\x1b[1m\x1b[31m runtime error: \x1b[1m\x1b[0m\x1b[1mdivision by zero\x1b[0m",
+        "WARNING: DATA RACE\r", "WARNING: DATA RACE", "AssertionError: n > 0",
+        "Exception in thread \"main\" java.lang.AssertionError",
         "terminate called after throwing an instance of 'int'"}) {
     EXPECT_TRUE(is_found(line)) << line;
     EXPECT_FALSE(is_found("INFO a user sent: " + line)) << line;
@@ -49,11 +52,13 @@ TEST(NodeLog, TheLogsOfARunAreReadByName) {
   std::filesystem::create_directories(scratch.path() / "nodes" / "n1");
   ASSERT_TRUE(write_file(scratch.path() / "nodes" / "n2.log", "two\n"));
   ASSERT_TRUE(write_file(scratch.path() / "nodes" / "n1.log", "one\n"));
-  const auto logs = read_logs(scratch.path());
+  const auto logs = read_logs(scratch.path()).value();
   ASSERT_EQ(logs.size(), 2u);
   EXPECT_EQ(logs[0].node, "n1");
   EXPECT_EQ(logs[1].text, "two\n");
-  EXPECT_TRUE(read_logs(scratch.path() / "nodes").empty());
+  EXPECT_TRUE(read_logs(scratch.path() / "nodes")->empty());
+  std::filesystem::create_directory(scratch.path() / "nodes" / "n3.log");
+  EXPECT_FALSE(read_logs(scratch.path())) << "a log that cannot be read must not pass for an empty one";
 }
 
 }  // namespace

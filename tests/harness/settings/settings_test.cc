@@ -123,7 +123,7 @@ TEST_F(SettingsTest, AFlagThatCouldHaveNoEffectIsRefused) {
 
 TEST_F(SettingsTest, AMendedPartIsALibrary) {
   dynamo_of(settings_.cluster).mend = "/nowhere/part.so";
-  EXPECT_EQ(dynamo_error(), "--mend /nowhere/part.so: there is no such file, or it cannot be read");
+  EXPECT_EQ(dynamo_error(), "--mend /nowhere/part.so: No such file or directory");
   dynamo_of(settings_.cluster).mend = "/dev/null";
   EXPECT_EQ(dynamo_error(), "--mend /dev/null is no shared library: `harness lab check` compiles one");
 }
@@ -132,7 +132,7 @@ TEST_F(SettingsTest, AnUpgradeNeedsTheProgramBefore) {
   settings_.nemeses = {"upgrade"};
   EXPECT_EQ(error(), "nemesis upgrade needs --upgrade-from PROGRAM: what the nodes run before");
   settings_.upgrade_from = "/nowhere/dynamo-node";
-  EXPECT_EQ(error(), "--upgrade-from /nowhere/dynamo-node: there is no such program");
+  EXPECT_EQ(error(), "--upgrade-from /nowhere/dynamo-node: No such file or directory");
   settings_.upgrade_from = "/bin/sh";
   EXPECT_EQ(error(), "");
   settings_.sim = true;
@@ -422,6 +422,16 @@ TEST_F(SettingsTest, AProgramAndItsArgumentsComeBackFromAHeader) {
   const auto dynamo = make_dynamo("dynamo-node", "");
   EXPECT_EQ(settings_of({{"bin", "./node.py"}}, *dynamo).error(),
             "--bin ./node.py has no effect: the target is dynamo");
+}
+
+TEST_F(SettingsTest, WhatIsNoNumberOrNoRingIsRefusedBeforeTheRun) {
+  const auto dynamo = make_dynamo("dynamo-node", "");
+  for (const char* flag : {"rate", "require-availability"}) EXPECT_FALSE(settings_of({{flag, "nan"}}, *dynamo)) << flag;
+  for (const char* ring : {"tokens:x", "tokens:0", "equal:3"})
+    EXPECT_FALSE(settings_of({{"ring", ring}}, *dynamo)) << ring;
+  for (const char* ring : {"tokens", "tokens:1", "equal:4096"})
+    EXPECT_TRUE(settings_of({{"ring", ring}}, *dynamo)) << ring;
+  for (const char* nodes : {"0", "2000000000"}) EXPECT_FALSE(read_flags({{"nodes", nodes}}, settings_)) << nodes;
 }
 
 TEST(Shell, WordsAreDividedAsAShellDoes) {

@@ -147,7 +147,8 @@ TEST(Systems, AnUnknownNameOrAMissingProgramIsAnError) {
   const std::string error = make_system("riak", "").error();
   EXPECT_TRUE(error.starts_with("unknown target \"riak\": it is one of dynamo, maelstrom, redis, ")) << error;
   EXPECT_TRUE(error.ends_with(", or a file NAME.toml")) << error;
-  EXPECT_EQ(make_system("dynamo", "/no/such/dynamo-node").error(), "dynamo-node not found: /no/such/dynamo-node");
+  EXPECT_EQ(make_system("dynamo", "/no/such/dynamo-node").error(),
+            "dynamo-node not found: /no/such/dynamo-node: No such file or directory");
 }
 
 TEST(Bugs, EachIsKnownToTheNodesSystem) {

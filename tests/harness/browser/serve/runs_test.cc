@@ -56,6 +56,12 @@ TEST_F(RunsTest, ARunThatHadNoVerdictIsLookedAtAgain) {
   EXPECT_EQ(runs_.about("set-none/20261123T000000.000Z")["verdict"].string(), "valid");
 }
 
+TEST_F(RunsTest, AnotherStoreIsListedWithItsOwnOrderEvenIfItsResultsAreUnreadable) {
+  put("a/b/history.jsonl", R"({"system":"s.toml","mode":"strict","guarantees":{"order":"read-after-write"}})");
+  fs::create_directory(store_ / "a/b/results.json");
+  EXPECT_EQ(runs_.about("a/b")["mode"].string(), "read-after-write");
+}
+
 TEST_F(RunsTest, OnlyFilesInsideTheStoreAreGiven) {
   put("a/b/history.jsonl", "inside");
   ASSERT_TRUE(write_file(scratch_.path() / "secret", "outside"));
