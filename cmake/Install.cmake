@@ -8,8 +8,11 @@ set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/dynamocs)
 
 install(TARGETS harness harness-agent harness-faults dynamo-node RUNTIME COMPONENT programs)
 install(DIRECTORY docs/examples/models DESTINATION share/dynamocs USE_SOURCE_PERMISSIONS COMPONENT programs)
-# The target files that go by name (harness/systems/all.cc).
-foreach(target etcd galera mongodb nats nats-log postgresql redis-cluster redis-everysec redis-sentinel sqlite zookeeper)
+set(list_of_targets ${PROJECT_SOURCE_DIR}/harness/systems/shipped_targets.inc)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${list_of_targets})
+file(STRINGS ${list_of_targets} shipped_targets REGEX "^\"")
+list(TRANSFORM shipped_targets REPLACE "[\",]" "")
+foreach(target ${shipped_targets})
   install(DIRECTORY docs/examples/${target} DESTINATION share/dynamocs/targets USE_SOURCE_PERMISSIONS COMPONENT programs
     PATTERN __pycache__ EXCLUDE)
 endforeach()

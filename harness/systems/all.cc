@@ -28,9 +28,9 @@ fs::path find_redis_server() {
 // Returns the bundled target files (NAME/NAME.toml), keyed by name. Looks for installed files first, and falls back on
 // the harness's source tree.
 std::map<std::string, fs::path, std::less<>> shipped_targets() {
-  constexpr const char* kNames[] = {"etcd",           "galera",     "mongodb",       "nats",
-                                    "nats-log",       "postgresql", "redis-cluster", "redis-everysec",
-                                    "redis-sentinel", "sqlite",     "zookeeper"};
+  constexpr const char* kNames[] = {
+#include "harness/systems/shipped_targets.inc"
+  };
   std::map<std::string, fs::path, std::less<>> found;
   for (const char* folder : {"../share/dynamocs/targets", "../../../docs/examples"}) {
     for (const std::string name : kNames) {

@@ -1,0 +1,12 @@
+// The folders of docs/examples that --target takes by name. all.cc and cmake/Install.cmake read this list.
+"etcd",
+"galera",
+"mongodb",
+"nats",
+"nats-log",
+"postgresql",
+"redis-cluster",
+"redis-everysec",
+"redis-sentinel",
+"sqlite",
+"zookeeper",
