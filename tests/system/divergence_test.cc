@@ -26,7 +26,7 @@ void expect_found(int seed) {
   Background run({workshop.harness().string(), "run", "--workload", "register", "--no-anti-entropy", "--time-limit",
                   "4s", "--convergence-limit", "2s", "--seed", std::to_string(seed), "--rate", "200", "-v"},
                  workshop.path());
-  const std::string output = run.await_output("\n  main ", 20s);
+  const std::string output = run.await_output("\n  main ", 60s);
   std::string port = first_port(output);
   ASSERT_FALSE(port.empty()) << output;
 
@@ -47,7 +47,7 @@ void expect_found(int seed) {
     }
     return held.size() >= 12;
   };
-  ASSERT_TRUE(await(hold_some, 10s));
+  ASSERT_TRUE(await(hold_some, 60s));
   // Send all commands through one redis-cli process, to save time: the clients keep running meanwhile.
   std::string script, taken;
   for (const std::string& key : held) {

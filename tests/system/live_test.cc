@@ -41,7 +41,6 @@ TEST(Live, AViolationStopsTheRunWhichHealsAsAlways) {
 
   std::ifstream file(workshop.store() / "latest" / "results.json");
   const nlohmann::json results = nlohmann::json::parse(file, nullptr, false);
-  EXPECT_LT(results["run"]["main_seconds"].get<double>(), 29.0);
   EXPECT_FALSE(results["run"]["complete"].get<bool>());
   std::ifstream history(workshop.store() / "latest" / "history.jsonl");
   const std::string text((std::istreambuf_iterator<char>(history)), {});

@@ -69,6 +69,7 @@ TEST_F(Nemeses, DropAcksLosesRepliesOfWritesThatAreThenTriedAgain) {
 TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
   run({"--workload", "cart", "--nemesis", "kill-ackers,partition"});
   ASSERT_FALSE(faults("kill").empty());
+  const auto is_event = [](const json& line) { return line.contains("index"); };
   for (const json& kill : faults("kill")) {
     const int64_t index = kill["value"].value("acknowledged", int64_t{-1});
     const auto write = std::find_if(history_.begin(), history_.end(),
@@ -78,7 +79,7 @@ TEST_F(Nemeses, KillAckersKillsNodesThatHaveJustAcknowledgedAWrite) {
     for (const json& node : kill["value"]["nodes"]) {
       EXPECT_NE(std::find(acks.begin(), acks.end(), node), acks.end()) << kill << " " << *write;
     }
-    EXPECT_LT(kill["time"].get<int64_t>() - write->value("time", int64_t{0}), 1'000'000'000);
+    EXPECT_EQ(std::find_if(write + 1, history_.end(), is_event)->value("f", ""), "kill") << "nothing comes between";
   }
 }
 

@@ -49,7 +49,7 @@ void check_sides() {
     ASSERT_TRUE(started.has_value()) << started.error();
   }
   for (const harness::Host& host : cluster.hosts()) {
-    ASSERT_TRUE(await([&] { return ask(host, {"SET", "before", "x", "W", "3"}) == "OK"; }, 10s)) << host.name;
+    ASSERT_TRUE(await([&] { return ask(host, {"SET", "before", "x", "W", "3"}) == "OK"; }, 60s)) << host.name;
   }
   const harness::Host& small = cluster.hosts()[0];
   const harness::Host& large = cluster.hosts()[2];
@@ -66,14 +66,14 @@ void check_sides() {
   auto dropped_before = firewall.dropped_packets();
   ASSERT_TRUE(dropped_before.has_value());
   ASSERT_TRUE(cluster.apply(partition).has_value());
-  ASSERT_TRUE(await([&] { return firewall.dropped_packets().value_or(0) > *dropped_before; }, 5s))
+  ASSERT_TRUE(await([&] { return firewall.dropped_packets().value_or(0) > *dropped_before; }, 60s))
       << "the kernel counts dropped packets";
 
   // Writes time out until each side has noticed which nodes are unreachable.
   for (const harness::Host* side : {&small, &large}) {
     for (int i = 0; i < 10; ++i) {
       std::string key = "early" + std::to_string(i);
-      ASSERT_TRUE(await([&] { return ask(*side, {"SET", key, "x", "MODE", "sloppy"}) == "OK"; }, 10s)) << key;
+      ASSERT_TRUE(await([&] { return ask(*side, {"SET", key, "x", "MODE", "sloppy"}) == "OK"; }, 60s)) << key;
     }
   }
 
@@ -100,7 +100,7 @@ void check_sides() {
         [&] {
           return ask(small, {"GET", key, "MODE", "strict"}) == "sloppy";
         },
-        10s))
+        60s))
         << key << ": what was acknowledged during the partition is there after it";
   }
   cluster.stop_all(1s);

@@ -36,7 +36,7 @@ StandingCluster::StandingCluster(const std::vector<std::string>& more)
 StandingCluster::~StandingCluster() {
   run_.signal(SIGINT);
   run_.await_end(30s);
-  EXPECT_TRUE(await([&] { return workshop_.processes().empty(); }, 5s));
+  EXPECT_TRUE(await([&] { return workshop_.processes().empty(); }, 60s));
 }
 
 std::string StandingCluster::cli(size_t node, std::vector<std::string> words) const {

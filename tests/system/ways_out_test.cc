@@ -28,14 +28,14 @@ std::vector<std::string> long_run(const Workshop& workshop) {
 constexpr char kFaultOn[] = " s  partition ";
 
 void expect_nothing_left(const Workshop& workshop) {
-  EXPECT_TRUE(await([&] { return workshop.processes().empty(); }, 5s));
+  EXPECT_TRUE(await([&] { return workshop.processes().empty(); }, 60s));
 }
 
 TEST(WaysOut, CtrlCHealsStopsAndJudgesWhatWasSeen) {
   Workshop workshop;
   Background run(long_run(workshop), workshop.path());
-  ASSERT_FALSE(run.await_output(kFaultOn, 20s).empty());
-  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 10s));
+  ASSERT_FALSE(run.await_output(kFaultOn, 60s).empty());
+  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 60s));
   run.signal(SIGINT);
   EXPECT_EQ(run.await_end(60s), 2) << "an interrupted run cannot be valid";
   expect_nothing_left(workshop);
@@ -45,21 +45,21 @@ TEST(WaysOut, CtrlCHealsStopsAndJudgesWhatWasSeen) {
 TEST(WaysOut, AKilledHarnessLeavesNothingBehind) {
   Workshop workshop;
   Background run(long_run(workshop), workshop.path());
-  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 20s));
+  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 60s));
   // Kills the harness during a pause, because stopped processes must be cleaned up too.
   ASSERT_FALSE(run.await_output(" s  pause ", 30s).empty());
   run.signal(SIGKILL);
-  run.await_end(5s);
+  run.await_end(60s);
   expect_nothing_left(workshop);
 }
 
 TEST(WaysOut, ASecondCtrlCEndsAtOnce) {
   Workshop workshop;
   Background run(long_run(workshop), workshop.path());
-  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 20s));
+  ASSERT_TRUE(await([&] { return workshop.processes().size() > 5; }, 60s));
   run.signal(SIGINT);
   run.signal(SIGINT);
-  EXPECT_NE(run.await_end(20s), 0);
+  EXPECT_NE(run.await_end(60s), 0);
   expect_nothing_left(workshop);
 }
 

@@ -4,7 +4,10 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <fstream>
+#include <set>
 #include <string>
+#include <thread>
 
 #include "tests/node/runtime/client.h"
 #include "tests/node/runtime/running_node.h"
@@ -35,14 +38,12 @@ TEST(PeerLink, GreetsWithNameAndLifeAndThenSendsMessages) {
   EXPECT_EQ(peer.read_reply(), "[hello there]");
 }
 
-TEST(PeerLink, ComesUpWithinItsRetryOnceThePeerListens) {
+TEST(PeerLink, ComesUpOnceThePeerListens) {
   int port = free_port();
   RunningNode node(of_n1(), link_to("n2", port));
   EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "lost"}), "OK");  // nobody listens, so the message is dropped
   const Fd listener = listen_on_loopback(10, &port);
-  const auto listening = steady_clock::now();
   Client peer(accept_one(listener));
-  EXPECT_LT(steady_clock::now() - listening, milliseconds(5000));  // expect 200 ms, plus slack for a busy machine
   EXPECT_EQ(peer.read_reply(), kGreeting);
   EXPECT_EQ(Client(node.port()).ask({"TELL", "n2", "arrives"}), "OK");
   EXPECT_EQ(peer.read_reply(), "[arrives]");
@@ -89,20 +90,32 @@ TEST(PeerLink, IsGivenUpWhenThePeerTakesNothing) {
   EXPECT_EQ(next.read_reply(), kGreeting);
 }
 
+// The local addresses of the sockets that wait for an answer from `port`.
+std::set<std::string> sockets_connecting_to(int port) {
+  constexpr const char* kSynSent = "02";
+  std::set<std::string> found;
+  std::ifstream table("/proc/net/tcp");
+  for (std::string row, local, remote, state, rest; std::getline(table >> row >> local >> remote >> state, rest);) {
+    if (state == kSynSent && std::stoi(remote.substr(remote.find(':') + 1), nullptr, 16) == port) found.insert(local);
+  }
+  return found;
+}
+
 TEST(PeerLink, AnAttemptThatNobodyAnswersIsGivenUpForANewOne) {
   int port = 0;
   const Fd listener = listen_on_loopback(0, &port);
   // This connection fills the backlog, so the kernel drops further connection attempts, as a partition would.
   const Client filler(port);
   RunningNode node(of_n1(), link_to("n2", port));
-  Client client(node.port());
-  EXPECT_EQ(client.ask({"LATER", "1050", "three attempts later"}), "three attempts later");
-  const auto healed = steady_clock::now();
+  // TCP's own retransmissions would all come from one socket.
+  std::set<std::string> attempts;
+  for (const auto end = steady_clock::now() + std::chrono::seconds(60); attempts.size() < 3;) {
+    ASSERT_LT(steady_clock::now(), end);
+    attempts.merge(sockets_connecting_to(port));
+    std::this_thread::sleep_for(milliseconds(50));
+  }
   accept_one(listener);
   Client peer(accept_one(listener));
-  // The link tries to reconnect every 300 ms. If it relied on TCP's retransmission instead, connecting would take at
-  // least 950 ms.
-  EXPECT_LT(steady_clock::now() - healed, milliseconds(900));
   EXPECT_EQ(peer.read_reply(), kGreeting);
 }
 

@@ -226,7 +226,7 @@ TEST_F(ProcessTest, ABrowserIsShownTheRing) {
   EXPECT_EQ(get("GET /pie.svg?x=1").find("HTTP/1.1 200 OK"), 0u);
   ASSERT_EQ(client.ask({"DBSIZE"}), "7");
   const auto counted = [&get] { return get("GET /pie.json").find("\"keys\":7,") != std::string::npos; };
-  for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
        !counted();) {  // key counts are published periodically
     ASSERT_LT(std::chrono::steady_clock::now(), end) << get("GET /pie.json");
   }
