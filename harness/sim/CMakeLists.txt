@@ -9,5 +9,4 @@ target_sources(harness_lib PRIVATE
   sim_connection.cc
   sim_hosts.cc
   sim_loop.cc
-  simulation.cc
-  whole_reply.cc)
+  simulation.cc)

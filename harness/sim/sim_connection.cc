@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "harness/base/random.h"
-#include "harness/sim/whole_reply.h"
+#include "harness/systems/resp.h"
 
 namespace harness::sim {
 
@@ -141,7 +141,10 @@ class SimConnection : public Connection {
       disconnect();
       return lose("connection reset");
     }
-    std::optional<Reply> parsed = parse_whole_reply(reply);
+    if (!reader_) reader_.emplace();
+    reader_->feed(reply);
+    std::optional<Reply> parsed = reader_->next().value_or(std::nullopt);
+    if (!parsed || reader_->has_rest()) reader_.reset();  // a reply arrives whole, so nothing is kept for the next
     if (!parsed) return lose("broken reply");
     outcome_ = {true, std::move(*parsed), {}, {}};
     // If another request is pipelined behind this one, deliver the reply without latency. The node starts the next
@@ -204,6 +207,7 @@ class SimConnection : public Connection {
   };
   std::optional<Behind> behind_;
   uint64_t behinds_ = 0;
+  std::optional<ReplyReader> reader_;
   Outcome outcome_;
 };
 

@@ -46,7 +46,6 @@ add_executable(harness_test
   settings/foreign_store_test.cc
   session/store_test.cc
   sim/audit_test.cc
-  sim/whole_reply_test.cc
   sim/client_driven_test.cc
   sim/redis_host_test.cc
   sim/redis_test.cc
