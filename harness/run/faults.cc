@@ -106,6 +106,11 @@ void Faults::next() {
   }
 }
 
+void Faults::catch_up(std::chrono::milliseconds until) {
+  while (next_ < schedule_.faults.size() && schedule_.faults[next_].at <= until) next();
+  timer_.disarm();
+}
+
 void Faults::begin(const FaultEvent& fault) {
   for (const auto& handler : handlers_) {
     if (handler->take(fault)) return;

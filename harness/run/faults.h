@@ -45,7 +45,10 @@ class Faults {
          std::function<void(const std::string&)> note);
   void add(std::unique_ptr<FaultHandler> handler) { handlers_.push_back(std::move(handler)); }
 
-  void start();                                  // starts the schedule; its times count from now
+  void start();  // starts the schedule; its times count from now
+  // Begins the lines up to this time that are still waiting, and no later ones. In real time, the end of the main phase
+  // may overtake their timer.
+  void catch_up(std::chrono::milliseconds until);
   void begin(const nemesis::FaultEvent& fault);  // begins a fault now, outside the schedule
   void undo_all();                               // undoes every fault that is in force
   void heal();                                   // ends the schedule, and undoes everything

@@ -290,6 +290,7 @@ Phases::Status Phases::main_phase() {
   }
   show("main", settings_.time_limit);
   environment_.loop.run_until([this] { return ended() || stopped_early_ || !workload_failure().empty(); }, deadline);
+  if (environment_.loop.now() > deadline && !ended()) faults_->catch_up(settings_.time_limit);
   main_length_ = environment_.loop.now() - start;
   main_operations_ = clients_->counts().done();
   clients_->stop();
@@ -300,6 +301,7 @@ Phases::Status Phases::main_phase() {
 // Undoes every fault, and waits for the remaining operations to finish or time out.
 void Phases::heal() {
   show(ended() ? "interrupted, healing" : "healing");
+  healed_ = environment_.loop.now();  // from here on, node_ended() must restart a node
   faults_->heal();
   environment_.loop.run_until([this] { return faults_->idle(); });
   healed_ = environment_.loop.now();

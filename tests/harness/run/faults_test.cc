@@ -196,6 +196,16 @@ TEST_F(FaultsTest, FaultsThatComeAfterTheHealAreNotCarriedOut) {
   EXPECT_TRUE(events().empty());
 }
 
+TEST_F(FaultsTest, ALineThatTheEndOfTheRunOvertakesIsStillCarriedOut) {
+  sim::PromptWorker worker(hosts_, loop_);
+  Faults faults(loop_, worker, *recorder_, {"", {fault(5ms, Action::kPause, {"n1"}), partition(6ms)}, {}},
+                [](const std::string&) {});
+  faults.start();
+  faults.catch_up(5ms);
+  loop_.run_until([] { return false; }, loop_.now() + 60ms);
+  EXPECT_EQ(faults.current(), "n1 paused");
+}
+
 TEST_F(FaultsTest, AFaultThatFailsIsSaidAndRecorded) {
   hosts_.failure = "no such process";
   run({fault(1ms, Action::kPause, {"n1"})}, false);
