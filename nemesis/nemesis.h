@@ -46,7 +46,20 @@ struct Settings {
 
 class Draft;
 
-// To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc.
+// To add a nemesis that uses existing actions (action.h), write one file in nemesis/faults/ and add a line to all.cc:
+//
+//   void draw_late_cut(Draft& draft) {
+//     const Settings& settings = draft.settings;
+//     FaultEvent cut = event_of(settings.time_limit / 2, FaultEvent::Action::kPartition);
+//     cut.shape = "isolate-one";
+//     cut.cuts = isolate_one(settings.nodes).cuts;
+//     draft.add(cut);
+//     draft.add(event_of(settings.time_limit, FaultEvent::Action::kHeal));
+//   }
+//   Nemesis late_cut() {
+//     return {.name = "late-cut", .what = "one node is alone for the second half of the run",
+//             .draw = draw_late_cut, .actions = {FaultEvent::Action::kPartition}};
+//   }
 struct Nemesis {
   std::string_view name;
   std::string_view what;           // one line for `harness list nemeses`
@@ -103,8 +116,7 @@ const std::vector<PartitionShape>& partition_shapes();  // isolate-one, halves, 
 tl::expected<Schedule, std::string> draw_schedule(const Settings& settings);
 // Whether draw_schedule() succeeds with every nemesis striking as often as it usually does.
 bool fits_at_full_pace(const Settings& settings);
-// Returns the nemeses for which the run is too short; never "none". Without them, each of the others gets a fault.
-// Where there is time for only one of two, the one that comes first in Settings::nemeses has the turn.
-std::vector<std::string> nemeses_without_a_turn(const Settings& settings);
+// The error of draw_schedule() that no longer run would cure, or "".
+std::string what_does_not_fit(const Settings& settings);
 
 }  // namespace nemesis

@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <sstream>
 
 #include "checkers/formats/edn.h"
 #include "checkers/formats/json.h"
@@ -17,9 +16,11 @@
 #include "checkers/formats/text_input.h"
 #include "checkers/transactions/models.h"
 #include "checkers/verdict.h"
+#include "harness/base/checks.h"
 #include "harness/base/comma_list.h"
 #include "harness/base/duration.h"
 #include "harness/base/event_loop.h"
+#include "harness/base/read_file.h"
 #include "harness/base/shell.h"
 #include "harness/base/signals.h"
 #include "harness/run/node_log.h"
@@ -33,17 +34,6 @@ using checkers::Value;
 
 constexpr std::string_view kModels[] = {
     "register", "cas-register", "multi-register", "list-append", "mutex", "reentrant-mutex", "kv"};
-
-tl::expected<void, std::string> check_names(const std::vector<std::string>& names) {
-  const auto& all = checkers::all_checkers();
-  for (const std::string& name : names) {
-    if (std::any_of(all.begin(), all.end(), [&name](const auto& checker) { return checker.name == name; })) continue;
-    std::vector<std::string_view> known;
-    for (const auto& checker : all) known.push_back(checker.name);
-    return tl::unexpected(fmt::format("unknown checker \"{}\": there are {}", name, fmt::join(known, ", ")));
-  }
-  return {};
-}
 
 tl::expected<void, std::string> take_model(const std::string& name, Judging& how) {
   const bool of_keys = std::find(std::begin(kModels), std::end(kModels), name) != std::end(kModels);
@@ -79,17 +69,6 @@ tl::expected<std::filesystem::path, std::string> history_in(const std::filesyste
   return tl::unexpected(fmt::format("{} has no history: there is no {}", folder.string(), fmt::join(kNames, ", no ")));
 }
 
-// Empty if there is no such file.
-std::string bytes_of_file(const std::filesystem::path& file) {
-  std::ostringstream bytes;
-  bytes << std::ifstream(file, std::ios::binary).rdbuf();
-  return bytes.str();
-}
-
-std::string cannot_read(const std::filesystem::path& file) {
-  return fmt::format("cannot read {}: {}", file.string(), std::generic_category().message(errno));
-}
-
 bool is_of_etcd_client(const std::filesystem::path& file) {
   return file.filename() == "operations.json" && file.parent_path().filename().string().starts_with("client-");
 }
@@ -113,10 +92,11 @@ tl::expected<checkers::PackedHistory, std::string> read_clients(const std::files
   if (files.empty()) return tl::unexpected(otherwise);
   std::ranges::sort(files, {}, [](const auto& file) { return std::pair(file.name.size(), file.name); });
   for (checkers::ClientFile& file : files) {
-    if (!std::filesystem::is_regular_file(file.name, error))
+    if (!std::filesystem::is_regular_file(file.name, error) && !error)
       return tl::unexpected(file.name + " is not a file that can be read");
-    if (!std::ifstream(file.name)) return tl::unexpected(cannot_read(file.name));
-    file.bytes = bytes_of_file(file.name);
+    auto bytes = read_file(file.name);
+    if (!bytes) return tl::unexpected(bytes.error());
+    file.bytes = std::move(*bytes);
   }
   return etcd.empty() ? checkers::read_cobra_logs(files, how) : checkers::read_etcd_report(files, how);
 }
@@ -130,7 +110,7 @@ tl::expected<checkers::PackedHistory, std::string> read_path(std::filesystem::pa
     path = std::move(*found);
   }
   std::ifstream stream(path, std::ios::binary);
-  if (!stream) return tl::unexpected(cannot_read(path));
+  if (!stream) return errno_error("cannot read " + path.string());
   if (is_of_etcd_client(path) && how.format.empty())
     return tl::unexpected(path.string() +
                           " has the operations of only one client: give the folder of the whole report");
@@ -190,7 +170,10 @@ tl::expected<checkers::Quorums, std::string> parse_quorums(const std::string& te
 }
 
 tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& workers) {
-  if (auto known = check_names(flags.checkers); !known) return tl::unexpected(known.error());
+  for (const std::string& name : flags.checkers) {
+    if (auto known = check_name("checker", name, checkers::all_checkers()); !known)
+      return tl::unexpected(known.error());
+  }
   Judging how;
   how.only = flags.checkers;
   if (flags.model) {
@@ -226,7 +209,9 @@ tl::expected<Judging, std::string> judging_of(const CheckFlags& flags, Workers& 
     if (!how.only.empty()) how.only.emplace_back("logs");
     const std::filesystem::path history = flags.history;
     std::error_code ignored;
-    how.logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
+    auto logs = read_logs(std::filesystem::is_directory(history, ignored) ? history : history.parent_path());
+    if (!logs) return tl::unexpected("--log-pattern: " + logs.error());
+    how.logs = std::move(*logs);
   }
   lend_machine(how, workers);
   return how;
@@ -239,13 +224,8 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   const auto bad = [](std::string reason) {
     return tl::unexpected(std::pair(Unreadable::kBadInput, std::move(reason)));
   };
-  const auto& formats = checkers::history_formats();
-  if (!format.empty() &&
-      std::none_of(formats.begin(), formats.end(), [&format](const auto& known) { return known.name == format; })) {
-    std::vector<std::string_view> known;
-    for (const auto& one : formats) known.push_back(one.name);
-    return bad(fmt::format("unknown format \"{}\": there are {}", format, fmt::join(known, ", ")));
-  }
+  if (auto known = check_name("format", format, checkers::history_formats()); !known && !format.empty())
+    return bad(known.error());
   const bool standard_input = from == "-";
   Source source;
   std::filesystem::path file = from;
@@ -273,7 +253,7 @@ tl::expected<Source, std::pair<Unreadable, std::string>> read_source(const std::
   }
   const std::filesystem::path test = file.parent_path() / "test.edn";
   const auto lacks = checkers::restore_run(
-      source.packed, file.filename() == "history.edn" ? checkers::as_utf8(bytes_of_file(test)) : "");
+      source.packed, file.filename() == "history.edn" ? checkers::as_utf8(read_file(test).value_or("")) : "");
   if (!lacks) return bad(checkers::to_string(lacks.error(), test.string()));
   source.lacks = *lacks;
   return source;

@@ -75,16 +75,15 @@ std::vector<RunFlag> verdict_flags() {
            .write = [](const RunSettings& s) { return s.live && !s.fail_fast ? rows::Written("") : std::nullopt; }},
           rows::choice({"fail-fast", "", kVerdictFlags, "the same, and stop the run at the first violation"},
                        &RunSettings::fail_fast, true),
-          rows::duration({"time-budget", "TIME", kVerdictFlags,
-                          "a search for an order that takes longer ends as unknown (default 60s)"},
-                         &RunSettings::time_budget),
+          rows::unwritten(rows::duration({"time-budget", "TIME", kVerdictFlags,
+                                          "a search for an order that takes longer ends as unknown (default 60s)"},
+                                         &RunSettings::time_budget)),
       });
-  table.back().write = nullptr;  // omit --time-budget from generated command lines; it affects only the checkers
   return table;
 }
 
 Checked check_verdict(const RunSettings& s, const System& system) {
-  if (s.require_availability && (*s.require_availability < 0 || *s.require_availability > 1)) {
+  if (s.require_availability && !(*s.require_availability >= 0 && *s.require_availability <= 1)) {
     return tl::unexpected(fmt::format("require-availability {} is not between 0 and 1", *s.require_availability));
   }
   return first_error(
