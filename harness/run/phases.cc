@@ -111,9 +111,10 @@ Phases::Phases(const RunSettings& settings, const System& system, const Environm
   const bool members_change = std::any_of(faults.begin(), faults.end(),
                                           [](const auto& fault) { return nemesis::changes_members(fault.action); });
   // Decide whether the workload switches to other keys at each fault. Switching keeps later writes from overwriting the
-  // evidence of a lost write. Keys are not switched if causal contexts would reveal the loss anyway, or if a schedule
-  // fixes the operations.
-  const bool retires_keys = !listed && (!system_.can(Capability::kContexts) || cluster.one_value());
+  // evidence of a lost write. Keys are not switched if causal contexts would reveal the loss anyway, if a schedule
+  // fixes the operations, or if no final read would come back to them.
+  const bool retires_keys =
+      !listed && has_final_reads(settings_) && (!system_.can(Capability::kContexts) || cluster.one_value());
   faults_ = std::make_unique<Faults>(environment_.loop, environment_.worker, recorder_, std::move(schedule),
                                      [this, retires_keys](const std::string& text) {
                                        if (retires_keys) workload_->leave_recent_keys_alone();
