@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <string>
 
 #include "tests/checkers/random.h"
@@ -14,10 +15,17 @@
 
 namespace checkers {
 
-// Returns the number of cases for the current test: `count`, or the environment variable ORACLE_CASES if it is set (as
-// by bin/test --long). Sanitizer builds reduce the number with ORACLE_PERCENT. Also prints the number.
+// The environment variable ORACLE_CASES, which long tests set. CI takes a tenth of it (.ci/tests.py).
+inline std::optional<size_t> asked_cases() {
+  const char* asked = std::getenv("ORACLE_CASES");
+  if (asked == nullptr) return std::nullopt;
+  return std::strtoull(asked, nullptr, 10) / (std::getenv("TEST_SAMPLE") != nullptr ? 10 : 1);
+}
+
+// Returns the number of cases for the current test: `count`, unless others are asked for.
+// Sanitizer builds reduce the number with ORACLE_PERCENT. Also prints the number.
 inline size_t number_of_cases(size_t count) {
-  if (const char* asked = std::getenv("ORACLE_CASES")) count = std::strtoull(asked, nullptr, 10);
+  count = asked_cases().value_or(count);
   if (const char* percent = std::getenv("ORACLE_PERCENT")) count = count * std::strtoull(percent, nullptr, 10) / 100;
   count = std::max<size_t>(1, count);
   const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();

@@ -3,11 +3,13 @@
 #include <cstdlib>
 #include <string>
 
+#include "tests/checkers/cases.h"
+
 namespace {
 
 const bool kHeeded = [] {
-  const char* asked = std::getenv("ORACLE_CASES");
-  return asked != nullptr && setenv("RC_PARAMS", ("max_success=" + std::string(asked)).c_str(), 1) == 0;
+  const auto asked = checkers::asked_cases();
+  return asked && setenv("RC_PARAMS", ("max_success=" + std::to_string(*asked)).c_str(), 1) == 0;
 }();
 
 }  // namespace

@@ -9,6 +9,10 @@
 while IFS= read -r -d '' solution; do
   ! find students -type f -exec cmp --quiet "$solution" {} \; -print | grep . || fail "students have $solution"
 done < <(find "$lab"/*/solutions/{python,c++} -type f ! -name lab.toml ! -name '*.h' -print0)
+mkdir -p own/.git && cp -rL "$lab"/01-* own && touch own/.git/HEAD own/teacher.md~
+"$harness" lab export of-own --lab own >/dev/null
+[[ $(ls -A of-own/lab) == 01-lost-milk && ! -e students/lab/program ]] || fail "students see: $(ls -A of-own/lab students/lab)"
+says 0 "rings to make" students/bin/harness bench ring --help
 says 254 "it is not empty" "$harness" lab export students --lab "$lab"
 # The export contains everything that its pages link to.
 while IFS=: read -r page link; do

@@ -202,6 +202,9 @@ class SeedSearch {
   // Handles the exit of a worker. An exit in the middle of a seed is a crash: an assertion failed, or a student's
   // plug-in called exit(). That seed counts as a failure, and a new worker continues with the seeds after it.
   void worker_exited(Job job, int signal) {
+    if (!job.playing && signal != 0 && !Signals::interrupted())
+      state_.error = fmt::format("a worker was ended by {} near seed {}, and its later seeds were not searched",
+                                 signal_name(signal), job.seed);
     if (!job.playing || (signal == 0 && Signals::interrupted())) return;
     count_seed(job.seed, true);
     count_failure({"crashes", signal == 0 ? "exit" : signal_name(signal)}, job.seed, 0,
